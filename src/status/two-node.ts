@@ -1,12 +1,12 @@
 /** Status and health warnings for clusters of two nodes. */
 
+import { clusterProperty } from "../core/cib/options/registry.js";
 import { isAvailabilityMode } from "../core/fencing/availability-mode.js";
 import { getOwn } from "../core/model/records.js";
 import { evaluateQuorum, maxWitnessVotes } from "../core/quorum/quorum.js";
 import type { StatusModel } from "./model.js";
 
 const ADD_WITNESS = "add a witness: crm cluster init qdevice --qnetd-hostname HOST";
-const CAVEAT = `availability mode: both nodes may hold an address during a network split; to rule that out, ${ADD_WITNESS}`;
 
 export function usesAvailabilityMode({ state }: StatusModel): boolean {
   return isAvailabilityMode(state.revision.configuration, state.membership);
@@ -20,7 +20,25 @@ export function mayRunResources(model: StatusModel): boolean {
 }
 
 export function twoNodeWarnings(model: StatusModel): string[] {
-  return usesAvailabilityMode(model) ? availabilityWarnings(model) : quorumWarnings(model);
+  return [
+    ...unmergedWarnings(model),
+    ...(usesAvailabilityMode(model) ? availabilityWarnings(model) : quorumWarnings(model)),
+  ];
+}
+
+/** The administrator has chosen the mode, so its limit is no warning. */
+export function twoNodeNotes(model: StatusModel): string[] {
+  const note = `Availability mode: both nodes may hold an address during a network split; to rule that out, ${ADD_WITNESS}`;
+  return usesAvailabilityMode(model) ? [note] : [];
+}
+
+function unmergedWarnings({ state }: StatusModel): string[] {
+  const versions = clusterProperty(state.revision.configuration, "unmerged-revisions");
+  if (!versions) return [];
+  return [
+    `changes that one node made alone were not merged (revision ${versions}): see crm configure history, ` +
+      "and dismiss this with crm_attribute --name unmerged-revisions --delete",
+  ];
 }
 
 /** Two nodes without a third vote cannot fail over, although nothing looks wrong while both are up. */
@@ -39,7 +57,7 @@ function quorumWarnings({ state: { membership: config, status }, view }: StatusM
 
 function availabilityWarnings(model: StatusModel): string[] {
   const members = Object.entries(model.state.status.nodes).filter(([, { state }]) => state === "member");
-  const findings = members.flatMap(([node, { conditions }]) =>
+  return members.flatMap(([node, { conditions }]) =>
     model.view.settings.primitives.flatMap(({ id }) => [
       ...(getOwn(conditions?.addresses, id)?.gateway === "unreachable"
         ? [`${node} cannot ping the gateway of ${id}`]
@@ -47,5 +65,4 @@ function availabilityWarnings(model: StatusModel): string[] {
       ...(getOwn(conditions?.addresses, id)?.use === "in-use" ? [`${node} sees another host answer for ${id}`] : []),
     ]),
   );
-  return [...findings, CAVEAT];
 }

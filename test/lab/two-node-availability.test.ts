@@ -32,13 +32,15 @@ await inLab(import.meta.url, () => {
     const { stdout } = await cluster.node(first).command("crm_mon", "-1");
     assert.match(stdout, /both nodes may hold an address .* crm cluster init qdevice/);
 
-    cluster.node(first).signalDaemon("SIGSTOP");
-    await eventually("the frozen peer answers", async () => (await findings(second))?.use === "in-use");
+    const { machine: firstMachine } = cluster.node(first);
+    const peerRoute = ["blackhole", cluster.node(second).machine.address];
+    await firstMachine.runOrFail(["ip", "route", "add", ...peerRoute]);
+    await eventually("the absent peer answers", async () => (await findings(second))?.use === "in-use");
     assert.deepEqual([await holds(first), await holds(second)], [true, false]);
 
     await network.isolate(first);
+    await firstMachine.runOrFail(["ip", "route", "delete", ...peerRoute]);
     await eventually("the address is taken over", () => holds(second));
-    cluster.node(first).signalDaemon("SIGCONT");
     await eventually("the gateway is missed", async () => (await findings(first))?.gateway === "unreachable");
     assert.ok(await holds(first), "a node that hears nobody keeps the address");
 
@@ -52,9 +54,21 @@ await inLab(import.meta.url, () => {
     await eventually("the address follows the gateway", async () => (await holds(standby)) && !(await holds(holder)));
 
     await network.heal();
+    await eventually("both reach the gateway", async () => (await findings(holder))?.gateway === "reachable");
+    await cluster.waitUntilSettled();
+    const frozen = (await holds(holder)) ? holder : standby;
+    const successor = frozen === holder ? standby : holder;
+    cluster.node(frozen).signalDaemon("SIGSTOP");
+    await eventually(
+      "the address leaves a frozen daemon",
+      async () => (await holds(successor)) && !(await holds(frozen)),
+    );
+
     for (const { machine } of cluster.nodes) await machine.cutPower();
     await cluster.node(second).machine.powerOn();
     await eventually("a lone node serves", () => holds(second));
+    const { code, stderr } = await cluster.node(second).command("crm", "node", "attribute", second, "set", "rack", "1");
+    assert.equal(code, 0, stderr);
     assert.deepEqual(cluster.unexpectedExits, []);
   });
 });

@@ -130,7 +130,7 @@ function projectMembership(membership: MembershipConfig, { value }: Projection):
 function projectRevision(revision: Revision, projection: Projection): Public<Revision> {
   const configuration = projection.configuration(revision.configuration);
   return {
-    ...pick(revision, "version", "parent", "author", "time", "featureLevel", "timing"),
+    ...pick(revision, "version", "parent", "forkedFrom", "merged", "author", "time", "featureLevel", "timing"),
     comment: projection.comment(revision.comment),
     configuration,
     ...(revision.files && { files: projectFiles(revision.files, configuration, projection.output) }),

@@ -3,13 +3,14 @@
  *
  * The newest revision is the current one, and its ancestors by `parent` form the chain. A revision written on the
  * losing side of a partition is an orphan: its version lies between a revision of the chain and that revision's parent.
- * Orphans are kept and shown. They are computed on demand, and only above the first missing ancestor.
+ * Orphans are kept and shown. They are computed on demand, and only above the first missing ancestor. A revision that
+ * was merged (revision-merge.ts) is no orphan.
  *
  * The newest HISTORY_LIMIT revisions are kept, including orphans. The current one is therefore never dropped, and two
  * nodes that have seen the same revisions keep the same ones.
  */
 import { EMPTY_CONFIGURATION } from "./configuration.js";
-import { compareVersions, isSameVersion, type Revision, type RevisionVersion } from "./revision.js";
+import { compareVersions, includesVersion, isSameVersion, type Revision, type RevisionVersion } from "./revision.js";
 
 /**
  * Enough for months of manual changes. A configuration of 1,000 resources takes about 300 KB, so a full history takes
@@ -68,6 +69,19 @@ export function revisionChain(history: readonly Revision[], head: Revision): rea
   return chain;
 }
 
+/**
+ * The versions of `head` and of the revisions that it includes, newest first, on both sides of each merge. The last
+ * ones may be versions that this history only refers to.
+ */
+export function ancestryOf(history: readonly Revision[], head: Revision): readonly RevisionVersion[] {
+  const versions = [head.version];
+  for (const { version, parent, merged, forkedFrom } of [head, ...history.toReversed()]) {
+    if (!includesVersion(versions, version)) continue;
+    for (const each of [parent, merged, forkedFrom]) if (each && !includesVersion(versions, each)) versions.push(each);
+  }
+  return versions.sort((a, b) => compareVersions(b, a));
+}
+
 /** The orphaned revisions, newest first. */
 export function findOrphans(history: readonly Revision[]): readonly Orphan[] {
   const orphans: Orphan[] = [];
@@ -79,5 +93,7 @@ export function findOrphans(history: readonly Revision[]): readonly Orphan[] {
     if (order === 0) child = revision;
     else orphans.push({ revision, supersededBy: child });
   }
-  return orphans;
+  const head = history.at(-1);
+  const ancestry = head && orphans.length > 0 ? ancestryOf(history, head) : [];
+  return orphans.filter(({ revision }) => !includesVersion(ancestry, revision.version));
 }

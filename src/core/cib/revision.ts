@@ -2,7 +2,7 @@
  * A revision is one version of the configuration, with its author, time and comment.
  *
  * Versions are ordered by the epoch of the view that wrote them, then by number. After a partition, the revision from
- * the later view therefore wins, regardless of clocks.
+ * the later view therefore wins, regardless of clocks. Only a pair in availability mode merges the two sides.
  */
 
 import type { Name, ResourceId } from "../model/names.js";
@@ -35,6 +35,13 @@ export interface Revision {
   readonly files?: ManagedFiles;
   /** The version that was current when this revision was written. Absent for the first revision. */
   readonly parent?: RevisionVersion;
+  /**
+   * Set if one node of a pair wrote this revision without the other, which may have written revisions too. The version
+   * is that of the newest ancestor that was not written alone.
+   */
+  readonly forkedFrom?: RevisionVersion;
+  /** The second parent of a revision that merges the two sides of a pair (revision-merge.ts). */
+  readonly merged?: RevisionVersion;
   /** The id of the client request that this revision applies. */
   readonly requestId?: string;
   /** Set if this revision undoes its parent, which some member could not store. */
@@ -57,6 +64,14 @@ export interface Revision {
 
 /** The content of the next revision. `files` is absent if they do not change. */
 export type PendingChange = Pick<Revision, "comment" | "configuration" | "secrets" | "files">;
+
+/** `alone`: written by one node of a pair. `merge`: combines such revisions. `cluster`: any other. */
+export type RevisionOrigin = "cluster" | "alone" | "merge";
+
+export function originOf({ forkedFrom, merged }: Revision): RevisionOrigin {
+  if (forkedFrom) return "alone";
+  return merged ? "merge" : "cluster";
+}
 
 export function compareVersions(a: RevisionVersion, b: RevisionVersion): number {
   return a.epoch - b.epoch || a.number - b.number;

@@ -9,7 +9,7 @@ import type { FileReport, MachineFacts, NodeConditions } from "../cib/conditions
 import type { ContentRef } from "../cib/managed-files.js";
 import type { IncomingMigration } from "../cib/migrations.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
-import type { Revision, RevisionVersion } from "../cib/revision.js";
+import type { Revision, RevisionOrigin, RevisionVersion } from "../cib/revision.js";
 import type { ClusterStatus, NodeStatus, OperationRecord } from "../cib/status.js";
 import type { StatusChange } from "../cib/status-changes.js";
 import type { FenceAgentResult, FenceAgentSpec, PowerCommandOrigin } from "../fencing/agent-call.js";
@@ -206,6 +206,9 @@ export type PeerMessage =
 export interface MemberReport {
   /** The member's current revision. */
   readonly revision: RevisionVersion;
+  readonly origin: RevisionOrigin;
+  /** The versions that the current revision includes, newest first (`ancestryOf`). */
+  readonly ancestry: readonly RevisionVersion[];
   /** The revisions on the member's disk, oldest first. At most HISTORY_LIMIT. */
   readonly versions: readonly RevisionVersion[];
   readonly storageHealth: StorageHealth;

@@ -7,7 +7,7 @@ import type { PrimitiveSettings } from "./resolve/settings.js";
 export interface ProtectionSummary {
   /** Such as `lease`, or `fence device f1, f2 on lb1 lb2; nothing (...) on lb3`. */
   readonly text: PublicText;
-  /** The loss of some node would leave the resource down, or could make it run twice. */
+  /** The loss of some node would leave the resource down, or could make it run twice against the administrator's choice. */
   readonly hasGap: boolean;
 }
 
@@ -25,6 +25,6 @@ export function summarizeProtection(scope: ProtectionScope, resource: PrimitiveS
   });
   return {
     text: joinPublic(parts, "; "),
-    hasGap: answers.some(({ protection: { kind } }) => kind === "nothing" || kind === "availability-mode"),
+    hasGap: answers.some(({ protection: { kind } }) => kind === "nothing"),
   };
 }

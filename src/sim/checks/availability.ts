@@ -6,7 +6,12 @@
  * A2: Connected nodes have one holder, which reaches the gateway if either of them does.
  * A3: A cut or healed cluster link interrupts no client, and restarts no proxy.
  * A4: No fail count is recorded.
+ * A5: A node with a running daemon acknowledges a change, with or without its peer. Connected nodes have all changes
+ * that were acknowledged and not reported as left out (S2).
+ * A6: A merge stops nothing on the serving node, whatever its peer has changed, and reports the changes that it leaves out.
  */
+import type { Edit } from "../../core/cib/editing/edits.js";
+import { clusterProperty } from "../../core/cib/options/registry.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 import { Random } from "../random.js";
@@ -16,6 +21,7 @@ import { Violation } from "./violation.js";
 /** Covers the detection of a lost gateway, a restart grace period, and the damping of a flapping node. */
 const SETTLE_MS: Millis = 15_000;
 const DURATION_MS: Millis = 90_000;
+const WRITE_MS: Millis = 500;
 const SAMPLE_MS: Millis = 10;
 
 /** The cluster must have the address `vip` and a clone of `proxy`. Throws a Violation. */
@@ -41,8 +47,65 @@ export function checkAvailability<State>(world: World<State>): void {
     toggleMachine(world, node, fault);
     settle(world, mustServe);
     checkHolders(world, isCut);
+    checkChanges(world, random, isCut);
+    const canMerge = isCut && world.segment.detached.size === 0 && nodes.every((each) => isRunning(world, each));
+    if (canMerge && isServedWithGateway(world) && world.holders("vip").length === 1 && random.chance(0.6))
+      checkHarmfulMerge(world, random, toggleLink);
     world.runFor(random.between(0, 1000));
   }
+}
+
+function checkChanges<State>(world: World<State>, random: Random, isCut: boolean): void {
+  const running = world.options.nodes.filter((node) => isRunning(world, node));
+  for (const node of running.length === 2 && !isCut ? running : []) {
+    const configuration = world.stateOf(node)?.revision.configuration;
+    if (configuration) world.invariants.checkWrites(node, configuration);
+  }
+  for (const node of running.filter(() => random.chance(0.6))) {
+    const before = world.invariants.acknowledgedMarks.length;
+    world.writeMark(node, String(Math.round(world.now)));
+    world.runFor(WRITE_MS);
+    if (world.invariants.acknowledgedMarks.length === before) throw new Violation("A5: a change was refused", { node });
+  }
+}
+
+/** The standby accepts changes that would stop the holder, and then the link heals. */
+function checkHarmfulMerge<State>(world: World<State>, random: Random, heal: () => void): void {
+  const [holder] = world.holders("vip");
+  const standby = world.options.nodes.find((node) => node !== holder);
+  if (holder === undefined || standby === undefined) return;
+  const edit = (node: NodeName, change: Edit) => {
+    world.request(node, change.kind, { kind: "edit", edit: change, comment: change.kind });
+    world.runFor(WRITE_MS);
+  };
+  const stopped = { set: { "target-role": "Stopped" }, remove: [] };
+  const harmful: readonly Edit[] = [
+    { kind: "node-attribute", node: holder, set: { standby: "on" }, remove: [] },
+    { kind: "resource-meta", resource: "vip", ...stopped },
+    { kind: "resource-meta", resource: "proxies", ...stopped },
+    { kind: "resource-params", resource: "proxy", set: { fake: "changed" }, remove: [] },
+    { kind: "resource-params", resource: "vip", set: { ip: "198.18.0.101" }, remove: [] },
+  ];
+  edit(standby, random.pick(harmful));
+  // A harmless change of the same object may be left out with it, but then S2 requires a report.
+  if (random.chance(0.5)) world.writeResourceMark(standby, random.pick(["vip", "proxy"]), Math.round(world.now));
+  world.runFor(WRITE_MS);
+  // A resource counts as active throughout a restart, so only the records show one.
+  const stops = () =>
+    Object.values(world.stateOf(holder)?.status.nodes[holder]?.operations ?? {})
+      .filter(({ resource, operation }) => resource !== "db" && operation === "stop")
+      .map(({ callId }) => callId);
+  const earlierStops = stops();
+  heal();
+  for (let elapsed = 0; elapsed < SETTLE_MS; elapsed += SAMPLE_MS) {
+    world.runFor(SAMPLE_MS);
+    if (!world.segment.server("vip") || stops().some((callId) => !earlierStops.includes(callId)))
+      throw new Violation("A6: a merge stopped the serving node", { holder });
+  }
+  const configuration = world.stateOf(holder)?.revision.configuration;
+  if (!configuration || !clusterProperty(configuration, "unmerged-revisions"))
+    throw new Violation("A6: a change was left out without a report", { standby });
+  edit(holder, { kind: "property", set: {}, remove: ["unmerged-revisions"] });
 }
 
 function toggle(set: Set<NodeName>, node: NodeName): void {

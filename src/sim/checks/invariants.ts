@@ -10,7 +10,8 @@
  *
  * S2: Two revisions with the same version are identical. A write is acknowledged only when every member of its view has
  * it on disk. Every later revision contains it, unless the disks of all those members have lost it. A write that was
- * reported as not applied never takes effect, and no retry applies a write twice.
+ * reported as not applied never takes effect, and no retry applies a write twice. A write that one node of a pair
+ * acknowledged alone is in every revision from the next join on, unless that join's merge reports it as left out.
  *
  * S3: A view id has one set of members. A node installs only newer views, even across restarts. A node that has
  * promised a newer epoch sends nothing in an older one. Two disjoint views are never both quorate, except with
@@ -23,7 +24,13 @@
  * against itself.
  */
 
-import { allResources, type Configuration, EMPTY_CONFIGURATION, primitivesOf } from "../../core/cib/configuration.js";
+import {
+  allResources,
+  type Configuration,
+  EMPTY_CONFIGURATION,
+  type Options,
+  primitivesOf,
+} from "../../core/cib/configuration.js";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
@@ -92,6 +99,10 @@ export class Invariants {
   /** Per mark, the nodes whose disks had it and lost it. */
   readonly #lostBy = new Map<string, Set<NodeName>>();
   readonly #acknowledged = new Set<string>();
+  /** Per mark that one node of a pair wrote alone, the version that it acknowledged. */
+  readonly #writtenAlone = new Map<string, RevisionVersion>();
+  /** The marks that a merge has reported as left out. */
+  readonly #reported = new Set<string>();
   readonly #refused = new Set<string>();
   #newest: RevisionVersion | undefined;
   #multiInstance: ReadonlySet<ResourceId> = new Set();
@@ -333,7 +344,7 @@ export class Invariants {
   diskLostData(node: NodeName, previous: readonly Revision[]): void {
     this.#lastView.delete(node);
     this.#promisedEpochs.delete(node);
-    const marks = new Set(previous.flatMap(({ configuration }) => [...marksIn(configuration)]));
+    const marks = new Set(previous.flatMap(({ configuration }) => [...marksIn(configuration).keys()]));
     for (const mark of marks) {
       // A disk restored from a backup may have a change without its revert.
       this.#refused.delete(mark);
@@ -349,9 +360,11 @@ export class Invariants {
   }
 
   /** Checks that the configuration contains every acknowledged write and no refused one. */
-  checkWrites(node: NodeName, configuration: Configuration): void {
+  checkWrites(node: NodeName, configuration: Configuration, mayLack = (_mark: string) => false): void {
     const marks = marksIn(configuration);
-    const lost = this.acknowledgedMarks.filter((mark) => !marks.has(mark));
+    const lost = this.acknowledgedMarks.filter(
+      (mark) => !marks.has(mark) && !this.#reported.has(mark) && !mayLack(mark),
+    );
     if (lost.length > 0) throw new Violation("S2: lost a confirmed write", { node, lost });
     const applied = [...this.#refused].filter((mark) => marks.has(mark));
     if (applied.length > 0) throw new Violation("S2: applied a refused write", { node, applied });
@@ -377,13 +390,32 @@ export class Invariants {
     this.#hadUnmanaged ||= hasUnmanagedResource(configuration);
   }
 
-  #checkNewRevision(node: NodeName, { version, configuration, parent, comment }: Revision): void {
+  /** Notes the marks that a merge lacks, if it names their place and makes the status warn. */
+  #noteReportedMarks({ parent, merged, configuration, comment }: Revision): void {
+    if (!merged || !clusterProperty(configuration, "unmerged-revisions")) return;
+    const kept = marksIn(configuration);
+    for (const side of [parent, merged].flatMap((each) => (each && this.#revisions.get(formatVersion(each))) ?? []))
+      for (const [mark, place] of marksIn(side.configuration))
+        if (!kept.has(mark) && comment.includes(place)) this.#reported.add(mark);
+  }
+
+  #checkNewRevision(node: NodeName, revision: Revision): void {
+    const { version, configuration, parent, forkedFrom, merged, comment } = revision;
     const previous = parent && this.#revisions.get(formatVersion(parent));
     if (previous && marksIn(previous.configuration).has(comment))
       throw new Violation("S2: applied a write twice", { node, mark: comment });
-    this.checkWrites(node, configuration);
+    this.#noteReportedMarks(revision);
+    this.checkWrites(node, configuration, (mark) => {
+      const added = this.#writtenAlone.get(mark);
+      const isInherited = previous !== undefined && marksIn(previous.configuration).has(mark);
+      return (
+        added !== undefined && !isInherited && !merged && (forkedFrom !== undefined || version.epoch <= added.epoch)
+      );
+    });
     const view = this.#beliefs.get(node)?.view;
-    for (const mark of marksIn(configuration)) {
+    for (const mark of marksIn(configuration).keys()) {
+      // A retry may also confirm, alone, a write that reached only one disk before the split.
+      if (forkedFrom && !this.#acknowledged.has(mark)) this.#writtenAlone.set(mark, version);
       if (!this.#writtenIn.has(mark)) this.#writtenIn.set(mark, memberNames(view));
     }
     if (this.#newest && compareVersions(this.#newest, version) > 0) return;
@@ -417,12 +449,18 @@ export class Invariants {
   }
 }
 
-function marksIn(configuration: Configuration): ReadonlySet<string> {
-  const attributes = Object.values(configuration.nodes).map((node) => effectiveValues(node.attributes));
-  const utilizations = configuration.resources
-    .flatMap(primitivesOf)
-    .map(({ utilization }) => effectiveValues(utilization ?? []));
-  return new Set([...attributes, ...utilizations].flatMap(Object.keys).filter((name) => name.startsWith(MARK_PREFIX)));
+/** Each mark, with the path of the node or top-level resource that has it. */
+function marksIn({ nodes, resources }: Configuration): ReadonlyMap<string, string> {
+  const marks = (options: Options | undefined, place: string) =>
+    Object.keys(effectiveValues(options)).flatMap((name) =>
+      name.startsWith(MARK_PREFIX) ? [[name, place] as const] : [],
+    );
+  return new Map([
+    ...Object.entries(nodes).flatMap(([name, { attributes }]) => marks(attributes, `nodes.${name}`)),
+    ...resources.flatMap((resource) =>
+      primitivesOf(resource).flatMap(({ utilization }) => marks(utilization, `resources.${resource.id}`)),
+    ),
+  ]);
 }
 
 function markUnfenced(unfenced: Map<ResourceId, Set<NodeName>>, node: NodeName, resources: Iterable<ResourceId>): void {

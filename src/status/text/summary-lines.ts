@@ -9,7 +9,7 @@ import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../fencing-readiness.js
 import type { BaseStatusModel, StatusModel } from "../model.js";
 import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "../protection.js";
 import { resourceCounts } from "../resources.js";
-import { twoNodeWarnings } from "../two-node.js";
+import { twoNodeNotes, twoNodeWarnings } from "../two-node.js";
 import { formatDate } from "./date.js";
 import { keyRotationWarnings } from "./key-rotation.js";
 import { heading, item, type Line, line, pluralize, type Span, styled } from "./lines.js";
@@ -90,6 +90,7 @@ function warningLines(model: StatusModel): Line[] {
     ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${describeMissingVotes(state)}`, "bad"))]),
     ...(schedulerError === undefined ? [] : [item(1, styled(describeSchedulerError(schedulerError), "bad"))]),
     ...(fencing === undefined ? [] : [item(1, "Fencing: ", styled(fencing.text, fencing.style))]),
+    ...twoNodeNotes(model).map((note) => item(1, note)),
     ...twoNodeWarnings(model).map((warning) => item(1, styled(warning, "warning"))),
     ...protectionWarnings(view).map((warning) => item(1, styled(warning, "warning"))),
     ...resourcesLeftRunning(view).map((each) =>

@@ -59,6 +59,8 @@ const ticketLeases = dictionary(record<RemainingTicketLeases[string]>({ nonce: t
 
 const memberReport = record<MemberReport>({
   revision: revisionVersion,
+  origin: enumeration(enums.RevisionOrigin, ["cluster", "alone", "merge"]),
+  ancestry: list(revisionVersion),
   versions: list(revisionVersion),
   storageHealth: enumeration(enums.StorageHealth, ["intact", "empty", "damaged"]),
   damage: list(text),

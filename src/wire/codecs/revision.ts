@@ -24,6 +24,8 @@ export const revision = strict(
     comment: text,
     configuration,
     parent: optional(revisionVersion),
+    forkedFrom: optional(revisionVersion),
+    merged: optional(revisionVersion),
     requestId: optional(text),
     revertsParent: optional(flag),
     membership: optional(membershipConfig),

@@ -137,12 +137,14 @@ test("warnings: fencing untested for 180 days, and a move constraint without exp
   assert.match(health(moved({ until: "2026-12-01" })), /^0/);
 });
 
-test("availability mode warns of what it does not guarantee, but only while two_node is on", () => {
+test("a healthy pair in availability mode is OK, unless a merge has left changes out", () => {
   const properties = optionsOf({ ...effectiveValues(CONFIGURATION.properties), "two-node-mode": "availability" });
   const state = clusterState({ configuration: { ...CONFIGURATION, properties } });
-  assert.match(health(state), /^0/);
   const membership = { ...state.membership, quorum: { ...state.membership.quorum, twoNode: true } };
-  assert.match(health({ ...state, membership }), /^1 .*both nodes may hold an address.*crm cluster init qdevice/);
+  assert.match(health({ ...state, membership }), /^0/);
+  const unmerged = optionsOf({ ...effectiveValues(properties), "unmerged-revisions": "2.3" });
+  const merged = clusterState({ configuration: { ...CONFIGURATION, properties: unmerged } });
+  assert.match(health({ ...merged, membership }), /^1 .*not merged \(revision 2\.3\)/);
 });
 
 test("two nodes warn if the loss of one ends quorum", () => {

@@ -321,6 +321,8 @@ const revision: fc.Arbitrary<Revision> = withOptional(
   {
     parent: version,
     requestId: text,
+    forkedFrom: version,
+    merged: version,
     revertsParent: fc.boolean(),
     membership: membershipConfig,
     previousMembership: membershipConfig,
@@ -767,6 +769,8 @@ const report = withOptional(
   {
     revision: version,
     versions: fc.array(version, few),
+    origin: fc.constantFrom("cluster", "alone", "merge"),
+    ancestry: fc.array(version, few),
     storageHealth: fc.constantFrom("intact" as const, "empty" as const, "damaged" as const),
     damage: fc.array(text, few),
     nodeStatus,

@@ -9,15 +9,21 @@ import { getOwn } from "../../model/records.js";
 import type { Configuration, Options, Values } from "../configuration.js";
 import { effectiveValues, isPlain, optionsOf } from "../options/attribute-sets.js";
 import type { Path } from "../path.js";
+import { formatServerStates, parseServerStates, SERVER_STATES, type ServerOverride } from "../server-states.js";
 
 export type MergeResult =
   | { readonly kind: "merged"; readonly configuration: Configuration }
   | { readonly kind: "conflict"; readonly paths: readonly Path[] };
 
 export function threeWayMerge(base: Configuration, ours: Configuration, theirs: Configuration): MergeResult {
-  const paths: Path[] = [];
-  const configuration = mergeValue(base, ours, theirs, [], paths) as Configuration;
-  return paths.length > 0 ? { kind: "conflict", paths } : { kind: "merged", configuration };
+  const { merged, conflicts } = mergeRecords(base, ours, theirs);
+  return conflicts.length > 0 ? { kind: "conflict", paths: conflicts } : { kind: "merged", configuration: merged };
+}
+
+/** Like `threeWayMerge`, but also returns a result if there are conflicts. It has our values at those paths. */
+export function mergeRecords<T extends Configuration>(base: T, ours: T, theirs: T) {
+  const conflicts: Path[] = [];
+  return { merged: mergeValue(base, ours, theirs, [], conflicts) as T, conflicts };
 }
 
 /** Merges one value. Undefined represents an absent value. */
@@ -31,8 +37,18 @@ function mergeValue(base: unknown, ours: unknown, theirs: unknown, path: Path, c
     );
   if (hasUniqueIds(ours) && hasUniqueIds(theirs) && hasUniqueIds(base))
     return mergeList(base, ours, theirs, path, conflicts);
+  if (path.at(-1) === SERVER_STATES) return mergeServerStates([base, ours, theirs], path, conflicts);
   conflicts.push(path);
   return ours;
+}
+
+/** The parameter is one string, but `crm backend` changes one server at a time. */
+function mergeServerStates(sides: readonly unknown[], path: Path, conflicts: Path[]): string | undefined {
+  const [base = {}, ours = {}, theirs = {}] = sides.map((text) =>
+    Object.fromEntries(parseServerStates(typeof text === "string" ? text : "")),
+  );
+  const merged = mergeRecord(base, ours, theirs, path, conflicts) as Readonly<Record<string, ServerOverride>>;
+  return formatServerStates(new Map(Object.entries(merged))) || undefined;
 }
 
 type PlainObject = Readonly<Record<string, unknown>>;

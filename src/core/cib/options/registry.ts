@@ -104,6 +104,13 @@ export const CLUSTER_PROPERTIES = [
     { ignoresRules: true },
   ),
   option(
+    "unmerged-revisions",
+    TEXT,
+    "",
+    "Set by a pair in availability mode: the revisions with changes that one node made alone, and that were left out when the nodes met again. The status warns until you delete this property.",
+    { ignoresRules: true },
+  ),
+  option(
     "symmetric-cluster",
     BOOLEAN,
     "true",

@@ -78,6 +78,49 @@ export function findWriteObstacle(context: StepContext): string | undefined {
   return findCompletionObstacle(context) ?? "an earlier change is still being committed";
 }
 
+/**
+ * Like `findWriteObstacle`, for a change of the resources' configuration or the managed files. A pair in availability
+ * mode accepts those on a single node, and merges them at the next join. `configuration` is the one after the change.
+ */
+export function findChangeObstacle(context: StepContext, configuration?: Configuration): string | undefined {
+  const obstacle = findWriteObstacle(context);
+  const current = context.dc.replication.revision;
+  const { membershipConfig } = context.state;
+  if (!obstacle || current.pending || current.previousMembership || !isWritingAlone(context)) return obstacle;
+  // A notice from the peer can bring a revision that every revision of this view would be older than.
+  if (current.version.epoch > context.dc.view.id.epoch) return obstacle;
+  if (!isAvailabilityMode(current.configuration, membershipConfig)) return obstacle;
+  const keepsProtection =
+    !configuration ||
+    (isAvailabilityMode(configuration, membershipConfig) &&
+      !changesProtection(currentSchedulerInput(context), configuration));
+  return keepsProtection ? undefined : `this change affects the protection of resources, and ${obstacle}`;
+}
+
+/** Whether this node is one of a pair, and the other may be writing revisions too. */
+function isWritingAlone({ dc, state }: StepContext): boolean {
+  const { configuration, forkedFrom } = dc.replication.revision;
+  if (dc.view.members.length > 1 || Object.keys(state.nodeIds).length !== 2) return false;
+  return forkedFrom !== undefined || isAvailabilityMode(configuration, state.membershipConfig);
+}
+
+/**
+ * The version and ancestry of the revision that follows `parent`. Both nodes of a pair may be alone in views of the same
+ * epoch, so the one with the lower id then uses odd numbers, and the other even ones.
+ */
+function nextVersion(context: StepContext, parent: Revision): Pick<Revision, "version" | "parent" | "forkedFrom"> {
+  const { epoch } = context.dc.view.id;
+  const number = Math.max(parent.version.number, context.dc.config.lastProposed) + 1;
+  if (!isWritingAlone(context)) return { version: { epoch, number }, parent: parent.version };
+  const { nodeIds } = context.state;
+  const parity = Number(nodeIds[context.self] === Math.min(...Object.values(nodeIds)));
+  return {
+    version: { epoch, number: number % 2 === parity ? number : number + 1 },
+    parent: parent.version,
+    forkedFrom: parent.forkedFrom ?? parent.version,
+  };
+}
+
 /** Whether the DC is busy with a change that will end without an administrator, so that requests can wait for it. */
 export function isWriting(context: StepContext): boolean {
   const { config, replication } = context.dc;
@@ -212,12 +255,9 @@ export function proposeRevision(
     ...content
   } = draft;
   const secrets = selectSecrets(context, draft);
-  const { version: parent } = context.dc.replication.revision;
-  const revisionNumber = Math.max(parent.number, context.dc.config.lastProposed) + 1;
   const feature = newestFeatureUsed({ ...draft, timing, files }, context.state.settings.features);
   const revision: Revision = {
-    version: { epoch: context.dc.view.id.epoch, number: revisionNumber },
-    parent,
+    ...nextVersion(context, context.dc.replication.revision),
     ...(membershipConfig ? { membership: membershipConfig } : {}),
     ...(previousMembership ? { previousMembership } : {}),
     ...(requestId ? { requestId } : {}),
@@ -229,7 +269,7 @@ export function proposeRevision(
     ...(feature ? { featureLevel: feature.level } : {}),
     time: context.now.wall,
   };
-  setConfigDcState(context, { writing: true, membersWithUncertainWrites: [], lastProposed: revisionNumber });
+  setConfigDcState(context, { writing: true, membersWithUncertainWrites: [], lastProposed: revision.version.number });
   replicate(context, memberNames(context.dc.view), { kind: "write-revision", revision }, buildContinuation(revision));
 }
 
@@ -280,13 +320,11 @@ export function rollBackRevision(
   failed: Revision,
   error: string,
 ): void {
-  const revisionNumber = failed.version.number + 1;
-  const { requestId: _, ...current } = context.dc.replication.revision;
+  const { requestId: _, forkedFrom: _forkedFrom, merged: _merged, ...current } = context.dc.replication.revision;
   const revision: Revision = {
     ...current,
     revertsParent: true,
-    version: { epoch: failed.version.epoch, number: revisionNumber },
-    parent: failed.version,
+    ...nextVersion(context, failed),
     author: "quorated",
     time: context.now.wall,
     comment: traceCause(
@@ -298,7 +336,7 @@ export function rollBackRevision(
       ),
     ),
   };
-  setConfigDcState(context, { lastProposed: revisionNumber });
+  setConfigDcState(context, { lastProposed: revision.version.number });
   const members = memberNames(context.dc.view);
   const buildContinuation: Continuation = {
     kind: "rollback-written",
@@ -348,7 +386,7 @@ export function confirmCurrentRevision(
   client: RequestOrigin,
   message: string,
 ): Refusal | undefined {
-  const obstacle = findWriteObstacle(context);
+  const obstacle = findChangeObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot confirm the current configuration: ${obstacle}` };
   const { version, configuration, membership: membershipConfig, previousMembership } = context.dc.replication.revision;
   if (isFinal(context) && isDurable(context)) {

@@ -36,7 +36,7 @@ import type { Configuration } from "../../cib/configuration.js";
 import { type Credentials, withRotationRequested } from "../../cib/credentials.js";
 import { nodeReferences, sharedDevicesForNode, withoutNode } from "../../cib/editing/node-references.js";
 import { type MembershipConfig, nodeIdsByName } from "../../cib/membership-config.js";
-import { compareVersions, credentialsOf, type Revision } from "../../cib/revision.js";
+import { compareVersions, credentialsOf, originOf, type Revision } from "../../cib/revision.js";
 import { isDown } from "../../cib/status.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
@@ -529,6 +529,8 @@ export function handleRevisionNotice(context: StepContext, revision: Revision): 
 
 function isBoundToView(context: StepContext): boolean {
   const members = memberNames(actingView(context.state.membership));
+  // A newer revision would hide this node's own changes, which the next join must merge.
+  if (originOf(newestRevision(context.state)) === "alone") return true;
   return isQuorate(context.state) || (context.state.dc !== undefined && members.length > 1);
 }
 

@@ -11,7 +11,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
 import type { QueuedRequest, Request } from "../../protocol/client-api.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
-import { findWriteObstacle, isWriting } from "../config/commit.js";
+import { findChangeObstacle, isWriting } from "../config/commit.js";
 import { replyToClient } from "../context/reply.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 import type { StepContext } from "./context.js";
@@ -73,7 +73,7 @@ export function announceCommittedFiles(context: StepContext): void {
   if (isOwed) {
     const { view } = context.dc;
     const members = memberNames(view);
-    if (isWriting(context) || findWriteObstacle(context)) return;
+    if (isWriting(context) || findChangeObstacle(context)) return;
     if (!members.every((node) => hasOnDisk(context, node, revision.version))) return;
     context.send(members, { kind: "files-committed", view: view.id, version: revision.version });
   }

@@ -6,7 +6,7 @@ import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { QueuedRequest, Request, RequestOrigin } from "../../protocol/client-api.js";
 import { standbysFirst } from "../../scheduler/reload-order.js";
-import { findWriteObstacle, proposeRevision } from "../config/commit.js";
+import { findChangeObstacle, proposeRevision } from "../config/commit.js";
 import { replyToClient } from "../context/reply.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
@@ -21,7 +21,7 @@ export function changeFiles(
   { from, id, author }: QueuedRequest,
   request: Extract<Request, { kind: "roll-out-files" | "unregister-files" }>,
 ): Refusal | undefined {
-  const obstacle = findWriteObstacle(context);
+  const obstacle = findChangeObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot change the managed files: ${obstacle}` };
   const { files: before = NO_FILES, configuration, membership, previousMembership } = context.dc.replication.revision;
   const files =

@@ -16,7 +16,7 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
 import { standbysFirst } from "../../scheduler/reload-order.js";
-import { findWriteObstacle, proposeRevision } from "../config/commit.js";
+import { findChangeObstacle, proposeRevision } from "../config/commit.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { appendEntry } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -82,7 +82,7 @@ function advanceMembers(context: StepContext, files: ManagedFiles, rollout: Roll
   const { id } = rollout;
   const progress = rolloutProgress(files, context.state.status, id);
   if (progress?.phase !== "validating" && progress?.phase !== "installing") return undefined;
-  if (findWriteObstacle(context)) {
+  if (findChangeObstacle(context)) {
     measureWait(context, id, "quorum");
     return undefined;
   }
@@ -135,7 +135,7 @@ function withdrawInstructions(context: StepContext): void {
 function proposeEnding(context: StepContext, files: ManagedFiles, rollout: Rollout, ending: Ending): void {
   const { writing, proposalRetryAt } = context.dc.config;
   const { revision } = context.dc.replication;
-  if (writing || revision.previousMembership || proposalRetryAt > context.now.mono || findWriteObstacle(context))
+  if (writing || revision.previousMembership || proposalRetryAt > context.now.mono || findChangeObstacle(context))
     return;
   const result = { id: rollout.id, paths: rollout.files.map(({ path }) => path), ...ending, time: context.now.wall };
   const text = describeRolloutEvent({ ...result, step: result.outcome });

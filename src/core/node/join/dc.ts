@@ -46,6 +46,7 @@ import { initMemberStore } from "../replication/member-stores.js";
 import { setCommittedRevision } from "../replication/revision-store.js";
 import { logMemberDamage } from "../replication/state-recovery.js";
 import type { StepContext } from "./context.js";
+import { advanceMerge, beginMerge, collectForMerge } from "./merge.js";
 import { shouldWaitForNewNodes } from "./new-node-wait.js";
 import { distrustStaleDownStates } from "./stale-down-state.js";
 import { setJoinDcState, setSharedDcState } from "./writer.js";
@@ -60,7 +61,7 @@ export function handleJoinReport(context: StepContext, from: NodeName, report: M
 
 /** Stores a revision that the DC has fetched from a member. */
 export function handleFetchedRevision(context: StepContext, revision: Revision): void {
-  if (findRevision(context.state.revisions, revision.version)) return;
+  if (collectForMerge(context, revision) || findRevision(context.state.revisions, revision.version)) return;
   context.persist({ kind: "revision", revision }, { kind: "fetched", view: context.dc.view.id, revision });
 }
 
@@ -79,6 +80,7 @@ export function advanceJoin(context: StepContext): void {
   const newest = newestReport(reports);
   const holders = chooseReplicaHolders(reports);
   if (!context.dc.join.fetchesSent) fetchMissingData(context, newest, holders);
+  if (advanceMerge(context)) return;
 
   const { statusReplicas } = context.dc.join;
   const lacksNewestRevision = compareVersions(newest.report.revision, newestRevision(context.state).version) > 0;
@@ -103,7 +105,7 @@ function fetchMissingData(
   const ownReplica = holders.includes(context.self) ? { [context.self]: context.state.status } : {};
   setJoinDcState(context, { fetchesSent: true, statusReplicas: ownReplica });
   const { revision } = newest.report;
-  if (compareVersions(revision, newestRevision(context.state).version) > 0) {
+  if (!beginMerge(context) && compareVersions(revision, newestRevision(context.state).version) > 0) {
     context.send([newest.node], { kind: "fetch-revision", view: view.id, version: revision });
   }
   if (others.length > 0) context.send(others, { kind: "fetch-status", view: view.id });

@@ -1,11 +1,14 @@
 /** A member's side of the join: reports this node's revisions, status and observations to the DC of a new view. */
 
+import { ancestryOf } from "../../cib/history.js";
 import { incomingMigrations } from "../../cib/migrations.js";
+import { originOf } from "../../cib/revision.js";
 import { NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
 import { revokedGrants } from "../../cib/tickets.js";
 import type { View } from "../../membership/view.js";
 import { pick } from "../../model/records.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
+import { dropEndedLifetimes } from "../availability/lifetimes.js";
 import { newestRevision } from "../context/queries.js";
 import { highestCallId, ownOperations } from "../executor/operations.js";
 import { confirmedFencings } from "../fencer/agent-runs.js";
@@ -21,8 +24,11 @@ import type { StepContext } from "./context.js";
 export function reportToDc(context: StepContext, view: View): void {
   const nodeStatus = ownStatus(context, view);
   setOwnStatus(context, nodeStatus);
+  const revision = newestRevision(context.state);
   const report: MemberReport = {
-    revision: newestRevision(context.state).version,
+    revision: revision.version,
+    origin: originOf(revision),
+    ancestry: ancestryOf(context.state.revisions, revision),
     versions: versionsOnDisk(context.state),
     storageHealth: context.state.replication.storageHealth,
     damage: context.state.replication.storageDamage,
@@ -51,6 +57,6 @@ function ownStatus(context: StepContext, view: View): NodeStatus {
     attributes: previousStatus.attributes,
     ...pick(previousStatus, "conditions"),
     ...(previousStatus.requestIds && { requestIds: previousStatus.requestIds }),
-    operations: dropExpiredAddresses(context, ownOperations(context)),
+    operations: dropEndedLifetimes(context, dropExpiredAddresses(context, ownOperations(context))),
   };
 }

@@ -1,5 +1,6 @@
 /** State of the join, in which the DC of a new view brings all members to the same revision and status. */
 
+import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import type { ClusterStatus } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
 
@@ -8,6 +9,23 @@ export interface JoinDcSlice {
   readonly statusReplicas: Readonly<Record<NodeName, ClusterStatus>>;
   /** True once the DC has requested the revision and the status replicas that it lacks. */
   readonly fetchesSent: boolean;
+  /** Present if the members' revisions must be merged (merge.ts). */
+  readonly merge?:
+    | { readonly kind: "fetching"; readonly plan: MergePlan; readonly fetched: readonly Revision[] }
+    | { readonly kind: "writing"; readonly version: RevisionVersion };
+}
+
+export interface MergePlan {
+  readonly newer: Head;
+  readonly older: Head;
+  /** The newest common ancestor. Undefined if neither node has it. */
+  readonly base: Head | undefined;
+}
+
+/** A revision, and a member that has it. */
+export interface Head {
+  readonly node: NodeName;
+  readonly version: RevisionVersion;
 }
 
 export const INITIAL_JOIN_DC_STATE: JoinDcSlice = { statusReplicas: {}, fetchesSent: false };

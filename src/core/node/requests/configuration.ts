@@ -10,7 +10,7 @@ import { limitIssues } from "../../cib/validation/limits.js";
 import { sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { QueuedRequest, Request } from "../../protocol/client-api.js";
-import { confirmCurrentRevision, findWriteObstacle, proposeChange, validateRevision } from "../config/commit.js";
+import { confirmCurrentRevision, findChangeObstacle, proposeChange, validateRevision } from "../config/commit.js";
 import { targetToken, witnessTimingError } from "../config/timing.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { panicConfigError } from "../fencer/fence-reaction.js";
@@ -82,7 +82,7 @@ function writeConfiguration(
   secrets = context.dc.replication.revision.secrets,
   files = filesAfterChange(context.dc.replication.revision, configuration),
 ): Refusal | undefined {
-  const obstacle = findWriteObstacle(context);
+  const obstacle = findChangeObstacle(context, configuration);
   if (obstacle) return { code: "no-quorum", message: `cannot change the configuration: ${obstacle}` };
   const nodeCount = Object.keys(context.state.nodeIds).length;
   const [limitIssue] = limitIssues(withSecretValues({ configuration, ...(secrets && { secrets }) }), nodeCount);

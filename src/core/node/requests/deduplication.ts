@@ -4,8 +4,8 @@
  * A request ID is stored in the same record as its change (the revision, or the status), so that a view change keeps
  * both or neither.
  */
-import { findRevision, NO_REVISION, revisionChain } from "../../cib/history.js";
-import { compareVersions, formatVersion, isSameVersion, type Revision } from "../../cib/revision.js";
+import { ancestryOf, findRevision, NO_REVISION, revisionChain } from "../../cib/history.js";
+import { compareVersions, formatVersion, includesVersion, isSameVersion, type Revision } from "../../cib/revision.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Refusal } from "../../model/refusal.js";
@@ -25,12 +25,21 @@ export function findEarlierAttempt(context: StepContext, request: Request): "non
     const status = request.kind === "set-status-attributes" ? clusterStatus.nodes[request.node] : clusterStatus;
     return status?.requestIds?.includes(id) ? "applied" : "none";
   }
-  const chain = revisionChain(context.state.revisions, context.dc.replication.revision);
-  const index = chain.findIndex(({ requestId }) => requestId === id);
-  const found = chain[index];
-  if (found) return revisionOutcome(found, chain.slice(0, index));
-  const firstMissing = chain.at(-1)?.parent ?? NO_REVISION.version;
-  if (compareVersions(firstMissing, retrySince) <= 0) return "none";
+  const { revisions } = context.state;
+  const { revision: current } = context.dc.replication;
+  const ancestry = ancestryOf(revisions, current);
+  const ancestors = [current, ...revisions].filter(({ version }) => includesVersion(ancestry, version));
+  const found = ancestors.findLast(({ requestId }) => requestId === id);
+  if (found) {
+    const chain = revisionChain(revisions, current);
+    // The other side of a merge has no membership change in progress, but may have a rollback.
+    const later = chain.includes(found)
+      ? chain.slice(0, chain.indexOf(found))
+      : ancestors.filter(({ parent }) => parent && isSameVersion(parent, found.version));
+    return revisionOutcome(found, later);
+  }
+  const newestMissing = ancestry.find((version) => !findRevision(ancestors, version)) ?? NO_REVISION.version;
+  if (compareVersions(newestMissing, retrySince) <= 0) return "none";
   return {
     code: "outcome-unknown",
     message: "the DC's revision history is too short to tell whether an earlier attempt was applied",

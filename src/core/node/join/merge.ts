@@ -1,0 +1,138 @@
+/**
+ * The part of the join that merges the revisions of a pair whose nodes have written without each other
+ * (cib/revision-merge.ts). The DC stores the result as the newest revision, and the join then distributes it.
+ *
+ * Never: the DC stores a revision of the other side before the merge, which would hide its own from the next join.
+ */
+import { primitivesOf, type Values } from "../../cib/configuration.js";
+import { findRevision, isEmptyVersion } from "../../cib/history.js";
+import { changeUnconditionalSets } from "../../cib/options/changes.js";
+import { clusterProperty } from "../../cib/options/registry.js";
+import { formatPath } from "../../cib/path.js";
+import {
+  compareVersions,
+  formatVersion,
+  includesVersion,
+  isSameVersion,
+  type Revision,
+  type RevisionVersion,
+} from "../../cib/revision.js";
+import { mergeRevisions } from "../../cib/revision-merge.js";
+import { type NodeName, sortedKeys } from "../../model/names.js";
+import { cause, traceCause } from "../../model/trace.js";
+import type { MemberReport } from "../../protocol/peer-messages.js";
+import { journalRevision } from "../journal/replication.js";
+import type { StepContext } from "./context.js";
+import { findServingSide, mergeCheck } from "./serving-side.js";
+import type { Head, MergePlan } from "./state.js";
+import { setJoinDcState } from "./writer.js";
+
+/** Each trial runs the scheduler on the main thread, so there are fewer in a large configuration. */
+const MAX_TRIALS = 32;
+const MAX_SCHEDULED_PRIMITIVES = 400;
+const MAX_LISTED_PATHS = 20;
+
+/** Starts a merge, and requests the revisions that it needs. Returns false if the newest revision needs none. */
+export function beginMerge(context: StepContext): boolean {
+  const { reports, view } = context.dc;
+  const plan = planMerge(reports);
+  if (!plan) return false;
+  const fetch = (version: RevisionVersion, node: NodeName) => {
+    if (!findRevision(context.state.revisions, version))
+      context.send([node], { kind: "fetch-revision", view: view.id, version });
+  };
+  for (const { version, node } of [plan.newer, plan.older, ...(plan.base ? [plan.base] : [])]) fetch(version, node);
+  setJoinDcState(context, { merge: { kind: "fetching", plan, fetched: [] } });
+  return true;
+}
+
+function planMerge(reports: Readonly<Record<NodeName, MemberReport>>): MergePlan | undefined {
+  const [newer, ...others] = sortedKeys(reports)
+    .flatMap((node) => (reports[node] ? { node, ...reports[node] } : []))
+    .filter(({ revision }) => !isEmptyVersion(revision))
+    .sort((a, b) => compareVersions(b.revision, a.revision));
+  if (!newer) return undefined;
+  const isMissed = ({ revision, origin }: MemberReport) =>
+    origin !== "cluster" && !includesVersion(newer.ancestry, revision);
+  // Changes that one node made alone are checked even if the other made none, because the other may be serving.
+  const older =
+    others.find(isMissed) ??
+    others.find(({ revision }) => newer.origin === "alone" && !isSameVersion(revision, newer.revision));
+  if (!older) return undefined;
+  const common = newer.ancestry.find((version) => includesVersion(older.ancestry, version));
+  const holder =
+    common && [older, newer].find(({ revision, versions }) => includesVersion([revision, ...versions], common))?.node;
+  return {
+    newer: { node: newer.node, version: newer.revision },
+    older: { node: older.node, version: older.revision },
+    base: common && holder !== undefined ? { node: holder, version: common } : undefined,
+  };
+}
+
+/** Keeps a fetched revision in memory if the merge is waiting for it, and then returns true. */
+export function collectForMerge(context: StepContext, revision: Revision): boolean {
+  const { merge } = context.dc.join;
+  if (merge?.kind !== "fetching") return false;
+  setJoinDcState(context, { merge: { ...merge, fetched: [...merge.fetched, revision] } });
+  return true;
+}
+
+/** Writes the merged revision once its inputs have arrived. Returns true while the join must wait for it. */
+export function advanceMerge(context: StepContext): boolean {
+  const { merge } = context.dc.join;
+  if (!merge) return false;
+  if (merge.kind === "writing") return !findRevision(context.state.revisions, merge.version);
+  const { plan, fetched } = merge;
+  const find = (head: Head | undefined) => head && findRevision([...context.state.revisions, ...fetched], head.version);
+  const [newer, older, base] = [plan.newer, plan.older, plan.base].map(find);
+  if (!newer || !older || (plan.base && !base)) return true;
+  const revision = buildMerge(context, [plan.newer.node, newer], [plan.older.node, older], base);
+  setJoinDcState(context, { merge: { kind: "writing", version: revision.version } });
+  context.persist({ kind: "revision", revision }, { kind: "fetched", view: context.dc.view.id, revision });
+  journalRevision(context, revision);
+  return true;
+}
+
+type Side = readonly [NodeName, Revision];
+
+function buildMerge(context: StepContext, newer: Side, older: Side, base: Revision | undefined): Revision {
+  const serving = findServingSide(context, [newer, older]);
+  const [[, preferred], [otherNode, other]] = serving === older[0] ? [older, newer] : [newer, older];
+  const size = [preferred, other].flatMap(({ configuration }) => configuration.resources.flatMap(primitivesOf)).length;
+  const { content, omitted } = mergeRevisions({
+    base,
+    preferred,
+    other,
+    isAcceptable: mergeCheck(context, preferred, other, serving),
+    maxTrials: Math.min(MAX_TRIALS, MAX_SCHEDULED_PRIMITIVES / size),
+  });
+  // Both sides may have unread reports, and each may have dismissed the report that they shared.
+  const paths = [...new Set(omitted.map(formatPath))].filter((path) => path !== "properties.unmerged-revisions");
+  const reportsIn = (revision: Pick<Revision, "configuration"> | undefined) =>
+    ((revision && clusterProperty(revision.configuration, "unmerged-revisions")) ?? "").split(" ").filter(Boolean);
+  const unread = [
+    ...reportsIn(content),
+    ...reportsIn(other).filter((version) => !reportsIn(base).includes(version)),
+    ...(paths.length > 0 ? [formatVersion(other.version)] : []),
+  ];
+  const set: Values = unread.length > 0 ? { "unmerged-revisions": [...new Set(unread)].join(" ") } : {};
+  const properties = changeUnconditionalSets(content.configuration.properties, { set, remove: [] });
+
+  const [parent, merged] = [newer[1].version, older[1].version];
+  const versions = [formatVersion(parent), formatVersion(merged)];
+  const rest = paths.length > MAX_LISTED_PATHS ? ` and ${paths.length - MAX_LISTED_PATHS} more` : "";
+  const omissions = `, without these changes of ${formatVersion(other.version)} (${otherNode}): ${paths.slice(0, MAX_LISTED_PATHS).join(", ")}${rest}`;
+  const text = `merge ${versions.join(" and ")}${paths.length > 0 ? omissions : ""}`;
+  const comment = traceCause(context, cause("merge", [...versions, paths], text));
+  if (paths.length > 0) context.trace("warn", "config.unmerged", { node: otherNode, paths }, text);
+  return {
+    ...content,
+    configuration: { ...content.configuration, properties },
+    version: { epoch: context.dc.view.id.epoch, number: Math.max(parent.number, merged.number) + 1 },
+    parent,
+    merged,
+    author: "quorated",
+    time: context.now.wall,
+    comment,
+  };
+}
