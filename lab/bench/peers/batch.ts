@@ -41,7 +41,7 @@ const { directory, contender, scenarios, soakMs, deadlineMs }: BatchSettings = J
 
 function makeStack(settings: StackSettings): Stack {
   if (contender.stack === "quorate") return new Quorate(settings, contender);
-  return contender.stack === "keepalived" ? new Keepalived(settings, contender.advertSeconds) : new Pacemaker(settings);
+  return contender.stack === "keepalived" ? new Keepalived(settings, contender) : new Pacemaker(settings);
 }
 
 async function prepare(): Promise<Testbed> {

@@ -1,7 +1,7 @@
 /** The contenders of the comparison. A contender is a stack with its settings. Plain data. */
 import type { Millis } from "../../../src/core/model/duration.js";
 
-export type Contender = { readonly name: string } & (
+export type Contender = { readonly name: string; readonly isPair?: true } & (
   | { readonly stack: "quorate"; readonly timing: string; readonly hasManyAddresses?: true }
   | { readonly stack: "keepalived"; readonly advertSeconds: number }
   | { readonly stack: "pacemaker" }
@@ -14,6 +14,8 @@ export const PACEMAKER: Contender = { name: "Pacemaker", stack: "pacemaker" };
 export const KEEPALIVED: Contender = { name: "keepalived", stack: "keepalived", advertSeconds: 1 };
 export const KEEPALIVED_TUNED: Contender = { ...KEEPALIVED, name: "keepalived, 0.1 s adverts", advertSeconds: 0.1 };
 export const KEEPALIVED_LIMIT: Contender = { ...KEEPALIVED, name: "keepalived, 0.01 s adverts", advertSeconds: 0.01 };
+export const QUORATE_PAIR: Contender = { ...QUORATE, name: "Quorate, two nodes", isPair: true };
+export const KEEPALIVED_PAIR: Contender = { ...KEEPALIVED, name: "keepalived, two nodes", isPair: true };
 
 export function quorateWithToken(tokenMs: Millis): Contender {
   return { name: `Quorate, ${tokenMs} ms token`, stack: "quorate", timing: `${tokenMs}ms` };

@@ -13,6 +13,7 @@ import { monotonicMs } from "../../common/monotonic.js";
 import { holdsAddress } from "../../measure/address-watch.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { SITE_ADDRESS } from "../../services/site.js";
+import type { Contender } from "./contenders.js";
 import { MACHINE_NAMES, type Stack, type StackSettings } from "./stack.js";
 
 const TIMEOUT_MS = 40_000;
@@ -25,10 +26,10 @@ export class Keepalived implements Stack {
 
   constructor(
     private readonly settings: StackSettings,
-    advertSeconds: number,
+    { advertSeconds, isPair }: Extract<Contender, { stack: "keepalived" }>,
   ) {
     this.checkPeriodMs = advertSeconds < 1 ? 1000 : 2000;
-    this.machines = MACHINE_NAMES.map((name) => settings.lab.addMachine(name, "node"));
+    this.machines = MACHINE_NAMES.slice(0, isPair ? 2 : undefined).map((name) => settings.lab.addMachine(name, "node"));
     for (const [index, machine] of this.machines.entries()) {
       writeFileSync(configFile(machine), keepalivedConf(advertSeconds, index));
       machine.boot = () => this.startMissingDaemons(machine);
@@ -53,6 +54,10 @@ export class Keepalived implements Stack {
   /** keepalived cannot move to a given node: the one with the next priority takes over. */
   async move(from: Machine): Promise<void> {
     from.signalByPidFile("/run/keepalived.pid", "SIGTERM");
+  }
+
+  killDaemon(machine: Machine): void {
+    machine.signalByName("keepalived", "SIGKILL");
   }
 
   private async startMissingDaemons(machine: Machine): Promise<void> {

@@ -20,16 +20,25 @@ import {
   type Contender,
   KEEPALIVED,
   KEEPALIVED_LIMIT,
+  KEEPALIVED_PAIR,
   KEEPALIVED_TUNED,
   PACEMAKER,
   QUORATE,
   QUORATE_FAST,
   QUORATE_MANY,
+  QUORATE_PAIR,
   quorateWithToken,
 } from "./contenders.js";
 import { parseOptions } from "./options.js";
-import type { Outcome, ScenarioName } from "./outcome.js";
-import { formatComparison, formatOverview, formatTokenSearch, isStable, replaceSection } from "./report.js";
+import { type Outcome, PAIR_FAULTS, type PairFault, type ScenarioName } from "./outcome.js";
+import {
+  formatComparison,
+  formatOverview,
+  formatPairComparison,
+  formatTokenSearch,
+  isStable,
+  replaceSection,
+} from "./report.js";
 
 const BATCH_PROGRAM = fileURLToPath(new URL("./batch.js", import.meta.url));
 /** No run starts after this time, so that the benchmark ends within 12 minutes. */
@@ -119,6 +128,20 @@ function publish(file: string, section: string, text: string): void {
   if (options.publish) writeFileSync(path, replaceSection(readFileSync(path, "utf8"), section, text));
 }
 
+/** Returns the tables, and the section of benchmarks/README.md that shows them. */
+async function measure(): Promise<{ section: string; tables: string }> {
+  if (options.tokens) {
+    await searchToken(options.tokens);
+    return { section: "tokens", tables: formatTokenSearch(outcomes, options.soakSeconds) };
+  }
+  if (options.pair) {
+    await runStage([QUORATE_PAIR, KEEPALIVED_PAIR], repeat(Object.keys(PAIR_FAULTS) as PairFault[]));
+    return { section: "pair", tables: formatPairComparison(outcomes) };
+  }
+  await compare();
+  return { section: "comparison", tables: formatComparison(outcomes) };
+}
+
 async function main(): Promise<number> {
   const rootRequired = process.getuid?.() === 0 ? undefined : "Pacemaker and keepalived need root";
   const reason = rootRequired ?? labToolsMissing() ?? whyLabUnavailable();
@@ -129,11 +152,10 @@ async function main(): Promise<number> {
   const origin =
     `Measured on ${new Date().toISOString().slice(0, 10)} with ${availableParallelism()} cores and Node.js ` +
     `${process.version}. The load average before the run was ${loadavg()[0]?.toFixed(1)}.`;
-  await (options.tokens ? searchToken(options.tokens) : compare());
-  const tables = options.tokens ? formatTokenSearch(outcomes, options.soakSeconds) : formatComparison(outcomes);
+  const { section, tables } = await measure();
   console.log(`\n${origin}\n\n${tables}\n\nFinished after ${Math.round((monotonicMs() - beganMs) / 1000)} s.`);
-  publish("benchmarks/README.md", options.tokens ? "tokens" : "comparison", `${origin}\n\n${tables}`);
-  if (!options.tokens) publish("README.md", "overview", formatOverview(outcomes));
+  publish("benchmarks/README.md", section, `${origin}\n\n${tables}`);
+  if (section === "comparison") publish("README.md", "overview", formatOverview(outcomes));
   return outcomes.some(({ error }) => error !== undefined) ? 1 : 0;
 }
 

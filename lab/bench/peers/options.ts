@@ -1,4 +1,5 @@
 /** Parses the command line of the peers benchmark. */
+import { Option } from "commander";
 import { createCommand, parsePositiveInteger } from "../../common/command-line.js";
 
 export interface PeersOptions {
@@ -7,6 +8,8 @@ export interface PeersOptions {
   readonly only?: RegExp;
   /** In ms. If given, the benchmark looks for the shortest stable token instead of comparing the stacks. */
   readonly tokens?: readonly number[];
+  /** Compares two nodes of Quorate and of keepalived instead. */
+  readonly pair?: true;
   readonly soakSeconds: number;
   readonly publish?: true;
 }
@@ -16,6 +19,7 @@ export function parseOptions(args: readonly string[]): PeersOptions {
   return createCommand("npm run bench -- peers", "Compare Quorate, Pacemaker and keepalived, in at most 12 minutes.")
     .option("--runs <count>", "runs per scenario and contender", parsePositiveInteger, 5)
     .option("--only <pattern>", "run only the contenders whose names match", (text) => new RegExp(text, "i"))
+    .addOption(new Option("--pair", "instead, compare two nodes with keepalived in eight faults").conflicts("tokens"))
     .option("--tokens <ms,...>", "instead, find the shortest of these tokens that is stable, and its outage", (text) =>
       text.split(",").map((each) => parsePositiveInteger(each)),
     )

@@ -1,6 +1,19 @@
 /** The result of one run of a scenario. Plain data, because the lab process passes it to the report as JSON. */
 
-export type ScenarioName = "power-cut" | "proxy-crash" | "planned-move" | "idle" | "soak";
+/** The faults of the comparison of pairs, with their titles. */
+export const PAIR_FAULTS = {
+  "power-cut": "Power cut of the holder",
+  "pulled-cable": "The holder's cable is pulled",
+  split: "Split, and its end",
+  "one-way-loss": "One-way loss in each direction, and its end",
+  "daemon-crash": "The holder's daemon is killed",
+  "proxy-crash": "HAProxy is killed on the holder",
+  "both-reboot": "Both nodes reboot",
+  "one-returns": "Both lose power, and only the standby returns",
+} as const;
+
+export type PairFault = keyof typeof PAIR_FAULTS;
+export type ScenarioName = PairFault | "planned-move" | "idle" | "soak";
 
 /** Each scenario reports a subset. */
 export interface Metrics {

@@ -7,6 +7,8 @@ import type { Contender } from "./contenders.js";
 import type { Stack, StackSettings } from "./stack.js";
 
 const TIMEOUT_MS = 40_000;
+/** A killed daemon is not restarted during a run, because keepalived is not either. */
+const PAIR = { size: 2, twoNode: true, restartMs: 3_600_000 };
 
 /** The lab's subnet is too small for these, so they are in 198.18.8.0/23. They sort the same as text and as numbers. */
 const MANY_ADDRESSES = [8, 9].flatMap((subnet) =>
@@ -35,7 +37,10 @@ export class Quorate implements Stack {
 
   async start(): Promise<void> {
     const { lab, client, haproxyFile } = this.settings;
-    this.cluster = await Cluster.start(lab);
+    this.cluster = await Cluster.start(lab, this.contender.isPair ? PAIR : {});
+    // A pair pings its gateway, and most networks have one.
+    const route = ["ip", "route", "replace", "default", "via", client.address];
+    if (this.contender.isPair) await Promise.all(this.machines.map((machine) => runAtEveryBoot(machine, route)));
     if (this.contender.hasManyAddresses) await Promise.all([client, ...this.machines].map(joinLargeSubnet));
     await this.cluster.waitUntilSettled(TIMEOUT_MS);
     const options = ["--proxy", "haproxy", "--config", haproxyFile, "--timing", this.contender.timing, "--yes"];
@@ -58,6 +63,10 @@ export class Quorate implements Stack {
     await this.startedCluster.crm("resource", "move", "lb-vip", to.name);
   }
 
+  killDaemon(machine: Machine): void {
+    this.startedCluster.node(machine.name).signalDaemon("SIGKILL");
+  }
+
   async viewEpoch(): Promise<number> {
     const { state } = await this.startedCluster.waitFor("a DC in a quorate partition", () => true, TIMEOUT_MS);
     return state.view?.id.epoch ?? 0;
@@ -76,8 +85,12 @@ function runsProxy(machine: Machine): boolean {
 /** Gives the machine an address in the subnet of MANY_ADDRESSES, now and at every boot. */
 async function joinLargeSubnet(machine: Machine): Promise<void> {
   const address = `${machine.address.replace("198.18.0.", "198.18.8.")}/23`;
-  const addAddress = () => machine.runOrFail(["ip", "address", "add", address, "dev", "eth0"]);
+  await runAtEveryBoot(machine, ["ip", "address", "add", address, "dev", "eth0"]);
+}
+
+/** Also runs the command now. */
+async function runAtEveryBoot(machine: Machine, argv: readonly string[]): Promise<void> {
   const { boot } = machine;
-  machine.boot = () => addAddress().then(boot);
-  await addAddress();
+  machine.boot = () => machine.runOrFail(argv).then(boot);
+  await machine.runOrFail(argv);
 }

@@ -4,13 +4,15 @@ import {
   type Contender,
   KEEPALIVED,
   KEEPALIVED_LIMIT,
+  KEEPALIVED_PAIR,
   KEEPALIVED_TUNED,
   PACEMAKER,
   QUORATE,
   QUORATE_FAST,
   QUORATE_MANY,
+  QUORATE_PAIR,
 } from "./contenders.js";
-import type { Metrics, Outcome, ScenarioName } from "./outcome.js";
+import { type Metrics, type Outcome, PAIR_FAULTS, type PairFault, type ScenarioName } from "./outcome.js";
 
 type Outcomes = readonly Outcome[];
 type Figure = readonly [Pick<Contender, "name">, ScenarioName, keyof Metrics];
@@ -107,6 +109,19 @@ export function formatOverview(outcomes: Outcomes): string {
       ],
     ],
   );
+}
+
+/** A gap in which no request fails is no outage, so the goal is then met whichever gap is longer. */
+export function formatPairComparison(outcomes: Outcomes): string {
+  const rows = (Object.keys(PAIR_FAULTS) as PairFault[]).map((fault) => {
+    const both = (metric: keyof Metrics) =>
+      [QUORATE_PAIR, KEEPALIVED_PAIR].map((each) => summarizeFigure(outcomes, [each, fault, metric]));
+    const [[ours, theirs], failed] = [both("outageMs"), both("failedRequests")];
+    const result = ours && theirs ? verdict(ours.median <= theirs.median || failed[0]?.max === 0) : "not measured";
+    return [PAIR_FAULTS[fault], ...[ours, theirs, ...failed].map(formatRange), result];
+  });
+  const header = ["Quorate's outage, ms", "keepalived's, ms", "Quorate's failed requests", "keepalived's"];
+  return [formatTable(["Fault", ...header, "Never longer"], rows), ...formatErrors(outcomes)].join("\n\n");
 }
 
 export function formatTokenSearch(outcomes: Outcomes, soakSeconds: number): string {

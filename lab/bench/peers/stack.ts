@@ -1,6 +1,6 @@
 /**
  * A stack is the software under comparison: Quorate, Pacemaker with corosync, or keepalived. Its job is to keep a
- * floating address on one of three machines, each running HAProxy in front of the same two web servers.
+ * floating address on one of two or three machines, each running HAProxy in front of the same two web servers.
  *
  * The benchmark measures a stack from outside, through its answers to ARP and a client's requests.
  */
@@ -24,6 +24,8 @@ export interface Stack {
   settle(): Promise<void>;
   /** Starts moving the address. Stacks that cannot choose a target ignore `to`. */
   move(from: Machine, to: Machine): Promise<void>;
+  /** Kills the stack's daemon, which stays dead until the machine boots. HAProxy keeps running. */
+  killDaemon?(machine: Machine): void;
   /** Returns a number that grows with every change of the membership. */
   viewEpoch?(): Promise<number>;
 }

@@ -34,7 +34,7 @@ export class Testbed {
   private idleHolder: Machine | undefined;
 
   private constructor(
-    lab: Lab,
+    readonly lab: Lab,
     readonly stack: Stack,
     readonly client: Machine,
     requestsPerSecond: number,
@@ -71,6 +71,7 @@ export class Testbed {
   /** Undoes the last fault, flushes the client's ARP cache, and waits until the service is up. */
   async restore(): Promise<void> {
     if (this.isRestored) return;
+    await this.lab.network.heal();
     await Promise.all(this.stack.machines.map((machine) => machine.powerOn()));
     await this.stack.settle();
     await this.client.runOrFail(["ip", "neigh", "flush", "dev", "eth0"]);

@@ -1,8 +1,19 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Contender, KEEPALIVED_TUNED, QUORATE_FAST } from "../../../../../lab/bench/peers/contenders.js";
+import {
+  type Contender,
+  KEEPALIVED_PAIR,
+  KEEPALIVED_TUNED,
+  QUORATE_FAST,
+  QUORATE_PAIR,
+} from "../../../../../lab/bench/peers/contenders.js";
 import type { Metrics, Outcome } from "../../../../../lab/bench/peers/outcome.js";
-import { formatComparison, isStable, replaceSection } from "../../../../../lab/bench/peers/report.js";
+import {
+  formatComparison,
+  formatPairComparison,
+  isStable,
+  replaceSection,
+} from "../../../../../lab/bench/peers/report.js";
 
 function powerCuts({ name }: Contender, ...runs: readonly Metrics[]): Outcome[] {
   return runs.map((metrics) => ({ contender: name, scenario: "power-cut", metrics }));
@@ -26,6 +37,15 @@ test("one conflict of Quorate's misses the goal, and a failed run is reported", 
   ]);
   assert.match(report, /between 3 faults, ms \| 1 \| 0 \| \*\*missed\*\* \|/);
   assert.match(report, /A run failed.*Pacemaker; idle.*no DC/);
+});
+
+test("a pair misses its goal with a longer outage, unless no request failed", () => {
+  const theirs = powerCuts(KEEPALIVED_PAIR, { outageMs: 100, failedRequests: 20 });
+  const result = (ours: Metrics) =>
+    /^\| Power cut .* (\S+) \|$/m.exec(formatPairComparison([...powerCuts(QUORATE_PAIR, ours), ...theirs]))?.[1];
+  assert.equal(result({ outageMs: 90, failedRequests: 18 }), "met");
+  assert.equal(result({ outageMs: 110, failedRequests: 22 }), "**missed**");
+  assert.equal(result({ outageMs: 110, failedRequests: 0 }), "met");
 });
 
 test("a token is unstable if the membership changed, even if no client noticed", () => {
