@@ -193,7 +193,7 @@ await inVmLab(import.meta.url, () => {
     const setUp = `setup load-balancer --vip ${ADDRESS} --vip ${GATEWAY} --proxy lvs`;
     const { stdout } = await cluster.admin.run(`crm --yes ${setUp} 2>&1`);
     assert.match(stdout, /lb1: ok/);
-    assert.match(stdout, /lb3: FAILED: this kernel has no IPVS/);
+    assert.match(stdout, /lb3: FAILED: .* uses NAT, but this node does not forward packets/);
     await cluster.admin.sh(`crm --force ${setUp}`);
     await waitForAnswers("web1");
 
