@@ -13,6 +13,10 @@ export interface ServerStatistics {
   readonly check: string;
   /** Includes queued requests. */
   readonly sessions: number;
+  /** The time since the server last went up or down, in steps of a second. */
+  readonly unchangedMs: number;
+  /** The duration of the last health check. */
+  readonly checkMs: number;
 }
 
 /** A server in the reply to `show servers state`. */
@@ -30,11 +34,12 @@ const CHECK_ENABLED = 0x04;
 
 export function parseStatistics(reply: string): ServerStatistics[] {
   return reply.split("\n").flatMap((line) => {
-    const fields = line.split(",", 37);
+    const fields = line.split(",", 39);
     if (fields[32] !== TYPE_SERVER) return [];
     const [backend = "", server = "", queued, , current] = fields;
     const [status = ""] = (fields[17] ?? "").split(" ");
-    return { backend, server, status, check: fields[36] ?? "", sessions: Number(queued) + Number(current) };
+    const times = { unchangedMs: 1000 * Number(fields[23]) || 0, checkMs: Number(fields[38]) || 0 };
+    return { backend, server, status, check: fields[36] ?? "", sessions: Number(queued) + Number(current), ...times };
   });
 }
 

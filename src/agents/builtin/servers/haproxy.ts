@@ -1,9 +1,11 @@
 /** Checks HAProxy through its stats socket, and reports its servers. lib/haproxy-servers.sh applies `server_states`. */
 import { existsSync } from "node:fs";
+import { serverChangeAttribute } from "../../../core/cib/backend-attributes.js";
 import { parseServerStates } from "../../../core/cib/server-states.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { AgentCall } from "../agent.js";
 import { readOrEmpty } from "./configuration.js";
+import { ServerOutageWatch } from "./haproxy-outages.js";
 import {
   countSessions,
   countTraffic,
@@ -28,6 +30,7 @@ const MASTER_WAIT_MS: Millis = 500;
 
 export class Haproxy implements ServerKind {
   readonly traffic = new TrafficLog();
+  private readonly outages = new ServerOutageWatch();
   private configured = { configuration: "", socket: "" };
   /** The overrides and the servers' settings at the time when the script last found that they agree. */
   private enforced = "";
@@ -52,7 +55,7 @@ export class Haproxy implements ServerKind {
     if (call.action === "monitor") {
       const table = await this.enforceStates(inspection);
       const current = table.hasChanged && servers ? await readServers(call, socket) : servers;
-      await publish(inspection, typeof current === "object" ? current : [], table.servers);
+      await publish(inspection, this.outages, typeof current === "object" ? current : [], table.servers);
     }
     const hasServed = async () => {
       const reply = socket ? (servers ?? (await readServers(call, socket))) : [];
@@ -64,7 +67,8 @@ export class Haproxy implements ServerKind {
   async report(inspection: Inspection): Promise<void> {
     const socket = this.statsSocket(inspection);
     const servers = socket ? await readServers(inspection.call, socket) : [];
-    if (typeof servers === "object") await publish(inspection, servers, await readServerTable(inspection.call));
+    if (typeof servers === "object")
+      await publish(inspection, this.outages, servers, await readServerTable(inspection.call));
   }
 
   /** Empty if there is no usable one. */
@@ -158,10 +162,12 @@ async function readServerTable(call: AgentCall): Promise<HaproxyServer[] | undef
 
 /** If a worker does not answer, the sessions are left out rather than underestimated. */
 async function publish(
-  { call, settings, oldWorkers }: Inspection,
+  { call, settings, configuration, oldWorkers }: Inspection,
+  outages: ServerOutageWatch,
   servers: readonly ServerStatistics[],
   table: readonly HaproxyServer[] = [],
 ): Promise<void> {
+  const change = outages.observe(servers, configuration, Date.now());
   const overrides = parseServerStates(storedStates(call, settings));
   const request = ["@1", ...oldWorkers.map((pid) => `@!${pid}`)]
     .map((worker) => `${worker} ${SHOW_SERVERS}`)
@@ -171,5 +177,6 @@ async function publish(
   call.publishAttributes({
     ...countAttributes(resourceOf(call), servers, isUp),
     ...stateAttributes(resourceOf(call), table, countSessions(overrides, statistics)),
+    ...(change && serverChangeAttribute(resourceOf(call), change)),
   });
 }

@@ -1,7 +1,13 @@
 /** Begins and ends the periods in which this node provides each service, from its own operations and leases. */
 
 import { ADDRESS_AGENTS, releasesResource } from "../../cib/address-agents.js";
-import { type Backend, backendsIn, hasNoServerUp } from "../../cib/backend-attributes.js";
+import {
+  type Backend,
+  backendsIn,
+  type EstimatedTime,
+  hasNoServerUp,
+  newServerChange,
+} from "../../cib/backend-attributes.js";
 import { constraintReferences } from "../../cib/editing/references.js";
 import { isFailedOperation, withoutDegraded } from "../../cib/operation-result.js";
 import { idleStatus, isLastFailureKey, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
@@ -26,7 +32,7 @@ const SHOWS_STATE = [...STARTS, "stop", "migrate_to", "promote", "demote", "moni
 
 /** `unknown`: the resource's history has been cleaned up, or it has not been probed yet. */
 type PartState =
-  | { readonly kind: "up" }
+  | { readonly kind: "up"; readonly since?: number }
   | { readonly kind: "down"; readonly end: ServingEnd }
   | { readonly kind: "unknown" };
 
@@ -50,8 +56,12 @@ export function updatePeriods(context: StepContext): void {
   if (!ownStatus) return;
   const records = latestRecords(ownStatus);
   const backends = backendsIn(ownStatus.attributes);
+  const earlierAttributes = before.ownStatus?.attributes ?? ownStatus.attributes;
   for (const service of services) {
-    const parts = service.parts.map((part) => partState(context, part, records.get(part.id), backends));
+    const parts = service.parts.map((part) => {
+      const found = partState(context, part, records.get(part.id), backends);
+      return withServerChange(found, newServerChange(earlierAttributes, ownStatus.attributes, part.id), now.wall);
+    });
     updatePeriod(context, service, parts, ownStatus);
   }
 }
@@ -97,7 +107,8 @@ function updatePeriod(
     const wasFound = parts.every(
       (part) => !STARTS.some((operation) => operations[operationKey(part.id, operation, 0)]),
     );
-    replacePeriod(context, undefined, { service: id, since: context.now.wall, isLeased, wasFound });
+    const since = Math.min(context.now.wall, ...states.flatMap((part) => part.since ?? []));
+    replacePeriod(context, undefined, { service: id, since, isLeased, wasFound });
   }
 }
 
@@ -145,6 +156,13 @@ function partState(
   }
   if (hasNoServerUp(backends, id)) return down("no-server");
   return { kind: record ? "up" : "unknown" };
+}
+
+/** The proxy's health checks and its monitor both take time, so the proxy's own estimate replaces the current time. */
+function withServerChange(part: PartState, change: EstimatedTime | undefined, now: number): PartState {
+  if (!change || change.time > now) return part;
+  if (part.kind === "up") return { kind: "up", since: change.time };
+  return part.kind === "down" && part.end.reason === "no-server" ? { ...part, end: { ...part.end, ...change } } : part;
 }
 
 function showsRunning(record: OperationRecord, mustBePromoted: boolean): boolean {

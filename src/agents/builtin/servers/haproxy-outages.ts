@@ -1,0 +1,64 @@
+/**
+ * Estimates when HAProxy lost its last server, or regained its first. Clients fail from the moment when the servers do,
+ * which is several health checks before HAProxy marks them down. They succeed again only once it has marked one up.
+ */
+import type { EstimatedTime } from "../../../core/cib/backend-attributes.js";
+import type { Millis } from "../../../core/model/duration.js";
+import { isUp, type ServerStatistics } from "./haproxy-replies.js";
+
+/** The defaults of `inter` and `fall` (HAProxy Configuration Manual, "Server and default-server options"). */
+const DEFAULT_INTERVAL_MS: Millis = 2000;
+const DEFAULT_FALL = 3;
+const UNIT_MS: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+/** HAProxy counts the time since a change in whole seconds. */
+const ROUNDING_MS: Millis = 500;
+
+export class ServerOutageWatch {
+  private hadServer: boolean | undefined;
+  private change: EstimatedTime | undefined;
+
+  /** Returns the last change that two calls have shown. The result stays the same until the next change. */
+  observe(servers: readonly ServerStatistics[], configuration: string, now: number): EstimatedTime | undefined {
+    if (servers.length === 0) return this.change;
+    const up = servers.filter(isUp);
+    const hasServer = up.length > 0;
+    if (this.hadServer === !hasServer)
+      this.change = hasServer
+        ? { time: now - Math.max(...up.map(({ unchangedMs }) => unchangedMs)), errorMs: ROUNDING_MS }
+        : servers.map((server) => failureTime(server, configuration, now)).reduce((a, b) => (a.time > b.time ? a : b));
+    this.hadServer = hasServer;
+    return this.change;
+  }
+}
+
+/** On average, a server fails half an interval before the first of the checks that fail. */
+function failureTime(server: ServerStatistics, configuration: string, now: number): EstimatedTime {
+  const markedAt = now - server.unchangedMs;
+  if (server.status !== "DOWN") return { time: markedAt, errorMs: ROUNDING_MS };
+  const options = serverOptions(server, configuration);
+  const option = (name: string) => {
+    const [, number, unit = "ms"] = /^(\d+)([a-z]+)?$/.exec(options[options.lastIndexOf(name) + 1] ?? "") ?? [];
+    return number === undefined ? undefined : Number(number) * (UNIT_MS[unit] ?? 1);
+  };
+  const intervalMs = option("inter") ?? DEFAULT_INTERVAL_MS;
+  const fall = option("fall") ?? DEFAULT_FALL;
+  const detectionMs = intervalMs / 2 + fall * server.checkMs + (fall - 1) * (option("fastinter") ?? intervalMs);
+  return { time: markedAt - detectionMs, errorMs: intervalMs / 2 + ROUNDING_MS };
+}
+
+/** The words of the `default-server` lines that apply to the server, followed by those of its own line. */
+function serverOptions({ backend, server }: ServerStatistics, configuration: string): string[] {
+  let options: string[] = [];
+  let section = "";
+  for (const line of configuration.split("\n")) {
+    const words = line.replace(/#.*/, "").trim().split(/\s+/);
+    const [keyword = "", name = ""] = words;
+    if (keyword === "defaults") [section, options] = [keyword, []];
+    else if (["backend", "listen", "frontend", "peers", "ring"].includes(keyword)) section = `proxy ${name}`;
+    if (section !== "defaults" && section !== `proxy ${backend}`) continue;
+    if (keyword === "default-server") options.push(...words);
+    if (keyword === "server" ? name === server : keyword === "server-template" && server.startsWith(name))
+      return [...options, ...words];
+  }
+  return options;
+}

@@ -1,0 +1,47 @@
+/** The times at which HAProxy lost its last server or regained its first. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ServerOutageWatch } from "../../../../src/agents/builtin/servers/haproxy-outages.js";
+import type { ServerStatistics } from "../../../../src/agents/builtin/servers/haproxy-replies.js";
+import { newServerChange, serverChangeAttribute } from "../../../../src/core/cib/backend-attributes.js";
+
+const NOW = 1_000_000;
+
+function server(status: string, unchangedMs = 0, checkMs = 0): ServerStatistics {
+  return { backend: "app", server: "one", status, check: "", sessions: 0, unchangedMs, checkMs };
+}
+
+/** How long before NOW the outage began, if a monitor at NOW finds the server like this. */
+function outageAge(configuration: string, found: ServerStatistics): number {
+  const watch = new ServerOutageWatch();
+  assert.equal(watch.observe([server("UP")], configuration, NOW - 2000), undefined);
+  return NOW - (watch.observe([found], configuration, NOW)?.time ?? Number.NaN);
+}
+
+test("an outage begins before the health checks that detect it", () => {
+  const backend = (options: string) => `backend app\n  server one 198.18.0.21:80 check ${options}\n`;
+  assert.equal(outageAge(backend(""), server("DOWN", 1000)), 6000);
+  assert.equal(outageAge(backend("inter 1s # fall 9"), server("DOWN", 0, 1000)), 5500);
+  assert.equal(outageAge(backend("inter 4s fastinter 500"), server("DOWN")), 3000);
+  const inherited = `defaults\n  default-server inter 10s fall 2\nbackend other\n  default-server fall 9\n`;
+  assert.equal(outageAge(inherited + backend("inter 1s"), server("DOWN")), 1500);
+});
+
+test("an outage through maintenance begins at once", () => {
+  assert.equal(outageAge("", server("MAINT", 1000)), 1000);
+});
+
+test("an outage ends when a server is marked up, and that time does not change", () => {
+  const watch = new ServerOutageWatch();
+  watch.observe([server("DOWN")], "", NOW - 2000);
+  assert.equal(watch.observe([server("UP", 1000)], "", NOW)?.time, NOW - 1000);
+  assert.equal(watch.observe([server("UP", 3000)], "", NOW + 2400)?.time, NOW - 1000);
+});
+
+test("a reported time counts only together with the change of the servers", () => {
+  const counts = (up: number) => ({ "servers-up.proxy.app": String(up), "servers-down.proxy.app": String(1 - up) });
+  const change = { time: NOW, errorMs: 500 };
+  const after = { ...counts(1), ...serverChangeAttribute("proxy", change) };
+  assert.deepEqual(newServerChange(counts(0), after, "proxy"), change);
+  assert.equal(newServerChange({}, after, "proxy"), undefined);
+});
