@@ -1,5 +1,6 @@
 /**
- * Tests UDP and TCP in both directions between a joining machine and the member that issued its token.
+ * Tests UDP and TCP in both directions between a joining machine and every online member. The member that issued
+ * the token names the others.
  *
  * Without UDP the join would succeed, and the cluster would count the vote of a node that never comes online. Both ends
  * use the addresses and the port of the real traffic, so a firewall treats the test like that traffic.
@@ -17,14 +18,14 @@ import { connectToMember, exchangeFrames, MemberUnreachable } from "./join-clien
 /**
  * Returns one phrase for each blocked direction, such as `UDP port 5405 from 192.0.2.2 to 192.0.2.1 is blocked`.
  * `addresses` has one local address per link.
- * Throws MemberUnreachable if the member cannot be asked on any link, or refuses the test.
+ * Throws MemberUnreachable if the issuing member cannot be asked on any link, or refuses the test.
  */
 export async function findBlockedPorts(token: JoinToken, addresses: readonly string[]): Promise<readonly string[]> {
   const paths = addresses.flatMap((local, link) => {
     const remote = token.addresses[link];
     return remote === undefined ? [] : { link, local, remote };
   });
-  const results = await Promise.allSettled(paths.map((path) => testPath(token, path)));
+  const results = await Promise.allSettled(paths.map((path) => testLink(token, path)));
   const problems = results.flatMap((result) =>
     result.status === "fulfilled" ? result.value : (result.reason as Error).message,
   );
@@ -38,7 +39,17 @@ interface Path {
   readonly remote: string;
 }
 
-async function testPath(token: JoinToken, { link, local, remote }: Path): Promise<readonly string[]> {
+/** The members are tested in turn, because each test needs the local port. */
+async function testLink(token: JoinToken, path: Path): Promise<readonly string[]> {
+  const { blocked, peers } = await testPath(token, path);
+  for (const remote of peers) {
+    const result = await testPath(token, { ...path, remote }).catch((error: Error) => ({ blocked: [error.message] }));
+    blocked.push(...result.blocked);
+  }
+  return blocked;
+}
+
+async function testPath(token: JoinToken, { link, local, remote }: Path) {
   const { port } = token;
   const probe = probeDatagram(randomBytes(PROBE_CONTENT_BYTES));
   const arrival = new AbortController();
@@ -58,7 +69,7 @@ async function testPath(token: JoinToken, { link, local, remote }: Path): Promis
       once(tcp.listen(port, local), "listening"),
     ]);
     // The daemon can take a port from another user, and reports it if it cannot.
-    if (bound.some(({ status }) => status === "rejected")) return [];
+    if (bound.some(({ status }) => status === "rejected")) return { blocked: [], peers: [] };
     sender = setInterval(() => udp.send(probe, port, remote, () => undefined), PATH_TEST_INTERVAL_MS);
     const [result] = await Promise.all([
       exchangeFrames(connection, { kind: "test", ...PROTOCOL, link, probe }),
@@ -66,11 +77,12 @@ async function testPath(token: JoinToken, { link, local, remote }: Path): Promis
     ]);
     if (result.kind !== "tested")
       throw new Error(result.kind === "refused" ? result.message : `unexpected ${result.kind} frame`);
-    return [
+    const directions = [
       ...(result.isUdpOpen ? [] : [`UDP port ${port} from ${local} to ${remote}`]),
       ...(arrival.signal.aborted ? [] : [`UDP port ${port} from ${remote} to ${local}`]),
       ...(result.isTcpOpen ? [] : [`TCP port ${port} from ${remote} to ${local}`]),
-    ].map((direction) => `${direction} is blocked`);
+    ];
+    return { blocked: directions.map((direction) => `${direction} is blocked`), peers: result.peers };
   } finally {
     clearInterval(sender);
     connection.destroy();

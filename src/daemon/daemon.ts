@@ -9,6 +9,7 @@
 import { dirname, resolve } from "node:path";
 import { toLeaseDeadline } from "../agents/lease-deadline.js";
 import type { AddressRepair } from "../core/cib/address-repair.js";
+import { memberNames } from "../core/membership/view.js";
 import type { NodeName } from "../core/model/names.js";
 import type { TraceEvent } from "../core/model/trace.js";
 import type { Request } from "../core/protocol/client-api.js";
@@ -158,6 +159,7 @@ export class Daemon {
     await executor.open();
     const joinHost = {
       membership: () => loop.state().membership,
+      onlinePeers: () => memberNames(loop.state().view).filter((node) => node !== self),
       credentials: () => loop.credentials(),
       keyring: () => loop.keyring(),
       heartbeats: links.heartbeats,

@@ -40,6 +40,8 @@ export interface JoinServerSettings extends Pick<JoinWelcome, "cluster" | "token
 
 export interface JoinServerHost {
   readonly membership: () => MembershipConfig;
+  /** The other members of the current view. */
+  readonly onlinePeers: () => readonly NodeName[];
   readonly credentials: () => Credentials;
   readonly keyring: () => Keyring;
   readonly heartbeats: ProbeLinks;
@@ -110,10 +112,12 @@ export class JoinServer implements ListenerHost {
     const closed = new Promise((resolve) => socket.once("close", resolve));
     const timeout = setTimeout(() => socket.destroy(), REQUEST_LIMITS.timeoutMs).unref();
     const versionError = checkProtocolVersion(request);
+    const { nodes } = this.host.membership();
     const answer: JoinResponse =
       versionError === undefined
         ? {
             kind: "tested",
+            peers: this.host.onlinePeers().flatMap((peer) => nodes[peer]?.addresses[request.link] ?? []),
             ...(await testJoinPath(this.host.heartbeats, socket, { ...request, port: this.settings.port })),
           }
         : { kind: "refused", code: "invalid", message: versionError };

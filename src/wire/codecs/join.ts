@@ -20,7 +20,7 @@ export interface JoinToken {
 export type JoinFrame =
   | ({ readonly kind: "request" } & ProtocolVersion & JoiningNode)
   | ({ readonly kind: "test"; readonly link: number; readonly probe: Uint8Array } & ProtocolVersion)
-  | ({ readonly kind: "tested" } & PathTestResult)
+  | ({ readonly kind: "tested"; readonly peers: readonly string[] } & PathTestResult)
   | ({ readonly kind: "welcome" } & JoinWelcome)
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
@@ -58,7 +58,7 @@ export const joinToken = record<JoinToken>({
 export const joinFrame = union<JoinFrame>({
   request: { major: count, minor: count, node: name, addresses: list(name) },
   test: { major: count, minor: count, link: count, probe: bytes },
-  tested: { isUdpOpen: flag, isTcpOpen: flag },
+  tested: { isUdpOpen: flag, isTcpOpen: flag, peers: list(name) },
   welcome: {
     cluster: name,
     key: bytes,

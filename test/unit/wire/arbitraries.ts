@@ -939,7 +939,7 @@ export const witnessFrame = oneOf<WitnessFrame>({
 export const joinFrame = oneOf<JoinFrame>({
   request: fc.record({ major: fc.nat(), minor: fc.nat(), node: name, addresses: fc.array(name, few) }),
   test: fc.record({ major: fc.nat(), minor: fc.nat(), link: fc.nat(7), probe: fc.uint8Array() }),
-  tested: fc.record({ isUdpOpen: fc.boolean(), isTcpOpen: fc.boolean() }),
+  tested: fc.record({ isUdpOpen: fc.boolean(), isTcpOpen: fc.boolean(), peers: fc.array(name, few) }),
   welcome: fc.record({
     knownKeyIds: texts,
     cluster: name,

@@ -97,7 +97,7 @@ async function join(call: Invocation): Promise<number> {
   const description = `ask ${token.addresses[0]} to add ${joiner.node} (${addresses.join(", ")}) to the cluster ${token.cluster}`;
   const steps = [
     {
-      description: `test UDP and TCP port ${token.port} in both directions with ${token.addresses.join(", ")}`,
+      description: `test UDP and TCP port ${token.port} in both directions with every online node`,
       isDone: isDaemonReachable,
       run: () => testNetwork(session, token, addresses),
     },
@@ -134,11 +134,11 @@ async function testNetwork(session: Session, token: JoinToken, addresses: readon
   if (session.options.force) return session.warn(blocked);
   throw new CommandError(
     ExitCode.disconnected,
-    `cannot join ${token.cluster}: ${blocked}. Nothing was changed; allow UDP and TCP port ${token.port} in the firewalls of both machines, and run this command again`,
+    `cannot join ${token.cluster}: ${blocked}. Nothing was changed; allow UDP and TCP port ${token.port} in the firewalls of all nodes, and run this command again`,
   );
 }
 
-/** The test covers only the member that issued the token, so a timeout names the others that do not answer. */
+/** The test can be skipped, and omits offline nodes, so a timeout names those that do not answer. */
 async function waitUntilJoined(session: Session, port: number): Promise<ClusterState> {
   try {
     return await waitUntilMember(session);

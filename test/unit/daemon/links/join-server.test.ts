@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { type TestContext, test } from "node:test";
 import { connect } from "node:tls";
-import { parseJoinToken, requestJoin } from "../../../../src/client/join-client.js";
+import { type JoinToken, parseJoinToken, requestJoin } from "../../../../src/client/join-client.js";
 import { findBlockedPorts } from "../../../../src/client/join-path-test.js";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/membership-config.js";
 import type { Request, Response } from "../../../../src/core/protocol/client-api.js";
@@ -23,14 +23,19 @@ const lb2 = { node: "lb2", addresses: ["127.0.0.2"] };
 
 const KEY = randomBytes(32);
 
-/** A member that has recorded one token. The DC answers every request with `response`. */
-async function startMember(context: TestContext, response: Response = { kind: "done", message: "" }) {
-  const settings = { cluster: "web", self: "lb1", port: await freePort(), tokenMs: 1000, linkMode: "passive" } as const;
+/** A member that has recorded one token. The DC answers every request with `response`. A second member shares `first`. */
+async function startMember(
+  context: TestContext,
+  response: Response = { kind: "done", message: "" },
+  first?: JoinToken,
+) {
+  const [self, port] = first ? ["lb3", first.port] : ["lb1", await freePort()];
+  const settings = { cluster: "web", self, port, tokenMs: 1000, linkMode: "passive" } as const;
   const membership: MembershipConfig = {
-    nodes: { lb1: { id: 1, addresses: ["127.0.0.1"], votes: 1 } },
+    nodes: { lb1: { id: 1, addresses: ["127.0.0.1"], votes: 1 }, lb3: { id: 3, addresses: ["127.0.0.3"], votes: 1 } },
     quorum: DEFAULT_QUORUM,
   };
-  const token = parseJoinToken(newToken(settings, membership));
+  const token = first ?? parseJoinToken(newToken(settings, membership));
   assert.ok(token);
   const secret = Buffer.from(token.secret).toString("hex");
   const record = {
@@ -48,7 +53,9 @@ async function startMember(context: TestContext, response: Response = { kind: "d
   const heartbeatSettings = { ...settings, clusterKey: KEY, incarnation: 1, nodes: membership.nodes };
   const heartbeats = await HeartbeatLinks.open(heartbeatSettings, logger, () => assert.fail("a heartbeat"));
   context.after(() => heartbeats.close());
+  const onlinePeers: string[] = [];
   const host: JoinServerHost = {
+    onlinePeers: () => onlinePeers,
     heartbeats,
     membership: () => membership,
     credentials: () => ({ tokens: [record], rotationRequested: false, excluded: [] }),
@@ -76,7 +83,7 @@ async function startMember(context: TestContext, response: Response = { kind: "d
   context.after(() => links.close());
   const dial = (name: string) =>
     connect({ ...pskClientAs("web", name, token.secret), host: "127.0.0.1", port: token.port });
-  return { token, record, requests, lines, dial, heartbeats };
+  return { token, record, requests, lines, dial, heartbeats, onlinePeers };
 }
 
 test("a machine gets the key when the DC has redeemed its token", async (context) => {
@@ -107,6 +114,18 @@ test("the path test names each direction in which UDP is blocked", async (contex
   assert.deepEqual(await Promise.all([deaf, mute].map(({ token }) => findBlockedPorts(token, lb2.addresses))), [
     [`UDP port ${deaf.token.port} from 127.0.0.2 to 127.0.0.1 is blocked`],
     [`UDP port ${mute.token.port} from 127.0.0.1 to 127.0.0.2 is blocked`],
+  ]);
+});
+
+test("the path test includes the other online members", async (context) => {
+  const { token, onlinePeers } = await startMember(context);
+  onlinePeers.push("lb3");
+  assert.match(String(await findBlockedPorts(token, lb2.addresses)), /^127.0.0.3: .*allow TCP port/);
+  const other = await startMember(context, undefined, token);
+  assert.deepEqual(await findBlockedPorts(token, lb2.addresses), []);
+  context.mock.method(other.heartbeats, "sendProbe", () => undefined);
+  assert.deepEqual(await findBlockedPorts(token, lb2.addresses), [
+    `UDP port ${token.port} from 127.0.0.3 to 127.0.0.2 is blocked`,
   ]);
 });
 
