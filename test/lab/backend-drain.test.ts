@@ -12,12 +12,15 @@ import { missing } from "../unit/resource-agents/agent-under-test.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-/** Server `one` on port 8001 counts its requests. It holds those for /hold until port 8003 is asked to /release them. */
+/**
+ * Server `one` on port 8001 counts its requests. It holds those for /hold until port 8003 is asked to /release them.
+ * The backlog is long, because HAProxy answers 502 or 503 if it overflows while this process waits for a processor.
+ */
 const SERVERS = `const { createServer } = require("node:http");
 let requests = 0;
 const held = [];
-createServer(({ url }, response) => { requests++; url === "/hold" ? held.push(response) : response.end("one") }).listen(8001);
-createServer((_, response) => response.end("two")).listen(8002);
+createServer(({ url }, response) => { requests++; url === "/hold" ? held.push(response) : response.end("one") }).listen(8001, 4096);
+createServer((_, response) => response.end("two")).listen(8002, 4096);
 createServer(({ url }, response) => {
   if (url === "/release") for (const each of held) each.end("one");
   response.end(String(url === "/held" ? held.length : requests));
@@ -40,7 +43,7 @@ await inLab(import.meta.url, () => {
     await cluster.waitFor("the servers are reported", (model) => backendServers(model).length === 2);
     const active = cluster.node(activeNode(await cluster.waitUntilSettled(), "vip") ?? "");
     const startRequests = () =>
-      startLoad({ machine: client, host: SITE_ADDRESS, port: 80, rate: 1000, keepAlive: 0, timeoutMs: 30_000 });
+      startLoad({ machine: client, host: SITE_ADDRESS, port: 80, rate: 200, keepAlive: 0, timeoutMs: 30_000 });
     const master = readFileSync(active.machine.pathInside("/run/proxy.pid"), "utf8").trim();
     const workers = () => active.machine.runOrFail(["pgrep", "-P", master]);
     const reload = async () => {
@@ -95,14 +98,17 @@ await inLab(import.meta.url, () => {
   });
 });
 
+/** After a reload, one failed health check marks a server down, and a check times out after `inter`. */
 function haproxyConfiguration(address: string): string {
-  return `defaults
+  return `global
+  max-spread-checks 1ms
+defaults
   mode http
   option idle-close-on-response
   timeout connect 30s
   timeout client 10m
   timeout server 10m
-  default-server weight 3
+  default-server weight 3 inter 1m
 listen app
   bind :80
   server one ${address}:8001 check # drained
