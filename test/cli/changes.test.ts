@@ -96,10 +96,16 @@ before(async () => {
   cluster.stopClock();
   runner = await CommandRunner.start(cluster.socket);
   mkdirSync(join(runner.folder, "bin"));
+  // A dry run may read a remote file, to show how it differs.
+  const skipReads = 'case $* in *" cat /"*) exit ;; esac';
   for (const program of ["ssh", "systemctl"])
-    writeFileSync(join(runner.folder, "bin", program), `#!/bin/sh\necho "$@" >>"$HOME/${program}.log"\n`, {
-      mode: 0o755,
-    });
+    writeFileSync(
+      join(runner.folder, "bin", program),
+      `#!/bin/sh\n${skipReads}\necho "$@" >>"$HOME/${program}.log"\n`,
+      {
+        mode: 0o755,
+      },
+    );
   const files = { one: "one\n", "more.crm": "primitive more ocf:quorate:Dummy\n" };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(runner.folder, name), text);
 });

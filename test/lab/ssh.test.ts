@@ -60,6 +60,7 @@ await inLab(import.meta.url, () => {
     const { code, stdout } = await crm("lb1", "diff", "/root/a file");
     assert.equal(code, 1);
     assert.match(stdout, /^lb2: identical\n--- lb1:\/root\/a file\n\+\+\+ lb3:\/root\/a file\n@@.*@@\n-one\n\+two\n$/);
+    assert.match((await crm("lb1", "copy", "/root/a file")).stdout, /^Secret files .* \(on lb3\) differ\n$/);
   });
 
   test("maintenance action runs an agent on every node", { skip }, async () => {

@@ -1,6 +1,6 @@
 /** `crm cluster run | copy | diff`: runs a command, copies a file or compares a file on several nodes over SSH. */
 
-import { readFileSync, statSync } from "node:fs";
+import { constants, readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { allResources } from "../../../core/cib/configuration.js";
 import { findFile } from "../../../core/cib/managed-files.js";
@@ -8,9 +8,11 @@ import { primitiveValues } from "../../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { contentHash } from "../../../formats/managed-files/content.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { exactValue } from "../../common/output.js";
+import { type NodeCopy, printDifferences } from "../../operations/changes/files.js";
 import type { Session } from "../../operations/session.js";
 import type { Commands, Invocation } from "../command.js";
 import { validateWithAgent } from "../ra.js";
@@ -32,7 +34,8 @@ export const REMOTE_COMMANDS: Commands = {
   },
   copy: {
     arguments: "<file> [nodes...]",
-    summary: "Copy a local file to the same path on the given nodes (default: all) over SSH.",
+    summary:
+      "Copy a local file to the same path on the given nodes (default: all) over SSH. Shows how their files differ first.",
     run: copy,
   },
   diff: {
@@ -75,14 +78,36 @@ async function copy({ args, session }: Invocation): Promise<number> {
   // Staged in a new private directory, where no other user can plant a link.
   const installCommand = `cat >new && chmod ${mode} new && mv -fT new ${shellQuote(file)}`;
   const shellCommand = `d=$(mktemp -d ${shellQuote(`${file}.XXXXXX`)}) && trap 'rm -rf "$d"' EXIT && cd "$d" && ${installCommand}`;
-  const { others } = await resolveTargetNodes(session, nodeNames);
-  await session.approveLocal(`copy ${file} to ${others.map(({ node }) => node).join(", ")}`);
+  const { self, others } = await resolveTargetNodes(session, nodeNames);
+  const reference = {
+    label: `on ${self}`,
+    hash: contentHash(content),
+    content,
+    secret: (statSync(file).mode & constants.S_IROTH) === 0,
+  };
+  const differing = printDifferences(session, file, reference, await readRemoteCopies(others, file));
+  const question = `Do you want to overwrite ${file} on ${differing.join(", ")}`;
+  await session.approveLocal(
+    `copy ${file} to ${others.map(({ node }) => node).join(", ")}`,
+    differing.length > 0 && session.terminal.isTty ? { question } : undefined,
+  );
   return forEachNode(session, others, async (remoteNode) => {
     const result = await runOnNode(remoteNode, shellCommand, content);
     if (result.code !== 0) throw remoteError(remoteNode, result);
     session.info(`copied ${file} to ${remoteNode.node}`);
     return true;
   });
+}
+
+function readRemoteCopies(nodes: readonly RemoteNode[], file: string): Promise<NodeCopy[]> {
+  const read = async (remoteNode: RemoteNode): Promise<NodeCopy> => {
+    const { code, stdout, stderr } = await runOnNode(remoteNode, `cat ${shellQuote(file)}`);
+    const { node } = remoteNode;
+    return code === 0
+      ? { node, kind: "read", hash: contentHash(stdout), content: stdout }
+      : { node, kind: "unknown", reason: stderr };
+  };
+  return Promise.all(nodes.map(read));
 }
 
 /** Refuses a managed file, and runs validate-all for every OCF resource that has `file` as a parameter value. */

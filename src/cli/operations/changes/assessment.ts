@@ -35,6 +35,8 @@ export async function assess(session: SessionServices, changes: readonly Change[
   const files: Impact[] = [];
   for (const update of changes.flatMap((change) => (change.kind === "roll-out-files" ? change.files : [])))
     files.push(await (await import("./files.js")).overwrittenFiles(session, state, update));
+  for (const file of changes.flatMap((change) => (change.kind === "restore-backup" && change.files?.current) || []))
+    files.push(await (await import("./files.js")).restoredFile(session, state, file));
   try {
     return [...files.flat(), ...(await predict(session, state, changes))];
   } catch (error) {

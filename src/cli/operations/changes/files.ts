@@ -1,7 +1,13 @@
 /** Finds the copies of a file whose content a rollout would destroy, and prints how they differ. */
 import { fileState } from "../../../core/cib/file-status.js";
 import { valuesOn } from "../../../core/cib/file-templates.js";
-import { type FileData, type FileUpdate, findFile, NO_FILES } from "../../../core/cib/managed-files.js";
+import {
+  type FileData,
+  type FileUpdate,
+  findFile,
+  type ManagedFile,
+  NO_FILES,
+} from "../../../core/cib/managed-files.js";
 import type { Impact } from "../../../core/impact/consequence.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -149,4 +155,18 @@ export async function overwrittenFiles(
       } as const;
     }),
   ];
+}
+
+/** A restore asks for confirmation in any case, so it only shows what the nodes have instead of the backup's file. */
+export async function restoredFile(session: SessionServices, state: ClusterState, file: ManagedFile): Promise<Impact> {
+  const { path, secret = false } = file;
+  const copies = await readCopies(session, state, path);
+  const differing: NodeName[] = [];
+  for (const group of file.template ? copies.map((copy) => [copy]) : [copies]) {
+    const content = await contentOn(session, path, file, group[0]?.node ?? state.self);
+    const hash = content ? contentHash(content) : file.hash;
+    differing.push(...printDifferences(session, path, { label: "in the backup", hash, content, secret }, group));
+  }
+  const difference = "differs from the backup";
+  return differing.map((node) => ({ kind: "overwrite-file", path, node, difference, severity: "requested" }) as const);
 }
