@@ -38,6 +38,7 @@ Set 'vip' option: id=vip-instance_attributes-ip set=vip-instance_attributes name
 > {"kind":"edit","edit":{"kind":"resource-params","resource":"vip","set":{"ip":"192.0.2.11"},"remove":[]},"comment":"crm resource param vip set ip 192.0.2.11"}
 $ crm resource param vip delete ip
 Deleted 'vip' option: id=vip-instance_attributes-ip name=ip
+! WARNING: vip lacks the required parameter ip of ocf:heartbeat:IPaddr2
 > {"kind":"edit","edit":{"kind":"resource-params","resource":"vip","set":{},"remove":["ip"]},"comment":"crm resource param vip delete ip"}
 $ crm resource param vip delete prot
 $ crm resource param vip set ip

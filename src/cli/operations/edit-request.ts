@@ -21,6 +21,8 @@ export async function requestEdit({ session, line: comment }: CommandContext, st
     changes.stage(state, configuration, comment);
     await changes.commit();
   }
-  for (const issue of [...notes, ...(await findNewIssues(state, configuration, false))])
-    if (issue.severity === "warning") session.warn(problemText(issue));
+  // Agents and scripts keep data in parameters that no metadata declares, so the agent's objections are only warnings.
+  const checkAgents = edit.kind === "resource-params" && !session.options.isTool && !session.options.force;
+  for (const issue of [...notes, ...(await findNewIssues(state, configuration, checkAgents))])
+    if (issue.severity === "warning" || checkAgents) session.warn(problemText(issue));
 }

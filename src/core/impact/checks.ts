@@ -88,7 +88,14 @@ function proposalParameters(
       ? each.agent.type !== agent.type
       : !after.resourcesById.has(each.id) && !ADDRESS_AGENTS.includes(each.agent.type),
   );
-  return replaced ? { CRM_meta_replaces: replaced.agent.type } : {};
+  // A server would start with its last good configuration, which would hide a mistake in the path of a new one.
+  const old = before.resourcesById.get(id);
+  const hasNewFile =
+    old?.kind === "primitive" && !before.nodes.some((node) => old.parametersOn(node).conf === params.conf);
+  return {
+    ...(replaced && { CRM_meta_replaces: replaced.agent.type }),
+    ...(hasNewFile && { CRM_meta_candidate: "true" }),
+  };
 }
 
 function addressesIn({ ip = "", ipv6addr = "" }: Values): string[] {

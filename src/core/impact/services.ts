@@ -95,14 +95,17 @@ function keepsSessions(
 }
 
 /** Adds the scheduler's first reason to each stop and demotion. */
-export function withReasons(consequences: readonly Consequence[], { runs, view }: Forecast): Consequence[] {
+export function withReasons(consequences: readonly Consequence[], { runs, view, failures }: Forecast): Consequence[] {
   const isOutage = ({ kind }: Consequence) => kind === "stop" || kind === "demote";
   const lines = consequences.some(isOutage) ? runs.flatMap(summarize) : [];
   const reasons = new Map(
     lines.map(({ change, subject, because }) => [`${change} ${primitiveId(subject)}`, because[0]]),
   );
-  const reasonFor = (change: string, id: ResourceId) =>
-    view.settings.resourcesById.has(id) ? reasons.get(`${change} ${id}`) : "deleted from the configuration";
+  const reasonFor = (change: string, id: ResourceId) => {
+    if (!view.settings.resourcesById.has(id)) return "deleted from the configuration";
+    // The scheduler would quote a failed start that is only simulated.
+    return failures.some(({ resource }) => resource === id) ? "its check fails" : reasons.get(`${change} ${id}`);
+  };
   return consequences.map((each) =>
     each.kind === "stop" || each.kind === "demote" ? { ...each, reason: reasonFor(each.kind, each.resource) } : each,
   );

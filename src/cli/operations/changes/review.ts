@@ -45,7 +45,8 @@ export async function review(session: SessionServices, proposal: Proposal): Prom
   if (dryRun) await printDryRun(session, proposal, impact);
   if (isRefused) {
     const advice = "nothing was changed; to make the change anyway, run the command again with --force";
-    throw new CommandError(ExitCode.unsafe, [...harms, advice].join("\n"));
+    const refusal = "this change would be refused because of its impact, unless you add --force";
+    throw new CommandError(ExitCode.unsafe, dryRun ? refusal : [...harms, advice].join("\n"));
   }
   if (dryRun) throw new CommandEnded(ExitCode.ok);
 
