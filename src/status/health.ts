@@ -10,7 +10,7 @@ import type { LocationConstraint } from "../core/cib/configuration.js";
 import { expiryTime } from "../core/cib/constraint-expiry.js";
 import { isDegraded } from "../core/cib/operation-result.js";
 import { currentFencing } from "../core/fencing/summary.js";
-import { type NodeName, primitiveId } from "../core/model/names.js";
+import { type NodeName, primitiveId, type ResourceId } from "../core/model/names.js";
 import { printable } from "../core/model/printable.js";
 import { describeMissingVotes } from "../core/quorum/missing-votes.js";
 import { type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
@@ -28,6 +28,7 @@ import { passiveResources } from "./passive-resources.js";
 import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "./protection.js";
 import { describeTakeoverProblem, takeoverProblems } from "./readiness.js";
 import { pluralize, type Subject } from "./text/lines.js";
+import { timingCommand } from "./text/stall-lines.js";
 import { ticketWarnings } from "./ticket-warnings.js";
 import { missingTickets, ticketViews } from "./tickets.js";
 import { twoNodeWarnings, usesAvailabilityMode } from "./two-node.js";
@@ -42,6 +43,16 @@ export interface HealthProblem {
   readonly critical: boolean;
   readonly text: string;
   readonly subject?: Subject;
+  /** The cause and the next step, unless `text` has them. `crm_mon -s` omits it. */
+  readonly advice?: string;
+}
+
+function advise(problem: HealthProblem, advice: string): HealthProblem {
+  return { ...problem, advice };
+}
+
+function withExplainAdvice(problem: HealthProblem): HealthProblem {
+  return advise(problem, `\`crm why ${primitiveId(problem.subject?.id ?? "")}\` says what to do`);
 }
 
 export function checkHealth(model: StatusModel): Health {
@@ -53,12 +64,17 @@ export function checkHealth(model: StatusModel): Health {
     : { exitCode: 1, text: `CLUSTER WARN: ${text}` };
 }
 
+/** Says why a resource is stopped. It runs the scheduler, which the callers that need no advice do not load. */
+type Explainer = (resource: ResourceId) => string | undefined;
+
+const MAX_EXPLAINED = 3;
+
 /** Returns all problems, critical ones first. */
-export function findProblems(model: StatusModel): HealthProblem[] {
-  return [...criticalProblems(model), ...findWarnings(model)];
+export function findProblems(model: StatusModel, explain?: Explainer): HealthProblem[] {
+  return [...criticalProblems(model, explain), ...findWarnings(model)];
 }
 
-function criticalProblems(model: StatusModel): HealthProblem[] {
+function criticalProblems(model: StatusModel, explain: Explainer | undefined): HealthProblem[] {
   const { state, view } = model;
   const instances = view.resources.flatMap(instanceViews);
   const { schedulerError } = state.status;
@@ -72,15 +88,24 @@ function criticalProblems(model: StatusModel): HealthProblem[] {
     ...(state.quorate || usesAvailabilityMode(model)
       ? []
       : [{ critical: true, text: `no quorum (${describeMissingVotes(state)})` }]),
-    ...(schedulerError === undefined ? [] : [{ critical: true, text: `scheduler failed: ${schedulerError}` }]),
-    ...unclean.map(({ name }) => nodeProblem(`unclean node: ${name}`, name, true)),
-    ...leftRunningProblems(model).filter(({ critical }) => critical),
-    ...failed.map(({ id, historyId }) => resourceProblem(`failed resource: ${id}`, historyId, true)),
-    ...multiplyActive.map(({ id, historyId, on }) =>
-      resourceProblem(`active on ${on.length} nodes: ${id}`, historyId, true),
+    ...(schedulerError === undefined
+      ? []
+      : [{ critical: true, text: `scheduler failed: ${schedulerError}`, advice: "run `crm configure verify`" }]),
+    ...unclean.map(({ name }) =>
+      advise(
+        nodeProblem(`unclean node: ${name}`, name, true),
+        `if fencing does not succeed, power it off and run \`crm node clearstate ${name}\``,
+      ),
     ),
-    ...blocked.map(({ id, historyId }) => resourceProblem(`blocked resource: ${id}`, historyId, true)),
-    ...stoppedResources(model).filter(({ critical }) => critical),
+    ...leftRunningProblems(model).filter(({ critical }) => critical),
+    ...failed.map(({ id, historyId }) => withExplainAdvice(resourceProblem(`failed resource: ${id}`, historyId, true))),
+    ...multiplyActive.map(({ id, historyId, on }) =>
+      withExplainAdvice(resourceProblem(`active on ${on.length} nodes: ${id}`, historyId, true)),
+    ),
+    ...blocked.map(({ id, historyId }) =>
+      withExplainAdvice(resourceProblem(`blocked resource: ${id}`, historyId, true)),
+    ),
+    ...stoppedResources(model, explain).filter(({ critical }) => critical),
     ...downBackends(model),
     ...vacantTickets(model),
     ...managedFileProblems(model).filter(({ critical }) => critical),
@@ -94,26 +119,45 @@ function findWarnings(model: StatusModel): HealthProblem[] {
     ...(!state.quorate && usesAvailabilityMode(model)
       ? [clusterWarning(`no quorum (${describeMissingVotes(state)})`)]
       : []),
-    ...(state.dc === undefined ? [clusterWarning("No DC")] : []),
+    ...(state.dc === undefined
+      ? [advise(clusterWarning("No DC"), "if the election does not end, run `crm cluster health`")]
+      : []),
     ...offline.map(({ name, pending }) => {
       const cause = currentFencing(state.status, name)?.cause;
-      return nodeProblem(`${pending ? "pending" : "offline"} node: ${name}${cause ? ` (fenced: ${cause})` : ""}`, name);
+      const text = `${pending ? "pending" : "offline"} node: ${name}${cause ? ` (fenced: ${cause})` : ""}`;
+      // Without quorum, that problem has the advice.
+      if (!state.quorate && !usesAvailabilityMode(model)) return nodeProblem(text, name);
+      return advise(
+        nodeProblem(text, name),
+        pending ? "if it does not join, run `crm cluster health`" : offlineAdvice(name, model),
+      );
     }),
     ...leftRunningProblems(model).filter(({ critical }) => !critical),
     ...(state.mismatches ?? []).map(({ node, message }) => nodeProblem(message, node)),
     ...(state.faults ?? []).map(({ node, message }) => nodeProblem(message, node)),
     ...clockSkews(state).map(({ node, text }) => nodeProblem(text, node)),
     ...etcdProblems(state).map(clusterWarning),
-    ...failedLinks(state).map(({ link, peer }) => nodeProblem(`failed link: ${link} to ${peer}`, peer)),
+    ...failedLinks(state).map(({ link, peer }) =>
+      advise(nodeProblem(`failed link: ${link} to ${peer}`, peer), "check the cable, switch and firewall"),
+    ),
     ...stoppedResources(model).filter(({ critical }) => !critical),
     ...recoveryWarnings(model),
     ...readinessWarnings(model),
     ...ticketProblems(model),
     ...managedFileProblems(model).filter(({ critical }) => !critical),
-    ...state.stalls.map(({ node, lateMs, tokenMs }) =>
-      nodeProblem(`stalled node: ${node} (${lateMs} ms, token ${tokenMs} ms)`, node),
+    ...state.stalls.map(({ node, lateMs, tokenMs, suggestedTokenMs }) =>
+      advise(
+        nodeProblem(`stalled node: ${node} (${lateMs} ms, token ${tokenMs} ms)`, node),
+        `reduce its load, or run \`${timingCommand(suggestedTokenMs)}\``,
+      ),
     ),
   ];
+}
+
+function offlineAdvice(node: NodeName, { state }: StatusModel): string {
+  const start = "run `crm cluster start` on it";
+  if (state.status.nodes[node]?.state === "left") return `its daemon was stopped: ${start}`;
+  return `check its power and network, and ${start}`;
 }
 
 function leftRunningProblems({ view }: StatusModel): HealthProblem[] {
@@ -121,14 +165,19 @@ function leftRunningProblems({ view }: StatusModel): HealthProblem[] {
 }
 
 /** A stopped fence device is only a warning, because it can still be used for fencing. */
-function stoppedResources(model: StatusModel): HealthProblem[] {
+function stoppedResources(model: StatusModel, explain?: Explainer): HealthProblem[] {
   const { stopped: passive } = passiveResources(model);
   const isFenceDevice = (resource: ResourceView) =>
     instanceViews(resource).every(({ agent }) => agent.class === "stonith");
   const label = mayRunElsewhere(model) ? "not running in this partition" : "stopped resource";
   return model.view.resources
     .filter((resource) => isUnexpectedlyStopped(resource, passive))
-    .map((resource) => resourceProblem(`${label}: ${resource.id}`, resource.id, !isFenceDevice(resource)));
+    .map((resource) => resourceProblem(`${label}: ${resource.id}`, resource.id, !isFenceDevice(resource)))
+    .map((problem, index) => {
+      if (!model.state.quorate && !usesAvailabilityMode(model)) return problem;
+      const advice = index < MAX_EXPLAINED ? explain?.(problem.subject?.id ?? "") : undefined;
+      return advice === undefined ? withExplainAdvice(problem) : advise(problem, advice);
+    });
 }
 
 /** Reports proxy backends in which every server is down. */
@@ -140,7 +189,10 @@ function downBackends(model: StatusModel): HealthProblem[] {
       nodesByBackend.set(backend, [...(nodesByBackend.get(backend) ?? []), name]);
   }
   return [...nodesByBackend].map(([backend, nodes]) =>
-    nodeProblem(`no server up: ${backend} on ${nodes.join(" ")}`, nodes[0] ?? "", true),
+    advise(
+      nodeProblem(`no server up: ${backend} on ${nodes.join(" ")}`, nodes[0] ?? "", true),
+      "`crm backend list` shows which servers to repair or enable",
+    ),
   );
 }
 
@@ -151,20 +203,38 @@ function recoveryWarnings(model: StatusModel): HealthProblem[] {
   const failureCount = actions.length - degraded.length;
   const cliConstraints = activeCliConstraints(model).filter(isPermanent);
   return [
-    ...(failureCount > 0 ? [clusterWarning(pluralize(failureCount, "failed resource action"))] : []),
-    ...degraded.map(({ node, record: { resource } }) =>
-      resourceProblem(`degraded resource: ${resource} on ${node}`, resource),
+    ...(failureCount > 0
+      ? [
+          advise(
+            clusterWarning(pluralize(failureCount, "failed resource action")),
+            "see `crm history events`, and run `crm resource cleanup` after the repair",
+          ),
+        ]
+      : []),
+    ...degraded.map(({ node, record: { resource, exitReason } }) =>
+      advise(
+        resourceProblem(`degraded resource: ${resource} on ${node}`, resource),
+        exitReason || `see the agent's log on ${node}`,
+      ),
     ),
     ...(model.view.settings.options["maintenance-mode"]
-      ? [clusterWarning("maintenance mode: resources are not recovered")]
+      ? [
+          advise(
+            clusterWarning("maintenance mode: resources are not recovered"),
+            "to end it, run `crm maintenance off`",
+          ),
+        ]
       : []),
     ...failureBans(model).map(({ resource, node }) =>
-      resourceProblem(`banned resource: ${resource} on ${node}`, resource),
+      advise(
+        resourceProblem(`banned resource: ${resource} on ${node}`, resource),
+        `it has failed there; after the repair, run \`crm resource cleanup ${primitiveId(resource)} ${node}\``,
+      ),
     ),
     ...cliConstraints.map(({ resource, node, score }) =>
-      resourceProblem(
-        score < 0 ? `ban constraint: ${resource} on ${node}` : `pinned resource: ${resource} on ${node}`,
-        resource,
+      advise(
+        resourceProblem(`${score < 0 ? "ban constraint" : "pinned resource"}: ${resource} on ${node}`, resource),
+        `to end that, run \`crm resource clear ${resource}\``,
       ),
     ),
   ];
@@ -198,8 +268,8 @@ function ticketProblems({ state, now }: StatusModel): HealthProblem[] {
 
 /** An expired certificate is critical, because clients refuse it. */
 function managedFileProblems({ state, now }: StatusModel): HealthProblem[] {
-  return fileProblems(state, now).map(({ kind, node, text }) =>
-    node === undefined ? { critical: kind === "expired", text } : nodeProblem(text, node),
+  return fileProblems(state, now).map(({ kind, node, text, remedy }) =>
+    advise(node === undefined ? { critical: kind === "expired", text } : nodeProblem(text, node), remedy),
   );
 }
 

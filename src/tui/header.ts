@@ -1,5 +1,4 @@
 /** The top of the live screen: the verdict, what the cluster is doing about it, and the problems. */
-import type { HealthProblem } from "../status/health.js";
 import type { Label, Overview } from "../status/overview.js";
 import { formatTime } from "../status/text/date.js";
 import { describeTraffic } from "../status/traffic.js";
@@ -39,8 +38,8 @@ export function headerLines(model: LiveModel, now: number): Line[] {
   return lines.slice(0, maxLines);
 }
 
-export function problemSpan({ text, critical }: HealthProblem): Span {
-  return labelSpan({ text, tone: critical ? "bad" : "warning" });
+export function problemSpan({ text, critical, advice }: Overview["verdict"]["problems"][number]): Span {
+  return labelSpan({ text: advice ? `${text}; ${advice}` : text, tone: critical ? "bad" : "warning" });
 }
 
 function identity({ cluster, self, dc, quorate, quorum }: Overview): Line {

@@ -32,7 +32,14 @@ export function incidentLines(incident: Incident, width: number, now: number, wi
   ];
   if (severity === "info" && incident.outcome === "completed") return [truncate(summary, width)];
   const wrapped = wrap([...summary, span("  "), outcomeSpan(incident, now)], width, INDENT);
-  const lines = wrapped.slice(0, MAX_SUMMARY_LINES);
+  // A long summary is cut, but never the outcome.
+  const lines =
+    wrapped.length <= MAX_SUMMARY_LINES
+      ? wrapped
+      : [
+          ...wrap(summary, width, INDENT).slice(0, MAX_SUMMARY_LINES),
+          ...wrap([span(" ".repeat(INDENT)), outcomeSpan(incident, now)], width, INDENT),
+        ];
   const phases = incident.phases.filter(({ kind }) => kind !== "other");
   if (!withPhases || phases.length < 2) return lines;
   const steps = phases.map(({ kind, start, end = now }) => `${kind.replace("-", " ")} ${formatElapsed(end - start)}`);

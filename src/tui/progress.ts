@@ -1,10 +1,11 @@
 /**
- * What the cluster is doing: expiring leases, fencing, and pending operations with their elapsed time. If there are
+ * What the cluster is doing: expiring leases, fencing, drains, and pending operations with their elapsed time. If there are
  * none, it is the DC's current activity, which is known only on the DC.
  */
 import { isProbe } from "../core/cib/operation-result.js";
 import type { FencingRecord, OperationRecord } from "../core/cib/status.js";
 import { type NodeName, primitiveId, sortedKeys } from "../core/model/names.js";
+import { describeDrain, listDrains } from "../status/drains.js";
 import type { StatusModel } from "../status/model.js";
 import { fencingActionNoun } from "../status/text/fencing-lines.js";
 import { plainText } from "../status/text/lines.js";
@@ -24,6 +25,7 @@ export function progressTexts(status: StatusModel, successors: TakeoverPlacement
     ...fencing.map((record) => fencingText(record, now)),
     ...waitingTexts(status, fencing),
     ...(state.revision.files?.rollout?.files ?? []).map(({ path }) => `rolling out ${path}`),
+    ...listDrains(state).map(describeDrain),
     ...operations,
   ];
   return texts.length > 0 || state.activity === "" ? texts : [state.activity];

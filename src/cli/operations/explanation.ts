@@ -23,9 +23,13 @@ export async function explainResources(state: ClusterState, id?: string, nodeNam
   return { lines: explanations.flatMap(({ lines }) => lines), xml: explanations.map(({ xml }) => xml) };
 }
 
-/** The line that follows an explanation on a node without quorum. */
+/** The lines that follow an explanation on a node without quorum. */
 export function missingVotesLines(state: ClusterState): readonly string[] {
-  return state.quorate ? [] : [`No quorum: ${describeMissingVotes(state)}`];
+  if (state.quorate) return [];
+  return [
+    `No quorum: ${describeMissingVotes(state)}`,
+    "This is one partition's view: the missing nodes may run resources.",
+  ];
 }
 
 /** Runs the scheduler on the current state. It is loaded on demand, so that other commands start faster. */

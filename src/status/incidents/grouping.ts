@@ -146,7 +146,9 @@ class Grouping {
       return this.#lastLoss;
     for (const { change, subject, from } of summary) {
       const group =
-        this.#open.get(`node ${change === "fence" ? subject : from}`) ?? this.#open.get(`resource ${subject}`);
+        this.#open.get(`node ${change === "fence" ? subject : from}`) ??
+        this.#open.get(`shutdown ${from}`) ??
+        this.#open.get(`resource ${subject}`);
       if (group) return group;
     }
     return [this.#active, this.#viewGroup].find((group) => group && isRecent(group, entry));

@@ -60,13 +60,13 @@ function fencingPhases(group: EntryGroup): IncidentPhase[] {
   return [...phases.values()];
 }
 
-/** The wait for the leases counts only if a start followed their expiry without waiting for fencing. */
+/** The wait for the leases counts only if a start followed their expiry without waiting for fencing or quorum. */
 function leasePhase(
-  { first, entries }: EntryGroup,
+  { kind, first, entries }: EntryGroup,
   actions: readonly TimedAction[],
   fencing: readonly IncidentPhase[],
 ): IncidentPhase[] {
-  if (first.event.kind !== "view" || first.event.lost.length === 0) return [];
+  if (kind === "quorum-loss" || first.event.kind !== "view" || first.event.lost.length === 0) return [];
   const decision = entries.find(({ event }) => event.kind === "decided" && event.leasesExpiredAt !== undefined);
   if (decision?.event.kind !== "decided") return [];
   const fencedAt = Math.min(...fencing.flatMap(({ state, end }) => (state === "done" ? (end ?? []) : [])));

@@ -41,13 +41,14 @@ function simulateLoss(lost: NodeName, model: StatusModel): Map<ResourceId, Takeo
   );
   if (affected.length === 0) return new Map();
   const quorate = hasQuorumAfter(model.state, { fail: [lost] });
+  const isAlone = model.view.nodes.every(({ name, online }) => name === lost || !online);
   const placement = placeWithout(lost, quorate, model);
   const explain = obstacleFinder(lost, model);
   const takeover = (primitive: PrimitiveSettings): Takeover => {
     if (!placement) return { reason: "the scheduler fails" };
     const placed = placement(primitive.id);
     const nodes = placed.filter((node) => !unreadyReason(node, primitive.id, model));
-    if (nodes.length === 0) return { reason: quorate ? explain(primitive) : "quorum would be lost" };
+    if (nodes.length === 0) return { reason: quorate || isAlone ? explain(primitive) : "quorum would be lost" };
     if (!primitive.clone && !allowsFailover(protectionOf(model.view, primitive, lost)))
       return { reason: `${lost} cannot be fenced` };
     return { nodes };

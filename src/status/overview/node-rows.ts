@@ -1,5 +1,6 @@
 /** The node and link tables of the overview. */
 import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
+import { describeDrain, listDrains } from "../drains.js";
 import { assessNodeFencing } from "../fencing-readiness.js";
 import { isUnreachable } from "../membership.js";
 import type { StatusModel } from "../model.js";
@@ -8,6 +9,7 @@ import type { Label, LinkRow, NodeRow, ResourceRow } from "./schema.js";
 export function nodeRows(model: StatusModel, resources: readonly ResourceRow[]): NodeRow[] {
   const { state, view } = model;
   const instances = view.resources.flatMap(instanceViews).filter(({ agent }) => agent.class !== "stonith");
+  const drains = listDrains(state);
   return view.nodes.map((node) => {
     const { name, online } = node;
     const links = state.links.filter(({ peer }) => peer === name);
@@ -25,6 +27,7 @@ export function nodeRows(model: StatusModel, resources: readonly ResourceRow[]):
       holds: resources.flatMap(({ address, servingOn }) =>
         address && servingOn.includes(name) ? address.split(" ") : [],
       ),
+      drains: drains.filter((drain) => drain.node === name).map(describeDrain),
       ...(links.length > 0 && { links: upCount(links.filter(({ up }) => up).length, links.length) }),
       ...(fencing && { fencing: { text: fencing.text.replace(/^fencing /, ""), tone: fencing.style } }),
     };

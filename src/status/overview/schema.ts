@@ -41,6 +41,7 @@ const VERDICT = z.object({
       z.object({
         critical: z.boolean(),
         text: z.string(),
+        advice: z.string().optional().describe("The cause and the next step, unless `text` has them."),
         subject: z.object({ kind: z.enum(["node", "resource"]), id: z.string() }).optional(),
       }),
     )
@@ -57,6 +58,7 @@ const NODE_ROW = z.object({
   votes: z.number(),
   resources: STRINGS.describe("The primitives that are or may be active on the node, without fence devices."),
   holds: STRINGS.describe("The service addresses that the node answers for."),
+  drains: STRINGS.describe("One sentence for each address that has left the node, but still has connections there."),
   links: LABEL.optional().describe("The links from `self`, for example `1/2 up`. Absent for that node itself."),
   fencing: LABEL.optional().describe("Absent if the cluster has no fence device."),
 });

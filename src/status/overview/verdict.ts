@@ -14,14 +14,15 @@ import { missingTickets } from "../tickets.js";
 import { usesAvailabilityMode } from "../two-node.js";
 import type { NodeLosses } from "./node-loss.js";
 import type { BackendRow, Overview, ResourceRow, ServerRow, Verdict } from "./schema.js";
+import { stopExplainer } from "./stop-reasons.js";
 
 export function buildVerdict(
   model: StatusModel,
   { resources, backends, servers }: Pick<Overview, "resources" | "backends" | "servers">,
   losses: NodeLosses,
 ): Verdict {
-  const problems = [
-    ...findProblems(model),
+  const problems: HealthProblem[] = [
+    ...findProblems(model, stopExplainer(model)),
     ...serverWarnings(servers),
     ...keyRotationWarnings(model.state).map(warning),
   ];
@@ -44,7 +45,8 @@ function warning(text: string): HealthProblem {
 function serverWarnings(servers: readonly ServerRow[]): HealthProblem[] {
   const down = servers.filter(({ state, health }) => state === "ready" && (health === "down" || health === "partial"));
   if (down.length === 0) return [];
-  return [warning(`server down: ${listNames(down.map(({ backend, server }) => `${backend}/${server}`))}`)];
+  const text = `server down: ${listNames(down.map(({ backend, server }) => `${backend}/${server}`))}`;
+  return [{ ...warning(text), advice: "the health check fails: repair the server, or run `crm backend disable`" }];
 }
 
 function serviceVerdict(

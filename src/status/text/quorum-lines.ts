@@ -5,6 +5,7 @@ import { QUORUM_OPTION_NAMES, quorumValues } from "../../core/cib/options/quorum
 import { memberNames } from "../../core/membership/view.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { describeMissingVotes } from "../../core/quorum/missing-votes.js";
 import { votersOf } from "../../core/quorum/quorum.js";
 import { voteCounts } from "../membership.js";
 import { formatDate } from "./date.js";
@@ -96,6 +97,7 @@ export function quorumLines(state: ClusterState): string[] {
   const voters = votersOf(membership);
   return [
     `quorum: ${state.quorate ? "yes" : "NO"}, ${state.quorumNote}, ${requiredVotes} needed`,
+    ...(state.quorate ? [] : [`no quorum: ${describeMissingVotes(state)}`]),
     ...(revision.previousMembership
       ? ["membership change in progress: quorum is required in both the old and the new configuration"]
       : []),

@@ -1,5 +1,5 @@
 /** Warnings about daemon stalls. A node that stalls for longer than the token timeout is declared lost. */
-import { formatDuration } from "../../core/model/duration.js";
+import { formatDuration, type Millis } from "../../core/model/duration.js";
 import { MAX_TOKEN_MS } from "../../core/model/timing.js";
 import type { StallReport } from "../../core/protocol/client-api.js";
 import type { StatusModel } from "../model.js";
@@ -13,7 +13,10 @@ export function stallLines({ state }: StatusModel): Line[] {
 /** `timeSuffix`, such as ` at 09:28:33`, is inserted after the duration of the stall. */
 export function describeStall(stall: Omit<StallReport, "time">, timeSuffix = ""): string {
   const { node, lateMs, tokenMs, suggestedTokenMs } = stall;
-  const command = `crm cluster timing ${formatDuration(Math.min(suggestedTokenMs, MAX_TOKEN_MS))}`;
-  const advice = `consider raising the token timeout from ${tokenMs} ms (${command})`;
+  const advice = `consider raising the token timeout from ${tokenMs} ms (${timingCommand(suggestedTokenMs)})`;
   return `quorated on ${node} stalled for ${lateMs} ms${timeSuffix}: ${advice}`;
+}
+
+export function timingCommand(suggestedTokenMs: Millis): string {
+  return `crm cluster timing ${formatDuration(Math.min(suggestedTokenMs, MAX_TOKEN_MS))}`;
 }

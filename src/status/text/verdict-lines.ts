@@ -10,6 +10,9 @@ export function verdictLines({ level, service, redundancy, problems }: Verdict):
     [...heading("Verdict: "), styled(word, style)],
     item(1, styled(service.text, service.tone)),
     ...(service.state === "none" ? [] : [item(1, styled(redundancy.text, redundancy.tone))]),
-    ...problems.map(({ text, critical }) => item(1, styled(text, critical ? "bad" : "warning"))),
+    ...problems.flatMap(({ text, critical, advice }) => [
+      item(1, styled(text, critical ? "bad" : "warning")),
+      ...(advice ? [item(2, advice)] : []),
+    ]),
   ];
 }

@@ -46,7 +46,7 @@ export function Nodes({ overview, select, isStale, traffic }: SectionProps & { t
 }
 
 export function NodeFacts({
-  node: { addresses, holds, resources, fencing, unreachable },
+  node: { addresses, holds, drains, resources, fencing, unreachable },
   traffic,
 }: {
   node: NodeRow;
@@ -60,6 +60,8 @@ export function NodeFacts({
       {holds.length > 0 && (
         <dd>{holds.length > MAX_NAMED_RESOURCES ? `${holds.length} addresses` : holds.join(", ")}</dd>
       )}
+      {drains.length > 0 && <dt>Draining</dt>}
+      {drains.length > 0 && <dd>{drains.join("; ")}</dd>}
       {traffic && <dt>Traffic</dt>}
       {traffic && <dd>{traffic}</dd>}
       <dt>Runs</dt>

@@ -42,9 +42,10 @@ function Findings({ overview: { verdict } }: { overview: Overview }): ComponentC
       <li>
         <Status {...verdict.redundancy} />
       </li>
-      {verdict.problems.map(({ critical, text }) => (
+      {verdict.problems.map(({ critical, text, advice }) => (
         <li key={text}>
           <Status tone={critical ? "bad" : "warning"} text={text} />
+          {advice && <span class="muted"> — {advice.replaceAll("`", "")}</span>}
         </li>
       ))}
     </ul>

@@ -100,3 +100,34 @@ test("a partition without quorum does not claim to know whether the service is u
   const { verdict } = overview({ nodes: { lb1: member(IDLE) }, state: { quorate: false } });
   assert.equal(verdict.service.state, "unknown");
 });
+
+test("every problem has a next step, and a stopped resource has the scheduler's reason", () => {
+  const { problems } = buildOverview(buildStatusModel(FAILING_CLUSTER, NOW)).verdict;
+  assert.ok(problems.length > 0);
+  assert.deepEqual(
+    problems.filter(({ advice }) => !advice?.includes("`crm ")),
+    [],
+  );
+  const constraints = [
+    ...BANS,
+    { kind: "location", id: "ban-lb1", resource: "g-web", node: "lb1", score: -INFINITY } as const,
+  ];
+  const { verdict } = overview({
+    configuration: { ...CONFIGURATION, constraints },
+    nodes: { lb1: member([...running(FENCE), ...stopped(VIP, HAPROXY, API)]) },
+  });
+  assert.match(
+    verdict.problems.find(({ text }) => text === "stopped resource: g-web")?.advice ?? "",
+    /ban-lb.*: run `crm /,
+  );
+});
+
+test("a node lists the connections that it still serves after a move", () => {
+  const attributes = { "held-connections.vip": "2", "drain-deadline.vip": String(NOW / 1000 + 60) };
+  const { nodes } = overview({ nodes: { lb2: member(IDLE, { attributes }) } });
+  assert.deepEqual(
+    nodes.map(({ drains }) => drains.length),
+    [0, 1, 0],
+  );
+  assert.match(nodes[1]?.drains[0] ?? "", /^lb2 still serves 2 connections to vip, until /);
+});

@@ -44,6 +44,7 @@ export interface HealthCheck {
 const MIN_FREE_BYTES = 100e6;
 
 export function checkHealth(state: ClusterState, local: LocalHealth): readonly HealthCheck[] {
+  const isComplete = sortedKeys(state.membership.nodes).every((node) => state.status.nodes[node]?.state === "member");
   return [
     {
       subject: "nodes",
@@ -51,8 +52,16 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
       okText: `${sortedKeys(state.membership.nodes).join(" ")} online, with quorum`,
     },
     { subject: "links", problems: checkLinks(state), okText: describeWorkingLinks(state) },
-    { subject: "clocks", problems: checkClocks(state, local), okText: "less than a second apart" },
-    { subject: "versions", problems: checkVersions(state), okText: `${state.version} everywhere` },
+    {
+      subject: "clocks",
+      problems: checkClocks(state, local),
+      okText: `less than a second apart${isComplete ? "" : " on the online nodes"}`,
+    },
+    {
+      subject: "versions",
+      problems: checkVersions(state),
+      okText: `${state.version} ${isComplete ? "everywhere" : "on the online nodes"}`,
+    },
     ...checkRuntime(local),
     { subject: "fencing", problems: checkFencing(state), okText: describeWorkingFencing(state) },
     checkTakeover(state),
