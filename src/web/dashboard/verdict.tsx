@@ -36,6 +36,11 @@ export function Verdict({ stream }: { stream: Stream }) {
   );
 }
 
+/** Sets the commands, which are in backquotes, as code. */
+function withCode(text: string): ComponentChildren {
+  return text.split("`").map((part, index) => (index % 2 === 1 ? <code key={part}>{part}</code> : part));
+}
+
 function Findings({ overview: { verdict } }: { overview: Overview }): ComponentChildren {
   return (
     <ul class="findings">
@@ -45,7 +50,7 @@ function Findings({ overview: { verdict } }: { overview: Overview }): ComponentC
       {verdict.problems.map(({ critical, text, advice }) => (
         <li key={text}>
           <Status tone={critical ? "bad" : "warning"} text={text} />
-          {advice && <span class="muted"> — {advice.replaceAll("`", "")}</span>}
+          {advice && <span class="muted"> — {withCode(advice)}</span>}
         </li>
       ))}
     </ul>
