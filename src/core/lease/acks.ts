@@ -23,6 +23,8 @@ export interface AckState {
   readonly missedEpoch: number;
   /** An earlier daemon on this node may have acknowledged an extended claim that is still running. */
   readonly mayHaveForgottenExtension: boolean;
+  /** Until this time, a peer may hold an address under a lease that began with a change of the configuration. */
+  readonly firstLeasesEndAt?: Millis;
 }
 
 /** The content of a peer's latest heartbeat that matters for leases. */
@@ -142,7 +144,13 @@ function isInViewWithoutSelf({ view, attempt }: MembershipState, heartbeat: Hear
 /** The time at which the peer's claim ends. An earlier daemon on this node may have acknowledged one. */
 export function peerClaimEnd(state: AckState, peer: NodeName, { startedAt, timing }: AckEnvironment): Millis {
   const expiredAt = state.mayHaveForgottenExtension ? forgottenClaimsExpiredAt : leaseExpiredAt;
-  return state.peers[peer]?.claimEndsAt ?? expiredAt(startedAt, timing.maxMs);
+  const claimEndsAt = state.peers[peer]?.claimEndsAt ?? expiredAt(startedAt, timing.maxMs);
+  return Math.max(claimEndsAt, state.firstLeasesEndAt ?? claimEndsAt);
+}
+
+/** Call it when a change of protection takes effect. The peers began their leases earlier, when it was prepared. */
+export function assumeFirstLeases(state: AckState, timing: Timing, now: Millis): AckState {
+  return { ...state, firstLeasesEndAt: leaseExpiredAt(now, timing.maxMs) };
 }
 
 /** The reachable peers whose latest heartbeat, when it arrived, acknowledged one that was more than a token old. */

@@ -116,7 +116,9 @@ export function stepHolder(state: HolderState, input: HolderInput, env: HolderEn
     case "configured": {
       const { leased, shared } = input;
       const unleased = Object.keys(state.addresses).filter((resource) => !leased.includes(resource));
-      return forEach(result({ ...state, leased, shared }), unleased, makePermanent, env);
+      const permanent = leased.filter((resource) => !state.leased.includes(resource) && isPresent(resource, env));
+      const released = forEach(result({ ...state, leased, shared }), unleased, makePermanent, env);
+      return forEach(released, permanent, limitPermanent, env);
     }
     case "adding":
       if (!state.leased.includes(input.resource)) return result(state);
@@ -209,9 +211,13 @@ function isUsable({ gate }: HolderState, claimEnd: Millis, env: HolderEnvironmen
 
 // --- The transitions of one address ---
 
+function isPresent(resource: ResourceId, env: HolderEnvironment): boolean {
+  return env.isActive(resource) || env.isBeingAdded(resource);
+}
+
 function updateAddress(state: HolderState, resource: ResourceId, env: HolderEnvironment): HolderStep {
   const address = addressState(state, resource);
-  if (!env.isActive(resource) && !env.isBeingAdded(resource)) return release(state, resource, env);
+  if (!isPresent(resource, env)) return release(state, resource, env);
   if (!isLease(address)) return acquire(state, resource, env);
   // The lease may seem to be running because the clock has stopped, as in a paused virtual machine.
   if (env.isFenced || address.firstEpoch < env.missedEpoch) return expire(state, resource, env);
@@ -270,10 +276,9 @@ function isRenewalDue(state: HolderState, lease: Lease, { now, timing }: HolderE
 
 /** Behind a working gate the address can wait for the members of the same view to acknowledge a claim again. */
 function handleLapse(state: HolderState, resource: ResourceId, lease: Lease, env: HolderEnvironment): HolderStep {
-  const isPresent = env.isBeingAdded(resource) || (lifetimeEnd(lease) ?? lease.endsAt + INITIAL_LIFETIME_MS) > env.now;
+  const isAlive = env.isBeingAdded(resource) || (lifetimeEnd(lease) ?? lease.endsAt + INITIAL_LIFETIME_MS) > env.now;
   const mayWait = state.gate.kind === "working" || lease.kind === "starting";
-  if (!isPresent || !mayWait || !env.isQuorate || !sameViewId(env.view, lease.view))
-    return expire(state, resource, env);
+  if (!isAlive || !mayWait || !env.isQuorate || !sameViewId(env.view, lease.view)) return expire(state, resource, env);
   const claimEnd = viewClaimEnd(state, env);
   if (!isUsable(state, claimEnd, env)) return result(state);
   const renewed = renew(state, resource, lease, claimEnd, env);
@@ -344,6 +349,17 @@ function markReleased(state: HolderState, resource: ResourceId, env: HolderEnvir
   const address = addressState(state, resource);
   if (address?.kind !== "expired") return result(state);
   return result(withAddress(withoutLease(state, resource, env), resource, { ...address, kind: "released" }));
+}
+
+/**
+ * The resource has just been given `requires=lease`. The address cannot wait for an acknowledgement, which may never
+ * come, so its first lease has a length that the other nodes assume (`assumeFirstLeases` in acks.ts).
+ */
+function limitPermanent(state: HolderState, resource: ResourceId, env: HolderEnvironment): HolderStep {
+  const claimEnd = env.now + lifetimeClaimMs(leaseMs(env.timing.tokenMs));
+  const gated = updateGateAndClaim(state, env);
+  const renewed = renew(gated.state, resource, newLease(env.now, env), claimEnd, env);
+  return result(renewed.state, ...gated.effects, ...renewed.effects);
 }
 
 /** The resource no longer has `requires=lease`. */

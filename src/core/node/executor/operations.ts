@@ -147,7 +147,19 @@ function stopRecurring(context: StepContext, key: string): void {
 
 export function startCall(context: StepContext, call: Call): void {
   const correlationId = addCall(context, call);
-  context.emit({ kind: "run-operation", correlationId, operation: withTrace(context, call.spec) });
+  context.emit({
+    kind: "run-operation",
+    correlationId,
+    operation: withTrace(context, withCurrentLease(context, call.spec)),
+  });
+}
+
+/** The lease may have begun or ended since the operation was planned, or since the start that a repair repeats. */
+function withCurrentLease({ state }: StepContext, spec: OperationSpec): OperationSpec {
+  const { CRM_meta_requires: planned, ...params } = spec.params;
+  const isLeased = state.leases.holder.leased.includes(primitiveId(spec.resource));
+  if (isLeased === (planned === "lease")) return spec;
+  return { ...spec, params: isLeased ? { ...params, CRM_meta_requires: "lease" } : params };
 }
 
 /** Returns the call's correlation ID. */

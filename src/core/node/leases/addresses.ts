@@ -6,9 +6,11 @@
 
 import { implementsLease, isRoutedAddress } from "../../cib/address-agents.js";
 import { primitivesOf } from "../../cib/configuration.js";
+import { isEmptyVersion } from "../../cib/history.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
-import type { Revision } from "../../cib/revision.js";
+import { isSameVersion, type Revision } from "../../cib/revision.js";
 import type { NodeStatus } from "../../cib/status.js";
+import { assumeFirstLeases } from "../../lease/acks.js";
 import { type HolderEffect, type HolderInput, stepHolder } from "../../lease/holder.js";
 import { addressState, expiredAddresses, gateProblem, type HolderState, heldLeases } from "../../lease/state.js";
 import { EXTENDED_LEASE_MS, leaseMs } from "../../lease/timing.js";
@@ -89,10 +91,24 @@ export function gateFaultReports({ settings, membership, leases, peers }: NodeSt
 
 function refreshLeasedResources(context: StepContext): void {
   const revision = newestRevision(context.state);
-  if (context.state.leases.revision === revision) return;
-  setLeasesState(context, { revision });
+  const { revision: previous, holder, acks } = context.state.leases;
+  if (previous === revision) return;
   const resources = findLeasedResources(context, revision);
-  if (resources) driveHolder(context, { kind: "configured", ...resources });
+  // A running agent would give the address a short lifetime after its lease has ended.
+  const { isBeingAdded } = holderEnvironment(context);
+  const ending = holder.leased.filter((each) => resources && !resources.leased.includes(each) && isBeingAdded(each));
+  if (ending.length === 0) setLeasesState(context, { revision });
+  if (!resources) return;
+  const hasNewLease = resources.leased.some((each) => !holder.leased.includes(each));
+  if (previous && mayHaveCompletedChange(previous, revision, hasNewLease))
+    setLeasesState(context, { acks: assumeFirstLeases(acks, context.state.timing, context.now.mono) });
+  driveHolder(context, { kind: "configured", ...resources, leased: [...resources.leased, ...ending] });
+}
+
+/** A node that has skipped revisions cannot tell whether a lease is that of a new resource. */
+function mayHaveCompletedChange(previous: Revision, { parent }: Revision, hasNewLease: boolean): boolean {
+  if (previous.pending) return true;
+  return hasNewLease && !isEmptyVersion(previous.version) && !(parent && isSameVersion(parent, previous.version));
 }
 
 /**
