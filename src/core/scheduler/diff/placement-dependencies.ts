@@ -65,7 +65,9 @@ function colocationDependencies(
   context: PlannedPlacement,
   { dependent, primary, classes }: Colocation<Source>,
 ): Dependency[] {
-  const arriving = arrivals(context, dependent).filter(({ operation }) => operation !== "demote");
+  // An instance that already runs without its primary is not promoted there either.
+  const promotions = dependent.role === undefined ? findSteps(context.steps, dependent.variables, "promote") : [];
+  const arriving = [...arrivals(context, dependent).filter(({ operation }) => operation !== "demote"), ...promotions];
   if (arriving.length === 0) return [];
   const classOf = (node: number) => classes?.[node] ?? node;
   const primaries = groupBy(arrivals(context, primary), ({ node }) => classOf(node));

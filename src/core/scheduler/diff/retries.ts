@@ -105,12 +105,19 @@ function relaxedProblem(model: Model, retries: readonly Retry[]): Problem<unknow
     bans: instance.bans.filter(({ node }) => !retryOn(instance.index, node)),
   }));
   const { problem } = compile(input, settings, { ...observation, instances, instancesOf: reindexed(model, instances) });
+  // A clone is placed wherever it can run, at any price. So its dependents must pay for the retry on their node too.
+  const primaries = new Map<number, number[]>();
+  for (const relation of problem.relations) {
+    if (relation.kind !== "colocation" || relation.score < MANDATORY_SCORE) continue;
+    const clones = relation.primary.variables.filter((index) => at(instances, index).kind === "anonymous");
+    for (const index of relation.dependent.variables) for (const clone of clones) append(primaries, index, clone);
+  }
   const variables = problem.variables.map((variable, index) => ({
     ...variable,
     stickiness: 0,
     candidates: variable.candidates.map((candidate) => {
-      const retry = retryOn(index, candidate.node);
-      return { ...candidate, score: retry ? -price(retry, settings.now) : 0 };
+      const needed = [index, ...(primaries.get(index) ?? [])].flatMap((each) => retryOn(each, candidate.node) ?? []);
+      return { ...candidate, score: needed.reduce((score, retry) => score - price(retry, settings.now), 0) };
     }),
   }));
   return { ...problem, variables, relations: problem.relations.filter((relation) => !isAdvisory(relation)) };
