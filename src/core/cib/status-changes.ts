@@ -65,6 +65,10 @@ function applyChange(status: ClusterStatus, change: StatusChange, self: NodeName
       return changeNode(status, change.node, (node) => withRequestId(node, change.id));
     case "quorum":
       return { ...status, quorum: change.status };
+    case "startup-wait": {
+      const { startupWaitUntil: _previous, ...rest } = status;
+      return change.until === undefined ? rest : { ...rest, startupWaitUntil: change.until };
+    }
     case "scheduler": {
       const { schedulerError: _previous, ...rest } = status;
       return change.error === undefined ? rest : { ...rest, schedulerError: change.error };
@@ -135,6 +139,7 @@ export type StatusChange =
   | { readonly kind: "request-applied"; readonly id: string; readonly node?: NodeName }
   | { readonly kind: "one-shot-requests"; readonly oneShotRequests: readonly OneShotRequest[] }
   | { readonly kind: "quorum"; readonly status: QuorumStatus }
+  | { readonly kind: "startup-wait"; readonly until?: number }
   | { readonly kind: "scheduler"; readonly error?: string }
   | { readonly kind: "leases"; readonly status?: LeaseStatus }
   | { readonly kind: "ticket"; readonly name: string; readonly status?: TicketStatus }

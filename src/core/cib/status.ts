@@ -33,6 +33,8 @@ export interface ClusterStatus {
   readonly tickets?: Tickets;
   /** Why the last scheduler run failed. A failed verification affects some resources; an exception affects all. */
   readonly schedulerError?: string;
+  /** The wall-clock time, in ms, until which the DC waits for the nodes that it has never seen (`dc-deadtime`). */
+  readonly startupWaitUntil?: number;
   /** Present if the status was read from a CIB file. */
   readonly imported?: ImportedCluster;
 }

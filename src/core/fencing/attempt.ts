@@ -27,7 +27,14 @@ import {
   trace,
   withAttempt,
 } from "./fencer-state.js";
-import { abandonPowerOn, cancelAttempt, failAttempt, reportPoweredOff, succeedAttempt } from "./outcome.js";
+import {
+  abandonPowerOn,
+  cancelAttempt,
+  failAttempt,
+  repeatedFencingDelay,
+  reportPoweredOff,
+  succeedAttempt,
+} from "./outcome.js";
 import { sbdFailure } from "./sbd.js";
 import { checkTarget, isOff, isValidAnswer, withAnswer } from "./targets.js";
 import { findTopologyLevels, type LevelStep, type PlannedLevel, planLevel } from "./topology.js";
@@ -196,7 +203,10 @@ function waitUntil(
   return withProgress({ state: withAttempt(state, waiting), effects: [] }, waiting, env, now);
 }
 
-/** Skips the rest of the delay if the target is off. Any other result leaves the delay running. */
+/**
+ * Skips the rest of the delay if the target is off. Any other result leaves the delay running. So does a loop in which
+ * each fencing hits the node just after its reboot.
+ */
 function handlePowerCheck(
   state: FencerState,
   attempt: FencingAttempt,
@@ -206,7 +216,8 @@ function handlePowerCheck(
   now: Now,
 ): FencerStep {
   const { target } = attempt.request;
-  if (!isOff(result)) return waitUntil(state, attempt, until, env, now);
+  const isLoop = state.recentFencings[target]?.hadRejoined && repeatedFencingDelay(state, target, now) !== undefined;
+  if (!isOff(result) || isLoop) return waitUntil(state, attempt, until, env, now);
   const traceStep: FencerStep = {
     state,
     effects: [
@@ -304,7 +315,7 @@ export function handleAgentResult(
   const unmet = succeeded && !hasRestarted ? unmetPrecondition(attempt, command, env) : undefined;
   if (unmet) return failLevel(state, attempt, unmet, env, now);
   return succeeded
-    ? handleActionSuccess(state, attempt, env, now)
+    ? handleActionSuccess(state, { ...attempt, needed: attempt.needed && !hasRestarted }, env, now)
     : handleActionFailure(state, attempt, command, result, env, now);
 }
 

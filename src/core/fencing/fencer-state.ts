@@ -81,8 +81,13 @@ export interface FencerState {
   readonly answers: Readonly<Record<ResourceId, DeviceAnswers>>;
   /** Consecutive failures and the earliest next attempt (monotonic time), by `retryKey`. */
   readonly retryState: Readonly<Record<string, { readonly count: number; readonly notBefore: number }>>;
-  /** How many times each node was fenced in quick succession, and when it was last fenced (monotonic time). */
-  readonly recentFencings: Readonly<Record<NodeName, { readonly count: number; readonly at: number }>>;
+  /**
+   * How many times each node was fenced in quick succession, when it was last fenced (monotonic time), and whether it
+   * had already rejoined by then.
+   */
+  readonly recentFencings: Readonly<
+    Record<NodeName, { readonly count: number; readonly at: number; readonly hadRejoined: boolean }>
+  >;
   readonly nextId: number;
   /** PRNG state for `pcmk_delay_max` (core/model/prng.ts). */
   readonly randomSeed: number;

@@ -32,7 +32,7 @@ const EXHAUSTED_BACKOFF_MS = 900_000;
 export function succeedAttempt(state: FencerState, attempt: FencingAttempt, now: Now): FencerStep {
   const { request } = attempt;
   const powerState = request.action === "on" ? "on" : "off";
-  const recentFencings = powerState === "off" ? recordFencing(state, request.target, now) : state.recentFencings;
+  const recentFencings = powerState === "off" ? recordFencing(state, attempt, now) : state.recentFencings;
   return {
     state: { ...clearRetryState(withoutAttempt(state, request.target), request.target), recentFencings },
     effects: [
@@ -59,12 +59,12 @@ export const VIEW_CHANGED = cause("view-changed", [], "the view changed before i
 
 function recordFencing(
   { recentFencings }: FencerState,
-  target: NodeName,
+  { request: { target }, needed }: FencingAttempt,
   { mono }: Now,
 ): FencerState["recentFencings"] {
   const previous = recentFencings[target];
   const count = previous && mono - previous.at < REPEAT_WINDOW_MS ? previous.count + 1 : 1;
-  return { ...recentFencings, [target]: { count, at: mono } };
+  return { ...recentFencings, [target]: { count, at: mono, hadRejoined: !needed } };
 }
 
 /**

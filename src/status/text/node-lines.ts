@@ -37,7 +37,23 @@ export function nodeLines(model: BaseStatusModel, options: DisplayOptions): Line
     ...nodeList("Online", "good", online),
     ...nodeList("OFFLINE", "bad", offline),
     ...offline.flatMap((node) => fencedNodeLines(node, model, 2)),
+    ...(isLive(model) ? describeWaits(model).map((text) => item(1, styled(text, "warning"))) : []),
   ];
+}
+
+/** The waits for absent nodes that end by themselves. */
+function describeWaits({ state, view, now }: StatusModel): string[] {
+  const { leases, startupWaitUntil = 0, nodes } = state.status;
+  const seconds = (until: number) => Math.ceil((until - now) / 1000);
+  const absent = (states: readonly string[]) =>
+    view.nodes.flatMap(({ name }) => (states.includes(nodes[name]?.state ?? "unseen") ? name : [])).join(", ");
+  const [unseen, unreachable] = [absent(["unseen"]), absent(["unseen", "lost"])];
+  const waits: string[] = [];
+  if (unseen && startupWaitUntil > now)
+    waits.push(`Waiting ${seconds(startupWaitUntil)} s more for ${unseen} to join (dc-deadtime)`);
+  if (unreachable && state.quorate && leases?.expired === false && leases.until > now)
+    waits.push(`Waiting ${seconds(leases.until)} s more for the address leases of ${unreachable} to expire`);
+  return waits;
 }
 
 function fencedNodeLines({ name }: NodeView, { state }: BaseStatusModel, depth: number): Line[] {

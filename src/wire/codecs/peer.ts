@@ -89,6 +89,7 @@ const statusChange = union<StatusChange>({
   watchdog: { node: text, watchdogMs: number },
   scheduler: { error: optional(text) },
   leases: { status: optional(leaseStatus) },
+  "startup-wait": { until: optional(number) },
   ticket: { name: text, status: optional(ticketStatus) },
 });
 

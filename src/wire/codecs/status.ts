@@ -181,4 +181,5 @@ export const clusterStatus: Codec<ClusterStatus> = record<Live<ClusterStatus>>({
   leases: optional(leaseStatus),
   tickets: optionalItems(dictionary(ticketStatus)),
   schedulerError: optional(text),
+  startupWaitUntil: optional(number),
 });

@@ -762,6 +762,7 @@ const statusChange = oneOf<StatusChange>({
   watchdog: fc.record({ node: text, watchdogMs: number }),
   scheduler: withOptional({}, { error: text }),
   leases: withOptional({}, { status: leaseStatus }),
+  "startup-wait": withOptional({}, { until: number }),
   ticket: withOptional({ name: text }, { status: ticketStatus }),
 });
 

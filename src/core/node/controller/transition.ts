@@ -143,10 +143,18 @@ export function handleTransitionPlan(context: StepContext, correlationId: number
   reportSchedulerError(context, plan.error);
   if (rescheduleReason !== undefined) return false;
   const waitMs = lastSchedulerInput ? remainingDeadtimeMs(context, lastSchedulerInput) : 0;
+  publishStartupWait(context, waitMs);
   if (waitMs <= 0) return startTransition(context, plan, schedulerRun);
   setControllerState(context, { recheckAt: context.now.mono + waitMs });
   executeProbes(context, plan, schedulerRun);
   return false;
+}
+
+function publishStartupWait(context: StepContext, waitMs: Millis): void {
+  const isWaiting = waitMs > 0;
+  if (isWaiting === (context.state.status.startupWaitUntil !== undefined)) return;
+  const end = isWaiting ? { until: Math.round(context.now.wall + waitMs) } : {};
+  changeStatus(context, [{ kind: "startup-wait", ...end }], { kind: "nothing" });
 }
 
 /**
@@ -193,7 +201,9 @@ function reportSchedulerError(context: StepContext, error: string | undefined): 
 }
 
 function startTransition(context: StepContext, plan: TransitionPlan, run: SchedulerRequest): boolean {
-  const fenceTargets = plan.graph.actions.flatMap((action) => (action.kind === "fence" ? [action.node] : []));
+  const fenceTargets = plan.graph.actions.flatMap((action) =>
+    action.kind === "fence" && action.action !== "on" ? [action.node] : [],
+  );
   driveFencer(context, { kind: "scheduled", targets: fenceTargets });
   setControllerState(context, { recheckAt: context.now.mono + recheckDelayMs(context, plan) });
   logNewWarnings(context, plan);

@@ -8,7 +8,9 @@
 import type { ClusterStatus, FencingRecord, OneShotRequest } from "../../cib/status.js";
 import { MAX_FENCING_RECORDS } from "../../cib/status-changes.js";
 import { interruptedAttempts, VIEW_CHANGED } from "../../fencing/outcome.js";
+import { WATCHDOG } from "../../fencing/watchdog.js";
 import type { JournalEntry } from "../../journal/entry.js";
+import type { NodeName } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
 import { changeStatus } from "../replication/broadcast.js";
 import type { StepContext } from "./context.js";
@@ -74,12 +76,18 @@ export function completeInterruptedFencings(
 ): Pick<ClusterStatus, "fencing" | "oneShotRequests"> {
   const { reports } = context.dc;
   const confirmed = Object.values(reports).flatMap(({ confirmedFencings }) => confirmedFencings);
-  const completed = Object.entries(reports)
-    .filter(([node, { nodeStatus }]) => nodeStatus.incarnation > (before.nodes[node]?.incarnation ?? 0))
-    .flatMap(([node]) => interruptedAttempts(fencing, node))
+  const restarted = Object.entries(reports).flatMap(([node, { nodeStatus }]) =>
+    nodeStatus.incarnation > (before.nodes[node]?.incarnation ?? 0) ? node : [],
+  );
+  const completed = restarted
+    .flatMap((node) => interruptedAttempts(fencing, node))
     .filter(({ id, action }) => action === "reboot" && confirmed.includes(id));
+  // A watchdog confirms nothing, and its node may be back before the wait for it has ended.
+  const wasReset = (node: NodeName) =>
+    restarted.includes(node) && before.fencing.findLast(({ target }) => target === node)?.device === WATCHDOG;
   const isFulfilled = (request: OneShotRequest) =>
-    request.kind === "fence" && request.action !== "off" && completed.some(({ target }) => target === request.node);
+    request.kind === "fence" &&
+    (wasReset(request.node) || (request.action !== "off" && completed.some(({ target }) => target === request.node)));
   const succeed = (record: FencingRecord): FencingRecord => {
     const reason = traceCause(context, cause("confirmed-late", [], "confirmed after a change of DC"));
     return { ...record, state: "succeeded", reason, progress: "" };

@@ -22,6 +22,9 @@ import type { NodeState, StepContext } from "./context.js";
 
 /** How many of the latest fencing actions are used to estimate the duration of the next. */
 const DURATION_SAMPLES = 10;
+/** Long enough for a majority to exclude a node with a partial failure, and to fence it. */
+const MINORITY_DELAY_TOKENS = 10;
+const MIN_MINORITY_DELAY_MS: Millis = 10_000;
 
 export function fenceDelays(
   context: StepContext,
@@ -30,9 +33,12 @@ export function fenceDelays(
 ): readonly FencingDelay[] {
   const priorityDelays =
     delayMs > 0 ? [{ ms: delayMs, code: "priority-fencing-delay", reason: "priority-fencing-delay" }] : [];
-  return action === "on" || !canFenceEachOther(context, target)
-    ? priorityDelays
-    : [...priorityDelays, ...raceDelays(context, target, schedulerInput)];
+  if (action === "on") return priorityDelays;
+  if (canFenceEachOther(context, target)) return [...priorityDelays, ...raceDelays(context, target, schedulerInput)];
+  if (schedulerInput.quorate || memberNames(context.dc.view).includes(target)) return priorityDelays;
+  // With no-quorum-policy=ignore, a minority must not win the race against a majority.
+  const ms = Math.max(MIN_MINORITY_DELAY_MS, MINORITY_DELAY_TOKENS * context.state.timing.maxMs);
+  return [...priorityDelays, { ms, code: "no-quorum", reason: "a partition with quorum has precedence" }];
 }
 
 /** True if the target is the other partition of a two-node cluster in which both partitions may fence. */

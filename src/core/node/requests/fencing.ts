@@ -8,8 +8,11 @@ import { publicText } from "../../model/public-text.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause } from "../../model/trace.js";
 import type { QueuedRequest, Request, RequestOrigin } from "../../protocol/client-api.js";
+import { tryView } from "../../scheduler/checked-view.js";
+import { describeGap, nodeFencing } from "../../scheduler/protection.js";
 import { replyToClient } from "../context/reply.js";
 import { abortTransition } from "../controller/abort.js";
+import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { clearFencingBackoff, driveFencer, markFenced } from "../fencer/dispatch.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { isNode, nodeNotFound, requestClient } from "./common.js";
@@ -28,6 +31,8 @@ export function fenceNode(
   if (!isNode(context, node)) return nodeNotFound(node);
   clearFencingBackoff(context, node);
   if (action === "on") return unfence(context, queued, node);
+  const obstacle = findFencingObstacle(context, node);
+  if (obstacle) return { code: "failed", message: `cannot fence ${node}: ${obstacle}` };
   const oneShot: OneShotRequest = { kind: "fence", node, ...(action && { action }) };
   addOneShotRequest(
     context,
@@ -36,6 +41,17 @@ export function fenceNode(
     `${node} will be ${action === "off" ? "turned off" : "fenced"}`,
   );
   return undefined;
+}
+
+/** A request that cannot succeed would keep its node unclean for ever. */
+function findFencingObstacle(context: StepContext, node: NodeName): string | undefined {
+  const view = tryView(currentSchedulerInput(context));
+  const fencing = view && nodeFencing(view, node);
+  if (fencing?.kind === "nothing" && fencing.cause !== "startup-fencing-disabled")
+    return `${describeGap(fencing.cause)}; if the node is off, run \`crm node clearstate ${node}\``;
+  return Object.keys(context.state.nodeIds).length === 1
+    ? "it is the only node, and a node never fences itself"
+    : undefined;
 }
 
 function unfence(context: StepContext, queued: QueuedRequest, target: NodeName): Refusal | undefined {

@@ -1,5 +1,6 @@
 /** The wording of scores, bans and node states, each with the command that changes it. */
 
+import { isAddressConflict } from "../../cib/address-agents.js";
 import { isCliConstraint } from "../../cib/cli-constraints.js";
 import type { AttributeCondition, Rule } from "../../cib/configuration.js";
 import { at } from "../../model/collections.js";
@@ -293,13 +294,17 @@ function describeFailCount(
   source: Source & { kind: "fail-count" },
 ): ExplanationPoint {
   const name = context.name(assignment.instance);
-  const { resource, failCounts } = context.observed(assignment.instance);
+  const { resource, failCounts, historyId } = context.observed(assignment.instance);
   const node = context.nodeName(assignment.node);
   const times = source.count === 1 ? "once" : publicText`${source.count} times`;
   const retry = retryClause(context, assignment.instance, assignment.node);
   const retriesEnabled = context.model.settings.options["failure-retry-max-delay"] > 0;
-  const text =
-    source.count >= INFINITY
+  const operations = nodeReports(context.model.input)
+    .get(node)
+    ?.histories.find((each) => each.resource === historyId)?.operations;
+  const text = operations?.some(isAddressConflict)
+    ? publicText`${name} could not start on ${node}, because another machine answered for its address`
+    : source.count >= INFINITY
       ? publicText`${name} failed on ${node} and is ${retriesEnabled ? "banned" : "not retried"} there (fail count INFINITY)`
       : publicText`${name} failed ${times} on ${node} (migration-threshold=${source.threshold})`;
   const expiresAt = context.detailed ? failCounts.find((each) => each.node === assignment.node)?.expiresAt : undefined;

@@ -683,3 +683,11 @@ test("the link status has the format of corosync-cfgtool -s", () => {
     "\t\tnodeid:          3:\tdisconnected since Sat Nov 21 09:20:30 2026",
   ]);
 });
+
+test("the waits for absent nodes say when they end", () => {
+  const nodes = { lb1: { ...member([]), state: "lost" as const }, lb3: { ...member([]), state: "unseen" as const } };
+  const status = { startupWaitUntil: NOW + 12_000, leases: { expired: false, until: NOW + 2500 } };
+  const text = screen(clusterState({ nodes, status, state: { dc: "lb2" } }), onlySections("nodes"));
+  assert.match(text, /Waiting 12 s more for lb3 to join \(dc-deadtime\)$/m);
+  assert.match(text, /Waiting 3 s more for the address leases of lb1, lb3 to expire$/m);
+});
