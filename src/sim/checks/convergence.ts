@@ -15,10 +15,11 @@ import { memberNames } from "../../core/membership/view.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { type NodeName, sortedNames } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { currentView, instanceViews } from "../../core/scheduler/current.js";
+import { currentView, type InstanceView, instanceViews } from "../../core/scheduler/current.js";
 import type { Action } from "../../core/scheduler/graph.js";
 import { leaseInput } from "../../core/scheduler/input.js";
 import { nodeFencing } from "../../core/scheduler/protection.js";
+import { needsFencing, type Settings } from "../../core/scheduler/resolve/settings.js";
 import { type Placement, schedule } from "../../core/scheduler/schedule.js";
 import type { World } from "../world/world.js";
 
@@ -84,15 +85,49 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
   const hasDevice = configuration.resources.flatMap(primitivesOf).some(({ agent }) => agent.class === "stonith");
   if (!hasDevice && pendingActions.some((action) => action.kind === "fence" && action.action === "on")) return [];
   // The same holds if a failure or a request calls for fencing a node that nothing can fence.
-  const isUnfenceable = (node: NodeName) => nodeFencing({ ...currentView(input), input }, node).kind === "nothing";
+  const view = currentView(input);
+  const isUnfenceable = (node: NodeName) => view.nodes.length === 1 || nodeFencing(view, node).kind === "nothing";
   if (pendingActions.some((action) => action.kind === "fence" && isUnfenceable(action.node))) return [];
   if (pendingActions.length > 0) return pendingActions.map((action) => `${self} would still ${formatAction(action)}`);
   const members = memberNames(state.view);
+  const instances = view.resources.flatMap(instanceViews);
+  // A resource that the configuration leaves alone also holds up those that depend on it.
+  const isStuck =
+    lacksFenceDevice(view.settings) ||
+    instances.some(({ blocked, on }) => blocked || on.some(({ failureIgnored }) => failureIgnored));
+  const hasFailure = (node: NodeName) =>
+    instances.some(({ on }) => on.some((each) => each.node === node && (each.failed || each.failureIgnored)));
   return [
-    ...Object.entries(placements).flatMap(([instance, placement]) =>
+    ...Object.entries(isStuck ? {} : placements).flatMap(([instance, placement]) =>
       placementMismatches(world, members, instance, placement),
     ),
-    ...members.flatMap((node) => roleMismatches(world, state, node)),
+    ...members.flatMap((node) => statusMismatches(world, instances, node)),
+    ...members.filter((node) => !isStuck || !hasFailure(node)).flatMap((node) => roleMismatches(world, state, node)),
+  ];
+}
+
+/** Whether some resource is left alone until a fence device is configured. */
+export function lacksFenceDevice({ options, primitives, hasFenceDevice, hasLeases }: Settings): boolean {
+  return options["stonith-enabled"] && !hasFenceDevice && (primitives.some(needsFencing) || !hasLeases);
+}
+
+/** A resource that counts as stopped on a node is really stopped there, and one that counts as healthy is running. */
+function statusMismatches<State>(
+  world: World<State>,
+  instances: readonly InstanceView[],
+  node: NodeName,
+): readonly string[] {
+  const recorded = instances.flatMap(({ historyId, on }) =>
+    on.filter((each) => each.node === node).map((each) => ({ ...each, resource: historyId })),
+  );
+  const { active } = world.machine(node).resources;
+  const unrecorded = [...active.keys()].filter((id) => !recorded.some(({ resource }) => resource === id));
+  const missing = recorded.filter(
+    ({ resource, failed, failureIgnored }) => !failed && !failureIgnored && !active.has(resource),
+  );
+  return [
+    ...unrecorded.map((resource) => `${resource} counts as stopped on ${node}, but is running`),
+    ...missing.map(({ resource }) => `${resource} counts as running on ${node}, but is not`),
   ];
 }
 
@@ -109,9 +144,7 @@ function promotedOn({ revision, status, membership, quorate }: ClusterState, nod
   const configuration = withSecretValues(revision);
   const input = { configuration, status, nodeIds: nodeIdsByName(membership), quorate, now: 0 };
   const instances = currentView(input).resources.flatMap(instanceViews);
-  const promoted = instances.filter(({ on }) =>
-    on.some((entryIndex) => entryIndex.node === node && entryIndex.role === "Promoted"),
-  );
+  const promoted = instances.filter(({ on }) => on.some((each) => each.node === node && each.role === "Promoted"));
   return new Set(promoted.map(({ historyId }) => historyId));
 }
 

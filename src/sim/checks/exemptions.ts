@@ -4,7 +4,8 @@
  *
  * Only a committed revision weakens protection. A revision counts as committed once every member of a quorate view has
  * it on disk. An instance that a revision left unprotected stays exempt until its node is in a quorate view again,
- * because the others may already have written it off.
+ * because the others may already have written it off. A committed revision also counts for its pending change, because
+ * every later quorum completes that.
  */
 
 import type { Configuration } from "../../core/cib/configuration.js";
@@ -26,27 +27,30 @@ export interface Snapshot {
 
 export class Exemptions {
   /** Per node: the last commit in which it took part, followed by all later commits of other nodes. */
-  readonly #commits = new Map<NodeName, readonly Snapshot[]>();
+  readonly #commits = new Map<NodeName, readonly (readonly Snapshot[])[]>();
 
   constructor(private readonly nodes: readonly NodeName[]) {}
 
   /** All nodes start with this configuration. */
   preloaded(configuration: Configuration, membership: MembershipConfig = { nodes: {}, quorum: DEFAULT_QUORUM }): void {
-    this.committed(this.nodes, { configuration, membership, status: idleStatus([]) });
+    this.committed(this.nodes, [{ configuration, membership, status: idleStatus([]) }]);
   }
 
-  committed(members: readonly NodeName[], snapshot: Snapshot): void {
+  committed(members: readonly NodeName[], commit: readonly Snapshot[]): void {
     for (const node of this.nodes)
-      this.#commits.set(node, members.includes(node) ? [snapshot] : [...(this.#commits.get(node) ?? []), snapshot]);
+      this.#commits.set(node, members.includes(node) ? [commit] : [...(this.#commits.get(node) ?? []), commit]);
   }
 
   /** Whether `node` may start or promote the resource although it may be active or promoted on `holder`. */
   allowsSecondInstance(resource: ResourceId, node: NodeName, holder: NodeName): boolean {
-    const snapshots = [...(this.#commits.get(node)?.slice(0, 1) ?? []), ...(this.#commits.get(holder) ?? [])];
-    return snapshots.map(scopeOf).some((scope) => {
-      const settings = scope.settings.primitives.find(({ id }) => id === resource);
-      return settings !== undefined && !excludesSecondInstance(protectionOf(scope, settings, holder));
-    });
+    const commits = [...(this.#commits.get(node)?.slice(0, 1) ?? []), ...(this.#commits.get(holder) ?? [])];
+    return commits
+      .flat()
+      .map(scopeOf)
+      .some((scope) => {
+        const settings = scope.settings.primitives.find(({ id }) => id === resource);
+        return settings !== undefined && !excludesSecondInstance(protectionOf(scope, settings, holder));
+      });
   }
 }
 

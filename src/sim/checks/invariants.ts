@@ -35,7 +35,14 @@ import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { clusterProperty } from "../../core/cib/options/registry.js";
-import { compareVersions, formatVersion, type Revision, type RevisionVersion } from "../../core/cib/revision.js";
+import {
+  compareVersions,
+  formatVersion,
+  includesVersion,
+  isSameVersion,
+  type Revision,
+  type RevisionVersion,
+} from "../../core/cib/revision.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../core/cib/status.js";
 import { memberNames, type View } from "../../core/membership/view.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
@@ -75,6 +82,7 @@ interface QuorumBelief {
   readonly twoNode: boolean;
   /** The node is a follower that relies on witness votes, and so learns slightly late that their lease has expired. */
   readonly reliesOnWitness: boolean;
+  readonly hasWitnessVotes: boolean;
 }
 
 export class Invariants {
@@ -109,6 +117,9 @@ export class Invariants {
   #singlyPromoted: ReadonlySet<ResourceId> = new Set();
   /** Leased addresses, which must have a single holder even without fencing. */
   #leased: ReadonlySet<ResourceId> = new Set();
+  readonly #everLeased = new Set<ResourceId>();
+  /** Per node, the view that it was in when it was last paused. */
+  readonly #pausedIn = new Map<NodeName, View | undefined>();
   /** Whether any revision has made a resource unmanaged, which may also keep others from stopping. */
   #hadUnmanaged = false;
   readonly #exemptions: Exemptions;
@@ -132,7 +143,7 @@ export class Invariants {
     if (this.#multiInstance.has(resource)) return;
     const isRival = (other: NodeName) =>
       other !== node &&
-      !(this.#leased.has(resource) && (this.#recentPauses.has(node) || this.#recentPauses.has(other))) &&
+      !(this.#everLeased.has(resource) && (this.#recentPauses.has(node) || this.#recentPauses.has(other))) &&
       this.truth.migrationTarget(other, resource) !== node &&
       this.truth.migrationTarget(node, resource) !== other &&
       !this.#exemptions.allowsSecondInstance(resource, node, other);
@@ -170,6 +181,7 @@ export class Invariants {
 
   /** The machine's clocks have stopped. It cannot notice that, so its leases and its quorum outlast the others' wait. */
   paused(node: NodeName): void {
+    this.#pausedIn.set(node, this.#beliefs.get(node)?.view);
     this.#recentPauses.set(node, (this.#recentPauses.get(node) ?? 0) + 1);
   }
 
@@ -219,21 +231,31 @@ export class Invariants {
     }
     if (this.#beliefs.get(node)?.view !== view) this.#checkInstalledView(node, view);
     const { twoNode } = state.membership.quorum;
-    const reliesOnWitness = view.id.node !== node && (state.witness?.grantedVotes ?? 0) > 0;
-    this.#beliefs.set(node, { view, quorate, twoNode, reliesOnWitness });
+    const hasWitnessVotes = (state.witness?.grantedVotes ?? 0) > 0;
+    const reliesOnWitness = view.id.node !== node && hasWitnessVotes;
+    this.#beliefs.set(node, { view, quorate, twoNode, reliesOnWitness, hasWitnessVotes });
     if (quorate && !twoNode && !reliesOnWitness) this.#checkSingleQuorum(node, view);
   }
 
   /** Notes when the node's revision is on the disk of every member of its quorate view. */
-  observeCommit({ self, view, quorate, revision, membership, status }: ClusterState): void {
+  observeCommit({ self, view, quorate, revision: newest, membership, status }: ClusterState): void {
     const last = this.#lastCommit.get(self);
-    if (!view || !quorate || (last?.view === view && last.revision === revision)) return;
+    if (!view || !quorate || view.id.node !== self || (last?.view === view && last.revision === newest)) return;
     const members = memberNames(view);
-    const isStored = (member: NodeName) =>
-      this.truth.revisionsOnDisk(member).some(({ version }) => compareVersions(version, revision.version) === 0);
-    if (view.id.node !== self || !members.every(isStored)) return;
+    const isStored = (version: RevisionVersion) =>
+      members.every((member) =>
+        this.truth.revisionsOnDisk(member).some((each) => isSameVersion(each.version, version)),
+      );
+    // The DC may write the second revision of a change in the step in which it commits the first.
+    const parent = newest.parent && this.#revisions.get(formatVersion(newest.parent));
+    const revision = [newest, ...(parent?.pending ? [parent] : [])].find(({ version }) => isStored(version));
+    if (!revision || (last?.view === view && last.revision === revision)) return;
     this.#lastCommit.set(self, { view, revision });
-    this.#exemptions.committed(members, { configuration: revision.configuration, membership, status });
+    const configurations = [revision.configuration, ...(revision.pending ? [revision.pending.configuration] : [])];
+    this.#exemptions.committed(
+      members,
+      configurations.map((configuration) => ({ configuration, membership, status })),
+    );
   }
 
   /** The node has stalled for longer than the token timeout, whether or not it noticed. */
@@ -242,11 +264,11 @@ export class Invariants {
     if (belief) this.#stalledIn.set(node, belief.view.id);
   }
 
-  /** The node starts a non-recurring operation. */
+  /** The node starts a non-recurring operation. A check changes nothing, and an administrator may run one at any time. */
   startsOperation(node: NodeName, operation: string): void {
     const view = this.#stalledIn.get(node);
     // A node that learns that it was reported as fenced stops all its resources at once.
-    if (!view || (operation === "stop" && this.#falselyFenced.has(node))) return;
+    if (!view || operation === "monitor" || (operation === "stop" && this.#falselyFenced.has(node))) return;
     throw new Violation("S4: acted after a stall", { node, view: formatViewId(view), operation });
   }
 
@@ -344,6 +366,11 @@ export class Invariants {
   diskLostData(node: NodeName, previous: readonly Revision[]): void {
     this.#lastView.delete(node);
     this.#promisedEpochs.delete(node);
+    // Nothing can remember a version that no disk has.
+    const kept = this.truth.nodes.flatMap((each) => this.truth.revisionsOnDisk(each).map(({ version }) => version));
+    for (const { version } of previous)
+      if (!includesVersion(kept, version)) this.#revisions.delete(formatVersion(version));
+    this.#newest = kept.sort(compareVersions).at(-1);
     const marks = new Set(previous.flatMap(({ configuration }) => [...marksIn(configuration).keys()]));
     for (const mark of marks) {
       // A disk restored from a backup may have a change without its revert.
@@ -387,6 +414,7 @@ export class Invariants {
     this.#multiInstance = multiInstanceResources(configuration);
     this.#singlyPromoted = singlyPromotedResources(configuration);
     this.#leased = leasedResources(configuration);
+    for (const resource of this.#leased) this.#everLeased.add(resource);
     this.#hadUnmanaged ||= hasUnmanagedResource(configuration);
   }
 
@@ -404,21 +432,28 @@ export class Invariants {
     const previous = parent && this.#revisions.get(formatVersion(parent));
     if (previous && marksIn(previous.configuration).has(comment))
       throw new Violation("S2: applied a write twice", { node, mark: comment });
+    const view = this.#beliefs.get(node)?.view;
+    // A view in which every disk has lost a write cannot know of it.
+    for (const [mark, lostBy] of this.#lostBy)
+      if (view && memberNames(view).every((member) => lostBy.has(member) && !this.#isOnDisk(member, mark)))
+        this.#acknowledged.delete(mark);
+    // A resumed node, or a slow disk, may still write in an old view. Such a revision has already been superseded.
+    const isSuperseded = this.#newest !== undefined && compareVersions(this.#newest, version) > 0;
     this.#noteReportedMarks(revision);
     this.checkWrites(node, configuration, (mark) => {
+      if (isSuperseded) return true;
       const added = this.#writtenAlone.get(mark);
       const isInherited = previous !== undefined && marksIn(previous.configuration).has(mark);
       return (
         added !== undefined && !isInherited && !merged && (forkedFrom !== undefined || version.epoch <= added.epoch)
       );
     });
-    const view = this.#beliefs.get(node)?.view;
     for (const mark of marksIn(configuration).keys()) {
       // A retry may also confirm, alone, a write that reached only one disk before the split.
       if (forkedFrom && !this.#acknowledged.has(mark)) this.#writtenAlone.set(mark, version);
       if (!this.#writtenIn.has(mark)) this.#writtenIn.set(mark, memberNames(view));
     }
-    if (this.#newest && compareVersions(this.#newest, version) > 0) return;
+    if (isSuperseded) return;
     this.#newest = version;
     this.#setConfiguration(configuration);
   }
@@ -442,6 +477,9 @@ export class Invariants {
     for (const [other, belief] of this.#beliefs) {
       if (!belief.quorate || belief.twoNode || belief.reliesOnWitness || this.truth.isFrozen(other)) continue;
       if (this.#recentPauses.has(node) || this.#recentPauses.has(other)) continue;
+      // A resumed DC counts the witness's votes for the rest of their lease, which is longer than that of an address.
+      if (belief.hasWitnessVotes && this.#pausedIn.get(other) === belief.view) continue;
+      if (this.#beliefs.get(node)?.hasWitnessVotes && this.#pausedIn.get(node) === view) continue;
       if (memberNames(belief.view).some((member) => ownMembers.has(member))) continue;
       const views = { [node]: formatViewId(view.id), [other]: formatViewId(belief.view.id) };
       throw new Violation("S3: two partitions are quorate", views);

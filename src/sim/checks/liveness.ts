@@ -1,4 +1,5 @@
 /** Liveness during a partial failure: the healthy majority stays up, keeps one view and accepts writes. */
+import { clusterProperty } from "../../core/cib/options/registry.js";
 import { memberNames } from "../../core/membership/view.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
@@ -14,6 +15,8 @@ import { Violation } from "./violation.js";
 /** The time allowed for an eviction is this many token timeouts, plus a fixed time that depends on the fault. */
 const EVICTION_TOKENS = 8;
 const EVICTION_MS = { tcp: 2000, disk: 13_000, executor: 90_000, messages: 31_000 } as const;
+/** Long enough for a refresh to run its probes. */
+const PROBE_MS: Millis = 3000;
 /** Long enough for the evicted node to be fenced and to boot again. */
 const OBSERVATION_MS: Millis = 20_000;
 
@@ -33,8 +36,17 @@ export function checkLiveness<State>(world: World<State>): void {
   new FaultInjector(world).begin(fault);
   // A disk or an executor is only seen to hang when it has work.
   if (fault.kind === "hang" || random.chance(0.5)) world.writeMark(random.pick(nodes), "before");
-  if (fault.kind === "hang" && fault.component === "executor")
+  if (fault.kind === "hang" && fault.component === "executor") {
     world.request(victim, "refresh", { kind: "refresh", node: victim });
+    world.runFor(PROBE_MS);
+    // Nothing is probed while every resource waits for unfencing.
+    if (!world.machine(victim).daemon?.components.executor.holdsWork) return;
+    // If nothing fences the node and it might keep its resources alone, an eviction would start them a second time.
+    const { configuration } = world.invariants;
+    const mayActAlone =
+      world.membership.quorum.witness || clusterProperty(configuration, "no-quorum-policy") === "ignore";
+    if (mayActAlone && !clusterProperty(configuration, "stonith-enabled")) return;
+  }
   const deadline =
     faultStartedAt + EVICTION_TOKENS * tokenMs + EVICTION_MS[fault.kind === "hang" ? fault.component : "tcp"];
   const missingNodes = () => nodes.filter((node) => !memberNames(quorateView()).includes(node));

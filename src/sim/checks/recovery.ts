@@ -18,6 +18,7 @@ import {
   dcStates,
   differingHistories,
   differingJournals,
+  lacksFenceDevice,
   membershipProblems,
 } from "./convergence.js";
 import { scopeOf } from "./exemptions.js";
@@ -140,10 +141,8 @@ function without(configuration: Configuration, remove: readonly string[]): Confi
 export function expectedServices<State>(world: World<State>): readonly Service[] {
   return dcStates(world).flatMap(({ revision: { configuration }, status, membership }) => {
     const { settings } = scopeOf({ configuration, status, membership });
-    const needsFencing = settings.primitives.some(({ requires }) => requires === "fencing" || requires === "unfencing");
-    const needsDevice = settings.options["stonith-enabled"] && (needsFencing || !settings.hasLeases);
     if (settings.unfencing && !settings.primitives.some(({ isFenceDevice }) => isFenceDevice)) return [];
-    if (needsDevice && !settings.hasFenceDevice) return [];
+    if (lacksFenceDevice(settings)) return [];
     return settings.primitives
       .filter(({ isFenceDevice }) => !isFenceDevice)
       .map(({ id, clone }) => ({ resource: id, isPromotable: clone?.promotable ?? false }));

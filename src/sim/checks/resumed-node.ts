@@ -2,6 +2,7 @@
  * A virtual machine resumes after another node has taken over its leased address. The invariants check that it does not
  * renew its old lease (S1). This check adds that the node which now serves the address keeps it.
  */
+import { isAvailabilityMode } from "../../core/fencing/availability-mode.js";
 import type { Millis } from "../../core/model/duration.js";
 import { Random } from "../random.js";
 import type { World } from "../world/world.js";
@@ -18,6 +19,9 @@ export function checkResumedNode<State>(world: World<State>): void {
   const resource = [...world.invariants.leased].find((each) => world.holders(each).length === 1);
   const [node] = resource === undefined ? [] : world.holders(resource);
   if (resource === undefined || node === undefined) return;
+  // With two_node, nothing is leased, and only availability mode decides which holder stays.
+  const state = world.stateOf(node);
+  if (state?.membership.quorum.twoNode && !isAvailabilityMode(state.revision.configuration, state.membership)) return;
   // A fenced machine would never resume.
   for (const { id } of world.invariants.configuration.resources) world.devices.behaviour(id).mode = "fails";
   world.pause(node);

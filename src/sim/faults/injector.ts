@@ -5,6 +5,7 @@
  * already run. The network is recomputed from all active faults on every change, so that ending one fault does not
  * repair a link that another has cut.
  */
+import { compareVersions } from "../../core/cib/revision.js";
 import type { Millis } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import type { NodeName } from "../../core/model/names.js";
@@ -300,7 +301,14 @@ export class FaultInjector<State> {
 
   #restart(node: NodeName): void {
     const { responds, daemon } = this.world.machine(node);
-    if (responds && !daemon) this.world.startDaemon(node);
+    if (responds && !daemon && !this.#isRemoved(node)) this.world.startDaemon(node);
+  }
+
+  /** An administrator does not start a removed node with its old state, which would form a cluster of its own. */
+  #isRemoved(node: NodeName): boolean {
+    const known = this.world.machines.flatMap(({ disk }) => disk.revisions);
+    const newest = known.sort((a, b) => compareVersions(a.version, b.version)).at(-1);
+    return newest?.membership !== undefined && !newest.membership.nodes[node];
   }
 
   // --- the network
@@ -398,7 +406,7 @@ export class FaultInjector<State> {
   }
 
   #request(request: Parameters<World<State>["request"]>[2]): void {
-    const machine = this.world.machines.find(({ daemon }) => daemon && !daemon.frozen);
+    const machine = this.world.machines.find(({ name, daemon }) => daemon && !daemon.frozen && !this.#isRemoved(name));
     if (machine) this.world.request(machine.name, request.kind, request);
   }
 }

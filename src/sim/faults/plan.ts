@@ -123,6 +123,7 @@ const PEER_GENERATORS: readonly Weighted<FaultGenerator>[] = [
   ],
   [3, ({ random, ...context }) => withRandomDuration(random, 20_000, badLink(context, random))],
   [2, badNetwork],
+  [3, ({ random, node }) => withRandomDuration(random, 30_000, lossyNode(node, random))],
   [1, interfaceDown],
   [
     1,

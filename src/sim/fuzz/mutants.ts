@@ -20,7 +20,7 @@ import { type NodeCore, productionCore } from "../node-core.js";
 export interface Mutant {
   readonly name: string;
   /** The invariant that the mutant must violate. */
-  readonly invariant: "S1" | "S2" | "S3" | "S4" | "S5" | "S10";
+  readonly invariant: "S1" | "S2" | "S3" | "S4" | "S5" | "S9" | "S10";
   /** A description of the injected bug. */
   readonly defect: string;
   readonly core: NodeCore<NodeState>;
@@ -130,6 +130,11 @@ export const MUTANTS: readonly Mutant[] = [
   mutant("never-settle", "S5", "keeps running the scheduler although nothing changes", {
     before: throttleRescheduling,
     after: alwaysReschedules,
+  }),
+  mutant("ignore-packet-loss", "S9", "trusts a lossy peer as much as a sound one", {
+    match: /check sound-majority/,
+    input: withoutImpairedPaths,
+    before: forgetsPathQuality,
   }),
   siteMutant("skip-ticket-wait", "uses a ticket as soon as its tenure begins", {
     before: (state) => withDelay(state, 0),
@@ -401,6 +406,19 @@ function throttleRescheduling(state: NodeState, now: Now): NodeState {
   if (dc?.controller.rescheduleReason !== NO_REASON || Math.floor(now.mono / 1000) !== Math.floor(steppedAt / 1000))
     return state;
   return withDcSlice(state, "controller", { rescheduleReason: undefined });
+}
+
+// --- S9
+
+function withoutImpairedPaths(input: NodeInput): NodeInput {
+  if (input.kind !== "heartbeat") return input;
+  const { impaired: _impaired, broadcastNumber: _number, ...heartbeat } = input.heartbeat;
+  return { ...input, heartbeat };
+}
+
+function forgetsPathQuality(state: NodeState): NodeState {
+  const { membership } = state;
+  return Object.keys(membership.paths).length === 0 ? state : { ...state, membership: { ...membership, paths: {} } };
 }
 
 // --- S10

@@ -28,6 +28,18 @@ export interface RequestContext {
 /** Returns a command, and optionally a second one that undoes it some time later. */
 export type RequestGenerator = (context: RequestContext) => readonly [command: string, undo?: string];
 
+const changeQuorumPolicy: RequestGenerator = ({ random }) => [
+  `configure property no-quorum-policy=${random.pick(NO_QUORUM_POLICIES)}`,
+];
+const disableFencing: RequestGenerator = () => toggle("configure property stonith-enabled=", "false", "true");
+
+/** The requests that may weaken protection. */
+export const PROTECTION_CHANGES: readonly Weighted<RequestGenerator>[] = [
+  [5, changeRequires],
+  [1, changeQuorumPolicy],
+  [1, disableFencing],
+];
+
 export const REQUEST_GENERATORS: readonly Weighted<RequestGenerator>[] = [
   [4, () => toggle("configure property maintenance-mode=", "true", "false")],
   [3, ({ node }) => [`node maintenance ${node}`, `node ready ${node}`]],
@@ -42,7 +54,7 @@ export const REQUEST_GENERATORS: readonly Weighted<RequestGenerator>[] = [
   [2, (context) => [`resource cleanup${drawScope(context)}`]],
   [2, (context) => [`resource refresh${drawScope(context)}`]],
   [1, ({ primitive, node }) => [`resource fail ${primitive.id} ${node}`]],
-  [5, changeRequires],
+  ...PROTECTION_CHANGES,
   [
     1,
     ({ random, primitive, number }) => [
@@ -50,8 +62,6 @@ export const REQUEST_GENERATORS: readonly Weighted<RequestGenerator>[] = [
     ],
   ],
   [1, ({ primitive, number }) => [`resource secret ${primitive.id} set password ${number}`]],
-  [1, ({ random }) => [`configure property no-quorum-policy=${random.pick(NO_QUORUM_POLICIES)}`]],
-  [1, () => toggle("configure property stonith-enabled=", "false", "true")],
   [1, () => toggle("configure property stop-all-resources=", "true", "false")],
   [2, changeToken],
   [2, addConstraint],

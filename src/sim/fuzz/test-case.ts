@@ -32,6 +32,7 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): TestCase {
     [40, randomEvents],
     [2, checkOnly("service-recovery")],
     [nodeCount > 2 ? 2 : 0, checkOnly("partial-failure")],
+    [nodeCount > 2 ? 2 : 0, checkOnly("sound-majority")],
     [nodeCount > 1 ? 2 : 0, checkOnly("resumed-node")],
     [nodeCount === 2 ? 2 : 0, availabilityCheck],
   ];

@@ -12,7 +12,7 @@ import { type FaultGenerator, faultGenerators } from "../faults/plan.js";
 import type { Random, Weighted } from "../random.js";
 import type { DrawnCluster } from "./cluster.js";
 import type { DrawnPrimitive, DrawnService } from "./configuration.js";
-import { REQUEST_GENERATORS, type RequestContext, type RequestGenerator } from "./requests.js";
+import { PROTECTION_CHANGES, REQUEST_GENERATORS, type RequestContext, type RequestGenerator } from "./requests.js";
 
 export interface TimedStep {
   /** Whole milliseconds since the nodes booted. */
@@ -99,6 +99,7 @@ function pickGenerators(
   const faultEvents = pickSome(faults, [1, 2, 2, 3, 4, 8]).map((each) => faultEvent(each, diskLoss, withWrites));
   const requestEvents = pickSome(REQUEST_GENERATORS, [0, 2, 2, 3, 4, 6]).map(requestEvent);
   return [
+    [nodes.length > 1 && random.chance(0.15) ? 3 : 0, uncommittedChange],
     [2, (context) => random.pick(faultEvents)(context)],
     [requestEvents.length > 0 ? 1 : 0, (context) => random.pick(requestEvents)(context)],
     [
@@ -113,6 +114,16 @@ function overlap(context: RequestContext, fault: EventGenerator, request: EventG
   const { random, cluster } = context;
   const offsetMs = random.pick([-1, 1]) * random.between(0, random.pick([10, cluster.tokenMs, cluster.tokenMs]));
   return [...fault(context), ...request(context).map((step) => ({ ...step, at: step.at + offsetMs }))];
+}
+
+/** A node is asked to weaken protection after it has been cut off, and before it notices that. */
+function uncommittedChange(context: RequestContext): readonly TimedStep[] {
+  const { random, cluster, node } = context;
+  const [command] = random.pickWeighted(PROTECTION_CHANGES)(context);
+  return [
+    { at: 0, text: faultStep({ kind: "partition", groups: [[node]] }, random.between(2, 10) * cluster.tokenMs) },
+    { at: random.between(-5, cluster.tokenMs / 2), text: `crm ${command} via=${node}` },
+  ];
 }
 
 function faultEvent(generate: FaultGenerator, diskLoss: boolean, withWrites: boolean): EventGenerator {

@@ -2,6 +2,10 @@
 export class Hangable {
   #held: (() => void)[] | undefined;
 
+  get holdsWork(): boolean {
+    return (this.#held?.length ?? 0) > 0;
+  }
+
   hang(): void {
     this.#held ??= [];
   }

@@ -21,6 +21,7 @@ export class LeaseGate {
   /** The deadlines that the daemon has asked for, and those that are in the kernel. Both on the machine's clock. */
   readonly #requested = new Map<ResourceId, Millis>();
   readonly #closesAt = new Map<ResourceId, Millis>();
+  #inherited = new Set<ResourceId>();
 
   constructor(
     private readonly clock: Clock,
@@ -46,11 +47,22 @@ export class LeaseGate {
   /** Without `until`, the address is no longer gated. Only an extension is delayed: a start waits for its gate. */
   set(resource: ResourceId, until: Millis | undefined): void {
     const isExtension = until !== undefined && until > (this.#requested.get(resource) ?? Number.POSITIVE_INFINITY);
+    this.#inherited.delete(resource);
     if (until === undefined) this.#requested.delete(resource);
     else this.#requested.set(resource, until);
     if (this.#condition !== "works") this.#apply(resource, undefined);
     else if (!isExtension || this.delayMs === 0) this.#apply(resource, until);
     else this.#applyLate(resource, until);
+  }
+
+  /** A new daemon does not know the gates of its predecessor. */
+  forgetRequests(): void {
+    this.#inherited = new Set(this.#requested.keys());
+  }
+
+  /** The kernel releases an address soon after its lifetime has ended, unless a running daemon guards it. */
+  releaseInherited(resource: ResourceId): void {
+    if (this.#inherited.has(resource)) this.set(resource, undefined);
   }
 
   boot(): void {

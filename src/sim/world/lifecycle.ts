@@ -56,6 +56,7 @@ export class Lifecycle<State> {
     if (machine.daemon) throw new RangeError(`${machine.name} already has a running daemon`);
     const settings = this.#settings(machine);
     machine.isKnownEmpty = false;
+    machine.resources.gate.forgetRequests();
     const daemon = this.loop.start(machine, settings);
     if (machine.noCarrier.length > 0) this.reportCarrier(machine, daemon);
     if (machine.facts) this.loop.deliverAfter(0, daemon, { kind: "machine-facts", facts: machine.facts });

@@ -339,7 +339,8 @@ export class Resources {
       return OcfRc.error;
     }
     this.#setActivity(spec.resource, "started");
-    if (isLeased(spec)) this.lease(spec.resource, 1);
+    this.lease(spec.resource, isLeased(spec) ? 1 : Number.POSITIVE_INFINITY);
+    if (!isLeased(spec)) this.gate.releaseInherited(spec.resource);
     return OcfRc.ok;
   }
 

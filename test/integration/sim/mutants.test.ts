@@ -24,5 +24,6 @@ it("each invariant has a mutant", () => {
     "S3",
     "S4",
     "S5",
+    "S9",
   ]);
 });
