@@ -35,6 +35,9 @@ const LOST_LEASE = /n3 .*requires=lease.*fault power-cut/s;
 /** A gated claim has ended by the time that the loss is noticed. Only the longer claim without a gate has not. */
 const LOST_WITHOUT_GATE =
   /n3 .*requires=lease.*bad-gate node=(n\d) broken=true[^\n]*\n([^\n]*\n){0,4}fault power-cut node=\1/s;
+/** The node that runs the resources is cut off early, and for longer than the others wait for its watchdog. */
+const ISOLATED_HOLDER =
+  /n3 [^\n]*\nretries\nconfig\n[^\n]*watchdog-timeout[^\n]*policy=freeze.*home [^\n]*: (n\d)\n([^\n]*\n){1,5}fault partition groups=\[\["\1"\]\] for=(1[7-9]|2\d)\d{3}ms/s;
 const INTERRUPTED_WRITE = /n3 .*\nwrite .*fault (power-cut|daemon-killed|partition)/s;
 
 export const MUTANTS: readonly Mutant[] = [
@@ -47,7 +50,7 @@ export const MUTANTS: readonly Mutant[] = [
     after: skipsFenceAgent,
   }),
   mutant("always-feed-watchdog", "S1", "feeds its watchdog without a membership lease", {
-    match: /n3 .*stonith-watchdog-timeout.*policy=freeze.*fault partition/s,
+    match: ISOLATED_HOLDER,
     after: feedsAlways,
   }),
   mutant("wait-too-short", "S1", "does not wait for the watchdog timeout", {
