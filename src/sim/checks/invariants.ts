@@ -106,6 +106,8 @@ export class Invariants {
   readonly #writtenIn = new Map<string, readonly NodeName[]>();
   /** Per mark, the nodes whose disks had it and lost it. */
   readonly #lostBy = new Map<string, Set<NodeName>>();
+  /** Each entry is a node and a version that its disk had before it was damaged. */
+  readonly #lostVersions = new Set<string>();
   readonly #acknowledged = new Set<string>();
   /** Per mark that one node of a pair wrote alone, the version that it acknowledged. */
   readonly #writtenAlone = new Map<string, RevisionVersion>();
@@ -335,7 +337,12 @@ export class Invariants {
     const version = formatVersion(revision.version);
     const existing = this.#revisions.get(version);
     if (existing && deepEqual(existing, revision)) return;
-    if (existing !== undefined) throw new Violation("S2: one version, two revisions", { node, version });
+    // A view in which every disk has lost a version cannot avoid its reuse.
+    const isForgotten = memberNames(this.#beliefs.get(node)?.view).every((member) =>
+      this.#lostVersions.has(`${member} ${version}`),
+    );
+    if (existing !== undefined && !(isForgotten && this.#lostVersions.has(`${node} ${version}`)))
+      throw new Violation("S2: one version, two revisions", { node, version });
     this.#revisions.set(version, revision);
     this.#checkNewRevision(node, revision);
   }
@@ -368,8 +375,10 @@ export class Invariants {
     this.#promisedEpochs.delete(node);
     // Nothing can remember a version that no disk has.
     const kept = this.truth.nodes.flatMap((each) => this.truth.revisionsOnDisk(each).map(({ version }) => version));
-    for (const { version } of previous)
+    for (const { version } of previous) {
+      this.#lostVersions.add(`${node} ${formatVersion(version)}`);
       if (!includesVersion(kept, version)) this.#revisions.delete(formatVersion(version));
+    }
     this.#newest = kept.sort(compareVersions).at(-1);
     const marks = new Set(previous.flatMap(({ configuration }) => [...marksIn(configuration).keys()]));
     for (const mark of marks) {

@@ -41,12 +41,12 @@ export function checkLiveness<State>(world: World<State>): void {
     world.runFor(PROBE_MS);
     // Nothing is probed while every resource waits for unfencing.
     if (!world.machine(victim).daemon?.components.executor.holdsWork) return;
-    // If nothing fences the node and it might keep its resources alone, an eviction would start them a second time.
-    const { configuration } = world.invariants;
-    const mayActAlone =
-      world.membership.quorum.witness || clusterProperty(configuration, "no-quorum-policy") === "ignore";
-    if (mayActAlone && !clusterProperty(configuration, "stonith-enabled")) return;
   }
+  // If nothing fences the node and it might keep its resources alone, an eviction would start them a second time.
+  const { configuration } = world.invariants;
+  const mayActAlone =
+    world.membership.quorum.witness || clusterProperty(configuration, "no-quorum-policy") === "ignore";
+  if (fault.kind === "hang" && mayActAlone && !clusterProperty(configuration, "stonith-enabled")) return;
   const deadline =
     faultStartedAt + EVICTION_TOKENS * tokenMs + EVICTION_MS[fault.kind === "hang" ? fault.component : "tcp"];
   const missingNodes = () => nodes.filter((node) => !memberNames(quorateView()).includes(node));

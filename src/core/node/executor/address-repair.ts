@@ -32,7 +32,7 @@ const REPAIR_WINDOW_MS = 60_000;
 /** Starts a repair if that is allowed. Otherwise journals the reason and runs the monitor. */
 export function repairAddress(context: StepContext, resource: ResourceId, description: string): void {
   const spec = context.state.executor.execution.active[resource];
-  if (!spec || hasOperationInFlight(context, resource) || isStopUnfinished(context, resource)) return;
+  if (!spec || hasOperationInFlight(context, resource) || isBeingStopped(context, resource)) return;
   if (isMigratingAway(context, resource)) return;
   // An expired lease is known without a monitor, and nothing else would restore the address.
   if (!isMonitored(context, resource) && !context.state.leases.holder.leased.includes(resource)) return;
@@ -97,14 +97,15 @@ function hasOperationInFlight(context: StepContext, resource: ResourceId): boole
 }
 
 /**
- * The DC is about to dispatch a stop, or one has failed. A repair would leave the resource active unnoticed, or take back
- * an address that the DC is moving.
+ * A stop is about to be dispatched, or the last start or stop has failed. A repair would leave the resource active
+ * unnoticed, or take back an address that the DC is moving.
  */
-function isStopUnfinished({ state, self }: StepContext, resource: ResourceId): boolean {
-  const stop = state.status.nodes[self]?.operations[operationKey(resource, "stop", 0)];
-  if (!stop || (stop.outcome === "complete" && stop.rc === OcfRc.ok)) return false;
-  const start = state.status.nodes[self]?.operations[operationKey(resource, "start", 0)];
-  return stop.outcome === "pending" || stop.callId > (start?.callId ?? -1);
+function isBeingStopped({ state, self }: StepContext, resource: ResourceId): boolean {
+  const recordOf = (operation: string) => state.status.nodes[self]?.operations[operationKey(resource, operation, 0)];
+  if (recordOf("stop")?.outcome === "pending") return true;
+  const records = ["start", "migrate_from", "stop"].flatMap((operation) => recordOf(operation) ?? []);
+  const last = records.sort((a, b) => a.callId - b.callId).at(-1);
+  return last !== undefined && last.outcome !== "pending" && (last.outcome !== "complete" || last.rc !== OcfRc.ok);
 }
 
 /** After `migrate_to` the target may add the address at any moment, although the stop here has not been dispatched. */
