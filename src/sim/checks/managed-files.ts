@@ -2,6 +2,7 @@
 
 import { forNode } from "../../core/cib/file-templates.js";
 import { allVersions, findFile, type ManagedFiles, NO_FILES } from "../../core/cib/managed-files.js";
+import { KEPT_ENTRIES } from "../../core/journal/entries.js";
 import { memberNames } from "../../core/membership/view.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import type { Request } from "../../core/protocol/client-api.js";
@@ -28,9 +29,11 @@ export function fileProblems<State>(world: World<State>): readonly string[] {
   return dcStates(world).flatMap(({ self, view, revision: { files = NO_FILES } }) => {
     if (files.rollout) return [`the rollout ${files.rollout.id} has not finished`];
     const last = files.results.at(-1);
-    const isJournaled = world
-      .journalOf(self)
-      .some(({ event }) => event.kind === "rollout" && event.id === last?.id && event.step === last.outcome);
+    const journal = world.journalOf(self);
+    const isDropped = journal.length >= KEPT_ENTRIES && (last?.time ?? 0) <= (journal[0]?.time ?? 0);
+    const isJournaled =
+      isDropped ||
+      journal.some(({ event }) => event.kind === "rollout" && event.id === last?.id && event.step === last.outcome);
     return [
       ...(last && !isJournaled ? [`the journal lacks the outcome of the rollout ${last.id}`] : []),
       ...memberNames(view).flatMap((node) => nodeProblems(world, files, node)),
@@ -42,7 +45,9 @@ function nodeProblems<State>(world: World<State>, managed: ManagedFiles, node: N
   const { current } = managed;
   const { files, active } = world.machine(node).resources;
   const problems = [...files.onDisk]
-    .filter(([path, { version }]) => version !== undefined && !findFile(current, path))
+    .filter(
+      ([path, { version }]) => version !== undefined && !findFile(current, path) && !world.pathsOnLostDisks.has(path),
+    )
     .map(([path]) => `${node} has kept ${path} from a failed rollout`);
   const named = allVersions(managed).map(({ hash }) => hash);
   for (const { path, hash } of world.machine(node).disk.revisions.flatMap((each) => each.files?.current ?? []))

@@ -43,6 +43,8 @@ const ADDRESS_REMOVED = cause("address-removed", [], "its address was removed");
 const ADDRESS_EXPIRED = cause("address-expired", [], "its lease has expired");
 
 export class World<State> extends WorldState<State> {
+  /** Managed files that the cluster may have forgotten with a disk. Like removed ones, they stay on the nodes. */
+  readonly pathsOnLostDisks = new Set<string>();
   readonly devices: FenceDevices;
   readonly agentFaults: AgentFault[] = [];
   /** Whether requests retry like the production client. Otherwise each makes one attempt, which a scenario can show. */
@@ -177,6 +179,7 @@ export class World<State> extends WorldState<State> {
     const { revisions } = disk;
     corrupt(disk);
     resources.files.contents.clear();
+    for (const { path } of revisions.flatMap(({ files }) => files?.current ?? [])) this.pathsOnLostDisks.add(path);
     this.invariants.diskLostData(node, revisions);
   }
 

@@ -59,7 +59,9 @@ function startNextInstance(context: StepContext, reload: Reload): boolean {
   // After a restart of the daemon, the resource may be running although the DC has not probed it yet.
   const records = Object.values(context.state.status.nodes[context.self]?.operations ?? {});
   const isProbed = records.some((each) => primitiveId(each.resource) === reload.resource && each.outcome !== "pending");
-  const target = isProbed || reload.done.length > 0 ? undefined : getOwn(computePlan(context).targets, reload.resource);
+  if (isProbed || reload.done.length > 0) return false;
+  // That is most likely in maintenance, which leaves the resource running when the daemon stops.
+  const target = getOwn(computePlan(context, "eventually").targets, reload.resource);
   if (target) run(context, reload, "probe", target.spec);
   return target !== undefined;
 }

@@ -10,6 +10,7 @@ import { endRollout } from "../../cib/file-changes.js";
 import { rolloutProgress } from "../../cib/file-status.js";
 import { type ManagedFiles, type Rollout, type RolloutResult, resourcesOf } from "../../cib/managed-files.js";
 import { conditionsChange } from "../../cib/status-changes.js";
+import { KEPT_ENTRIES } from "../../journal/entries.js";
 import { describeRolloutEvent, type RolloutEvent } from "../../journal/rollout-text.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
@@ -158,7 +159,8 @@ function journalResults(context: StepContext, results: ManagedFiles["results"]):
   if (context.now.mono < since + JOURNAL_SYNC_MS && !results.some(({ id }) => id === rolloutWait?.id)) return;
   const entries = [...context.state.journal.entries, ...context.entries];
   for (const { id, outcome, paths, reason, time } of results) {
-    const isForgotten = id !== rolloutWait?.id && time < (entries[0]?.time ?? 0);
+    // The time alone proves nothing, because clocks can be set back.
+    const isForgotten = id !== rolloutWait?.id && entries.length >= KEPT_ENTRIES && time < (entries[0]?.time ?? 0);
     if (
       isForgotten ||
       entries.some(({ event }) => event.kind === "rollout" && event.id === id && event.step === outcome)
