@@ -6,7 +6,6 @@ import { type FileUpdate, findFile } from "../../../core/cib/managed-files.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
 import type { ImportedFile } from "../../../formats/keepalived/lvs.js";
-import { toFileData } from "../../../formats/managed-files/content.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Invocation } from "../command.js";
@@ -23,7 +22,7 @@ export async function distributeImportedFiles(call: Invocation, files: readonly 
   if (files.length === 0) return;
   const state = await clusterState(call.session);
   const unused = files.filter(({ path }) => !findFile(managedFiles(state), path)?.resources.length);
-  const updates = unused.map((file) => toUpdate(file, []));
+  const updates = unused.map((file) => toUpdate(call, file, []));
   await install(call, updates, "the configuration was not changed");
   if (call.session.options.force) return;
   for (const file of unused) {
@@ -35,13 +34,17 @@ export async function distributeImportedFiles(call: Invocation, files: readonly 
 
 /** Has the files' resources validate and reload them from now on. Throws CommandError if the rollout fails. */
 export function registerImportedFiles(call: Invocation, files: readonly ImportedFile[]): Promise<void> {
-  const updates = files.map((file) => toUpdate(file, [file.resource]));
+  const updates = files.map((file) => toUpdate(call, file, [file.resource]));
   return install(call, updates, "the configuration has been applied");
 }
 
-function toUpdate({ path, text, secret }: ImportedFile, resources: readonly string[]): FileUpdate {
+function toUpdate(
+  { session }: Invocation,
+  { path, text, secret }: ImportedFile,
+  resources: readonly string[],
+): FileUpdate {
   const settings = { owner: "root", group: "root", mode: secret ? 0o600 : 0o644, secret, resources };
-  return { path, settings, data: toFileData(Buffer.from(text)) };
+  return { path, settings, data: session.contents.add(Buffer.from(text)) };
 }
 
 async function install(call: Invocation, updates: readonly FileUpdate[], consequence: string): Promise<void> {
