@@ -10,7 +10,6 @@ import { primitivesOf } from "../../../../core/cib/configuration.js";
 import { removeObjects } from "../../../../core/cib/editing/removal.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import { HOST_PROGRAMS, HOST_PROXIES } from "../../../../core/protocol/host-tasks.js";
-import { LVS_FILE } from "../../../../formats/keepalived/lvs.js";
 import { ExitCode } from "../../../common/exit-codes.js";
 import { formatChanges } from "../../../operations/change-lines.js";
 import type { Invocation } from "../../command.js";
@@ -176,8 +175,7 @@ async function releaseFiles(steps: Steps, resources: readonly Resource[]): Promi
   const ids = idsIn(resources);
   const { files } = (await steps.session.state()).revision;
   const paths = (files?.current ?? [])
-    .filter((file) => file.resources.length > 0 || file.path === LVS_FILE)
-    .filter((file) => file.resources.every((id) => ids.includes(id)))
+    .filter((file) => file.resources.length > 0 && file.resources.every((id) => ids.includes(id)))
     .map(({ path }) => path);
   if (paths.length > 0) await steps.request({ kind: "unregister-files", paths, comment: steps.comment });
 }

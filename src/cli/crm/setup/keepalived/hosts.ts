@@ -79,7 +79,7 @@ export async function importFromHosts(
 }
 
 /** Undefined if the node has no such text file. */
-export async function readHostFile(session: Session, node: NodeName, path: string): Promise<string | undefined> {
+async function readHostFile(session: Session, node: NodeName, path: string): Promise<string | undefined> {
   return (await query<TextFile[]>(session, node, "read-files", path))[0]?.text;
 }
 

@@ -19,7 +19,7 @@ import { usageError } from "../../../common/command-error.js";
 import { objectIds } from "../../../operations/object-names.js";
 import type { Session } from "../../../operations/session.js";
 import { DESCRIPTION, planProxy } from "../configuration.js";
-import { type Host, importFromHosts, offlineNodes, readHostFile, refusal } from "./hosts.js";
+import { type Host, importFromHosts, offlineNodes, refusal } from "./hosts.js";
 import { addressesIn, TAG } from "./steps.js";
 
 export interface Takeover {
@@ -60,7 +60,6 @@ export async function planTakeover(session: Session, state: ClusterState, all: r
   const takeover = buildTakeover(all, hosts, imported, program);
   checkKeepalived(takeover, all);
   refuseConflicts(state.revision.configuration, takeover);
-  await refuseOverwrites(session, all, takeover);
   return takeover;
 }
 
@@ -199,6 +198,10 @@ function adaptUnit(unit: Resource): Resource {
 
 /** A keepalived outside the cluster would claim the addresses as soon as the others are silent. */
 function checkKeepalived({ hosts, imported, units }: Takeover, all: readonly Host[]): void {
+  if (imported.files.length > 0)
+    throw refusal(
+      "keepalived's configuration has virtual_server blocks, which this command cannot take over: stop keepalived on all nodes, and use `crm configure import --apply`",
+    );
   if (units.length === 0) throw refusal("keepalived's configuration has no vrrp_instance");
   for (const { keyword, at } of imported.peers) {
     if (!all.some(({ addresses }) => addresses.includes(canonicalAddress(keyword))))
@@ -224,14 +227,4 @@ function refuseConflicts(current: Configuration, { additions, units }: Takeover)
   if (id) throw refusal(`the configuration already has an object named ${id}: rename or delete it`);
   const address = addressesIn(current.resources).find((each) => addressesIn(units).includes(each));
   if (address) throw refusal(`${address} already belongs to a resource: delete that resource`);
-}
-
-/** The file may be one that keepalived includes, and needs again on the way back. */
-async function refuseOverwrites(session: Session, all: readonly Host[], { imported }: Takeover): Promise<void> {
-  for (const { path, text } of imported.files) {
-    for (const { node } of all) {
-      if (((await readHostFile(session, node, path)) ?? text) !== text)
-        throw refusal(`the takeover would overwrite ${path} on ${node}: rename that file, and any include of it`);
-    }
-  }
 }

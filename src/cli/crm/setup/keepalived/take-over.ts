@@ -17,7 +17,6 @@ import { formatChanges } from "../../../operations/change-lines.js";
 import { requireValid } from "../../../operations/configuration-issues.js";
 import type { Session } from "../../../operations/session.js";
 import type { Invocation } from "../../command.js";
-import { distributeImportedFiles, registerImportedFiles } from "../../configure/imported-files.js";
 import { runHostChecks } from "../host-checks.js";
 import { describeMode } from "../mode.js";
 import { giveBack } from "./give-back.js";
@@ -57,10 +56,8 @@ export async function takeOver(call: Invocation): Promise<number> {
   const steps = new Steps(session, send, comment);
   await steps.runOrRollBack(
     async () => {
-      await distributeImportedFiles(call, takeover.imported.files);
       await takeOverAddresses(steps, takeover);
       const earliestEnd = performance.now() + ELECTION_MS;
-      await registerImportedFiles(call, takeover.imported.files);
       if (takeover.proxy) await takeOverProxy(steps, takeover, takeover.proxy);
       await delay(Math.max(0, earliestEnd - performance.now()));
       await requireComplete(steps, takeover);
@@ -72,15 +69,11 @@ export async function takeOver(call: Invocation): Promise<number> {
   return ExitCode.ok;
 }
 
-function describeSteps({ hosts, units, proxy, additions, imported }: Takeover): string[] {
+function describeSteps({ hosts, units, proxy, additions }: Takeover): string[] {
   const held = addressesIn(units).map((address) => `${address} on ${holdersOf(hosts, address)}`);
   return [
-    ...imported.files.map(({ path }) => `Install the virtual servers as the managed file ${path}, and check it.`),
     ...(usingAgent(additions.resources, "check").length > 0 ? ["Start the checks, while keepalived still runs."] : []),
     `Disable keepalived on ${hosts.map(({ node }) => node).join(", ")}, and kill it, so that it leaves its addresses in place.`,
-    ...imported.files.map(
-      ({ resource }) => `Start the health checker as ${resource}. The kernel keeps its IPVS table.`,
-    ),
     ...(held.length > 0 ? [`Adopt ${held.join(", ")}.`] : []),
     ...(usingAgent(additions.resources, "notify").length > 0
       ? ["Run the notify scripts as at a start of keepalived: BACKUP on every node, and then MASTER on the holder."]
