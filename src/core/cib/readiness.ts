@@ -54,13 +54,33 @@ const ADDRESS_AGENT = /^(vip|routed-vip|IPaddr2?|IPv6addr)$/;
 const NETWORK_SERVICE_AGENT = /^(haproxy|lvs|nginx|httpd|apache|ping|check)$/;
 /** Agents and units that create network interfaces or announce routes. */
 const INTERFACE_AGENT = /iface|vlan|bridge|vpn|^wg-|^bird/i;
+const MISSING_INTERFACE = /interface|\bnic\b|device|is down/i;
+const MISSING_NETWORK = /address|gateway|route|reach|connect|bind|\d\.\d+\.\d+\.\d|::/i;
+const MISSING_FILE = /\b(command|program|binary|executable|file|directory)\b/i;
 
 export function isAddress({ type }: AgentName): boolean {
   return ADDRESS_AGENT.test(type);
 }
 
-/** Whether a resource may provide a file, device or interface that the check of a later one needs. */
+/** Whether a resource is known to provide a file, device or interface that the check of a later one may need. */
 export function mayProvideFor(dependency: AgentName, dependent: AgentName): boolean {
   if (isAddress(dependent)) return INTERFACE_AGENT.test(dependency.type);
   return !isAddress(dependency) && !NETWORK_SERVICE_AGENT.test(dependency.type);
+}
+
+/**
+ * Whether a check may have failed only because a dependency is not active on the node. Agents use the same exit code for
+ * a missing program and a missing address, so only the exit reason tells the two apart.
+ */
+export function mayExplainFailure(
+  dependency: AgentName,
+  dependent: AgentName,
+  { isReadyAction, reason }: { readonly isReadyAction: boolean; readonly reason: string },
+): boolean {
+  if (mayProvideFor(dependency, dependent)) return true;
+  // Any script or unit can create an interface or bring it up, and an address creates the route to its network.
+  if (isAddress(dependent)) return MISSING_INTERFACE.test(reason) && !NETWORK_SERVICE_AGENT.test(dependency.type);
+  // The checks of our own agents are written for standbys. Others may look for an address or a server.
+  if (dependent.provider === "quorate") return false;
+  return isReadyAction ? MISSING_NETWORK.test(reason) : !MISSING_FILE.test(reason);
 }

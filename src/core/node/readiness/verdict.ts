@@ -2,9 +2,11 @@
  * Interprets the result of a check.
  *
  * On a standby, a check can fail merely because a resource that starts earlier is not there yet, such as the file
- * system that holds the configuration. Such a failure says nothing, and is not reported.
+ * system that holds the configuration, or the address through which a gateway is reached. Such a failure says nothing,
+ * and is not reported.
  */
-import { mayProvideFor, type ReadinessProblem } from "../../cib/readiness.js";
+import type { AgentName } from "../../cib/configuration.js";
+import { mayExplainFailure, mayProvideFor, type ReadinessProblem } from "../../cib/readiness.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
@@ -16,19 +18,24 @@ export function activeResources({ executor: { execution } }: NodeState): Readonl
   return new Set(Object.keys(execution.active).map(primitiveId));
 }
 
-/** Undefined if the resource is ready, or if the result is inconclusive. */
+/**
+ * Undefined if the resource is ready, or if the result is inconclusive. `isBlocked` means that the resource has just
+ * failed here although its dependencies were active, so their absence is not the cause.
+ */
 export function interpretResult(
   state: NodeState,
   resource: ResourceId,
   { method, kind, rc, exitReason }: ReadinessResult,
+  isBlocked: boolean,
 ): Omit<ReadinessProblem, "since"> | undefined {
   if (kind === "exited" && (rc === OcfRc.ok || rc === OcfRc.unimplemented)) return undefined;
   const reason = exitReason || `${method}: ${describeExitCode(rc)}`;
   if (kind === "not-run" && rc !== OcfRc.error) return { state: "unready", reason };
   if (rc === OcfRc.degraded) return { state: "warning", reason };
   const active = activeResources(state);
-  const absent = dependenciesOf(state, resource).filter(({ id }) => !active.has(id));
-  if (absent.some(({ mayProvide }) => mayProvide)) return undefined;
+  const absent = isBlocked ? [] : dependenciesOf(state, resource).filter(({ id }) => !active.has(id));
+  const failure = { isReadyAction: method === "ready", reason: exitReason };
+  if (absent.some(({ agent, dependent }) => mayExplainFailure(agent, dependent, failure))) return undefined;
   // Not written for standbys: it may try to bind an absent address, or report that the resource is not running.
   if (method === "validate-all" && (rc === OcfRc.notRunning || (absent.length > 0 && rc !== OcfRc.notInstalled)))
     return undefined;
@@ -36,16 +43,16 @@ export function interpretResult(
   return { state: "unready", reason };
 }
 
-/** Whether a check says as much about the resource on a standby as it does during a start. */
+/** Whether a check that fails during a start cannot be the fault of a dependency. */
 export function isSelfContained(state: NodeState, resource: ResourceId): boolean {
-  return !dependenciesOf(state, resource).some(({ mayProvide }) => mayProvide);
+  return !dependenciesOf(state, resource).some(({ agent, dependent }) => mayProvideFor(agent, dependent));
 }
 
-/** The direct and indirect dependencies, each with whether it may provide something that the check needs. */
+/** The direct and indirect dependencies, each with its agent and that of the resource. */
 function dependenciesOf(
   { readiness: { plan } }: NodeState,
   resource: ResourceId,
-): { id: ResourceId; mayProvide: boolean }[] {
+): { id: ResourceId; agent: AgentName; dependent: AgentName }[] {
   const targetOf = (id: ResourceId) => getOwn(plan?.targets ?? {}, id);
   const target = targetOf(resource);
   if (!target) return [];
@@ -55,6 +62,6 @@ function dependenciesOf(
   // A dependency that is not a target never starts here, so it cannot change the result.
   return [...reached].flatMap((id) => {
     const agent = targetOf(id)?.spec.agent;
-    return agent ? { id, mayProvide: mayProvideFor(agent, target.spec.agent) } : [];
+    return agent ? { id, agent, dependent: target.spec.agent } : [];
   });
 }
