@@ -26,6 +26,7 @@ import { checkMeta } from "./meta.js";
 import { checkId, checkName, checkOption, checkOptions, checkText, checkUserDefinedValues } from "./options.js";
 import { operationPaths } from "./resource-paths.js";
 import { checkAttributeSets } from "./rules.js";
+import { corosyncRefusal } from "./unsupported.js";
 
 export function checkResource(issues: Issues, path: Path, resource: Resource, known: KnownNames): void {
   checkId(issues, path, "resource", resource.id);
@@ -82,6 +83,8 @@ function checkDefinition(issues: Issues, path: Path, definition: Primitive | Tem
       path,
       `${definition.id}: remote nodes (ocf:pacemaker:remote) are not supported yet; remove the resource`,
     );
+  const refusal = corosyncRefusal(definition.id, definition);
+  if (refusal) issues.keyError(path, refusal);
   checkParams(issues, path, definition);
   if (definition.agent.class === "stonith") {
     checkAttributeSets(issues, [...path, "params"], definition.params, (itemPath, params, set) => {

@@ -10,6 +10,7 @@ import {
   EMPTY_CONFIGURATION,
   type Group,
   type Primitive,
+  parseAgent,
   type ResourceSet,
   type Rule,
   type Template,
@@ -630,6 +631,32 @@ describe("an unsupported feature", () => {
         nodes: { far: { attributes: [], type: "remote" } },
       }),
       ["nodes.far: far: remote nodes are not supported yet"],
+    );
+  });
+});
+
+describe("resources that need corosync", () => {
+  const refusedFeature = (agent: string, params: Values = {}) => {
+    const resource = primitive("a", { agent: parseAgent(agent) ?? assert.fail(agent), params: optionsOf(params) });
+    return validate({ resources: [resource] }).map((line) => /^resources.a: a: (.*) cannot run under/.exec(line)?.[1]);
+  };
+
+  it("are refused, whichever agent starts them", () => {
+    assert.deepEqual(refusedFeature("ocf:pacemaker:controld"), ["DLM"]);
+    assert.deepEqual(refusedFeature("systemd:dlm.service"), ["DLM"]);
+    assert.deepEqual(refusedFeature("lsb:o2cb"), ["OCFS2"]);
+    assert.deepEqual(refusedFeature("ocf:heartbeat:lvmlockd"), ["lvmlockd"]);
+    assert.deepEqual(refusedFeature("ocf:heartbeat:clvm"), ["clustered LVM"]);
+    assert.deepEqual(refusedFeature("ocf:heartbeat:LVM-activate", { vg_access_mode: "lvmlockd" }), ["lvmlockd"]);
+    assert.deepEqual(refusedFeature("ocf:heartbeat:Filesystem", { fstype: "gfs2" }), ["GFS2"]);
+    assert.deepEqual(refusedFeature("ocf:heartbeat:Filesystem", { fstype: "ocfs2" }), ["OCFS2"]);
+  });
+
+  it("do not include local uses of the same agents", () => {
+    assert.deepEqual(refusedFeature("ocf:heartbeat:LVM-activate", { vg_access_mode: "system_id" }), []);
+    assert.deepEqual(
+      refusedFeature("ocf:heartbeat:Filesystem", { fstype: "gfs2", options: "lockproto=lock_nolock" }),
+      [],
     );
   });
 });
