@@ -1,6 +1,7 @@
 /** Code shared by `quorated` and `quorate-witness`: option parsing, exit codes and fatal errors. */
 import { readFile } from "node:fs/promises";
 import { type Command, CommanderError, type OptionValues } from "commander";
+import { refuseRepeatedOptions } from "../formats/common/repeated-options.js";
 import { type Log, type Logger, RateLimitedLog } from "./log.js";
 
 /** The codes from 64 to 78 are those of sysexits(3). */
@@ -49,6 +50,7 @@ export async function runProgram<Options extends OptionValues>(
     .configureOutput({ outputError: (text, write) => write(text.replace(/^error/, command.name())) })
     .showHelpAfterError()
     .exitOverride();
+  refuseRepeatedOptions(command);
   try {
     await run(command.parse(argv, { from: "user" }).opts<Options>());
     return ExitCode.ok;

@@ -5,9 +5,13 @@
  * order in which options were given. `parseOptions` therefore records each occurrence under the option's long name.
  */
 import { Command, CommanderError, Option } from "commander";
+import { refuseRepeatedOptions } from "../../formats/common/repeated-options.js";
 import { notSupported, usageError } from "./command-error.js";
 
-/** `flags` uses commander's syntax, as in `-N, --node <node>`. `aliases` are older spellings, as in `-U`. */
+/**
+ * `flags` uses commander's syntax, as in `-N, --node <node>`. Only an option such as `--rule <id...>` may be repeated with
+ * another value; read it with `ParsedOptions.all`. `aliases` are older spellings, as in `-U`.
+ */
 export type OptionSpec = readonly [flags: string, description: string, aliases?: readonly string[]];
 
 export interface ProgramSpec {
@@ -40,7 +44,7 @@ export class ParsedOptions {
     return this.get(name) !== undefined;
   }
 
-  /** The value of the last occurrence. */
+  /** The value of an option that is not repeatable. */
   get(name: string): string | undefined {
     return this.all(name).at(-1);
   }
@@ -50,20 +54,22 @@ export class ParsedOptions {
   }
 }
 
-/** Throws a usage error for an unknown option, a missing value or an unexpected operand. */
+/** Throws a usage error for an unknown option, a missing value, a conflicting repetition or an unexpected operand. */
 export function parseOptions(program: ProgramSpec, argv: readonly string[]): ParsedOptions {
   const parser = createParser(program.name).allowExcessArguments();
   const entries: [string, string][] = [];
+  const names = new Map<Option, string>();
   for (const spec of [...Object.values(program.options).flat(), ...(program.unsupported ?? [])]) {
     const [flags, , aliases = []] = spec;
     const name = optionName(spec);
     const placeholder = / [<[].*/.exec(flags)?.[0] ?? "";
     for (const spelling of [flags, ...aliases.map((alias) => alias + placeholder)]) {
       const option = new Option(spelling);
+      names.set(option, `--${name}`);
       parser.addOption(option).on(`option:${option.name()}`, (value?: string) => entries.push([name, value ?? ""]));
     }
   }
-  runParser(parser, program.allowsAbbreviations ? expandAbbreviations(parser, argv) : argv);
+  runParser(parser, program.allowsAbbreviations ? expandAbbreviations(parser, argv) : argv, names);
   if (!program.hasOperands && parser.args.length > 0) throw usageError(`unexpected argument '${parser.args[0]}'`);
   return new ParsedOptions(entries, parser.args);
 }
@@ -127,8 +133,9 @@ export function createParser(name: string): Command {
     .configureOutput({ writeOut: () => undefined, writeErr: () => undefined });
 }
 
-/** Parses `argv` and converts commander's errors to one-line usage errors. */
-export function runParser(parser: Command, argv: readonly string[]): void {
+/** Parses `argv` and converts commander's errors to one-line usage errors. `names` gives aliases one name. */
+export function runParser(parser: Command, argv: readonly string[], names?: ReadonlyMap<Option, string>): void {
+  refuseRepeatedOptions(parser, names && ((option) => names.get(option) ?? option.flags));
   try {
     parser.parse(argv, { from: "user" });
   } catch (error) {

@@ -71,8 +71,8 @@ export const CRM_MON_PROGRAM: ProgramSpec = {
       ["-b, --brief", "Show only resource counts per agent."],
       ["--node <node>", "Show only this node."],
       ["--resource <rsc>", "Show only this resource."],
-      ["-I, --include <sections>", "Show these comma-separated sections. --include=list prints their names."],
-      ["-U, --exclude <sections>", "Hide these comma-separated sections."],
+      ["-I, --include <sections...>", "Show these comma-separated sections. --include=list prints their names."],
+      ["-U, --exclude <sections...>", "Hide these comma-separated sections."],
     ],
     Output: [
       ["--output-as <format>", "console, text, html, json, xml or none."],

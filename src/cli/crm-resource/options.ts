@@ -115,7 +115,7 @@ export const CRM_RESOURCE: ProgramSpec = {
       ["--class <standard>", "With --validate: the agent's standard (default: ocf)."],
       ["--provider <provider>", "With --validate: the agent's provider (default: heartbeat)."],
       ["--agent <type>", "With --validate: the agent's type."],
-      ["--option <name=value>", "With --validate: a parameter. Can be repeated."],
+      ["--option <name=value...>", "With --validate: a parameter. Can be repeated."],
       ["-f, --force", "Skip safety checks."],
       ["-Q, --quiet", "Print only the value."],
     ],

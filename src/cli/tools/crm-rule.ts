@@ -25,7 +25,7 @@ const CRM_RULE: Tool = {
   options: {
     Options: [
       ["-c, --check", "Check the rules."],
-      ["-r, --rule <id>", "The rule. Can be repeated."],
+      ["-r, --rule <id...>", "The rule. Can be repeated."],
       ["-d, --date <date>", "Check at this time instead of now."],
       ["-X, --xml-text <xml>", "Read this CIB instead of the cluster's; - means standard input."],
     ],

@@ -82,6 +82,9 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
   },
 };
 
+/** The levels that crmsh also offers below another level, as in `crm configure cib new`. */
+export const SUBLEVELS: AliasTable = { configure: ["cib", "cibstatus", "ra", "assist"], cib: ["cibstatus"] };
+
 /**
  * The commands that never change the cluster, its nodes or the user's settings, by level; the top level is "". They may
  * write the output file that the user names. Every other command has `--dry-run`, and must pass `Session.approve`.

@@ -23,6 +23,7 @@ import {
   type LineTarget,
   mergeOptions,
   parseCommandLine,
+  refuseConflictingOptions,
 } from "./parser.js";
 
 /** These act on the machine or its peers without the daemon's socket, so the session cannot refuse them for a file. */
@@ -96,6 +97,8 @@ async function runCommand(
   const isStaged = context.level === "configure" && level === "configure" && name !== "commit";
   if (isStaged && parsed.common.dryRun)
     throw usageError("changes at this level wait for `commit`: use `commit --dry-run`");
+  // In a script, the options of a line override those of the whole script.
+  if (!context.written) refuseConflictingOptions(context.options, parsed.common);
   const options = effectiveOptions(mergeOptions(context.options, parsed.common));
   session.beginCommand({ ...options, isQuery: isQuery(level, name) });
   // Child processes and `configure edit` find the editor in VISUAL.

@@ -15,7 +15,7 @@ import type { CommonOptions } from "../../operations/session.js";
 import type { Command, CommandOption } from "../command.js";
 import { DISPLAY_STYLES, overridePreferences, preference } from "../preferences.js";
 import { matchWord } from "./abbreviations.js";
-import { type AliasTable, LEVELS, SHELL_COMMANDS, spellings, TOP_COMMANDS } from "./command-table.js";
+import { type AliasTable, LEVELS, SHELL_COMMANDS, SUBLEVELS, spellings, TOP_COMMANDS } from "./command-table.js";
 
 /** The common options as given on the command line, before preferences are applied. */
 export interface CommonFlags extends Omit<CommonOptions, "colour"> {
@@ -72,7 +72,7 @@ const GLOBAL_OPTIONS: readonly CommandOption[] = [
     summary: "Read the journal from an archive or directory made by `crm report`.",
   },
   { flags: "-d, --debug", summary: "Show each request to the daemon and its duration." },
-  { flags: "-o, --opt <setting...>", summary: "Set NAME=VALUE (see `crm options`) for this run." },
+  { flags: "-o, --opt <name=value...>", summary: "Set NAME=VALUE (see `crm options`) for this run." },
   { flags: "--version", summary: "Show the version." },
 ];
 
@@ -167,6 +167,7 @@ export function findHelpTopic(words: readonly string[]): HelpTopic {
 function findInLevel(level: string, commands: AliasTable, input: readonly string[]): LineTarget {
   const [first = "", ...rest] = input;
   if (["-h", "--help", "help"].includes(first)) return { kind: "help", words: [level, ...rest] };
+  if (SUBLEVELS[level]?.includes(first)) return findAtTopLevel(first, rest);
   return { kind: "command", level, name: resolveWord(level, first, spellings(commands)), rest };
 }
 
@@ -330,6 +331,14 @@ function parseDisplay(display: string): string {
   if (DISPLAY_STYLES.includes(display)) return display;
   if (display === "uppercase") throw notSupported("the display style uppercase", `use ${DISPLAY_STYLES.join(", ")}`);
   throw usageError(`unknown display style '${display}': use plain, color or color-always`);
+}
+
+/** Throws a usage error if an option has one value before the level and another after the command. */
+export function refuseConflictingOptions(before: CommonFlags, after: CommonFlags): void {
+  for (const name of ["comment", "display"] as const) {
+    if (after[name] !== undefined && (before[name] ?? after[name]) !== after[name])
+      throw usageError(`--${name} is given twice with different values: give it once`);
+  }
 }
 
 /** Combines the options given before the level with those given after the command. */
