@@ -15,6 +15,7 @@ import {
 } from "../../core/cib/options/attribute-sets.js";
 import { changeUnconditionalSets } from "../../core/cib/options/changes.js";
 import { type Path, setPath } from "../../core/cib/path.js";
+import { deepEqual } from "../../core/model/deep-equal.js";
 import { defined } from "../common/defined.js";
 import { withSpelling } from "../common/spelling.js";
 import type { RelativePosition } from "./builder.js";
@@ -111,7 +112,7 @@ export class OptionStatements {
   private readonly hasPlainBase: boolean;
 
   constructor(
-    base: Options,
+    private readonly base: Options,
     private readonly defaultId: string,
   ) {
     this.sets = [...withDefaultId(base, defaultId)];
@@ -129,6 +130,7 @@ export class OptionStatements {
       this.sets = [...changeUnconditionalSets(before, { set: set.values, remove: [] })];
       return this.sets.findIndex(({ values }) => !before.some((old) => old.values === values));
     }
+    if (!replace && this.repeatsBase(set)) return 0;
     const id = set.id || (replace ? "" : this.defaultId);
     const existing = this.sets.find((other) => other.id === id && id !== "");
     const updated =
@@ -136,6 +138,18 @@ export class OptionStatements {
     if (existing) this.sets = this.sets.map((other) => (other === existing ? updated : other));
     else this.sets.push(updated);
     return this.sets.indexOf(updated);
+  }
+
+  /** `finish` drops the id of a single set of defaults, so a repeated statement is recognized by its values. */
+  private repeatsBase({ values }: AttributeSet): boolean {
+    const [only, another] = this.sets;
+    return (
+      this.defaultId !== BOOTSTRAP_SET &&
+      !another &&
+      this.hasPlainBase &&
+      this.base.length > 0 &&
+      deepEqual(only?.values, values)
+    );
   }
 
   finish(): Options {

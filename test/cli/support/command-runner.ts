@@ -26,7 +26,11 @@ export class CommandRunner {
   /** Pass `folder` to continue in the directory of a runner that was killed. */
   static async start(socket: string, folder?: string): Promise<CommandRunner> {
     folder ??= await mkdtemp(join(tmpdir(), "quorate-runner-"));
-    const programVariables = { PATH: `${join(folder, "bin")}:${process.env.PATH}`, VISUAL: "true" };
+    const programVariables = {
+      PATH: `${join(folder, "bin")}:${process.env.PATH}`,
+      VISUAL: "true",
+      CIB_shadow_dir: join(folder, ".cib"),
+    };
     const env = { ...process.env, ...programVariables, QUORATE_SOCKET: socket, HOME: folder, TZ: "UTC", NO_COLOR: "1" };
     const child = fork(CHILD_SCRIPT, [], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe", "ipc"], execArgv: [] });
     return new CommandRunner(folder, child);

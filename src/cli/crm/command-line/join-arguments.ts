@@ -7,7 +7,8 @@ export function joinAsCrmSyntax(words: readonly string[]): string {
 }
 
 function quoteArgument(word: string): string {
-  if (/^[^\s"'\\]+$/.test(word)) return word;
+  // Scripts written for crmsh pass `\#uname`, and expect the parser to remove the backslash.
+  if (/^(\\#)?[^\s"'\\]+$/.test(word)) return word;
   const [, name = "", value = ""] = /^([^\s"'\\=]+=)?(.*)$/s.exec(word) ?? [];
   return `${name}"${value.replace(/["\\]/g, "\\$&")}"`;
 }

@@ -1,6 +1,7 @@
 /**
  * Shadow CIBs: named CIB files, which `crm -c NAME` and CIB_shadow select. As in crm_shadow(8), the file is
- * `shadow.NAME` in $CIB_shadow_dir or ~/.cib. It contains passwords, so only its owner can read it.
+ * `shadow.NAME` in $CIB_shadow_dir, or else in /var/lib/pacemaker/cib for root and in ~/.cib for other users. It
+ * contains passwords, so only its owner can read it.
  *
  * A shadow differs from another CIB file in two ways. It keeps the version from which it was copied, so that a commit
  * cannot overwrite later changes. And unless it was saved with a status, it shows the status of the live cluster.
@@ -22,6 +23,7 @@ import { rebasedConfiguration, stateElement } from "./conversion.js";
 import { CibFile } from "./file.js";
 
 const SHADOW_PREFIX = "shadow.";
+const ROOT_DIRECTORY = "/var/lib/pacemaker/cib";
 
 export class ShadowCib extends CibFile {
   /** `origin` is the CIB that the shadow is a copy of. */
@@ -90,7 +92,8 @@ export class ShadowCib extends CibFile {
   protected override async store(text: string, expected?: string): Promise<boolean> {
     try {
       if (expected !== undefined && (await this.text()) !== expected) return false;
-      replaceFile(this.path, text, { directoryMode: 0o700 });
+      // Pacemaker's daemons must be able to enter /var/lib/pacemaker if they are installed later.
+      replaceFile(this.path, text, { directoryMode: shadowDirectory() === ROOT_DIRECTORY ? 0o755 : 0o700 });
       return true;
     } catch (error) {
       throw new CommandError(ExitCode.cannotCreate, `cannot write ${this.path}: ${(error as Error).message}`);
@@ -103,7 +106,7 @@ function hasStatus({ status }: ClusterState): boolean {
 }
 
 function shadowDirectory(): string {
-  return process.env.CIB_shadow_dir || join(homedir(), ".cib");
+  return process.env.CIB_shadow_dir || (process.geteuid?.() === 0 ? ROOT_DIRECTORY : join(homedir(), ".cib"));
 }
 
 export async function shadowNames(): Promise<readonly string[]> {

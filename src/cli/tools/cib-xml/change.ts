@@ -43,6 +43,7 @@ export async function changeCib(command: ChangeCommand, options: ParsedOptions, 
   const scope = scopeName(options);
   const comment = `cibadmin --${command}${scope === undefined ? "" : ` --scope ${scope}`}`;
   const isWhole = command === "replace" && input?.tag === "cib" && scope === undefined;
+  const isPatch = command === "patch";
   for (let attempt = 1; ; attempt++) {
     const base = await session.readCibXml();
     const edited = await (input
@@ -51,7 +52,7 @@ export async function changeCib(command: ChangeCommand, options: ParsedOptions, 
     const changed = session.isLive ? withClusterAdminEpoch(edited, base.element) : edited;
     requireNotOlder(changed, base.element);
     try {
-      if (session.isLive) return await writeLiveCib(session, changed, base, { comment, isWhole });
+      if (session.isLive) return await writeLiveCib(session, changed, base, { comment, isWhole, isPatch });
       return await session.writeCibXml(changed, base, comment);
     } catch (error) {
       const isConflict = error instanceof CommandError && error.exitCode === ExitCode.outdated;

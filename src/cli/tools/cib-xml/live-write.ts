@@ -21,13 +21,16 @@ interface LiveWrite {
   readonly comment: string;
   /** Whether the input may be a saved CIB, whose status is usually out of date rather than edited. */
   readonly isWhole: boolean;
+  readonly isPatch: boolean;
 }
 
 export async function writeLiveCib(session: Session, cib: XmlElement, base: CibXml, write: LiveWrite): Promise<void> {
   const isChanged = (tag: string) => !isSameXml(childOf(cib, tag), childOf(base.element, tag));
   refuseUnknownParts(cib);
-  const isCopy = write.isWhole && isChanged("configuration");
-  const omitsStatus = write.isWhole && !childOf(cib, "status")?.children.length;
+  const hasNoStatus = !childOf(cib, "status")?.children.length;
+  // A patch from the live CIB to a shadow deletes the whole status, because the shadow has none.
+  const isCopy = (write.isWhole && isChanged("configuration")) || (write.isPatch && hasNoStatus);
+  const omitsStatus = write.isWhole && hasNoStatus;
   const writesStatus = isChanged("status") && !omitsStatus;
   if (writesStatus && !isCopy)
     throw notSupported(
