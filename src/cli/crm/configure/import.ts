@@ -27,6 +27,8 @@ export async function importFiles(call: Invocation): Promise<number> {
   const files = await Promise.all(call.args.map(readInputFile));
   const [first] = files;
   const text = first?.text ?? "";
+  if ((call.options.keepPlacement || call.options.allowMoves) && detectFormat(text) !== "xml")
+    throw usageError("--keep-placement and --allow-moves apply only to a CIB: save one with `cibadmin --query`");
   if (/^\s*(totem|nodelist)\s*\{/m.test(text)) return importMembership(call, files);
   if (
     /^\s*(global_defs|vrrp_\w+|virtual_server\w*|static_\w+|include\w?)\b/m.test(text) &&
@@ -184,8 +186,10 @@ async function importConfiguration(call: Invocation, files: readonly InputFile[]
   const { text, file } = singleFile(files);
   const { force } = session.options;
   const readOptions = { file, method: "replace", checkAgents: !force, dropInvalid: force } as const;
-  if (call.options.apply) return loadText(call, text, readOptions);
-  const { configuration, locate } = await readForPreview(session, text, readOptions);
+  const placement = detectFormat(text) === "xml" ? await import("./import-placement.js") : undefined;
+  if (call.options.apply) return (placement?.applyCib ?? loadText)(call, text, readOptions);
+  const { configuration: read, locate } = await readForPreview(session, text, readOptions);
+  const configuration = placement ? await placement.previewCib(call, text, read) : read;
   const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
   const name = file.replace(/^.*\//, "");
   const printed = printWithSources(configuration, (path) =>

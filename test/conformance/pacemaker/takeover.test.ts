@@ -1,0 +1,72 @@
+/**
+ * Differential test of the import: Pacemaker's crm_simulate settles generated clusters, and Quorate takes them over.
+ * TAKEOVER_CLUSTERS sets their number.
+ */
+import assert from "node:assert/strict";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { run } from "../../../lab/common/command.js";
+import { savedCluster } from "../../../src/cli/crm/configure/import-placement.js";
+import { nodeIdsByName } from "../../../src/core/cib/membership-config.js";
+import { forecastTakeover, keepPlacement } from "../../../src/core/impact/imported-placement.js";
+import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
+import { printCib } from "../../../src/formats/cib-xml/printer.js";
+import { readCib } from "../../../src/formats/cib-xml/reader.js";
+import { readCase } from "../scheduler/compare.js";
+import { graphOutcome, printedOutcome } from "../scheduler/outcome.js";
+import { generateCib } from "./generated-cluster.js";
+
+const PEER = "/usr/sbin/crm_simulate";
+const CLUSTERS = Number(process.env.TAKEOVER_CLUSTERS ?? 35);
+const CONFIGURATION = /<configuration>.*<\/configuration>/s;
+const MAX_TRANSITIONS = 5;
+const skip = !existsSync(PEER) && "optional: Pacemaker is not installed (scripts/setup.sh --peer)";
+
+const directory = mkdtempSync(join(tmpdir(), "quorate-takeover-"));
+after(() => rmSync(directory, { recursive: true, force: true }));
+
+/** The CIB once Pacemaker has nothing more to do. Undefined if it keeps moving resources. */
+async function settle(cib: string): Promise<string | undefined> {
+  const file = join(directory, "cib.xml");
+  writeFileSync(file, cib);
+  for (let transition = 0; transition < MAX_TRANSITIONS; transition++) {
+    const { stdout, stderr } = await run([PEER, "-S", "-x", file, "-O", file], { env: { LC_ALL: "C" } });
+    assert.match(stdout, /Revised Cluster Status/, stderr);
+    if (printedOutcome(stdout).length === 0) return readFileSync(file, "utf8");
+  }
+  return undefined;
+}
+
+/** The next transition, from Pacemaker's own history and so without the import's model of the takeover. */
+function interruptions(cib: string): string[] {
+  const { graph } = runScheduler(readCase({ name: "generated", args: [], tags: [] }, cib));
+  return graphOutcome(graph).filter((action) => /^(stop|demote|migrate_to) /.test(action));
+}
+
+test("the import announces every interruption in a settled cluster, and can prevent it", { skip }, async (context) => {
+  const counts = { settled: 0, disturbed: 0 };
+  for (let seed = 1; seed <= CLUSTERS; seed++) {
+    const cib = await settle(generateCib(seed));
+    const configuration = cib === undefined ? undefined : readCib(cib, "").configuration;
+    const saved = cib && configuration && savedCluster(cib, configuration);
+    if (!saved) continue;
+    counts.settled++;
+    const announced = forecastTakeover(saved, configuration, 0).interruptions.map(
+      ({ operation, resource, node }) => `${operation} ${resource} ${node}`,
+    );
+    for (const action of interruptions(cib)) assert.ok(announced.includes(action), `seed ${seed}: ${action}`);
+    const kept = keepPlacement(saved, configuration, 0);
+    if (announced.length === 0) {
+      assert.deepEqual(kept.pins, [], `seed ${seed}`);
+      continue;
+    }
+    counts.disturbed++;
+    const printed = printCib(kept.configuration, { nodeIds: nodeIdsByName(saved.membership) });
+    const pinned = cib.replace(CONFIGURATION, () => CONFIGURATION.exec(printed)?.[0] ?? "");
+    assert.deepEqual(interruptions(pinned), [], `seed ${seed}`);
+  }
+  context.diagnostic(`${counts.settled} clusters settled, and ${counts.disturbed} of them needed further settings`);
+  assert.ok(counts.settled > CLUSTERS / 2 && counts.disturbed > 0);
+});
