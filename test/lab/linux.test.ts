@@ -104,6 +104,16 @@ await inLab(import.meta.url, () => {
       assert.deepEqual(await probe("198.18.0.100", 100), { responded: false });
     });
 
+    test("a gateway is not pinged once the only address in its network has moved away", async () => {
+      const prober = new NetworkProber();
+      const target = { resource: "wan", addresses: ["198.19.1.2"], gateways: [], nic: "front" };
+      const probe = () => prober.probe({ kind: "gateway", ...target, waitMs: 100 });
+      ip("address add 198.19.1.2/30 dev front", "route add default via 198.19.1.1");
+      assert.deepEqual(await probe(), { responded: false });
+      ip("route del default", "address del 198.19.1.2/30 dev front");
+      assert.deepEqual(await probe(), {});
+    });
+
     test("listeners and connections are listed by address, also for a dual-stack server and through NAT", async (context) => {
       const accepted: Socket[] = [];
       const servers = [8001, 8002].map((port) =>

@@ -42,7 +42,10 @@ export class NetworkProber {
       ? network.gateways(address, link).map((gateway) => ({ address: gateway, index: link.index }))
       : [];
     if (found.length > 0) this.knownGateways.set(key, found);
-    return this.knownGateways.get(key) ?? [];
+    const known = this.knownGateways.get(key) ?? [];
+    if (found.length > 0 || link?.state !== "up" || network.holders([address]).length > 0) return known;
+    // A router's only address on this network may have moved to the peer. Without one, no gateway can answer.
+    return known.filter((gateway) => network.localNetwork(gateway.address, link));
   }
 }
 
