@@ -11,6 +11,7 @@ import { haproxyTwoInstances } from "./haproxy-two-instances.js";
 import { haproxyWithoutFailback } from "./haproxy-without-failback.js";
 import { nginxTwoAddresses } from "./nginx-two-addresses.js";
 import { postgresql } from "./postgresql.js";
+import { router } from "./router.js";
 import type { Setup } from "./site.js";
 import { Site } from "./site.js";
 import { twoSites } from "./two-sites.js";
@@ -20,6 +21,7 @@ export const SETUPS: readonly Example[] = [
     onOneSite,
   ),
   onOneSite(bgpAnycast),
+  onOneSite(router),
   twoSites,
 ];
 

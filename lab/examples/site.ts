@@ -31,6 +31,8 @@ const POST_RECOVERY_MS = 1000;
 export interface Setup extends Omit<Example, "run"> {
   /** The number of nodes; default 2. */
   readonly nodes?: number;
+  /** The number of cluster links; default 1. */
+  readonly links?: number;
   /** Puts each of three nodes in its own subnet, behind a BGP router (`Site.network`). */
   readonly routed?: true;
   /** Maps each file in that folder to the subdirectory of /etc where the nodes install it. */
@@ -40,11 +42,11 @@ export interface Setup extends Omit<Example, "run"> {
   /** The names of the backend machines. */
   readonly servers: readonly string[];
   /** Starts a backend; `number` starts at 1. The default is a web server on port 8080. */
-  readonly startServer?: (machine: Machine, number: number) => Promise<void>;
+  readonly startServer?: (machine: Machine, number: number, lab: Lab) => Promise<void>;
   /** Runs once on each node, after its files are installed. */
   readonly prepare?: (machine: Machine) => Promise<void>;
   /** Runs on each node at every boot, to start services outside the cluster. */
-  readonly boot?: (machine: Machine) => Promise<void>;
+  readonly boot?: (machine: Machine, lab: Lab) => Promise<void>;
   /** Runs when the cluster has formed, before its configuration is loaded. */
   readonly beforeLoad?: (site: Site) => Promise<void>;
   readonly run: (site: Site) => Promise<void>;
@@ -66,7 +68,12 @@ export class Site {
   static async build(lab: Lab, setup: Setup, log: (line: string) => void): Promise<Site> {
     const size = setup.nodes ?? 2;
     const [cluster, client, ...servers] = await Promise.all([
-      Cluster.start(lab, { size, twoNode: size === 2, ...(setup.routed && { subnets: NODE_SUBNETS }) }),
+      Cluster.start(lab, {
+        size,
+        twoNode: size === 2,
+        links: setup.links ?? 1,
+        ...(setup.routed && { subnets: NODE_SUBNETS }),
+      }),
       lab.startClient("client", setup.routed && CLIENT_LINK),
       ...setup.servers.map((name, index) => startServer(lab, setup, name, index + 1)),
     ]);
@@ -182,7 +189,7 @@ async function startServer(
   if (!start) return (await lab.startWebServer(name, links)).machine;
   const machine = lab.addMachine(name, "web", links);
   await machine.powerOn();
-  await start(machine, number);
+  await start(machine, number, lab);
   return machine;
 }
 
@@ -195,7 +202,7 @@ export async function installFiles(
   const { boot } = machine;
   machine.boot = async () => {
     await mountPrivateDirectories(machine, lab);
-    await setup.boot?.(machine);
+    await setup.boot?.(machine, lab);
     await boot();
   };
   await mountPrivateDirectories(machine, lab);
@@ -203,5 +210,5 @@ export async function installFiles(
     await machine.runOrFail(["cp", join(exampleDirectory(setup), file), join("/etc", folder, file)]);
   }
   await setup.prepare?.(machine);
-  await setup.boot?.(machine);
+  await setup.boot?.(machine, lab);
 }

@@ -9,11 +9,13 @@ import type { Machine } from "./machine.js";
 
 /** The directories that the examples write to. */
 const WRITABLE_DIRECTORIES = [
+  "etc/conntrackd",
   "etc/haproxy",
   "etc/nginx",
   "etc/quorate",
   "etc/rsyslog.d",
   "var/lib/nginx",
+  "var/lib/pacemaker",
   "var/log/nginx",
 ];
 
