@@ -244,6 +244,8 @@ export class Invariants {
     const last = this.#lastCommit.get(self);
     if (!view || !quorate || view.id.node !== self || (last?.view === view && last.revision === newest)) return;
     const members = memberNames(view);
+    // A DC that has been replaced commits nothing, even if its successor has spread its revision.
+    if (members.some((member) => compareViewIds(this.#lastView.get(member) ?? view.id, view.id) > 0)) return;
     const isStored = (version: RevisionVersion) =>
       members.every((member) =>
         this.truth.revisionsOnDisk(member).some((each) => isSameVersion(each.version, version)),
