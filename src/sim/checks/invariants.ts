@@ -108,6 +108,7 @@ export class Invariants {
   readonly #lostBy = new Map<string, Set<NodeName>>();
   /** Each entry is a node and a version that its disk had before it was damaged. */
   readonly #lostVersions = new Set<string>();
+  readonly #reusedVersions = new Set<string>();
   readonly #acknowledged = new Set<string>();
   /** Per mark that one node of a pair wrote alone, the version that it acknowledged. */
   readonly #writtenAlone = new Map<string, RevisionVersion>();
@@ -250,9 +251,9 @@ export class Invariants {
       members.every((member) =>
         this.truth.revisionsOnDisk(member).some((each) => isSameVersion(each.version, version)),
       );
-    // The DC may write the second revision of a change in the step in which it commits the first.
+    // The DC may write the next revision in the step in which it commits one.
     const parent = newest.parent && this.#revisions.get(formatVersion(newest.parent));
-    const revision = [newest, ...(parent?.pending ? [parent] : [])].find(({ version }) => isStored(version));
+    const revision = [newest, ...(parent ? [parent] : [])].find(({ version }) => isStored(version));
     if (!revision || (last?.view === view && last.revision === revision)) return;
     this.#lastCommit.set(self, { view, revision });
     const configurations = [revision.configuration, ...(revision.pending ? [revision.pending.configuration] : [])];
@@ -343,7 +344,8 @@ export class Invariants {
     const isForgotten = memberNames(this.#beliefs.get(node)?.view).every((member) =>
       this.#lostVersions.has(`${member} ${version}`),
     );
-    if (existing !== undefined && !(isForgotten && this.#lostVersions.has(`${node} ${version}`)))
+    if (isForgotten && this.#lostVersions.has(`${node} ${version}`)) this.#reusedVersions.add(version);
+    if (existing !== undefined && !this.#reusedVersions.has(version))
       throw new Violation("S2: one version, two revisions", { node, version });
     this.#revisions.set(version, revision);
     this.#checkNewRevision(node, revision);
@@ -379,7 +381,7 @@ export class Invariants {
     const kept = this.truth.nodes.flatMap((each) => this.truth.revisionsOnDisk(each).map(({ version }) => version));
     for (const { version } of previous) {
       this.#lostVersions.add(`${node} ${formatVersion(version)}`);
-      if (!includesVersion(kept, version)) this.#revisions.delete(formatVersion(version));
+      if (!includesVersion(kept, version)) this.#reusedVersions.add(formatVersion(version));
     }
     this.#newest = kept.sort(compareVersions).at(-1);
     const marks = new Set(previous.flatMap(({ configuration }) => [...marksIn(configuration).keys()]));

@@ -50,6 +50,8 @@ export class LeaseGate {
     this.#inherited.delete(resource);
     if (until === undefined) this.#requested.delete(resource);
     else this.#requested.set(resource, until);
+    // A failed attempt to close the gate does not open it.
+    if (this.#condition === "broken" && until !== undefined && until <= this.clock.now) return;
     if (this.#condition !== "works") this.#apply(resource, undefined);
     else if (!isExtension || this.delayMs === 0) this.#apply(resource, until);
     else this.#applyLate(resource, until);
