@@ -104,14 +104,15 @@ export async function testInstalledPrograms(machine: Machine): Promise<void> {
 }
 
 async function testWebServer(machine: Machine): Promise<void> {
-  const server = machine.spawn(["quorate-web", "--listen", "127.0.0.1:9700"], "ignore");
+  // Killing the child process would end only nsenter.
+  machine.spawn(["sh", "-c", "echo $$ >/run/test-web.pid; exec quorate-web --listen 127.0.0.1:9700"], "ignore");
   const get = async (path: string) => {
     const script = `fetch("http://127.0.0.1:9700${path}").then((response) => response.text()).then(console.log)`;
     return (await machine.run(["/usr/lib/quorate/bin/node", "-e", script])).stdout;
   };
   await eventually("the overview is served", async () => (await get("/api/v1/overview")).includes('"site"'));
   assert.match(await get("/"), /<script/);
-  server.kill();
+  await machine.runOrFail(["sh", "-ec", "kill $(cat /run/test-web.pid)"]);
 }
 
 async function testCompletion(machine: Machine): Promise<void> {

@@ -146,7 +146,10 @@ function defineTests(): void {
     for (const node of cluster.nodes) {
       assert.notDeepEqual(await serviceProcesses(node), []);
       await node.sh(`${APT} purge quorate`);
-      await eventually(`nothing runs on ${node.name}`, async () => (await serviceProcesses(node)).length === 0);
+      const isEmpty = async () => (await serviceProcesses(node)).length === 0;
+      await eventually(`nothing runs on ${node.name}`, isEmpty).catch(async (error: Error) =>
+        assert.fail(`${error.message}; found: ${(await serviceProcesses(node)).join("; ")}`),
+      );
       assert.ok(!(await node.sh("ip address show")).includes(`${address}/`));
       assert.equal(await node.sh("nft list tables"), "");
     }
