@@ -1,0 +1,98 @@
+/** `npm run fixtures`: freezes the stored and wire formats of this version in test/fixtures/releases/VERSION. */
+import { spawnSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { Lab } from "../../lab/lab.js";
+import { insideLab, runIsolated } from "../../lab/namespaces/isolation.js";
+import { mountPrivateDirectories } from "../../lab/namespaces/private-mounts.js";
+import { packageVersion } from "../../src/cli/common/installation.js";
+import { HeartbeatSealer } from "../../src/daemon/links/heartbeat-seal.js";
+import { WitnessKeyStore } from "../../src/daemon/witness/key-store.js";
+import { RevisionsFile } from "../../src/daemon/witness/revisions-file.js";
+import { keyId } from "../../src/wire/psk.js";
+import { FIXTURES, NODE_DIRECTORIES, STORED, startFrozenNode } from "./frozen-node.js";
+import { makeWireSamples, SEAL_SETTINGS } from "./wire-samples.js";
+
+const NODE_CONFIG = `cluster: web
+node: lb1
+nodes:
+  - { name: lb1, id: 1, address: 127.0.0.1 }
+`;
+
+const RESOURCES = `property stonith-enabled=false
+rsc_defaults resource-stickiness=100
+primitive db ocf:quorate:Dummy op monitor interval=10s
+primitive web ocf:quorate:Dummy
+primitive cache ocf:quorate:Dummy
+group site db web
+clone caches cache meta interleave=true
+location site-on-lb1 site rule 50: #uname eq lb1
+colocation site-with-cache inf: site caches
+order cache-first Mandatory: caches site
+`;
+
+async function freezeNode(work: string, output: string): Promise<void> {
+  const lab = await Lab.open({ directory: work });
+  const machine = lab.addMachine("lb1", "node");
+  for (const directory of NODE_DIRECTORIES) mkdirSync(join(machine.disk, directory), { recursive: true });
+  machine.boot = () => mountPrivateDirectories(machine, lab);
+  await machine.powerOn();
+  const write = (path: string, text: string) => {
+    mkdirSync(dirname(machine.pathInside(path)), { recursive: true, mode: 0o755 });
+    writeFileSync(machine.pathInside(path), text, { mode: 0o600 });
+  };
+  write("/etc/quorate/quorate.yaml", NODE_CONFIG);
+  write("/etc/quorate/key", `${randomBytes(32).toString("hex")}\n`);
+  write("/run/resources.crm", RESOURCES);
+  write("/run/passphrase", STORED.passphrase);
+  write(STORED.file, STORED.fileContent);
+  const { crm, stop } = await startFrozenNode(machine);
+  await crm("--force", "--wait", "configure", "load", "update", "/run/resources.crm");
+  await crm("--force", "--wait", "resource", "secret", "db", "set", "fake", STORED.secret);
+  await crm("--force", "file", "add", STORED.file);
+  await crm("--force", "cluster", "rotate-key");
+  await crm("cluster", "token");
+  await crm("cluster", "backup", "/run/cluster.backup", "--passphrase-file", "/run/passphrase");
+  await stop();
+  for (const directory of NODE_DIRECTORIES)
+    cpSync(join(machine.disk, directory), join(output, "node", directory), { recursive: true });
+  cpSync(machine.pathInside("/run/cluster.backup"), join(output, "cluster.backup"));
+  await lab.close();
+}
+
+async function freezeWitness(output: string): Promise<void> {
+  const revisions = await RevisionsFile.open(output);
+  revisions.update({ web: STORED.witnessRevision });
+  await revisions.save();
+  const [configured, staged] = STORED.witnessKeys;
+  const keys = await WitnessKeyStore.open(output, new Map([["web", configured]]));
+  await keys.update("web", keyId(configured), "stage-key", staged);
+}
+
+function freezeWire(output: string): void {
+  const samples = makeWireSamples();
+  writeFileSync(join(output, "messages.jsonl"), samples.map((sample) => `${JSON.stringify(sample)}\n`).join(""));
+  const datagram = new HeartbeatSealer(SEAL_SETTINGS, 0).seal(Buffer.from("payload"));
+  writeFileSync(join(output, "heartbeat-datagram.hex"), `${datagram.toString("hex")}\n`);
+}
+
+const version = await packageVersion();
+if (insideLab()) {
+  const work = mkdtempSync(join(tmpdir(), "quorate-fixtures-"));
+  const [staged, output] = [join(work, "output"), join(FIXTURES, version)];
+  await freezeNode(work, staged);
+  await freezeWitness(join(staged, "witness"));
+  freezeWire(staged);
+  rmSync(output, { recursive: true, force: true });
+  cpSync(staged, output, { recursive: true });
+  rmSync(work, { recursive: true });
+  console.log(output);
+} else if (spawnSync("git", ["rev-parse", "--verify", `refs/tags/v${version}`]).status === 0) {
+  console.error(`version ${version} has been released, so its fixtures must not change; raise the version first`);
+  process.exitCode = 1;
+} else {
+  process.exitCode = await runIsolated(fileURLToPath(import.meta.url), [], { graceMs: 0 });
+}

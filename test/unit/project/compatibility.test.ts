@@ -1,0 +1,64 @@
+/** Reads the messages and files that earlier versions wrote. See "Compatibility fixtures" in docs/internals/releasing.md. */
+import assert from "node:assert/strict";
+import { cpSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { parseBackup } from "../../../src/client/backup-file.js";
+import { HeartbeatOpener } from "../../../src/daemon/links/heartbeat-seal.js";
+import { checkWitnessStateFormat } from "../../../src/daemon/store/state-format.js";
+import { WitnessKeyStore } from "../../../src/daemon/witness/key-store.js";
+import { RevisionsFile } from "../../../src/daemon/witness/revisions-file.js";
+import { keyId } from "../../../src/wire/psk.js";
+import { FIXTURES, frozenVersions, STORED } from "../../compatibility/frozen-node.js";
+import { MESSAGE_TYPES, SEAL_SETTINGS, toJson, type WireSample } from "../../compatibility/wire-samples.js";
+import { temporaryDirectory } from "../daemon/temporary-directory.js";
+
+/** A later version may add fields to a message. It decodes them with their defaults, and does not encode those. */
+function withoutNewFields(decoded: unknown, frozen: unknown): unknown {
+  if (!isObject(decoded) || !isObject(frozen)) return decoded;
+  if (Array.isArray(decoded)) return decoded.map((item, index) => withoutNewFields(item, frozen[index]));
+  const known = Object.keys(decoded).filter((key) => Object.hasOwn(frozen, key));
+  return Object.fromEntries(known.map((key) => [key, withoutNewFields(decoded[key], frozen[key])]));
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null;
+}
+
+for (const version of frozenVersions()) {
+  const read = (file: string) => readFileSync(join(FIXTURES, version, file), "utf8");
+
+  test(`the messages of ${version} have the same meaning and the same encoding`, () => {
+    for (const [index, line] of read("messages.jsonl").trim().split("\n").entries()) {
+      const { type, base64, value }: WireSample = JSON.parse(line);
+      const { codec } = MESSAGE_TYPES[type];
+      const where = `${version}/messages.jsonl:${index + 1} (before this version's release, run: npm run fixtures)`;
+      const decoded = codec.decode(Buffer.from(base64, "base64"));
+      assert.ok(decoded.ok, `${where}: ${JSON.stringify(decoded)}`);
+      assert.deepEqual({ where, value: withoutNewFields(toJson(decoded.value), value) }, { where, value });
+      assert.equal(Buffer.from(codec.encode(decoded.value)).toString("base64"), base64, where);
+    }
+  });
+
+  test(`a heartbeat that ${version} has sealed is accepted`, () => {
+    const opener = new HeartbeatOpener({ ...SEAL_SETTINGS, self: "lb2" }, 0);
+    const result = opener.open(Buffer.from(read("heartbeat-datagram.hex").trim(), "hex"));
+    assert.deepEqual(result, { ok: true, from: "lb1", incarnation: 7, payload: Buffer.from("payload") });
+  });
+
+  test(`an encrypted backup of ${version} can be read`, async () => {
+    const backup = await parseBackup(read("cluster.backup"), { kind: "given", passphrase: STORED.passphrase });
+    assert.equal(backup.version, version);
+    assert.ok(JSON.stringify(backup.revision).includes(STORED.secret));
+  });
+
+  test(`a witness reads the state directory of ${version}`, async (context) => {
+    const directory = temporaryDirectory(context);
+    cpSync(join(FIXTURES, version, "witness"), directory, { recursive: true });
+    await checkWitnessStateFormat(directory);
+    assert.deepEqual((await RevisionsFile.open(directory)).minRevisions, { web: STORED.witnessRevision });
+    const [configured, staged] = STORED.witnessKeys;
+    const keys = await WitnessKeyStore.open(directory, new Map([["web", configured]]));
+    assert.deepEqual(keys.find("web", keyId(staged)), staged);
+  });
+}
