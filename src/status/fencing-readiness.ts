@@ -35,11 +35,11 @@ export interface FencingReadiness {
 const DAY_MS = 86_400_000;
 const MAX_TEST_AGE_MS = 180 * DAY_MS;
 
-export const NO_DEVICE_MESSAGE =
+const NO_DEVICE_MESSAGE =
   "no device (resources cannot be started or recovered); " +
   "add one: crm configure primitive fence-NODE stonith:AGENT params ...";
 
-/** Assesses the whole cluster. Returns undefined if there are no resources or if every node has a watchdog. */
+/** Assesses the whole cluster. Returns undefined if every node has a watchdog. */
 export function assessClusterFencing(model: StatusModel): FencingReadiness | undefined {
   const { state, view } = model;
   if (!view.settings.options["stonith-enabled"]) {
@@ -47,7 +47,10 @@ export function assessClusterFencing(model: StatusModel): FencingReadiness | und
       ? { style: "good", text: "off (not needed: addresses are leased)" }
       : { style: "bad", text: "off (unsafe)" };
   }
-  if (view.resources.length === 0) return undefined;
+  if (view.resources.length === 0)
+    return view.settings.hasFenceDevice
+      ? undefined
+      : { style: "good", text: "no device (a load balancer needs none; add one before services that write data)" };
   if (view.settings.leasesReplaceFencing) {
     const waiting = resourcesProtectedBy("nothing", view);
     const reason = usesAvailabilityMode(model) ? "no resource requires it" : "addresses are leased";

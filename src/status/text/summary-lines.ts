@@ -5,7 +5,7 @@ import { describeMissingVotes } from "../../core/quorum/missing-votes.js";
 import { clockSkews } from "../clocks.js";
 import type { DisplayOptions, Section } from "../display-options.js";
 import { etcdProblems } from "../etcd.js";
-import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../fencing-readiness.js";
+import { assessClusterFencing } from "../fencing-readiness.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
 import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "../protection.js";
 import { resourceCounts } from "../resources.js";
@@ -76,16 +76,11 @@ function optionLines({ view }: StatusModel): Line[] {
   ];
 }
 
-const NO_DEVICE_WARNING = { style: "warning", text: NO_DEVICE_MESSAGE } as const;
-
 /** Renders cluster-wide warnings and the fencing readiness. */
 function warningLines(model: StatusModel): Line[] {
   const { state, view } = model;
   const { schedulerError } = state.status;
-  // Report a missing fence device even without resources: adding one is the next step in a new cluster.
-  const fencing = view.settings.hasFenceDevice
-    ? assessClusterFencing(model)
-    : (assessClusterFencing(model) ?? NO_DEVICE_WARNING);
+  const fencing = assessClusterFencing(model);
   return [
     ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${describeMissingVotes(state)}`, "bad"))]),
     ...(schedulerError === undefined ? [] : [item(1, styled(describeSchedulerError(schedulerError), "bad"))]),

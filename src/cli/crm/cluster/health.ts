@@ -13,7 +13,7 @@ import { describeMissingVotes } from "../../../core/quorum/missing-votes.js";
 import { DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { clockSkews } from "../../../status/clocks.js";
 import { etcdProblems } from "../../../status/etcd.js";
-import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../../../status/fencing-readiness.js";
+import { assessClusterFencing } from "../../../status/fencing-readiness.js";
 import { fileProblems } from "../../../status/files.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { describeTakeoverProblem, takeoverProblems } from "../../../status/readiness.js";
@@ -165,15 +165,15 @@ function checkRuntime({ runtime }: LocalHealth): HealthCheck[] {
 }
 
 function describeWorkingFencing(state: ClusterState): string {
-  const { hasFenceDevice, options } = buildStatusModel(state, Date.now()).view.settings;
+  const { resources, settings } = buildStatusModel(state, Date.now()).view;
+  const { hasFenceDevice, options } = settings;
+  if (resources.length === 0) return "not needed yet, because there are no resources";
   return hasFenceDevice && options["stonith-enabled"] ? "tested" : "not needed, because the addresses are leased";
 }
 
 function checkFencing(state: ClusterState): readonly string[] {
-  const model = buildStatusModel(state, Date.now());
-  const readiness = assessClusterFencing(model);
-  if (!readiness) return model.view.settings.hasFenceDevice ? [] : [NO_DEVICE_MESSAGE];
-  return readiness.style === "good" ? [] : [readiness.text];
+  const readiness = assessClusterFencing(buildStatusModel(state, Date.now()));
+  return !readiness || readiness.style === "good" ? [] : [readiness.text];
 }
 
 /** The local disk has a check of its own. */

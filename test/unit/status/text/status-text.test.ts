@@ -233,6 +233,9 @@ test("disabled fencing and a missing fence device are reported in the summary", 
     screen(without),
     /\n {2}\* Fencing: no device \(resources cannot be started or recovered\); add one: crm configure/,
   );
+  const nodes = { lb1: member([]), lb2: member([]), lb3: member([]) };
+  const empty = clusterState({ configuration: configurationWith({ resources: [] }), nodes });
+  assert.match(screen(empty), /\* Fencing: no device \(a load balancer needs none; /);
 });
 
 test("nodes in standby and offline", () => {
