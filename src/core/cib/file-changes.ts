@@ -195,7 +195,7 @@ export function unregisterFiles(files: ManagedFiles, paths: readonly string[]): 
   return { ...files, current: files.current.filter(isKept), previous: files.previous.filter(isKept) };
 }
 
-export function notManaged(path: string): Refusal {
+function notManaged(path: string): Refusal {
   return {
     code: "no-such-object",
     message: `${quoteInput(path)} is not a managed file: root can register it with \`crm file add\``,

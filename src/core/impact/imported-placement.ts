@@ -20,7 +20,7 @@ import type { ResourceAction } from "../scheduler/graph.js";
 import { forecast, locations, schedulerInput } from "./forecast.js";
 
 /** An addition to the configuration that keeps a resource as it is. */
-export type Pin =
+type Pin =
   | Omit<LocationConstraint, "id">
   | { readonly kind: "meta"; readonly resource: ResourceId; readonly name: string; readonly value: string };
 

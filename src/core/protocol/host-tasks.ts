@@ -26,7 +26,7 @@ export const HOST_CHANGES = ["retire", "restore", "announce"] as const;
  * | `restore`         | A `HostProgram`           | Runs it as recorded. Does nothing if it has not been retired |
  * | `announce`        | Addresses, between spaces | Announces those that the node has                            |
  */
-export type HostTaskName = (typeof HOST_QUERIES)[number] | (typeof HOST_CHANGES)[number];
+type HostTaskName = (typeof HOST_QUERIES)[number] | (typeof HOST_CHANGES)[number];
 
 /** A task that the DC relays to a member. `node` received the request as `id`. */
 export interface HostTask {

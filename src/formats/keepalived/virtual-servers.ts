@@ -10,7 +10,7 @@ export interface Endpoint {
 /** The packets that a service of the kernel receives. */
 export type ServiceKey = ({ readonly kind: "address" } & Endpoint) | { readonly kind: "fwmark"; readonly mark: number };
 
-export interface RealServer extends Endpoint {
+interface RealServer extends Endpoint {
   readonly weight: number;
   readonly isChecked: boolean;
 }

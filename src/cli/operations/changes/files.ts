@@ -79,7 +79,7 @@ export function printDifferences(
 }
 
 /** The content that `node` installs. Undefined if a value of the template is missing, or this node lacks the content. */
-export async function contentOn(
+async function contentOn(
   session: SessionServices,
   path: string,
   data: FileData,
