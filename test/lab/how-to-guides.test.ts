@@ -43,7 +43,7 @@ const SECTIONS: readonly Section[] = [
   ...sections("maintenance.md", "Reboot a node", "Change a service's configuration file"),
   ...sections("alerts.md", "Send mail"),
   ...sections("backends.md", "Take a server out for maintenance"),
-  ...sections("tune-failure-detection.md", "Choose a token"),
+  ...sections("tune-failure-detection.md", "Choose a token timeout"),
   ...sections("maintenance.md", "Keep resources on a node that reboots"),
 ];
 

@@ -73,7 +73,7 @@ export function describeFault(
     case "storage":
       return publicText`${node} has not stored the current configuration, so changes may be refused; check whether its disk is full`;
     case "lease":
-      return publicText`a leased address on ${node} is down because its lease was not renewed; check quorum, latency and the token`;
+      return publicText`a leased address on ${node} is down because its lease was not renewed; check quorum, latency and the token timeout`;
   }
 }
 

@@ -15,7 +15,7 @@ const PROFILES = Object.entries(TIMING_PROFILES);
 
 export const TIMING: Command = {
   arguments: "[profile|duration]",
-  summary: `Show or change the token, after which a silent node is lost: ${PROFILES.map(([name, ms]) => `${name} (${formatDuration(ms)})`).join(", ")}, or a duration.`,
+  summary: `Show or change the token timeout, after which a silent node is lost: ${PROFILES.map(([name, ms]) => `${name} (${formatDuration(ms)})`).join(", ")}, or a duration.`,
   run: async (call) => {
     const { args, session } = call;
     if (args[0] !== undefined) await setTiming(call, args[0]);

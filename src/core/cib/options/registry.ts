@@ -259,7 +259,7 @@ export const CLUSTER_PROPERTIES = [
     "timing",
     { kind: "timing" },
     "",
-    "The token: how long a node may be silent before it is lost. See `crm cluster timing`. If unset, `token` in quorate.yaml applies.",
+    "The token timeout: how long a node may be silent before it is lost. See `crm cluster timing`. If unset, `token` in quorate.yaml applies.",
     { ignoresRules: true },
   ),
   option("dc-deadtime", DURATION, "20s", "How long to wait at startup for the other nodes to join.", {

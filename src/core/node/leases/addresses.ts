@@ -157,7 +157,7 @@ function carryOut(context: StepContext, effect: HolderEffect): void {
     case "resumed": {
       const { resource } = effect;
       const ms = Math.round(effect.silentMs);
-      const text = `${resource}: did not answer for ${ms} ms because its lease was renewed late; check latency and the token`;
+      const text = `${resource}: did not answer for ${ms} ms because its lease was renewed late; check latency and the token timeout`;
       context.trace("warn", "operation.lease-lapsed", { resource, ms }, text);
       return;
     }
