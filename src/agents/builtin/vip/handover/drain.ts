@@ -39,12 +39,17 @@ async function drain(host: HandoverHost, stateFile: string): Promise<void> {
       for (const reason of await host.execute(result)) attributes.reportFallback(reason);
       const published = attributes.publish(result.report, result.heldConnections, result.remainingMs, now());
       if (!isIdle(result.state) || result.report.length > 0) failures = 0;
-      else if (published || !process.env.QUORATE_SOCKET) return rmSync(stateFile);
+      else if (published || !canDaemonReturn()) return rmSync(stateFile);
       else failures++;
     } catch {
       failures++;
     }
   }
+}
+
+/** A restarting daemon still needs the last report. Removing the package deletes the executable of this process. */
+function canDaemonReturn(): boolean {
+  return Boolean(process.env.QUORATE_SOCKET) && existsSync(process.execPath);
 }
 
 function observer(attributes: DrainAttributes): (state: HandoverState) => Observation {
