@@ -13,6 +13,15 @@ import { findFile, type ManagedFile, type ManagedFiles, NO_FILES, withFiles } fr
 import type { Path } from "./path.js";
 import { compareVersions, type Revision, type SecretValues } from "./revision.js";
 import { referencedSecrets } from "./secret-values.js";
+import {
+  formatServerStates,
+  haproxyResources,
+  parseServerStates,
+  SERVER_STATES,
+  type ServerOverrides,
+  serverStatesOf,
+  withServerStates,
+} from "./server-states.js";
 
 /** The configuration together with its secrets, because a resource and its secret must be merged consistently. */
 type Document = Configuration & { readonly secrets: SecretValues };
@@ -78,8 +87,9 @@ function mergeDocuments({ base, preferred, other, isAcceptable, maxTrials }: Mer
     omitted.push(...differingParts(ours, theirs));
     return ours;
   }
-  const { merged, conflicts } = mergeRecords(toDocument(base, nodes), ours, theirs);
+  const { merged: combined, conflicts } = mergeRecords(toDocument(base, nodes), ours, theirs);
   omitted.push(...conflicts);
+  const merged = keepBackendsUsable(combined, ours, theirs, omitted);
   const accepts = (document: Document) => {
     const { secrets, ...configuration } = withoutEmptyNodes(document);
     return !referencedSecrets(configuration, secrets).missing && isAcceptable({ configuration, secrets });
@@ -97,6 +107,32 @@ function mergeDocuments({ base, preferred, other, isAcceptable, maxTrials }: Mer
     });
   }
   omitted.push(...remaining);
+  return result;
+}
+
+/**
+ * `crm backend` refuses to take out the last server of a backend, but each side has checked only its own changes. Only
+ * haproxy.cfg lists the servers, so if each side has taken out a different server of a backend, theirs stays in service.
+ */
+function keepBackendsUsable(merged: Document, ours: Document, theirs: Document, omitted: Path[]): Document {
+  const isOut = (overrides: ServerOverrides, server: string) =>
+    overrides.get(server)?.state !== undefined || overrides.get(server)?.weight === 0;
+  const backendOf = (server: string) => server.split("/")[0];
+  let result = merged;
+  for (const { id } of haproxyResources(merged)) {
+    const overridesIn = (document: Document) => {
+      const proxy = haproxyResources(document).find((each) => each.id === id);
+      return parseServerStates(proxy && serverStatesOf(proxy, document));
+    };
+    const [own, foreign, both] = [overridesIn(ours), overridesIn(theirs), overridesIn(merged)];
+    const out = [...both.keys()].filter((server) => isOut(both, server));
+    const backends = out.filter((server) => !isOut(foreign, server)).map(backendOf);
+    const restored = out.filter((server) => !isOut(own, server) && backends.includes(backendOf(server)));
+    if (restored.length === 0) continue;
+    const kept = new Map([...both, ...restored.map((server) => [server, own.get(server) ?? {}] as const)]);
+    result = { ...result, ...withServerStates(result, id, formatServerStates(kept)) };
+    omitted.push(...restored.map((server) => ["resources", id, "params", SERVER_STATES, server]));
+  }
   return result;
 }
 

@@ -48,6 +48,21 @@ test("merges the states of backend servers one by one", () => {
   assert.deepEqual([resources, omitted], [[primitive("lb", { server_states: "b/s2=drain b/s3=5" })], []]);
 });
 
+test("does not take out the servers of both sides in one backend, because they may be all that it has", () => {
+  const agent = { class: "ocf", provider: "quorate", type: "haproxy" } as const;
+  const proxy = (states: string): Primitive => ({ ...primitive("lb", states ? { server_states: states } : {}), agent });
+  const check = (sides: readonly [string, string, string], states: string, servers: readonly string[]) => {
+    const side = (index: 0 | 1 | 2) => revision(index + 1, [proxy(sides[index])]);
+    const { resources, omitted } = merge(side(0), side(1), side(2));
+    const paths = servers.map((server) => `resources.lb.params.server_states.${server}`);
+    assert.deepEqual([resources, omitted], [[proxy(states)], paths]);
+  };
+  check(["", "b/s1=drain", "b/s2=maint c/s1=drain"], "b/s1=drain c/s1=drain", ["b/s2"]);
+  check(["b/s2=5", "b/s1=drain b/s2=5", "b/s2=0"], "b/s1=drain b/s2=5", ["b/s2"]);
+  check(["", "b/s1=drain", "b/s1=drain b/s2=drain"], "b/s1=drain b/s2=drain", []);
+  check(["b/s1=maint", "b/s1=maint b/s3=5", "b/s2=maint"], "b/s2=maint b/s3=5", []);
+});
+
 test("leaves out only the parts that are not acceptable, and all that it has no trials for", () => {
   const secrets = { db: { password: "p" } };
   const db = primitive("db", { password: SECRET_PLACEHOLDER });
