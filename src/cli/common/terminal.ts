@@ -15,9 +15,30 @@ export interface Terminal {
   readonly promptSecret?: ((question: string) => Promise<string | undefined>) | undefined;
 }
 
+let mustFinish = false;
+
+/**
+ * Runs a command that prints before it has made all its changes. If the reader closes the pipe or the terminal
+ * disconnects, the output is lost but the command continues.
+ */
+export async function runToCompletion<T>(command: () => Promise<T>): Promise<T> {
+  const ignore = () => undefined;
+  mustFinish = true;
+  process.stderr.on("error", ignore);
+  try {
+    return await command();
+  } finally {
+    // A stream reports a failed write only in a later tick.
+    await new Promise(setImmediate);
+    process.stderr.off("error", ignore);
+    mustFinish = false;
+  }
+}
+
 export function processTerminal(): Terminal {
   // A reader may close the pipe early, as in `crm status | head -1`. That is not an error.
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+    if (mustFinish) return;
     if (error.code === "EPIPE") process.exit(0);
     throw error;
   });

@@ -1,4 +1,5 @@
 /** The `crm setup` level. */
+import { runToCompletion } from "../../common/terminal.js";
 import type { Commands } from "../command.js";
 
 export const SETUP: Commands = {
@@ -20,7 +21,7 @@ export const SETUP: Commands = {
         summary: "Set the cluster's failure detection: fast, default, relaxed, or a duration.",
       },
     ],
-    run: async (call) => (await import("./load-balancer.js")).setUpLoadBalancer(call),
+    run: (call) => runToCompletion(async () => (await import("./load-balancer.js")).setUpLoadBalancer(call)),
   },
   "from-keepalived": {
     arguments: "",
@@ -32,11 +33,11 @@ export const SETUP: Commands = {
         summary: "The proxy that the cluster will manage: haproxy, nginx or none (default: the one that runs).",
       },
     ],
-    run: async (call) => (await import("./keepalived/take-over.js")).takeOver(call),
+    run: (call) => runToCompletion(async () => (await import("./keepalived/take-over.js")).takeOver(call)),
   },
   "to-keepalived": {
     arguments: "",
     summary: "Undo from-keepalived: start keepalived and the proxy as they ran before, and delete the resources.",
-    run: async (call) => (await import("./keepalived/give-back.js")).returnToKeepalived(call),
+    run: (call) => runToCompletion(async () => (await import("./keepalived/give-back.js")).returnToKeepalived(call)),
   },
 };
