@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { planLoadBalancer } from "../../src/cli/crm/setup/configuration.js";
+import { refuseStandby } from "../../src/cli/crm/setup/keepalived/hosts.js";
 import { describeMode } from "../../src/cli/crm/setup/mode.js";
 import { parseOptions } from "../../src/cli/crm/setup/options.js";
 import { DEFAULT_QUORUM } from "../../src/core/cib/membership-config.js";
@@ -108,4 +109,28 @@ test("the mode is the safest that the cluster allows", () => {
   assert.equal(modeOf(2, [device("lb1 lb2")], true), "leases");
   assert.throws(() => modeOf(2, [], false, false), /quorum set two_node=true/);
   assert.equal(modeOf(3, []), "leases");
+});
+
+test("a takeover from keepalived and the way back are refused in maintenance", async () => {
+  const node = Object.keys(cluster.state.membership.nodes).at(-1);
+  for (const [enter, leave] of [
+    ["configure property maintenance-mode=true", "configure property maintenance-mode=false"],
+    [`node maintenance ${node}`, `node ready ${node}`],
+  ] as const) {
+    await crm(`--force ${enter}`);
+    for (const command of ["from-keepalived", "to-keepalived"]) {
+      const { exitCode, stderr } = await crm(`setup ${command} --yes`);
+      assert.ok(stderr.includes(`run \`crm ${leave}\` first; nothing was changed`), stderr);
+      assert.equal(exitCode, 107);
+    }
+    await crm(`--force ${leave}`);
+  }
+});
+
+test("the proxy of a node in standby is not taken over", async () => {
+  const [node = "", ...others] = Object.keys(cluster.state.membership.nodes);
+  await crm(`--force node standby ${node}`);
+  assert.throws(() => refuseStandby(cluster.state, [node, ...others]), /is in standby/);
+  refuseStandby(cluster.state, others);
+  await crm(`--force node online ${node}`);
 });

@@ -20,6 +20,7 @@ import {
   inspectHosts,
   offlineNodes,
   refusal,
+  refuseMaintenance,
   requireLiveCluster,
 } from "./hosts.js";
 import { holdersOf } from "./plan.js";
@@ -29,6 +30,7 @@ export async function returnToKeepalived({ session, line: comment }: Invocation)
   requireLiveCluster(session);
   const { force } = session.options;
   const state = await session.state();
+  refuseMaintenance(state);
   const offline = offlineNodes(state).join(", ");
   if (offline && !force) throw refusal(`${offline} is offline: start it, or use --force and repeat the command later`);
   const hosts = await inspectHosts(session, state);
@@ -75,7 +77,10 @@ export async function returnToKeepalived({ session, line: comment }: Invocation)
   );
   const now = await inspectHosts(session, await session.state());
   session.print(
-    addresses.map((address) => `keepalived has ${address} on ${holdersOf(now, address).join(", ") || "no node yet"}.`),
+    addresses.map((address) => {
+      const holders = holdersOf(now, address).join(", ");
+      return holders ? `keepalived has ${address} on ${holders}.` : `keepalived has not claimed ${address} yet.`;
+    }),
   );
   return ExitCode.ok;
 }

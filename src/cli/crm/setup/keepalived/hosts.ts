@@ -1,9 +1,12 @@
 /** Inspects and changes the programs that run outside the cluster on each node (core/protocol/host-tasks.ts). */
 import { posix } from "node:path";
 import { configurationPaths } from "../../../../agents/host-programs.js";
+import { buildSchedulerInput } from "../../../../client/scheduler-input.js";
+import { clusterProperty } from "../../../../core/cib/options/registry.js";
 import { type NodeName, sortedKeys } from "../../../../core/model/names.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import type { HOST_QUERIES, HostReport } from "../../../../core/protocol/host-tasks.js";
+import { currentView } from "../../../../core/scheduler/current.js";
 import { formatProblem } from "../../../../formats/common/problem.js";
 import type { TextFile } from "../../../../formats/keepalived/statements.js";
 import {
@@ -27,6 +30,24 @@ export function refusal(reason: string): CommandError {
 export function requireLiveCluster(session: Session): void {
   if (!session.isLive || session.pendingChanges.hasChanges)
     throw usageError("this command changes the live cluster: leave the shadow CIB or commit your changes first");
+}
+
+/** In maintenance the cluster starts and stops nothing, so neither the steps nor their rollback could finish. */
+export function refuseMaintenance(state: ClusterState): void {
+  if (clusterProperty(state.revision.configuration, "maintenance-mode"))
+    throw refusal("the cluster is in maintenance mode: run `crm configure property maintenance-mode=false` first");
+  const node = nodeViews(state).find(({ maintenance, online }) => maintenance && online)?.name;
+  if (node) throw refusal(`${node} is in maintenance: run \`crm node ready ${node}\` first`);
+}
+
+/** The takeover would stop the proxy on a node in standby, and the cluster would not start it again. */
+export function refuseStandby(state: ClusterState, nodes: readonly NodeName[]): void {
+  const node = nodeViews(state).find(({ name, standby }) => standby && nodes.includes(name))?.name;
+  if (node) throw refusal(`${node} is in standby, so it cannot run the proxy: run \`crm node online ${node}\` first`);
+}
+
+function nodeViews(state: ClusterState) {
+  return currentView(buildSchedulerInput(state, Date.now())).nodes;
 }
 
 export function offlineNodes({ membership, status }: ClusterState): NodeName[] {

@@ -20,7 +20,14 @@ import type { Invocation } from "../../command.js";
 import { runHostChecks } from "../host-checks.js";
 import { describeMode } from "../mode.js";
 import { giveBack } from "./give-back.js";
-import { findDuplicates, inspectHost, inspectHosts, requireLiveCluster } from "./hosts.js";
+import {
+  findDuplicates,
+  inspectHost,
+  inspectHosts,
+  refuseMaintenance,
+  refuseStandby,
+  requireLiveCluster,
+} from "./hosts.js";
 import { holdersOf, type ProxyTakeover, planTakeover, type Takeover, withTakeover } from "./plan.js";
 import { addressesIn, idsIn, isHealthy, requireNoFailedStart, runningNodes, Steps, section } from "./steps.js";
 
@@ -31,7 +38,13 @@ export async function takeOver(call: Invocation): Promise<number> {
   const { session, options, line: comment } = call;
   requireLiveCluster(session);
   const state = await session.state();
+  refuseMaintenance(state);
   const takeover = await planTakeover(session, state, await inspectHosts(session, state), options.proxy);
+  if (takeover.proxy)
+    refuseStandby(
+      state,
+      takeover.hosts.map(({ node }) => node),
+    );
   const { configuration: current, version: base } = state.revision;
   const configuration = withTakeover(current, takeover);
   const issues = await requireValid(state, configuration, !session.options.force);
