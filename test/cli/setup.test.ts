@@ -39,7 +39,7 @@ async function expectNoChange(line: string, exitCode: number, output: RegExp): P
 
 test("invalid options are refused", async () => {
   await expectNoChange("setup load-balancer --proxy haproxy", 64, /specify an unused address/);
-  await expectNoChange(`${SETUP} --proxy squid`, 64, /--proxy haproxy, --proxy nginx or --proxy lvs/);
+  await expectNoChange(SETUP.replace("haproxy", "squid"), 64, /--proxy haproxy, --proxy nginx or --proxy lvs/);
   await expectNoChange(`${SETUP} --config haproxy.cfg`, 64, /absolute path/);
   await expectNoChange(`${SETUP} --vip 198.18.0.101/24`, 64, /same prefix length/);
   await expectNoChange(`${SETUP} --timing soon`, 64, /invalid timing/);
