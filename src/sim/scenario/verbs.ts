@@ -58,7 +58,7 @@
  *   op-lie RSC OP rc=0 | op-slow RSC OP takes=5s | op-conflict RSC OP
  *   kill-resource RSC on NODE [silent|address]
  *   precondition RSC missing|misjudged|met NODE... [event=none]     misjudged: only the readiness check fails
- *   attribute NODE NAME VALUE [delay=5s]      set a transient attribute, as an agent would
+ *   attribute NODE NAME [VALUE] [delay=5s]    set or delete a transient attribute, as an agent would
  *   fence-device NAME [takes=5s] [works|fails|hangs|lies|late=30s]
  *
  * Managed files (see world/files.ts for the words in TEXT that cause failures)
@@ -322,14 +322,11 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   join: (scenario, { positional }) => join(scenario, requireArgument(positional, 0), requireArgument(positional, 1)),
   "finish-join": (scenario) => finishJoin(scenario),
   attribute: (scenario, { positional, named }) => {
-    const [node, name, value] = [
-      requireArgument(positional, 0),
-      requireArgument(positional, 1),
-      requireArgument(positional, 2),
-    ];
+    const [node, name, value] = [requireArgument(positional, 0), requireArgument(positional, 1), positional[2]];
+    const change = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
     const delayMs = named.get("delay");
-    const request = { kind: "set-status-attributes", node, set: { [name]: value }, remove: [] } as const;
-    scenario.world.request(node, `attribute ${name}=${value}`, {
+    const request = { kind: "set-status-attributes", node, ...change } as const;
+    scenario.world.request(node, `attribute ${name}=${value ?? ""}`, {
       ...request,
       ...(delayMs === undefined ? {} : { delayMs: requireDuration(delayMs) }),
     });

@@ -11,11 +11,13 @@
 import type { ClusterStatus } from "../../cib/status.js";
 import type { Cause } from "../../model/trace.js";
 import type { TransitionPlan } from "../../planner/scheduler-job.js";
+import type { TransitionGraph } from "../../scheduler/graph.js";
 import type { ScheduleInput } from "../../scheduler/input.js";
 import { setTransitionTrigger } from "../journal/dc-events.js";
 import { lastEntryId } from "../journal/replication.js";
 import { abortTransition } from "./abort.js";
 import type { StepContext } from "./context.js";
+import { scoresOfRestarts } from "./promotion-scores.js";
 import type { Revalidation } from "./state.js";
 import { setControllerState } from "./writer.js";
 
@@ -33,21 +35,26 @@ export function requestRevalidation(context: StepContext, reason: Cause): void {
 
 /** Starts the scheduler job of a requested revalidation. The status must already contain the change. */
 export function startRevalidation(context: StepContext): void {
-  const { revalidation, lastSchedulerInput } = context.dc.controller;
+  const { revalidation, lastSchedulerInput, transition } = context.dc.controller;
   if (!revalidation || revalidation.correlationId !== undefined || !lastSchedulerInput) return;
   const correlationId = context.allocateCorrelationId();
   setControllerState(context, { revalidation: { ...revalidation, correlationId } });
   context.emit({
     kind: "run-scheduler",
     correlationId,
-    job: { kind: "decide", input: withCurrentAttributes(lastSchedulerInput, context.state.status) },
+    job: { kind: "decide", input: withCurrentAttributes(lastSchedulerInput, context.state.status, transition?.graph) },
   });
 }
 
-function withCurrentAttributes(input: ScheduleInput, { nodes }: ClusterStatus): ScheduleInput {
+function withCurrentAttributes(
+  input: ScheduleInput,
+  { nodes }: ClusterStatus,
+  graph: TransitionGraph | undefined,
+): ScheduleInput {
   const entries = Object.entries(input.status.nodes).map(([name, nodeStatus]) => {
     const { attributes, conditions } = nodes[name] ?? nodeStatus;
-    return [name, { ...nodeStatus, attributes, conditions }];
+    const scores = graph && scoresOfRestarts(graph, input.status, name);
+    return [name, { ...nodeStatus, attributes: { ...scores, ...attributes }, conditions }];
   });
   return { ...input, status: { ...input.status, nodes: Object.fromEntries(entries) } };
 }

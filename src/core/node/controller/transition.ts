@@ -44,6 +44,7 @@ import type { DcState, StepContext } from "./context.js";
 import { dispatchReadyActions, isDispatchLimitReached } from "./dispatch.js";
 import { abortTimerDeadline, mustWaitFor, trackInFlightActions } from "./in-flight-actions.js";
 import { abortIfOnlyFencing, unfinishedRequests, waitsOnlyForFencing } from "./pending-fencing.js";
+import { abortIfScoreIsMissing } from "./promotion-scores.js";
 import { publishRetries } from "./retries.js";
 import { cancelRevalidation, handleRevalidationResult, startRevalidation } from "./revalidation.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
@@ -58,6 +59,7 @@ const CLOCK_JUMP_MS = 5000;
 export function advanceTransition(context: StepContext): void {
   while (context.state.dc?.phase === "ready" && !isDispatchLimitReached(context)) {
     startRevalidation(context);
+    abortIfScoreIsMissing(context);
     const transition = context.dc.controller.transition;
     if (transition && !canFinish(context, transition)) {
       if (dispatchReadyActions(context, transition)) continue;
