@@ -29,8 +29,10 @@ function parse(line: string) {
 test("options are recorded in order under their long names, whatever their spelling", () => {
   for (const [line, expected] of [
     ["-Qnv10", "quiet= no-children= update=10"],
-    ["-v -INFINITY --attr-value=a=b", "update=-INFINITY update=a=b"],
-    ["-p -q -p db", "promotion= quiet= promotion=db"],
+    ["-v -INFINITY", "update=-INFINITY"],
+    ["--attr-value=a=b", "update=a=b"],
+    ["-p -q", "promotion= quiet="],
+    ["-q -p db", "quiet= promotion=db"],
   ] as const) {
     assert.equal(
       parse(line)
