@@ -106,6 +106,7 @@ export function createMembership(settings: MembershipSettings, epoch: number, no
     exclusions: { unreachable: [], unconnected: [], lagging: [], slow: [], countsOnWitness: false, withdrawal: "none" },
     installedAt: now,
     allSeen: Object.keys(settings.nodeIds).length === 1,
+    admitted: {},
     attempt: { kind: "none" },
     reachable: [],
     unreachable: [],
@@ -158,6 +159,8 @@ export function stepMembership(state: MembershipState, input: MembershipInput, n
       return handleStall(state, input.forMs, now);
     case "evict":
       return evict(state, input.member, now);
+    case "outranked":
+      return proposeAbove(state, input.epoch, now);
     case "all-seen":
       return { state: updateState(state, { allSeen: true }), effects: [] };
     case "leave":
@@ -259,6 +262,12 @@ function handleMessage(
     default:
       return assertNever(message);
   }
+}
+
+/** Forms the current view again, with a higher epoch. */
+function proposeAbove(state: MembershipState, epoch: number, now: number): MembershipStep {
+  const next = updateState(state, { highestEpoch: Math.max(state.highestEpoch, epoch) });
+  return state.acting && state.view ? prepareProposal(next, state.view.members, now) : { state: next, effects: [] };
 }
 
 function evict(state: MembershipState, member: Member, now: number): MembershipStep {

@@ -132,6 +132,8 @@ export interface MembershipState {
   readonly installedAt: number;
   /** For wait_for_all: this node, or a node it has shared a view with, has seen all nodes in one view. */
   readonly allSeen: boolean;
+  /** By node: its incarnation in the last view with it that this node has promised or installed. */
+  readonly admitted: Readonly<Record<NodeName, number>>;
   readonly attempt: ViewChangeAttempt;
   readonly reachable: readonly Member[];
   /** Peers that were seen before but are not reachable now. */
@@ -198,6 +200,7 @@ export function updateState(state: MembershipState, changes: Partial<MembershipS
     exclusions: state.exclusions,
     installedAt: state.installedAt,
     allSeen: state.allSeen,
+    admitted: state.admitted,
     attempt: state.attempt,
     reachable: state.reachable,
     unreachable: state.unreachable,
@@ -247,6 +250,8 @@ export type MembershipInput =
   | { readonly kind: "stalled"; readonly forMs: number }
   /** The member is known to be gone (it was fenced). Drop it without waiting for a timeout. */
   | { readonly kind: "evict"; readonly member: Member }
+  /** The quorum device has given its votes to a view with this epoch, so the DC's own view needs a higher one. */
+  | { readonly kind: "outranked"; readonly epoch: number }
   /** wait_for_all no longer applies: the node has been in a quorate view, or an administrator cancelled the wait. */
   | { readonly kind: "all-seen" }
   | { readonly kind: "leave" };

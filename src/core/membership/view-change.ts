@@ -175,6 +175,7 @@ export function handleProposal(state: MembershipState, from: NodeName, view: Vie
   return chainStep(stopped, (inactive) => ({
     state: updateState(inactive, {
       promised: view.id.epoch,
+      admitted: admitMembers(state, view),
       attempt: { kind: "promising", view, ...attemptDeadlines(state, now) },
     }),
     effects: [{ kind: "persist-epoch", epoch: view.id.epoch }],
@@ -262,6 +263,10 @@ export function handleInstall(state: MembershipState, id: ViewId, allSeen: boole
   return install(state, attempt.view, allSeen, now);
 }
 
+function admitMembers({ admitted }: MembershipState, { members }: View): MembershipState["admitted"] {
+  return { ...admitted, ...Object.fromEntries(members.map(({ node, incarnation }) => [node, incarnation])) };
+}
+
 function install(state: MembershipState, view: View, allSeen: boolean, now: number): MembershipStep {
   const peers = Object.fromEntries(
     Object.entries(state.peers).map(([node, peer]) => {
@@ -281,6 +286,7 @@ function install(state: MembershipState, view: View, allSeen: boolean, now: numb
     acting: true,
     installedAt: now,
     allSeen: state.allSeen || allSeen,
+    admitted: admitMembers(state, view),
     attempt: { kind: "none" },
     failures: isAlone ? state.failures : 0,
     notBefore: isAlone ? state.notBefore : now,

@@ -21,6 +21,10 @@
  * (node/config/reconfiguration.ts), are confirmed only after the witness has persisted the revision as the minimum that
  * later requests must have.
  *
+ * Epochs. Two views without a common member choose their epochs independently, but revisions are ordered by epoch. The
+ * witness therefore persists the last view that got the votes, and another view gets them only with a higher epoch. An
+ * unconfirmed revision of the former can then never outrank a confirmed one of the latter.
+ *
  * Claims. The witness acknowledges a node's claim to leased addresses unless the votes are with a view that excludes
  * the node, and reports the running claims to the views that it votes for (claims.ts).
  *
@@ -38,7 +42,7 @@ import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
 import { type Cause, cause, type TraceEvent } from "../model/trace.js";
-import { formatViewId, sameViewId } from "../model/view-id.js";
+import { formatViewId, sameViewId, type ViewId } from "../model/view-id.js";
 import { type Claims, claimsOutsideView, pruneClaims, recordClaim } from "./claims.js";
 import type { WitnessRequest, WitnessResponse } from "./messages.js";
 import { countLate, isBetter, isEligible, type PartitionCriteria } from "./partition-choice.js";
@@ -49,9 +53,14 @@ export interface ArbiterState {
   readonly clusters: Readonly<Record<string, ClusterRecord>>;
   /** The minimum revision that a node needs to get votes, by cluster. Persisted across restarts. */
   readonly oldest: MinRevisions;
+  /** Persisted across restarts. */
+  readonly holders: LastHolders;
 }
 
 export type MinRevisions = Readonly<Record<string, RevisionVersion>>;
+
+/** The last view that got the votes, by cluster. */
+export type LastHolders = Readonly<Record<string, ViewId>>;
 
 /** The witness's state for one cluster. */
 export interface ClusterRecord {
@@ -85,7 +94,7 @@ export type ArbiterInput =
 
 export type ArbiterEffect =
   /** Must reach the disk before any later effect is carried out. */
-  | { readonly kind: "persist"; readonly oldest: MinRevisions }
+  | { readonly kind: "persist"; readonly oldest: MinRevisions; readonly holders: LastHolders }
   | { readonly kind: "answer"; readonly cluster: string; readonly node: NodeName; readonly response: WitnessResponse }
   | { readonly kind: "trace"; readonly cluster: string; readonly event: TraceEvent };
 
@@ -104,8 +113,13 @@ const NODE_EXPIRY_TOKENS = 10;
 /** An upper bound on stored nodes, far above the size of any real cluster. */
 const MAX_NODES = 256;
 
-export function createArbiter(longestLeaseMs: Millis, oldest: MinRevisions, now: Millis): ArbiterState {
-  return { startedAt: now, longestLeaseMs, clusters: {}, oldest };
+export function createArbiter(
+  longestLeaseMs: Millis,
+  oldest: MinRevisions,
+  now: Millis,
+  holders: LastHolders = {},
+): ArbiterState {
+  return { startedAt: now, longestLeaseMs, clusters: {}, oldest, holders };
 }
 
 export function stepArbiter(state: ArbiterState, input: ArbiterInput, now: Millis): Step<ArbiterState, ArbiterEffect> {
@@ -155,16 +169,17 @@ function handleRequest(
   const { cluster, node, request } = input;
   const validationError = validateRequest(state, record, input);
   const withRequest = validationError === undefined ? recordRequest(record, node, request, now) : record;
-  const vote = decideVote(state, withRequest, request, validationError, now);
+  const vote = decideVote(state, withRequest, input, validationError, now);
   const { record: after, verdict, denial } = validationError ? vote : handleClaim(state, vote, input, now);
   const { longestLeaseMs } = state;
   const response = { longestLeaseMs, leaseMs: 0, retryMs: 0, reason: "", ...verdict, number: request.number };
   const traces = traceNewHolder(record, after, cluster);
   const oldest = response.verdict === "granted" ? updateMinRevisions(state, input) : state.oldest;
+  const holders = response.verdict === "granted" ? updateHolders(state, input) : state.holders;
   return {
-    state: { ...withRecord(state, cluster, after), oldest },
+    state: { ...withRecord(state, cluster, after), oldest, holders },
     effects: [
-      ...(oldest === state.oldest ? [] : [{ kind: "persist", oldest } as const]),
+      ...(oldest === state.oldest && holders === state.holders ? [] : [{ kind: "persist", oldest, holders } as const]),
       ...traces,
       ...(denial ? [traceDenial(input, denial)] : []),
       { kind: "answer", cluster, node, response },
@@ -209,6 +224,20 @@ function updateMinRevisions({ oldest }: ArbiterState, { cluster, request }: Requ
   const minRevision = oldest[cluster];
   const newer = request.reconfiguring && (!minRevision || compareVersions(request.revision, minRevision) > 0);
   return newer ? { ...oldest, [cluster]: request.revision } : oldest;
+}
+
+function updateHolders({ holders }: ArbiterState, { cluster, request: { view } }: RequestInput): LastHolders {
+  return view && !sameViewId(view.id, holders[cluster]) ? { ...holders, [cluster]: view.id } : holders;
+}
+
+/** The verdict for a view that must be formed again with a higher epoch than the last holder's, or undefined. */
+export function findLowEpoch(
+  { id }: View,
+  holder: ViewId | undefined,
+): Pick<WitnessResponse, "verdict" | "reason" | "holderEpoch"> | undefined {
+  if (!holder || id.epoch > holder.epoch || sameViewId(id, holder)) return undefined;
+  const reason = `the view needs a higher epoch than ${formatViewId(holder)}, which last had the votes`;
+  return { verdict: "wait", reason, holderEpoch: holder.epoch };
 }
 
 /** Returns the reason why a request is malformed or stale. Such a request is refused and not recorded. */
@@ -289,7 +318,7 @@ interface VoteDecision {
 function decideVote(
   state: ArbiterState,
   record: ClusterRecord,
-  request: WitnessRequest,
+  { cluster, request }: RequestInput,
   validationError: Cause | undefined,
   now: Millis,
 ): VoteDecision {
@@ -323,7 +352,8 @@ function decideVote(
   const rivalWait = findRivalWait(record, request, view, now);
   if (rivalWait) return defer(rivalWait.cause, rivalWait.until - now);
   if (record.leases.length >= MAX_LEASES) return refuse(cause("too-many-views", [], "too many views in a short time"));
-  return grant(record, request, view, now);
+  const lowEpoch = findLowEpoch(view, state.holders[cluster]);
+  return lowEpoch ? { record, verdict: lowEpoch } : grant(record, request, view, now);
 }
 
 function grant(record: ClusterRecord, { leaseMs }: WitnessRequest, view: View, now: Millis): VoteDecision {

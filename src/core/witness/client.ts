@@ -87,6 +87,8 @@ export interface WitnessClientEnvironment {
 
 type WitnessClientEffect =
   | { readonly kind: "ask"; readonly witness: WitnessOptions; readonly request: WitnessRequest }
+  /** See `WitnessResponse.holderEpoch`. */
+  | { readonly kind: "outranked"; readonly epoch: number }
   | { readonly kind: "trace"; readonly event: TraceEvent };
 
 type WitnessClientStep = Step<WitnessClientState, WitnessClientEffect>;
@@ -266,13 +268,14 @@ function handleAnswer(
   if (!inFlight?.view || !sameSubject(inFlight, state.voteRequest) || response.verdict === "noted") {
     return { state: next, effects };
   }
-  const { verdict, reason } = response;
+  const { verdict, reason, holderEpoch } = response;
+  const outranked = holderEpoch === undefined ? [] : [{ kind: "outranked", epoch: holderEpoch } as const];
   const lease = verdict === "granted" ? leaseFrom(inFlight, inFlight.view, response, now) : {};
   const isSameVerdict = state.lastVerdict?.verdict === verdict && state.lastVerdict.reason === reason;
   const lastVerdict = isSameVerdict ? state.lastVerdict : { verdict, reason };
   return {
     state: { ...next, ...lease, ...(lastVerdict && { lastVerdict }) },
-    effects: [...effects, ...traceVerdict(state, response)],
+    effects: [...effects, ...traceVerdict(state, response), ...outranked],
   };
 }
 

@@ -56,6 +56,8 @@ export interface WitnessResponse {
   readonly retryMs: Millis;
   /** Why the votes were not granted, for logs and status. */
   readonly reason: string;
+  /** With `wait`: the view gets the votes only after it has been formed again with a higher epoch than this. */
+  readonly holderEpoch?: number;
   /** The witness's votes count towards the request's claim. */
   readonly claimAcknowledged?: boolean;
   /** With `granted`: the running claims of nodes outside the view, which the DC must wait for. */

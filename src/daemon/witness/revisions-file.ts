@@ -1,6 +1,7 @@
 /**
- * Persists, per cluster, the minimum revision that a partition needs to get the witness's votes
- * (core/witness/arbiter.ts). The file is replaced atomically and synced before any response that depends on it is sent.
+ * Persists, per cluster, the minimum revision that a partition needs to get the witness's votes, and the view that last
+ * got them (core/witness/arbiter.ts). The file is replaced atomically and synced before any response that depends on it
+ * is sent.
  *
  * A damaged file prevents startup. Ignoring it could give votes to nodes that lack committed revisions.
  */
@@ -8,13 +9,25 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod/mini";
-import type { MinRevisions } from "../../core/witness/arbiter.js";
+import type { LastHolders, MinRevisions } from "../../core/witness/arbiter.js";
 import { replaceFile } from "../store/durable-file.js";
-import { revisionVersionSchema } from "../store/schemas.js";
+import { countSchema, revisionVersionSchema } from "../store/schemas.js";
 import { STATE_FORMAT } from "../store/state-format.js";
 import { ensurePrivateDirectory } from "../system/private-directory.js";
 
 const FILE_NAME = "revisions.json";
+
+const contentSchema = z.object({
+  clusters: z.record(z.string(), revisionVersionSchema),
+  holders: z.optional(
+    z.record(z.string(), z.object({ epoch: countSchema, node: z.string(), incarnation: countSchema })),
+  ),
+});
+
+interface Content {
+  readonly clusters: MinRevisions;
+  readonly holders?: LastHolders | undefined;
+}
 
 export class CorruptRevisionsFile extends Error {}
 
@@ -23,7 +36,7 @@ export class RevisionsFile {
 
   private constructor(
     private readonly path: string,
-    private saved: MinRevisions,
+    private saved: Content,
     private latest = saved,
   ) {}
 
@@ -35,19 +48,23 @@ export class RevisionsFile {
       if (error.code === "ENOENT") return undefined;
       throw error;
     });
-    return new RevisionsFile(path, text === undefined ? {} : parse(path, text));
+    return new RevisionsFile(path, text === undefined ? { clusters: {} } : parse(path, text));
   }
 
   get minRevisions(): MinRevisions {
-    return this.latest;
+    return this.latest.clusters;
+  }
+
+  get holders(): LastHolders {
+    return this.latest.holders ?? {};
   }
 
   get isSaved(): boolean {
     return this.saved === this.latest;
   }
 
-  update(minRevisions: MinRevisions): void {
-    this.latest = minRevisions;
+  update(minRevisions: MinRevisions, holders = this.latest.holders): void {
+    this.latest = { clusters: minRevisions, holders };
   }
 
   /** Resolves when the latest values are on disk. After a rejection, the next call tries again. */
@@ -62,14 +79,14 @@ export class RevisionsFile {
 
   private async write(): Promise<void> {
     const { latest } = this;
-    await replaceFile(this.path, `${JSON.stringify({ format: STATE_FORMAT, clusters: latest })}\n`);
+    await replaceFile(this.path, `${JSON.stringify({ format: STATE_FORMAT, ...latest })}\n`);
     this.saved = latest;
   }
 }
 
-function parse(path: string, text: string): MinRevisions {
+function parse(path: string, text: string): Content {
   try {
-    return z.record(z.string(), revisionVersionSchema).parse(JSON.parse(text).clusters);
+    return contentSchema.parse(JSON.parse(text));
   } catch {
     throw corruptFileError(path);
   }

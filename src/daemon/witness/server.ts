@@ -53,7 +53,12 @@ export class WitnessServer {
     private readonly logger: Logger,
   ) {
     this.limitedLog = new RateLimitedLog(logger);
-    this.arbiter = createArbiter(settings.longestLeaseMs, revisionsFile.minRevisions, performance.now());
+    this.arbiter = createArbiter(
+      settings.longestLeaseMs,
+      revisionsFile.minRevisions,
+      performance.now(),
+      revisionsFile.holders,
+    );
   }
 
   /** Rejects if the address cannot be bound or the state directory is unusable. */
@@ -150,7 +155,7 @@ export class WitnessServer {
         );
         return;
       case "persist":
-        this.revisionsFile.update(effect.oldest);
+        this.revisionsFile.update(effect.oldest, effect.holders);
         return;
       case "answer":
         if (this.revisionsFile.isSaved) this.answer(effect);

@@ -14,13 +14,7 @@ import type { NodeName } from "../../core/model/names.js";
 import type { TraceEvent } from "../../core/model/trace.js";
 import { formatViewId } from "../../core/model/view-id.js";
 import type { WitnessQueryOutcome } from "../../core/protocol/host-io.js";
-import {
-  type ArbiterState,
-  createArbiter,
-  leaseHolder,
-  type MinRevisions,
-  stepArbiter,
-} from "../../core/witness/arbiter.js";
+import { type ArbiterState, createArbiter, leaseHolder, stepArbiter } from "../../core/witness/arbiter.js";
 import type { WitnessRequest, WitnessResponse } from "../../core/witness/messages.js";
 import type { EventQueue } from "../event-queue.js";
 import type { Endpoint } from "./network.js";
@@ -57,7 +51,7 @@ export class Witness {
   #startedAt: Millis = Number.NEGATIVE_INFINITY;
   /** One independent arbiter per address and port. */
   readonly #arbiters = new Map<string, ArbiterState>();
-  readonly #disk = new Map<string, MinRevisions>();
+  readonly #disk = new Map<string, Pick<ArbiterState, "oldest" | "holders">>();
   readonly #links = new Map<NodeName, WitnessLink>();
   /** Each daemon's current connection; `#accepted` has the newest one per node that the witness has seen. */
   readonly #connections = new Map<Endpoint, Connection>();
@@ -189,13 +183,15 @@ export class Witness {
     if (accepted !== connection && connection.ended) return;
     this.#accepted.set(connection.node, connection);
     const input = { kind: "request", cluster: CLUSTER, node: connection.node, request: query } as const;
+    const stored = this.#disk.get(address);
     const arbiter =
-      this.#arbiters.get(address) ?? createArbiter(LONGEST_LEASE_MS, this.#disk.get(address) ?? {}, this.#startedAt);
+      this.#arbiters.get(address) ??
+      createArbiter(LONGEST_LEASE_MS, stored?.oldest ?? {}, this.#startedAt, stored?.holders);
     const { state, effects } = stepArbiter(arbiter, input, this.#clock());
     this.#arbiters.set(address, state);
     for (const effect of effects) {
       if (effect.kind === "trace") this.trace(effect.event);
-      else if (effect.kind === "persist") this.#disk.set(address, effect.oldest);
+      else if (effect.kind === "persist") this.#disk.set(address, effect);
       else this.#transmit(connection.node, () => this.#answer(connection, effect.response));
     }
   }

@@ -51,6 +51,7 @@ export const witnessFrame = union<WitnessFrame>({
     leaseMs: number,
     retryMs: number,
     longestLeaseMs: optional(number),
+    holderEpoch: optional(count),
     reason: text,
     claimAcknowledged: optional(flag),
     otherClaims: optionalItems(list(record<RemainingClaim>({ node: name, leftMs: number }))),

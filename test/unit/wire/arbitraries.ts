@@ -932,6 +932,7 @@ export const witnessFrame = oneOf<WitnessFrame>({
       claimAcknowledged: fc.boolean(),
       otherClaims: fc.array(fc.record({ node: name, leftMs: number }), few),
       longestLeaseMs: number,
+      holderEpoch: count,
     },
   ),
   goodbye: fc.record({ reason: text }),

@@ -44,7 +44,8 @@ export function driveWitnessClient(context: StepContext, input: WitnessClientInp
   if (state !== before) setQuorumState(context, { witness: state });
   if (state.endpoint !== before.endpoint) setQuorumState(context, { etcdDevice: INITIAL_QUORUM_STATE.etcdDevice });
   for (const effect of effects) {
-    if (effect.kind !== "ask") context.emit(effect);
+    if (effect.kind === "outranked") context.driveMembership(effect);
+    else if (effect.kind !== "ask") context.emit(effect);
     else if (!isEtcdWitness(effect.witness)) context.emit({ ...effect, kind: "query-witness" });
     else {
       const failure = askEtcdDevice(context, effect.request);

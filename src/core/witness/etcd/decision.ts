@@ -13,6 +13,7 @@ import { type Cause, cause } from "../../model/trace.js";
 import { sameViewId } from "../../model/view-id.js";
 import {
   type ClusterRecord,
+  findLowEpoch,
   findRefusal,
   findRivalWait,
   isSuperseded,
@@ -84,7 +85,11 @@ function decideVotes(situation: Situation): Decision {
   if (!deepEqual(observation.records.holder?.value, holder)) {
     const isHolder = sameViewId(observation.records.holder?.value.view.id, view.id);
     const rivalWait = isHolder ? undefined : findRivalWait(competition, request, view, now);
-    return rivalWait ? deny("wait", rivalWait.cause, rivalWait.until) : { ...deny("wait", publishing, now), holder };
+    if (rivalWait) return deny("wait", rivalWait.cause, rivalWait.until);
+    const lowEpoch = findLowEpoch(view, observation.records.holder?.value.view.id);
+    return lowEpoch
+      ? { verdict: { ...lowEpoch, leaseMs: 0, retryMs: 0 } }
+      : { ...deny("wait", publishing, now), holder };
   }
 
   const { formerHolders, holderSeenAt, holderWaitsUntil, sentAt } = observation;

@@ -6,6 +6,15 @@ import { test } from "node:test";
 import { CorruptRevisionsFile, RevisionsFile } from "../../../../src/daemon/witness/revisions-file.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
+test("the last holder survives a restart", async (context) => {
+  const directory = temporaryDirectory(context);
+  const file = await RevisionsFile.open(directory);
+  const holders = { web: { epoch: 4, node: "a", incarnation: 2 } };
+  file.update({}, holders);
+  await file.save();
+  assert.deepEqual((await RevisionsFile.open(directory)).holders, holders);
+});
+
 test("saved revisions are loaded again", async (context) => {
   const directory = join(temporaryDirectory(context), "deep", "state");
   const file = await RevisionsFile.open(directory);
