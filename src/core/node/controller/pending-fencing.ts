@@ -28,7 +28,10 @@ export function abortIfOnlyFencing(context: StepContext, transition: Transition)
   const running = runningActions(transition);
   if (running.length === 0 || running.some(({ kind }) => kind !== "fence")) return false;
   const { graph, progress } = transition;
-  const progressed = graph.actions.some(({ kind, id }) => kind === "resource" && progress.stateOf(id) === "done");
+  // Notifications leave the status as it is, so the next graph would repeat them.
+  const progressed = graph.actions.some(
+    (action) => action.kind === "resource" && action.operation !== "notify" && progress.stateOf(action.id) === "done",
+  );
   if (!progressed && context.dc.controller.lastInFlightResult === undefined) return false;
   abortTransition(context, cause("only-fencing-left", [], "the remaining actions wait for fencing"));
   return true;
