@@ -9,7 +9,7 @@ import { getOwn, pick } from "../model/records.js";
 import type { Configuration } from "./configuration.js";
 import { mergeRecords } from "./editing/three-way-merge.js";
 import { isSameData } from "./file-changes.js";
-import { findFile, type ManagedFile, type ManagedFiles, NO_FILES, withFiles } from "./managed-files.js";
+import { findFile, type ManagedFile, type ManagedFiles, NO_FILES, resourcesOf, withFiles } from "./managed-files.js";
 import type { Path } from "./path.js";
 import { compareVersions, type Revision, type SecretValues } from "./revision.js";
 import { referencedSecrets } from "./secret-values.js";
@@ -184,19 +184,29 @@ function withValueOf<T extends object>(target: T, source: T, key: string): T {
 
 // --- Managed files ---
 
-/** The content that loses a conflict becomes the previous version, which `crm file rollback` restores. */
+/**
+ * A resource's files were validated together, so their new contents come from one side only. The content that loses a
+ * conflict becomes the previous version, which `crm file rollback` validates and restores.
+ */
 function mergeFiles({ base, preferred, other }: MergeInput, omitted: Path[]): ManagedFiles {
   const [ours, theirs] = [preferred.files ?? NO_FILES, other.files ?? NO_FILES];
   const paths = [...new Set([...ours.current, ...theirs.current].map(({ path }) => path))];
+  const isChangedAt = (path: string, file: ManagedFile | undefined) =>
+    !base || !deepEqual(file, findFile(base.files?.current ?? [], path));
+  const changedResources = resourcesOf(
+    ours.current.filter(
+      (file) => isChangedAt(file.path, file) && !isSameFile(file, findFile(theirs.current, file.path)),
+    ),
+  );
   const current: ManagedFile[] = [];
   const previous: ManagedFile[] = [];
   for (const path of paths) {
     const [own, foreign] = [findFile(ours.current, path), findFile(theirs.current, path)];
-    const isChanged = (file: ManagedFile | undefined) =>
-      !base || !deepEqual(file, findFile(base.files?.current ?? [], path));
-    const isConflict = isChanged(own) && isChanged(foreign) && !isSameFile(own, foreign);
+    const sharesChangedResource = own && foreign?.resources.some((id) => changedResources.includes(id));
+    const keepsOwn = isChangedAt(path, own) || sharesChangedResource || !isChangedAt(path, foreign);
+    const isConflict = keepsOwn && isChangedAt(path, foreign) && !isSameFile(own, foreign);
     if (isConflict) omitted.push(["files", path]);
-    const side = isChanged(own) || !isChanged(foreign) ? ours : theirs;
+    const side = keepsOwn ? ours : theirs;
     const file = findFile(side.current, path);
     if (!file) continue;
     current.push({ ...file, version: Math.max(own?.version ?? 0, foreign?.version ?? 0) });

@@ -83,19 +83,34 @@ test("without a common ancestor, reports every difference", () => {
   assert.deepEqual([resources, omitted], [[primitive("a")], ["resources.a", "resources.b"]]);
 });
 
-test("merges files by path, and keeps the content that loses as the previous version", () => {
-  const side = (number: number, hashes: Values) => {
-    const current = Object.entries(hashes).map(([path, hash]) => ({ path, hash, version: 1 }) as ManagedFile);
-    return revision(number, [], { files: { ...NO_FILES, current } });
-  };
-  const { files, omitted } = merge(
-    side(1, { "/both": "0", "/gone": "0", "/theirs": "0" }),
-    side(2, { "/both": "1", "/gone": "0", "/theirs": "0" }),
-    side(3, { "/both": "2", "/theirs": "2" }),
+/** Each file belongs to a resource that is named after the first letter of its name. */
+function withHashes(number: number, hashes: Values): Revision {
+  const current = Object.entries(hashes).map(
+    ([path, hash]) => ({ path, hash, version: 1, resources: [path.charAt(1)] }) as unknown as ManagedFile,
   );
-  const list = (each: readonly ManagedFile[] = []) => each.map(({ path, hash }) => `${path}=${hash}`);
+  return revision(number, [], { files: { ...NO_FILES, current } });
+}
+
+const list = (files: readonly ManagedFile[] = []) => files.map(({ path, hash }) => `${path}=${hash}`);
+
+test("merges files by path, and keeps the content that loses as the previous version", () => {
+  const { files, omitted } = merge(
+    withHashes(1, { "/both": "0", "/gone": "0", "/theirs": "0" }),
+    withHashes(2, { "/both": "1", "/gone": "0", "/theirs": "0" }),
+    withHashes(3, { "/both": "2", "/theirs": "2" }),
+  );
   assert.deepEqual([list(files?.current), list(files?.previous)], [["/both=1", "/theirs=2"], ["/both=2"]]);
   assert.deepEqual(omitted, ["files./both"]);
+});
+
+test("does not combine new contents that a resource has not validated together", () => {
+  const { files, omitted } = merge(
+    withHashes(1, { "/a.cfg": "0", "/a.map": "0" }),
+    withHashes(2, { "/a.cfg": "0", "/a.map": "1" }),
+    withHashes(3, { "/a.cfg": "2", "/a.map": "0", "/a.pem": "2" }),
+  );
+  assert.deepEqual([list(files?.current), list(files?.previous)], [["/a.cfg=0", "/a.map=1", "/a.pem=2"], ["/a.cfg=2"]]);
+  assert.deepEqual(omitted, ["files./a.cfg"]);
 });
 
 test("both sides of a merge are ancestors, and neither is orphaned", () => {
