@@ -37,11 +37,11 @@ export function beginMerge(context: StepContext): boolean {
   const { reports, view } = context.dc;
   const plan = planMerge(reports);
   if (!plan) return false;
-  const fetch = (version: RevisionVersion, node: NodeName) => {
+  const fetchFrom = (version: RevisionVersion, node: NodeName) => {
     if (!findRevision(context.state.revisions, version))
       context.send([node], { kind: "fetch-revision", view: view.id, version });
   };
-  for (const { version, node } of [plan.newer, plan.older, ...(plan.base ? [plan.base] : [])]) fetch(version, node);
+  for (const { version, node } of [plan.newer, plan.older, ...(plan.base ? [plan.base] : [])]) fetchFrom(version, node);
   setJoinDcState(context, { merge: { kind: "fetching", plan, fetched: [] } });
   return true;
 }
