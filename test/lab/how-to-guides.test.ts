@@ -44,12 +44,19 @@ const SECTIONS: readonly Section[] = [
   ...sections("alerts.md", "Send mail"),
   ...sections("backends.md", "Take a server out for maintenance"),
   ...sections("tune-failure-detection.md", "Choose a token timeout"),
+  ...sections(
+    "managed-files.md",
+    "Start managing files",
+    "Give each node its own values",
+    "Many certificates and large maps",
+  ),
+  ...sections("secrets.md", "Set a secret"),
+  ...sections("access-control.md", "Use ACLs"),
   ...sections("maintenance.md", "Keep resources on a node that reboots"),
 ];
 
 /** The guides that need more than this cluster, or that have a test of their own. */
 const OTHER_GUIDES: Readonly<Record<string, string>> = {
-  "access-control.md": "needs user accounts",
   "bgp-anycast.md": "needs a router",
   "change-addresses.md": "addresses.test.ts",
   "cloud.md": "needs a cloud",
@@ -60,12 +67,10 @@ const OTHER_GUIDES: Readonly<Record<string, string>> = {
   "live-screen.md": "live-screen.test.ts",
   "load-balancer.md": "creates this cluster",
   "lvs.md": "needs IPVS: test/vm/lvs.test.ts",
-  "managed-files.md": "managed-files.test.ts",
   "migrate-from-keepalived.md": "keepalived-takeover.test.ts",
   "migrate-from-pacemaker.md": "pacemaker-takeover.test.ts",
   "monitoring.md": "systemd-web.test.ts",
   "nodes.md": "the last step of this test",
-  "secrets.md": "needs a resource with a password",
   "two-nodes.md": "needs a pair",
   "two-sites.md": "two-sites.test.ts",
   "watchdog.md": "needs a watchdog",
@@ -82,6 +87,16 @@ on lb1 crm resource locate lb-vip | grep -q lb1 || on lb1 crm --wait resource mo
 eventually() { local end=$((SECONDS + 30)); until "$@"; do [ $SECONDS -lt $end ] || return 1; sleep 0.2; done; }
 is_served() { on client curl -fsm 1 http://198.18.0.100/ >/dev/null; }
 is_sound() { is_served && ! on lb1 crm_mon -s | grep -E 'CRIT|fenc'; }
+`;
+
+/** The files and the resource that the guides assume. */
+const EXAMPLES = `
+on lb1 sh -ec 'cd /etc/haproxy; mkdir certs; echo "example.com servers" >hosts.map
+  openssl req -x509 -newkey ed25519 -nodes -subj /CN=site -keyout certs/a.pem -out site.pem; cat certs/a.pem >>site.pem
+  cp site.pem certs/a.pem'
+{ cat examples/three-nodes/haproxy.cfg; echo '# {{node}} {{address}}:{{port}}'; } >"$LAB/copy.cfg"
+printf /run/app.state >"$LAB/password.txt"
+on lb1 crm configure primitive app ocf:quorate:Dummy meta requires=quorum
 `;
 
 /** After a removal and without another `crm setup`, the remaining pair fails over. */
@@ -103,7 +118,9 @@ function commandsOf({ guide, heading }: Section): string {
   assert.ok(commands.length > 0, `${guide} has no commands under "${heading}"`);
   return commands
     .join("\n")
-    .replace(/^INFO: .*$/gm, "")
+    .replace(/^(INFO:|usermod) .*$/gm, "")
+    .replace("fence-lb1 set password", "app set state")
+    .replace("meta:web:", "meta:lb-vip:")
     .replace(/(?<= )(web|vip)(?=\s|$|\.monitor)/g, "lb-vip")
     .replaceAll(" app/", " servers/")
     .replace(/vip_monitor_1000/g, "lb-vip_monitor_2000")
@@ -125,7 +142,7 @@ test("every how-to guide is run here, or has a reason why not", () => {
 });
 
 test("the how-to guides work on the README's cluster", { skip: whyLabUnavailable() }, () => {
-  const script = [SET_UP, ...SECTIONS.map(stepOf), SHRINK].join("\n");
+  const script = [SET_UP, EXAMPLES, ...SECTIONS.map(stepOf), SHRINK].join("\n");
   const { status, stdout } = spawnSync(process.execPath, [join(PROJECT, "dist/lab/shell/main.js"), "-c", script], {
     cwd: PROJECT,
     encoding: "utf8",
