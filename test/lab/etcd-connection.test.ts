@@ -27,7 +27,8 @@ await inLab(import.meta.url, () => {
     const workers = () => node.machine.processes().filter(({ command }) => command.includes("etcd-worker"));
     assert.equal(workers().length, 0);
 
-    assert.match((await crm("set", ...etcd.setArguments, "--user", "nobody")).stderr, /rejects the user nobody/);
+    const asNobody = etcd.setArguments.map((each, index, all) => (all[index - 1] === "--user" ? "nobody" : each));
+    assert.match((await crm("set", ...asNobody)).stderr, /rejects the user nobody/);
     await cluster.crm("cluster", "etcd", "set", ...etcd.setArguments);
     await shows(/State: +connected/);
     assert.match((await crm("set", ...other.setArguments)).stderr, /another etcd than the one in use/);
