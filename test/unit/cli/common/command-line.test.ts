@@ -41,11 +41,10 @@ test("options are recorded in order under their long names, whatever their spell
       expected,
     );
   }
-  assert.equal(parse("-v 1 -v 2").get("update"), "2");
 });
 
 test("a malformed command line is a usage error", () => {
-  for (const line of ["-v", "--bogus", "--quiet=yes", "stray"])
+  for (const line of ["-v", "--bogus", "--quiet=yes", "stray", "-v 1 -v 2"])
     assert.throws(() => parse(line), { exitCode: 64 }, line);
 });
 
