@@ -32,7 +32,9 @@ function App() {
   const tick = useTick(TRAFFIC_POLL_MS);
   const version = overview && !isStale ? tick : undefined;
   const traffic = useDocument<TrafficDocument>("traffic", version).data;
-  const availability = useDocument<Availability[]>("availability", version).data ?? [];
+  // The availability must not lag behind the incidents that are shown below it.
+  const availabilityVersion = version && JSON.stringify([version, incidents]);
+  const availability = useDocument<Availability[]>("availability", availabilityVersion).data ?? [];
   const proxies = traffic?.proxies ?? [];
   return (
     <>
