@@ -60,7 +60,7 @@ function startNextInstance(context: StepContext, reload: Reload): boolean {
   const records = Object.values(context.state.status.nodes[context.self]?.operations ?? {});
   const isProbed = records.some((each) => primitiveId(each.resource) === reload.resource && each.outcome !== "pending");
   if (isProbed || reload.done.length > 0) return false;
-  // That is most likely in maintenance, which leaves the resource running when the daemon stops.
+  // A resource in maintenance keeps running while the daemon is stopped, so probe it before the reload is skipped.
   const target = getOwn(computePlan(context, "eventually").targets, reload.resource);
   if (target) run(context, reload, "probe", target.spec);
   return target !== undefined;
