@@ -81,7 +81,7 @@ export function connectToMember(token: JoinToken, host: string, localAddress: st
     });
     socket.on("error", (error: NodeJS.ErrnoException) => {
       clearTimeout(timeout);
-      const rejectionMessage = `the token is unknown, expired or revoked (${NEW_TOKEN_HINT})`;
+      const rejectionMessage = `the join token is unknown, expired or revoked (${NEW_TOKEN_HINT})`;
       reject(
         error.code?.startsWith("ERR_SSL_")
           ? new Error(rejectionMessage)

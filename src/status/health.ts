@@ -147,7 +147,7 @@ function findWarnings(model: StatusModel): HealthProblem[] {
     ...managedFileProblems(model).filter(({ critical }) => !critical),
     ...state.stalls.map(({ node, lateMs, tokenMs, suggestedTokenMs }) =>
       advise(
-        nodeProblem(`stalled node: ${node} (${lateMs} ms, token ${tokenMs} ms)`, node),
+        nodeProblem(`stalled node: ${node} (${lateMs} ms, token timeout ${tokenMs} ms)`, node),
         `reduce its load, or run \`${timingCommand(suggestedTokenMs)}\``,
       ),
     ),

@@ -17,7 +17,7 @@ export function readToken(file: string): string {
   if (statSync(file).mode & 0o006) throw new Error(`all users have access to ${file}: run \`chmod o= ${file}\``);
   if (token.length < MIN_TOKEN_LENGTH || !/^[!-~]+$/.test(token)) {
     throw new Error(
-      `${file} must contain one token of at least ${MIN_TOKEN_LENGTH} ASCII characters without spaces: ` +
+      `${file} must contain one access token of at least ${MIN_TOKEN_LENGTH} ASCII characters without spaces: ` +
         `run \`openssl rand -hex 32 >${file}\``,
     );
   }

@@ -83,7 +83,7 @@ const METRICS: readonly Metric[] = [
   },
   {
     name: "node_mismatch",
-    help: "Whether a node differs from the local node in a setting that must match, such as the token or the key",
+    help: "Whether a node differs from the local node in a setting that must match, such as the token timeout or the key",
     samples: ({ view, state: { mismatches = [] } }) =>
       view.nodes.flatMap(({ name: node }) =>
         MISMATCH_SETTINGS.map(

@@ -89,7 +89,10 @@ function pathItem({ path, summary, isHealthCheck, query, contentType = "applicat
   ];
   const failures = {
     ...(query && { 400: "The query is invalid." }),
-    ...(!isHealthCheck && { 401: "The token is missing or wrong.", 403: "The Host header is not a loopback address." }),
+    ...(!isHealthCheck && {
+      401: "The access token is missing or wrong.",
+      403: "The Host header is not a loopback address.",
+    }),
     ...errors,
   };
   const schema = jsonSchema(response);

@@ -55,7 +55,7 @@ export async function startServer(options: ServerOptions): Promise<() => void> {
   app.setErrorHandler((error: Error & { statusCode?: number }, request, reply) => {
     const { statusCode = 500 } = error;
     if (statusCode === 500) log(`internal error in ${request.routeOptions.url}, please report it: ${error.stack}`);
-    if (statusCode === 401) reply.header("www-authenticate", 'Basic realm="Quorate: the password is the token"');
+    if (statusCode === 401) reply.header("www-authenticate", 'Basic realm="Quorate: the password is the access token"');
     if (statusCode === 405) reply.header("allow", METHODS.join(", "));
     if (statusCode === 429) reply.header("retry-after", "1");
     reply.code(statusCode).send({ error: statusCode === 500 ? "internal error; see the log" : error.message });
@@ -100,7 +100,7 @@ function guardRequests(app: FastifyInstance, { tokenFile, log }: ServerOptions, 
       token = renewed;
       // Streams that were opened with the old token must end.
       closeConnections();
-      log(`loaded a new token from ${tokenFile}`);
+      log(`loaded a new access token from ${tokenFile}`);
     };
     watchCredential(token, () => readToken(tokenFile), apply, log);
   }
@@ -110,7 +110,7 @@ function guardRequests(app: FastifyInstance, { tokenFile, log }: ServerOptions, 
     if (request.routeOptions.config.isPublic) return;
     if (token === undefined) checkHost(request);
     else if (!isAuthorized(request.headers.authorization, token))
-      throw new HttpError(401, "send the token as a bearer token, or as the password with any user name");
+      throw new HttpError(401, "send the access token as a bearer token, or as the password with any user name");
   });
 }
 

@@ -405,10 +405,10 @@ $ crm cluster token revoke --all
 ! INFO: revoked all join tokens
 > {"kind":"change-credentials","change":{"kind":"revoke-token"},"comment":"revoke all join tokens"}
 $ crm cluster join
-! ERROR: cluster.join: specify a join token, - for standard input, or --token-file; create a new token on a member with: crm cluster token
+! ERROR: cluster.join: specify a join token, - for standard input, or --token-file; create a new join token on a member with: crm cluster token
 exit 64
 $ crm cluster join a-token
-! ERROR: cluster.join: the join token is invalid or incomplete: copy all of it, or create a new token on a member with: crm cluster token
+! ERROR: cluster.join: the join token is invalid or incomplete: copy all of it, or create a new join token on a member with: crm cluster token
 exit 64
 $ crm cluster init -n web/1
 ! ERROR: cluster.init: 'web/1' is not a valid cluster name: use letters, digits, ".", "_" and "-"

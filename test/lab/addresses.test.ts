@@ -144,7 +144,7 @@ await inLab(import.meta.url, () => {
     writeFileSync(keyFile, key);
     editConfig(lb3, (yaml) => yaml.replace(/token: .*/, "token: 1200ms"));
     lb3.startDaemon();
-    await waitForMismatch(lb1, /lb3 has token 1.* but lb1 has 1s/);
+    await waitForMismatch(lb1, /lb3 has token timeout 1.* but lb1 has 1s/);
     await assertNobodyFenced();
   });
 });

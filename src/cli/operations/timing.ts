@@ -40,5 +40,7 @@ async function waitForTiming(session: Session): Promise<void> {
 export function describeTimingChange(state: ClusterState): string | undefined {
   const { minMs, tokenMs, maxMs } = currentTiming(state);
   const targetMs = clusterProperty(state.revision.configuration, "timing") ?? tokenMs;
-  return minMs === targetMs && maxMs === targetMs ? undefined : `the token is changing to ${formatDuration(targetMs)}`;
+  return minMs === targetMs && maxMs === targetMs
+    ? undefined
+    : `the token timeout is changing to ${formatDuration(targetMs)}`;
 }

@@ -27,11 +27,14 @@ const QUORATE_WEB: ProgramSpec = {
     Options: [
       [
         "--listen <[address:]port>",
-        `The address to listen on (default: ${DEFAULT_LISTEN}). Any but loopback requires TLS and a token.`,
+        `The address to listen on (default: ${DEFAULT_LISTEN}). Any but loopback requires TLS and an access token.`,
       ],
       ["--tls-cert <file>", "Serve HTTPS with this PEM certificate chain. A renewed file is picked up automatically."],
       ["--tls-key <file>", "The certificate's private key (default: the file of --tls-cert)."],
-      ["--token-file <file>", "Require the token in this file for everything except /health and the paths below it."],
+      [
+        "--token-file <file>",
+        "Require the access token in this file for everything except /health and the paths below it.",
+      ],
       ["--show-details", "Also serve exit reasons, redacted as in `crm report`, if the account may read them."],
       [
         "--stale-after <seconds>",

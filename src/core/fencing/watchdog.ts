@@ -83,7 +83,7 @@ export function checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs, twoNode }: W
     return cause(
       "device-timeout-too-short",
       [deviceMs, MIN_DEVICE_TIMEOUT_TOKENS * tokenMs],
-      `${deviceText} would reset a healthy node: with a token of ${formatDuration(tokenMs)} it must be at least ${formatDuration(MIN_DEVICE_TIMEOUT_TOKENS * tokenMs)}`,
+      `${deviceText} would reset a healthy node: with a token timeout of ${formatDuration(tokenMs)} it must be at least ${formatDuration(MIN_DEVICE_TIMEOUT_TOKENS * tokenMs)}`,
     );
   }
   const minTimeoutMs = minWatchdogTimeout(deviceMs, tokenMs);

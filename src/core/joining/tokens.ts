@@ -6,7 +6,7 @@ export const DEFAULT_TOKEN_TTL_MS: Millis = 3_600_000;
 export const MAX_TOKEN_TTL_MS: Millis = 24 * 3_600_000;
 export const MAX_TOKEN_USES = 128;
 export const MAX_TOKENS = 64;
-export const NEW_TOKEN_HINT = "create a new token on a member with: crm cluster token";
+export const NEW_TOKEN_HINT = "create a new join token on a member with: crm cluster token";
 
 const MAX_CLOCK_SKEW_MS: Millis = 60_000;
 

@@ -65,7 +65,7 @@ export function describeFault(
     case "unresponsive":
       return publicText`${subject} is connected but does not answer its DC ${node}; check the logs of both daemons`;
     case "slow":
-      return publicText`a round trip from ${node} to ${subject} takes longer than the token; check the latency of the network and the load of both`;
+      return publicText`a round trip from ${node} to ${subject} takes longer than the token timeout; check the latency of the network and the load of both`;
     case "disk":
       return publicText`writes to the state directory of ${node} do not complete; check its disk`;
     case "executor":

@@ -88,7 +88,7 @@ export class JoinServer implements ListenerHost {
       if (request.value.kind === "test") return await this.test(socket, request.value);
       if (request.value.kind !== "request") throw new Error(`unexpected ${request.value.kind} frame`);
       const answer: JoinResponse = quota.refusals.isExhausted
-        ? { kind: "refused", code: "failed", message: "too many failed attempts with this token: wait a minute" }
+        ? { kind: "refused", code: "failed", message: "too many failed attempts with this join token: wait a minute" }
         : await this.redeem(id, request.value, remoteAddress);
       if (answer.kind === "refused" && !["try-again", "not-connected"].includes(answer.code))
         quota.refusals.recordFailure();
@@ -147,7 +147,7 @@ export class JoinServer implements ListenerHost {
     const response = await this.host.request(`${node}@${remoteAddress}`, {
       kind: "change-credentials",
       change: { kind: "redeem-token", id, node, addresses },
-      comment: `crm cluster join (token ${id})`,
+      comment: `crm cluster join (join token ${id})`,
     });
     if (response.kind === "refused") return response;
     if (response.kind !== "done") throw new Error(`unexpected ${response.kind} response`);

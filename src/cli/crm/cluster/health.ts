@@ -91,9 +91,9 @@ function checkToken(state: ClusterState): HealthCheck {
   const { fileTokenMs = tokenMs } = state;
   const change = describeTimingChange(state);
   const isOverridden = fileTokenMs !== tokenMs && fileTokenMs !== DEFAULT_TOKEN_MS;
-  const override = `the cluster's timing (${formatDuration(tokenMs)}) overrides the token in quorate.yaml (${formatDuration(fileTokenMs)})`;
+  const override = `the cluster's timing (${formatDuration(tokenMs)}) overrides the token timeout in quorate.yaml (${formatDuration(fileTokenMs)})`;
   return {
-    subject: "token",
+    subject: "token timeout",
     problems: [...describeMismatches(state, "token"), ...state.stalls.map((stall) => describeStall(stall))],
     okText: ["no node has stalled", ...(change ? [change] : []), ...(isOverridden ? [override] : [])].join("; "),
   };

@@ -122,8 +122,12 @@ async function init(call: Invocation): Promise<number> {
   ];
   const log: ProgressLog = options.quiet === true ? () => undefined : (text) => session.info(text);
   await runSteps(session, log, steps);
-  log(`this token admits ${TOKEN_USES} machines and expires in one hour; to create another, run: crm cluster token`);
-  log("to keep the token out of the process list, run `crm cluster join` without arguments and paste it at the prompt");
+  log(
+    `this join token admits ${TOKEN_USES} machines and expires in one hour; to create another, run: crm cluster token`,
+  );
+  log(
+    "to keep the join token out of the process list, run `crm cluster join` without arguments and paste it at the prompt",
+  );
   log(`when all machines have joined, ${SETUP_HINT}`);
   await createToken(session, TOKEN_USES);
   return ExitCode.ok;

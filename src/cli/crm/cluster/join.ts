@@ -52,7 +52,7 @@ const RETRY_INTERVAL_MS: Millis = 500;
 export const JOIN: Command = {
   arguments: "[token]",
   summary:
-    "Join this machine to a cluster, using a token from `crm cluster init` or `crm cluster token`. Prompts for the token if it is omitted; - reads it from standard input.",
+    "Join this machine to a cluster, using a join token from `crm cluster init` or `crm cluster token`. Prompts for the join token if it is omitted; - reads it from standard input.",
   options: [
     {
       flags: "-i, --interface <if...>",
@@ -63,8 +63,8 @@ export const JOIN: Command = {
       summary: "Watchdog that reboots this node if it drops out of the cluster, such as /dev/watchdog.",
     },
     { flags: "-q, --quiet", summary: "Print only errors." },
-    { flags: "--token-file <file>", summary: "Read the token from this file." },
-    { flags: "-c, --cluster-node <host>", summary: "Fetch a token from this cluster node over SSH." },
+    { flags: "--token-file <file>", summary: "Read the join token from this file." },
+    { flags: "-c, --cluster-node <host>", summary: "Fetch a join token from this cluster node over SSH." },
   ],
   run: join,
 };
@@ -173,7 +173,7 @@ async function readTokenText({
   if (clusterNode !== undefined && argument !== undefined) throw notSupported(`the stage ${argument}`, STAGE_ADVICE);
   if (tokenFile !== undefined) {
     if ((argument ?? clusterNode) !== undefined)
-      throw usageError("--token-file cannot be combined with a token or with -c");
+      throw usageError("--token-file cannot be combined with a join token or with -c");
     return readText(String(tokenFile));
   }
   if (clusterNode !== undefined) return fetchToken(String(clusterNode));

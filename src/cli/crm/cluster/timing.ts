@@ -36,7 +36,7 @@ function timingLines(state: ClusterState): readonly string[] {
   const ms = (value: number) => formatDuration(Math.round(value));
   return [
     `Timing:     ${name}${origin}${change ? `; ${change}` : ""}`,
-    `Token:      a node is lost after ${ms(tokenMs)} without a heartbeat`,
+    `Timeout:    a node is lost after ${ms(tokenMs)} without a heartbeat (the token timeout)`,
     `Heartbeats: every ${ms(minMs / HEARTBEATS_PER_TOKEN)}`,
     `Leases:     a lost node's address is free after ${ms(claimExpiredAt(0, gatedClaimMs(tokenMs)))}, or ${ms(leaseExpiredAt(0, tokenMs))} without nftables`,
     ...(watchdogMs > 0 ? [`Watchdog:   a lost node counts as fenced after another ${ms(watchdogMs)}`] : []),

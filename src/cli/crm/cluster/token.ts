@@ -12,11 +12,11 @@ import { parseWholeNumber } from "./membership-requests.js";
 
 export const TOKEN: Command = {
   arguments: "[create|list|revoke] [id]",
-  summary: "Create a join token (the default), list the tokens, or revoke one.",
+  summary: "Create a join token (the default), list the join tokens, or revoke one.",
   options: [
-    { flags: "--uses <count>", summary: "For create: number of machines that may join with the token (default: 1)." },
-    { flags: "--ttl <duration>", summary: "For create: lifetime of the token (default: 1h, maximum: 24h)." },
-    { flags: "--all", summary: "For revoke: revoke all tokens." },
+    { flags: "--uses <count>", summary: "For create: number of machines that may use the join token (default: 1)." },
+    { flags: "--ttl <duration>", summary: "For create: lifetime of the join token (default: 1h, maximum: 24h)." },
+    { flags: "--all", summary: "For revoke: revoke all join tokens." },
   ],
   run: tokenCommand,
 };

@@ -144,7 +144,7 @@ function assignFilesToNodes(files: readonly InputFile[]): readonly NodeFile[] {
 // ---- corosync ----
 
 const COROSYNC_APPLIED_MESSAGE =
-  "Wrote the node configuration. Copy /etc/quorate/quorate.yaml and /etc/quorate/key to the other nodes, then run `crm cluster start` on each node. To change the token later, run `crm cluster timing`.";
+  "Wrote the node configuration. Copy /etc/quorate/quorate.yaml and /etc/quorate/key to the other nodes, then run `crm cluster start` on each node. To change the token timeout later, run `crm cluster timing`.";
 
 async function importMembership(call: Invocation, files: readonly InputFile[]): Promise<number> {
   const { session } = call;

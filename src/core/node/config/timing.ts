@@ -55,7 +55,7 @@ export function applyTiming(context: StepContext): boolean {
   setSharedState(context, { timing });
   context.setToken(timing.tokenMs);
   context.emit({ kind: "keepalive-interval", intervalMs: timing.minMs });
-  context.trace("info", "config.timing", { ...timing }, `the token is now ${formatTiming(timing)}`);
+  context.trace("info", "config.timing", { ...timing }, `the token timeout is now ${formatTiming(timing)}`);
   return true;
 }
 
@@ -76,7 +76,7 @@ export function witnessTimingError(
   const { witness: options } = membershipConfig.quorum;
   if (!options || isEtcdWitness(options) || targetMs <= timing.maxMs || leaseMs <= longestLeaseMs) return undefined;
   return (
-    `a token of ${formatDuration(targetMs)} needs a witness lease of ${formatDuration(leaseMs)}: ` +
+    `a token timeout of ${formatDuration(targetMs)} needs a witness lease of ${formatDuration(leaseMs)}: ` +
     "raise longest_lease in witness.yaml to that, and restart the witness first"
   );
 }
@@ -130,7 +130,10 @@ function stepDelayMs({ status }: NodeState, current: Timing, next: Timing): Mill
 function proposeStep(context: StepContext, timing: Timing): void {
   const { configuration, membership } = context.dc.replication.revision;
   const { minMs, tokenMs, maxMs } = timing;
-  const comment = traceCause(context, cause("timing", [minMs, tokenMs, maxMs], `use token ${formatTiming(timing)}`));
+  const comment = traceCause(
+    context,
+    cause("timing", [minMs, tokenMs, maxMs], `use token timeout ${formatTiming(timing)}`),
+  );
   setConfigDcState(context, { timingStep: undefined });
   const draft = { author: "quorated", comment, configuration, membership, timing };
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", revision, message: "" }));

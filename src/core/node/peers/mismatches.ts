@@ -78,8 +78,8 @@ export function mismatchReports(state: NodeState): readonly Mismatch[] {
 }
 
 function tokenMismatch({ settings, fileTokenMs }: NodeState, node: NodeName, tokenMs: Millis): Mismatch {
-  const remedy = "set one token for all nodes, for example with `crm cluster timing default`";
-  const message = publicText`${node} has token ${formatDuration(tokenMs)} but ${settings.self} has ${formatDuration(fileTokenMs)}, so failover is unsafe; ${remedy}`;
+  const remedy = "set one token timeout for all nodes, for example with `crm cluster timing default`";
+  const message = publicText`${node} has token timeout ${formatDuration(tokenMs)} but ${settings.self} has ${formatDuration(fileTokenMs)}, so failover is unsafe; ${remedy}`;
   return { node, setting: "token", message };
 }
 

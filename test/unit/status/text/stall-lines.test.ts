@@ -22,7 +22,7 @@ test("the summary warns of a stall and suggests a token timeout", () => {
 test("a stall is a warning in crm_mon -s", () => {
   assert.deepEqual(checkHealth(MODEL), {
     exitCode: 1,
-    text: "CLUSTER WARN: stalled node: lb2 (700 ms, token 1000 ms)",
+    text: "CLUSTER WARN: stalled node: lb2 (700 ms, token timeout 1000 ms)",
   });
 });
 
