@@ -44,7 +44,8 @@ export function runIsolated(script: string, args: readonly string[], options: Is
     [...isolationArgs("KILL"), process.execPath, "--enable-source-maps", script, ...args],
     {
       stdio: ["inherit", "inherit", "inherit", "pipe"],
-      env: { ...process.env, ...options.env, [INSIDE_LAB_VARIABLE]: "1" },
+      // A lab reaches no public host, and Node.js would read the extra certificates at every start.
+      env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...options.env, [INSIDE_LAB_VARIABLE]: "1" },
     },
   );
   const shutdownPipe = child.stdio[SHUTDOWN_PIPE_FD] as Writable;

@@ -61,8 +61,6 @@ export async function prepareSystemdLab(options: SystemdLabOptions = {}): Promis
   const packageFile = options.packageFile ?? (await makePackage());
   const host: SystemdHost = { image, packageFile, cgroup: createTemporaryCgroup() };
   process.env[VARIABLE] = JSON.stringify(host);
-  // Programs on the nodes inherit the environment, but do not have the host's files.
-  delete process.env.NODE_EXTRA_CA_CERTS;
 }
 
 /** Inside the lab: returns what `prepareSystemdLab` has prepared. */

@@ -13,8 +13,6 @@ const VARIABLE = "QUORATE_LAB_VM_IMAGE";
  * Rejects if this host cannot run the lab.
  */
 export async function prepareVmLab(): Promise<void> {
-  // Programs on the nodes inherit the environment, but do not have the host's files.
-  delete process.env.NODE_EXTRA_CA_CERTS;
   if (process.env[VARIABLE] !== undefined) return;
   const problem = process.arch === "x64" ? whyPackageUnavailable() : "its kernel and package are for x86-64";
   if (problem) throw new LabError(`cannot run the VM lab: ${problem}`);

@@ -9,8 +9,6 @@ import { copyFile, testLifecycle } from "./support/installed-package.js";
 
 const skip = whyPackageUnavailable();
 if (!insideLab() && !skip) process.env.MINIMAL_DEBIAN = debianImage("minimal");
-// The minimal system does not have the host's files.
-delete process.env.NODE_EXTRA_CA_CERTS;
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
