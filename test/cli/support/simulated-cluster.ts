@@ -1,7 +1,8 @@
 /**
  * A simulated three-node cluster behind a real IPC socket, so that commands talk to the production core.
  *
- * Virtual time runs 40 times as fast as real time. Call `settle` to complete the effects of a command.
+ * Virtual time runs 40 times as fast as real time, but only while a client or the test reads the state. Call
+ * `settle` to complete the effects of a command.
  */
 
 import { mkdtemp, rm } from "node:fs/promises";
@@ -29,6 +30,8 @@ const NODES = ["lb1", "lb2", "lb3"];
 const LOCAL_NODE = "lb1";
 const TICK_MS = 10;
 const VIRTUAL_MS_PER_TICK = 400;
+/** A subscriber reads the state every 50 ms, and so keeps the clock running. */
+const TICKS_AFTER_READ = 10;
 /** The limit, in virtual time, for a request or for becoming idle. */
 const TIMEOUT_MS = 600_000;
 
@@ -50,6 +53,7 @@ export class SimulatedCluster {
   private readonly schedulerInputs: SchedulerInputArchive;
   private readonly scenario: Scenario<NodeState>;
   private readonly clock: NodeJS.Timeout;
+  private ticksLeft = 0;
   private ipc: IpcServer | undefined;
 
   private constructor(
@@ -76,7 +80,7 @@ export class SimulatedCluster {
     this.setClocks();
     this.scenario.begin();
     this.settle();
-    this.clock = setInterval(() => this.runFor(VIRTUAL_MS_PER_TICK), TICK_MS).unref();
+    this.clock = setInterval(() => this.tick(), TICK_MS).unref();
   }
 
   /** `configuration` is the initial configuration in crm syntax. */
@@ -98,6 +102,7 @@ export class SimulatedCluster {
   }
 
   get state(): ClusterState {
+    this.ticksLeft = TICKS_AFTER_READ;
     const state = this.scenario.world.stateOf(LOCAL_NODE);
     if (!state) throw new Error(`no daemon runs on ${LOCAL_NODE}`);
     return state;
@@ -144,6 +149,10 @@ export class SimulatedCluster {
     // A pending write would race with removing the directory.
     await this.flushSchedulerInputs();
     await rm(this.directory, { recursive: true, force: true });
+  }
+
+  private tick(): void {
+    if (this.ticksLeft-- > 0) this.runFor(VIRTUAL_MS_PER_TICK);
   }
 
   private submit(request: Request, client: Client): void {
