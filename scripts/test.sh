@@ -10,4 +10,5 @@ esac
 npm run --silent build
 # An ordinary user's PATH lacks the directories of haproxy and nft.
 PATH=$PATH:/usr/sbin:/sbin
-exec node --import ./dist/test/every-file.js dist/test/runner/main.js "$@"
+# A larger young generation saves a tenth of the CPU time of the simulator.
+exec node --min-semi-space-size=16 --import ./dist/test/every-file.js dist/test/runner/main.js "$@"

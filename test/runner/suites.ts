@@ -7,6 +7,15 @@ const FAST = ["test/unit/", "test/cli/", "test/lab/cluster.test.ts", "test/lab/t
 const LONGEST =
   /\/(scenarios|ansible|examples|life-cycles|handover-failures|systemd-maintenance|sbd|two-sites[a-z-]*)\.test\.ts$/;
 
+/** These only compute. They wait for no process, socket or timer, so a slow run cannot make them fail. */
+const COMPUTATIONS = [
+  "test/unit/core/",
+  "test/unit/formats/",
+  "test/unit/status/",
+  "test/integration/core/",
+  "test/integration/sim/",
+];
+
 export const SUITES = ["fast", "full", "vm", "release"] as const;
 export type Suite = (typeof SUITES)[number];
 
@@ -26,4 +35,8 @@ export function suiteOf(file: string): Suite {
 
 export function isLabTest(file: string): boolean {
   return file.startsWith("test/lab/");
+}
+
+export function isComputation(file: string): boolean {
+  return COMPUTATIONS.some((prefix) => file.startsWith(prefix));
 }
