@@ -7,9 +7,13 @@ import { type NodeName, primitiveId, type ResourceId, sortedNames } from "../mod
 import type { ClusterView } from "../scheduler/current.js";
 import { summarize } from "../scheduler/explain/summary.js";
 import type { ResourceAction } from "../scheduler/graph.js";
+import { protectionOf } from "../scheduler/protection.js";
 import { directDependencies } from "../scheduler/takeover.js";
 import type { Consequence, ServiceChange } from "./consequence.js";
 import { type Forecast, type Location, locations, NOWHERE } from "./forecast.js";
+
+const LEASE_ENDS =
+  "a leased address ends with its daemon, even if it is not managed; move it first, or use `crm cluster restart`";
 
 /** The fate of each primitive, from `current` to the end of the forecast. */
 export function serviceChanges(current: ClusterView, future: Forecast): Consequence[] {
@@ -30,13 +34,14 @@ export function serviceChanges(current: ClusterView, future: Forecast): Conseque
         (node) => future.state.status.nodes[node]?.state === "left" && !nodesOf(own, "stop").includes(node),
       );
       const settings = current.settings.resourcesById.get(id);
-      // A leased address ends with the daemon that renews it.
-      const isLeased = settings?.kind === "primitive" && settings.requires === "lease";
-      if (abandoned.length > 0 && !isLeased)
+      const isLeased = (node: NodeName) =>
+        settings?.kind === "primitive" && protectionOf(current, settings, node).kind === "lease";
+      if (abandoned.length > 0 && !abandoned.some(isLeased))
         return abandoned.map((node) => ({ kind: "abandon", resource: id, node }) as const);
-      return primitiveChanges(id, from, after.get(id) ?? NOWHERE, own, () =>
+      const changes = primitiveChanges(id, from, after.get(id) ?? NOWHERE, own, () =>
         keepsSessions(id, from.serving, operations, future),
       );
+      return changes.map((each) => (each.kind === "stop" && abandoned.length > 0 ? { ...each, reason: LEASE_ENDS } : each));
     }),
   ];
 }
@@ -107,6 +112,6 @@ export function withReasons(consequences: readonly Consequence[], { runs, view, 
     return failures.some(({ resource }) => resource === id) ? "its check fails" : reasons.get(`${change} ${id}`);
   };
   return consequences.map((each) =>
-    each.kind === "stop" || each.kind === "demote" ? { ...each, reason: reasonFor(each.kind, each.resource) } : each,
+    each.kind === "stop" || each.kind === "demote" ? { ...each, reason: each.reason ?? reasonFor(each.kind, each.resource) } : each,
   );
 }

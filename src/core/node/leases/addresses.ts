@@ -22,7 +22,7 @@ import { publicText } from "../../model/public-text.js";
 import { cause, storedText, traceCause } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import type { PrimitiveSettings } from "../../scheduler/resolve/settings.js";
-import { newestRevision } from "../context/queries.js";
+import { isInMaintenance, newestRevision } from "../context/queries.js";
 import { repairAddress } from "../executor/address-repair.js";
 import { forgetResources } from "../executor/operations.js";
 import { recordLocalEvent } from "../journal/replication.js";
@@ -79,6 +79,17 @@ export function unextendedAddresses({ state, now }: StepContext): readonly Resou
   // The votes of a witness alone can carry a lease for a few tokens.
   const normalEnd = now.mono + Math.max(leaseMs(state.timing.maxMs), EXTENDED_LEASE_MS / 2);
   return heldLeases(state.leases.holder).flatMap(([resource, { endsAt }]) => (endsAt > normalEnd ? [] : resource));
+}
+
+/** Whether this node holds a leased address that a shutdown would neither move nor stop. */
+export function holdsUnmanagedAddress({ state, self, now }: StepContext): boolean {
+  const held = heldLeases(state.leases.holder).map(([resource]) => resource);
+  if (held.length === 0) return false;
+  if (isInMaintenance(state, self)) return true;
+  const { status, nodeIds } = state;
+  const { configuration } = newestRevision(state);
+  const view = tryView({ configuration, status, nodeIds, quorate: true, leases: "none", now: now.wall });
+  return view?.settings.primitives.some(({ id, managed }) => !managed && held.includes(id)) ?? false;
 }
 
 /** The members whose gate does not work, for the status. */

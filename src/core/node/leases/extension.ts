@@ -5,6 +5,7 @@
  * Never: a claim is extended with the acknowledgement of a peer that has not stored the record.
  */
 import { peerClaimEnd } from "../../lease/acks.js";
+import { heldLeases } from "../../lease/state.js";
 import { leaseExpiredAt } from "../../lease/timing.js";
 import type { NodeState, StepContext } from "./context.js";
 import { setLeasesState } from "./writer.js";
@@ -28,10 +29,18 @@ export function handleExtensionRecorded(context: StepContext, error: string | un
   setLeasesState(context, { extensionRecord: error === undefined ? "stored" : "failed" });
 }
 
+/** A shutdown otherwise ends the extension, so that it does not delay the takeover of other addresses. */
+export function extendDuringShutdown(context: StepContext): void {
+  setLeasesState(context, { extendsDuringShutdown: true });
+}
+
 /** Whether this node asks for an extended claim. It waits for all members, so that any quorum of them can renew it. */
 export function mayExtendClaim(state: NodeState): boolean {
-  if (state.stopping || !isRestartAnnounced(state)) return false;
   const { status, settings, leases } = state;
+  const isWanted = state.stopping
+    ? leases.extendsDuringShutdown && heldLeases(leases.holder).length > 0
+    : isRestartAnnounced(state);
+  if (!isWanted) return false;
   return Object.entries(status.nodes).every(
     ([node, { state }]) => state !== "member" || node === settings.self || leases.acks.peers[node]?.allowsExtension,
   );

@@ -13,6 +13,8 @@ export interface LeasesSlice {
   readonly acks: AckState;
   /** The record on disk that lets this node acknowledge extended claims (extension.ts). */
   readonly extensionRecord: "absent" | "writing" | "stored" | "failed";
+  /** This daemon shuts down for a restart, and leaves an address to the next one. */
+  readonly extendsDuringShutdown: boolean;
 }
 
 export interface LeasesDcSlice {
@@ -28,6 +30,7 @@ export function initialLeasesState({
     revision: undefined,
     acks: { ...NO_ACKS, mayHaveForgottenExtension: isLeaseExtensionPossible || storageHealth !== "intact" },
     extensionRecord: isLeaseExtensionPossible ? "stored" : "absent",
+    extendsDuringShutdown: false,
   };
 }
 

@@ -6,6 +6,7 @@
  * then waits for its running operations and exits. fencer/restart-grace.ts is the peers' side of the wait.
  *
  * If the resources cannot keep running, the node announces a timeout of 0, and shuts down cleanly when it is its turn.
+ * A shutdown does not move an address that is in maintenance, so the node first extends its lease.
  *
  * Never: a node exits with resources running before every member of its view knows of the restart; two members of a
  * view restart at the same time.
@@ -24,7 +25,8 @@ import { type Cause, cause } from "../../model/trace.js";
 import { sameViewId } from "../../model/view-id.js";
 import { isInMaintenance, newestRevision } from "../context/queries.js";
 import { writeJournal } from "../journal/replication.js";
-import { unextendedAddresses, usesLeases } from "../leases/addresses.js";
+import { holdsUnmanagedAddress, unextendedAddresses, usesLeases } from "../leases/addresses.js";
+import { extendDuringShutdown } from "../leases/extension.js";
 import { strandedBy } from "../quorum/departures.js";
 import { grantedWitnessVotes } from "../quorum/witness-client.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -55,15 +57,26 @@ export function advanceRestart(context: StepContext): void {
   const view = actingView(membership);
   if (!restart || !view || stopping || fenced) return;
   if (!sameViewId(restart.view, view.id)) announceRestart(context, view);
-  else if (restart.grantedAt !== undefined && mayExit(context, restart.grantedAt)) exitForRestart(context);
+  else if (restart.grantedAt !== undefined && mayExit(context, restart.grantedAt)) {
+    if (restartsByShutdown(context)) shutDownWithExtension(context);
+    else exitForRestart(context);
+  }
 }
 
 export function handleRestartGranted(context: StepContext): void {
   const { restart } = context.state.shutdown;
-  const { status } = context.state;
   if (!restart) return;
-  if (status.nodes[context.self]?.restartTimeoutMs === 0) beginShutdown(context);
+  if (restartsByShutdown(context) && !holdsUnmanagedAddress(context)) beginShutdown(context);
   else setShutdownState(context, { restart: { ...restart, grantedAt: context.now.mono } });
+}
+
+function restartsByShutdown({ state, self }: StepContext): boolean {
+  return state.status.nodes[self]?.restartTimeoutMs === 0;
+}
+
+function shutDownWithExtension(context: StepContext): void {
+  extendDuringShutdown(context);
+  beginShutdown(context);
 }
 
 function announceRestart(context: StepContext, view: View): void {

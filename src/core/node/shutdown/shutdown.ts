@@ -26,6 +26,7 @@ import { reprobeAndReplicate } from "../executor/interrupted-migrations.js";
 import { reactToOwnFencing } from "../fencer/fence-reaction.js";
 import { disarmWatchdog } from "../fencer/watchdog.js";
 import { recordLocalEvent, writeJournal } from "../journal/replication.js";
+import { unextendedAddresses } from "../leases/addresses.js";
 import { leaveSilently } from "../peers/membership.js";
 import { membersShuttingDown, strandedByShutdowns } from "../quorum/departures.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -81,6 +82,10 @@ export function shutDownAfterFencing(context: StepContext, from: NodeName): void
 }
 
 export function completeShutdown(context: StepContext): void {
+  for (const resource of unextendedAddresses(context)) {
+    const text = `${resource} will stop although it is not managed: a leased address ends with its daemon`;
+    context.trace("warn", "operation.lease-abandoned", { resource }, text);
+  }
   context.leaveView();
   context.driveMembership({ kind: "leave" });
   writeJournal(context);
