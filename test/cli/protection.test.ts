@@ -50,3 +50,13 @@ test("a node without sbd, and a virtual machine with nothing but SBD, are named 
   assert.match(await crm("status"), /Fencing: never tested .*; lb3 is a virtual machine, which .* while paused/);
   assert.match(await crm("cluster health"), /lb3 is a virtual machine/);
 });
+
+test("crm cluster stop says that a leased address ends even in maintenance", async () => {
+  await crm("maintenance on");
+  cluster.settle();
+  const holder = /vip\s.*Started (\w+)/.exec(await crm("status"))?.[1];
+  assert.match(
+    await crm(`cluster stop ${holder} --dry-run`),
+    /vip will stop on \w+, and no node will take over: a leased address ends with its daemon/,
+  );
+});

@@ -41,7 +41,9 @@ export function serviceChanges(current: ClusterView, future: Forecast): Conseque
       const changes = primitiveChanges(id, from, after.get(id) ?? NOWHERE, own, () =>
         keepsSessions(id, from.serving, operations, future),
       );
-      return changes.map((each) => (each.kind === "stop" && abandoned.length > 0 ? { ...each, reason: LEASE_ENDS } : each));
+      return changes.map((each) =>
+        each.kind === "stop" && abandoned.length > 0 ? { ...each, reason: LEASE_ENDS } : each,
+      );
     }),
   ];
 }
@@ -112,6 +114,8 @@ export function withReasons(consequences: readonly Consequence[], { runs, view, 
     return failures.some(({ resource }) => resource === id) ? "its check fails" : reasons.get(`${change} ${id}`);
   };
   return consequences.map((each) =>
-    each.kind === "stop" || each.kind === "demote" ? { ...each, reason: each.reason ?? reasonFor(each.kind, each.resource) } : each,
+    each.kind === "stop" || each.kind === "demote"
+      ? { ...each, reason: each.reason ?? reasonFor(each.kind, each.resource) }
+      : each,
   );
 }

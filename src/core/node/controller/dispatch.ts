@@ -70,13 +70,19 @@ function dispatchResourceActions(context: StepContext, ready: readonly ResourceA
     readOnly.map(({ action, callId }) => ({ action: action.id, callId })),
   );
   if (mutating.length === 0) return;
+  const takeovers = forgetFormerHolders(
+    context,
+    mutating.map(({ action }) => action),
+  );
   changeStatus(
     context,
-    mutating.flatMap(({ action, callId }) => [
-      ...clearCancelledMonitors(context, action),
-      ...lockChanges(context.state.status, action),
-      buildPendingRecord(action, callId, context.now.wall),
-    ]),
+    takeovers.concat(
+      mutating.flatMap(({ action, callId }) => [
+        ...clearCancelledMonitors(context, action),
+        ...lockChanges(context.state.status, action),
+        buildPendingRecord(action, callId, context.now.wall),
+      ]),
+    ),
     { kind: "execute", calls: mutating.map(({ action, callId }) => ({ action: action.id, callId })) },
   );
 }
@@ -101,6 +107,24 @@ function failIfLeaseDenied(context: StepContext, { id, operation, resource, node
 }
 
 const ACTIVATING_OPERATIONS: ReadonlySet<string> = new Set(["start", "migrate_from"]);
+
+/**
+ * Removes the records of absent nodes for the leased addresses that are about to start. The end of their leases has
+ * proved the stop. That must stay known when the leases run again, after a restart or the loss of another node.
+ */
+function forgetFormerHolders({ state: { status } }: StepContext, actions: readonly ResourceAction[]): StatusChange[] {
+  const addresses = actions.flatMap(({ operation, params, resource }) =>
+    operation === "start" && params.CRM_meta_requires === "lease" ? resource : [],
+  );
+  if (addresses.length === 0 || !status.leases?.expired) return [];
+  return Object.entries(status.nodes).flatMap(([node, before]) => {
+    if (before.state !== "lost" && before.state !== "left") return [];
+    const records = Object.entries(before.operations);
+    const kept = records.filter(([, { resource }]) => !addresses.includes(resource));
+    if (kept.length === records.length) return [];
+    return { kind: "node", node, status: { ...before, operations: Object.fromEntries(kept) } };
+  });
+}
 
 function isReadOnly(action: ResourceAction): boolean {
   return action.operation === "monitor" || !isRecordedInStatus(action);

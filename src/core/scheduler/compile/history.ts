@@ -1,5 +1,6 @@
 /** Looks up when the cluster itself last started an instance, as opposed to finding it active with a probe. */
 
+import { OcfRc } from "../../model/ocf.js";
 import { memoize } from "../../model/records.js";
 import { type NodeReport, nodeReports } from "../node-reports.js";
 import type { ObservedInstance } from "../observe/observation.js";
@@ -23,8 +24,33 @@ export function lastCallId(
   node: number,
   operations: readonly string[],
 ): number {
-  const state = findNodeState(context, node);
-  const records = (state && historiesById(state).get(instance.historyId)?.operations) ?? [];
-  const selected = records.filter(({ operation }) => operations.includes(operation));
+  const selected = recordsOn(context, instance, node).filter(({ operation }) => operations.includes(operation));
   return Math.max(...selected.map(({ callId }) => (callId < 0 ? Infinity : callId)));
+}
+
+/**
+ * The call id with which the cluster gave the instance this role on the node; -Infinity if it has only found it there.
+ * A restart of the daemon or a refresh erases that record. The recurring monitor then takes its place, because the
+ * cluster starts one only where it keeps the instance.
+ */
+export function assignmentCallId(
+  context: CompileContext,
+  instance: ObservedInstance,
+  node: number,
+  role: "Started" | "Promoted",
+): number {
+  const isPromoted = role === "Promoted";
+  const callId = isPromoted
+    ? lastCallId(context, instance, node, ["promote"])
+    : lastStartCallId(context, instance, node);
+  if (callId >= 0) return callId;
+  const monitors = recordsOn(context, instance, node).filter(
+    ({ interval, expectedRc }) => interval > 0 && expectedRc === (isPromoted ? OcfRc.promoted : OcfRc.ok),
+  );
+  return Math.max(...monitors.map((monitor) => monitor.callId));
+}
+
+function recordsOn(context: CompileContext, instance: ObservedInstance, node: number) {
+  const state = findNodeState(context, node);
+  return (state && historiesById(state).get(instance.historyId)?.operations) ?? [];
 }

@@ -4,7 +4,7 @@ import { hasGlobalCallIds } from "../input.js";
 import type { Activity, FailureBan, ObservedInstance } from "../observe/observation.js";
 import { primitivesIn } from "../resolve/settings.js";
 import { type CompileContext, leadsGroup } from "./context.js";
-import { lastCallId, lastStartCallId } from "./history.js";
+import { assignmentCallId, lastStartCallId } from "./history.js";
 import { compileLocations, NO_LOCATIONS } from "./locations.js";
 import type { InstancePolicy } from "./model.js";
 import { belongsTo, findFixedReason, multipleActivePolicy } from "./policy.js";
@@ -72,10 +72,12 @@ function currentActivity(context: CompileContext, instance: ObservedInstance): A
   const staying = active.filter(({ pending }) => pending !== "stop");
   const usable = staying.filter(({ node }) => context.observation.nodes[node]?.available);
   const healthy = usable.filter(({ failure }) => !failure);
-  const started = healthy.filter(({ node }) => lastStartCallId(context, instance, node) >= 0);
   // In availability mode the gateway counts for more than the order (two-node.ts).
-  if (hasGlobalCallIds(context.input) && !instance.resource.availability)
-    started.sort((a, b) => lastStartCallId(context, instance, b.node) - lastStartCallId(context, instance, a.node));
+  const isOrdered = hasGlobalCallIds(context.input) && !instance.resource.availability;
+  const startedAt = ({ node }: Activity) =>
+    isOrdered ? assignmentCallId(context, instance, node, "Started") : lastStartCallId(context, instance, node);
+  const started = healthy.filter((each) => startedAt(each) >= 0);
+  if (isOrdered) started.sort((a, b) => startedAt(b) - startedAt(a));
   return started[0] ?? healthy[0] ?? usable[0] ?? staying[0] ?? active[0];
 }
 
@@ -93,7 +95,7 @@ function duplicateBans(
   const source: Source = { kind: "multiple-active", policy: "stop_unexpected" };
   if (isSupersededPromotion(context, instance, current)) return [promotionBan(source)];
   if (multipleActivePolicy(context, instance) !== "stop_unexpected" || !context.settings.hasLeases) return [];
-  const startedAt = (node: number) => lastStartCallId(context, instance, node);
+  const startedAt = (node: number) => assignmentCallId(context, instance, node, "Started");
   if (current.failure || !context.observation.nodes[current.node]?.available) return [];
   const stale = active.map(({ node }) => node).filter((node) => startedAt(node) < startedAt(current.node));
   return stale.length > 0 ? [ban(source, (node) => stale.includes(node))] : [];
@@ -103,7 +105,7 @@ function duplicateBans(
 function isSupersededPromotion(context: CompileContext, instance: ObservedInstance, own: Activity): boolean {
   const { id, clone } = instance.resource;
   if (own.role !== "Promoted" || !clone?.promotedMax) return false;
-  const promotedAt = (each: ObservedInstance, node: number) => lastCallId(context, each, node, ["promote"]);
+  const promotedAt = (each: ObservedInstance, node: number) => assignmentCallId(context, each, node, "Promoted");
   const ownCallId = promotedAt(instance, own.node);
   const later = (context.observation.instancesOf.get(id) ?? []).filter((other) =>
     other.active.some(

@@ -10,6 +10,8 @@ import type { Model } from "../compile/model.js";
 import { nodeReports } from "../node-reports.js";
 import { describeUnclean } from "../observe/nodes.js";
 import type { Activity, Observation, ObservedInstance, ObservedNode } from "../observe/observation.js";
+import { protectionOf } from "../protection.js";
+import { needsFencing } from "../resolve/settings.js";
 import { activityOn, instanceAt, isActivation } from "./lookup.js";
 import type { Blocker, Fencing, LifeCycleStep } from "./plan.js";
 
@@ -68,13 +70,18 @@ export function isStopImplied(model: Model, instance: ObservedInstance, index: n
 export function isAbandoned(model: Model, step: LifeCycleStep): boolean {
   if (!step.implied) return false;
   const instance = instanceAt(model, step.instance);
-  const { presence } = at(model.observation.nodes, step.node);
+  const node = at(model.observation.nodes, step.node);
   if (instance.resource.isFenceDevice) return true;
-  return presence === "offline" && !requiresFencing(model, instance);
+  return node.presence === "offline" && !requiresFencing(model, instance, node);
 }
 
-function requiresFencing({ input }: Model, { resource: { requires } }: ObservedInstance): boolean {
-  return requires === "fencing" || requires === "unfencing" || (requires === "lease" && input.leases !== "over");
+/** Whether only the fencing of the node would prove now that the instance has stopped there. */
+function requiresFencing(model: Model, instance: ObservedInstance, node: ObservedNode): boolean {
+  return isLeased(model, instance, node) ? model.input.leases !== "over" : needsFencing(instance.resource);
+}
+
+function isLeased(model: Model, { resource }: ObservedInstance, { name }: ObservedNode): boolean {
+  return protectionOf(model, resource, name).kind === "lease";
 }
 
 /** A node that cannot be trusted to report or stop its resources. */
@@ -102,7 +109,7 @@ export function awaitedFencing(model: Model, step: LifeCycleStep): number[] {
   // Quorate rule: a resource that runs here is restarted or moved at once if the suspect had reported it as stopped.
   const isUnrelated = ({ reported }: SuspectNode) =>
     !instance.resource.clone && reported.has(instance.historyId) && isHeldByPartition(model, instance, step);
-  const isRequired = (suspect: SuspectNode) => requiresFencing(model, instance) && !isUnrelated(suspect);
+  const isRequired = (suspect: SuspectNode) => requiresFencing(model, instance, suspect.node) && !isUnrelated(suspect);
   return findSuspectNodes(model)
     .filter((suspect) => suspect.node.fence && (isRequired(suspect) || mayRunUnnoticed(model, step, suspect)))
     .map(({ node }) => node.index);
@@ -119,9 +126,10 @@ export function safetyBlocker(model: Model, step: LifeCycleStep): Blocker | unde
   return suspect && fencingBlocker(model, step, suspect.node);
 }
 
-function fencingBlocker(model: Model, step: LifeCycleStep, { index, presence, unclean }: ObservedNode): Blocker {
-  const isLeased = instanceAt(model, step.instance).resource.requires === "lease" && model.input.leases === "running";
-  if (isLeased && presence === "offline") return { kind: "lease", node: index };
+function fencingBlocker(model: Model, step: LifeCycleStep, node: ObservedNode): Blocker {
+  const { index, presence, unclean } = node;
+  const awaitsLease = isLeased(model, instanceAt(model, step.instance), node) && model.input.leases === "running";
+  if (awaitsLease && presence === "offline") return { kind: "lease", node: index };
   return { kind: unclean && presence !== "awaited" ? "unfenced" : "unreachable", node: index };
 }
 
@@ -131,18 +139,19 @@ function mayRunUnnoticed(model: Model, step: LifeCycleStep, { node, reported }: 
   const { requires, isFenceDevice } = instance.resource;
   if (at(model.instances, step.instance).undiscovered.has(node.index)) return false;
   if (isHeldByPartition(model, instance, step)) return false;
-  if (mayRunEverywhere(model, instance, step) && !(node.unclean && requiresFencing(model, instance))) return false;
+  if (mayRunEverywhere(model, instance, step) && !(node.unclean && requiresFencing(model, instance, node)))
+    return false;
   // A joining node will be probed shortly.
   if (node.presence === "pending" && !node.unclean) {
     return model.settings.options["enable-startup-probes"] && !reported.has(instance.historyId);
   }
   if (isFenceDevice || requires === "nothing") return false;
   if (node.presence === "awaited") return true;
-  if (requires === "lease" && node.presence === "offline") return model.input.leases === "running";
+  if (node.presence === "offline" && isLeased(model, instance, node)) return model.input.leases === "running";
   if (!node.unclean) return false;
   // Quorate rule: a leased address must not wait for fencing because of the stateless resources that it depends on.
   if (model.settings.hasLeases && requires === "quorum" && node.presence === "offline") return false;
-  return requiresFencing(model, instance) || !reported.has(instance.historyId);
+  return requiresFencing(model, instance, node) || !reported.has(instance.historyId);
 }
 
 /**

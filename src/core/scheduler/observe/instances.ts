@@ -70,8 +70,7 @@ class InstanceRegistry {
     for (const recorded of state?.histories ?? []) {
       const instance = this.find(recorded.resource, node.index) ?? this.orphan(recorded);
       const isObsolete =
-        node.presence === "offline" &&
-        isHistoryObsolete(this.input, this.settings, instance.resource, node.name, recorded);
+        node.presence === "offline" && isHistoryObsolete(this.input, this.settings, instance.resource, node.name);
       const history = isObsolete ? { ...recorded, operations: [] } : recorded;
       if (
         instance.kind !== "orphan" &&

@@ -7,8 +7,8 @@
  */
 
 import { type NodeName, primitiveId } from "../../model/names.js";
-import { hasGlobalCallIds, hasLeftCleanly, type ScheduleInput } from "../input.js";
-import { type NodeReport, nodeReports, type ResourceHistory } from "../node-reports.js";
+import { hasLeftCleanly, type ScheduleInput } from "../input.js";
+import type { NodeReport } from "../node-reports.js";
 import { protectionOf } from "../protection.js";
 import { needsFencing, type PrimitiveSettings, type Settings } from "../resolve/settings.js";
 
@@ -18,31 +18,16 @@ export function isHistoryObsolete(
   settings: Settings,
   resource: PrimitiveSettings,
   node: NodeName,
-  history: ResourceHistory,
 ): boolean {
-  if (hasLeftCleanly(input, node)) {
-    const { kind } = protectionOf({ input, settings }, resource, node);
-    if (kind !== "lease") return kind === "not-needed" || kind === "availability-mode";
-  }
+  const { kind } = protectionOf({ input, settings }, resource, node);
+  const isShared = kind === "not-needed" || kind === "availability-mode";
+  if (hasLeftCleanly(input, node) && kind !== "lease") return isShared;
   if (!settings.options["stonith-enabled"]) return true;
   if (!settings.hasLeases) return false;
-  if (resource.requires === "lease") {
-    return settings.leasesReplaceFencing || input.leases === "over" || wasTakenOver(input, history);
-  }
-  if (settings.leasesReplaceFencing) return resource.orphan || !needsFencing(resource);
+  if (kind === "lease") return settings.leasesReplaceFencing || input.leases === "over";
+  if (settings.leasesReplaceFencing) return resource.orphan || isShared;
   // The remaining instances of a clone with notifications must be told about the stop.
-  return !needsFencing(resource) && !resource.isFenceDevice && !resource.clone?.notify;
-}
-
-/** The loss of a second node makes the leases run again, but does not bring back an address that has moved on. */
-function wasTakenOver(input: ScheduleInput, { resource, operations }: ResourceHistory): boolean {
-  const lastCallId = Math.max(...operations.map(({ callId }) => callId));
-  const startedLater = (other: ResourceHistory) =>
-    other.resource === resource &&
-    other.operations.some(({ operation, callId }) => operation === "start" && callId > lastCallId);
-  return (
-    hasGlobalCallIds(input) && [...nodeReports(input).values()].some(({ histories }) => histories.some(startedLater))
-  );
+  return isShared && !resource.isFenceDevice && !resource.clone?.notify;
 }
 
 /**
