@@ -20,6 +20,7 @@ import { orderLinks } from "../scheduler/compile/order-links.js";
 import { dependentsOf } from "../scheduler/compile/tickets.js";
 import { hasLeftCleanly } from "../scheduler/input.js";
 import type { Activity, ObservedInstance } from "../scheduler/observe/observation.js";
+import { describeGap, nodeFencing } from "../scheduler/protection.js";
 import { type PrimitiveSettings, primitivesIn } from "../scheduler/resolve/settings.js";
 import type { Selector } from "../scheduler/solve/problem.js";
 import type { Dependents } from "./state.js";
@@ -45,6 +46,8 @@ export interface DependentsReport {
   readonly misconfiguration: string | undefined;
   /** A temporary state in which the site would not stop, such as maintenance. */
   readonly suspension: string | undefined;
+  /** A node on which a resource has to stop, but for which no fence device or watchdog counts at present, and why. */
+  readonly fencingGap: string | undefined;
   readonly obstacle: Dependents["obstacle"];
   readonly activity: Dependents["activity"];
   /** The nodes on which a dependent may be using the ticket. */
@@ -78,6 +81,7 @@ export function examineDependents(context: CompileContext, ticket: string, timin
       findClusterProblem(context, constraints) ??
       firstDefined(resources, (resource) => order.problems.get(resource) ?? findResourceProblem(resource)),
     suspension: findSuspension(context, instances),
+    fencingGap: findFencingGap(context, instances),
     obstacle: constraints.length > 0 && isInStandby(context) ? "all its online nodes are in standby" : undefined,
     activity: isActive ? "active" : confirmStopped(context, uses),
     activeOn: inUse(mayBePromoted).flatMap(nameOf),
@@ -288,6 +292,14 @@ function findSuspension(
     const departed = hosts.find((node) => node && hasLeftCleanly(input, node.name));
     if (departed) return `${id} was left running on ${departed.name}`;
     return blocked ? `${id} is blocked by a failure` : undefined;
+  });
+}
+
+function findFencingGap(context: CompileContext, instances: readonly ObservedInstance[]): string | undefined {
+  const hosts = context.observation.nodes.filter(({ index }) => instances.some((each) => isActiveOn(each, index)));
+  return firstDefined(hosts, ({ name }) => {
+    const fencing = nodeFencing(context, name);
+    return fencing.kind === "nothing" ? `${name} cannot be fenced (${describeGap(fencing.cause)})` : undefined;
   });
 }
 

@@ -48,7 +48,8 @@ export function resetIfStopOverdue(context: StepContext): void {
     const { until = check.since } = findTicket(state.tickets.leases, ticket) ?? {};
     if (isGrantedByHand(state, ticket)) dropCheck(context, ticket);
     else if (until > check.since) storeCheck(context, ticket, { grantId: check.grantId, since: until, dueAt: until });
-    else if (now.mono >= check.dueAt) storeCheck(context, ticket, checkStop(context, ticket, check));
+    else if (now.mono >= check.dueAt || wasOvertaken(state, ticket, check))
+      storeCheck(context, ticket, checkStop(context, ticket, check));
   }
 }
 
@@ -62,6 +63,16 @@ function isGrantedByHand({ status }: NodeState, ticket: string): boolean {
   return granted && !arbitration;
 }
 
+/**
+ * Whether another site has the ticket before this node has finished with its own grant. That site has waited for the
+ * whole stop time, so this is evidence that the local clock has stopped, as in a paused virtual machine.
+ */
+function wasOvertaken({ status }: NodeState, ticket: string, { grantId, wasSuspended, dueAt }: StopCheck): boolean {
+  if (grantId === undefined || wasSuspended || !Number.isFinite(dueAt)) return false;
+  const { holder, phase } = findTicket(status.tickets, ticket)?.arbitration ?? {};
+  return holder !== undefined && (phase === "idle" || phase === "waiting");
+}
+
 /** Resets this node if the stop is overdue. Returns the next check. */
 function checkStop(context: StepContext, ticket: string, check: StopCheck): StopCheck {
   const { state, self, now } = context;
@@ -71,13 +82,14 @@ function checkStop(context: StepContext, ticket: string, check: StopCheck): Stop
   if (suspension !== undefined) {
     // The stop time begins again when the suspension ends. A site that has removed the ticket never records that end.
     const mayResume = activeOn.includes(self) && findTicket(state.membershipConfig.tickets, ticket);
-    return mayResume ? { grantId: check.grantId, since: dueAt, dueAt } : done;
+    return mayResume ? { grantId: check.grantId, since: dueAt, dueAt, wasSuspended: true } : done;
   }
   if (activity === "stopped" && !findTicket(state.status.tickets, ticket)?.granted) return done;
   const resetMs = Math.max(REBOOT_MS, isWatchdogArmed(state) ? (state.settings.watchdog?.timeoutMs ?? 0) : 0);
   const allowedMs = Math.max(check.allowedMs ?? 0, stopMs + announcedRestartMs(state));
   const deadline = check.since + allowedMs - resetMs;
-  if (now.mono < deadline) return { ...check, allowedMs, dueAt: Math.min(dueAt, deadline) };
+  if (now.mono < deadline && !wasOvertaken(state, ticket, check))
+    return { ...check, allowedMs, dueAt: Math.min(dueAt, deadline) };
   if (activeOn.includes(self) && canReset(state))
     reset(context, ticket, "its resources have not stopped, and another site may soon start them");
   return done;

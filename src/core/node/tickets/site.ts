@@ -23,6 +23,7 @@ const SCHEDULER_FAILS: DependentsReport = {
   stopMs: 0,
   misconfiguration: undefined,
   suspension: "the scheduler fails",
+  fencingGap: undefined,
   obstacle: undefined,
   activity: "unknown",
   activeOn: [],
@@ -67,7 +68,7 @@ export function announcedRestartMs({ status }: NodeState): Millis {
 /** `restartMs` is the time for which a daemon that is about to restart could not stop anything. */
 export function guaranteeFor(
   context: StepContext,
-  { stopMs, misconfiguration, suspension, unclean }: DependentsReport,
+  { stopMs, misconfiguration, suspension, fencingGap, unclean }: DependentsReport,
   { leaseMs }: TicketOptions,
   restartMs: Millis = 0,
 ): Guarantee {
@@ -75,7 +76,11 @@ export function guaranteeFor(
   const schedulerFailure = state.status.schedulerError === undefined ? undefined : SCHEDULER_FAILS.suspension;
   const unfenced = unclean.find(({ node, hasDependents }) => hasDependents && isUnfenceable(context, node));
   const blocked =
-    misconfiguration ?? suspension ?? schedulerFailure ?? (unfenced && `${unfenced.node} cannot be fenced`);
+    misconfiguration ??
+    suspension ??
+    schedulerFailure ??
+    fencingGap ??
+    (unfenced && `${unfenced.node} cannot be fenced`);
   const waitMs = waitingTimeMs(leaseMs, stopMs + Math.max(restartMs, announcedRestartMs(state)));
   return { waitMs, ...(blocked !== undefined && { blocked }) };
 }

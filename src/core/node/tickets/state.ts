@@ -33,6 +33,8 @@ export interface StopCheck {
   readonly since: number;
   /** The longest stop time seen since then. The other sites still wait that long if it shrinks. */
   readonly allowedMs?: Millis;
+  /** Another site may have been forced to take the ticket during a suspension. The stop time is then allowed in full. */
+  readonly wasSuspended?: boolean;
   /** Infinity once the check is done. */
   readonly dueAt: number;
 }

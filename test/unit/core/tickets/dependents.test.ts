@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { NEW_NODE_STATUS } from "../../../../src/core/cib/status.js";
+import {
+  NEW_NODE_STATUS,
+  type NodeStatus,
+  type OperationRecord,
+  operationKey,
+} from "../../../../src/core/cib/status.js";
 import { checkedView } from "../../../../src/core/scheduler/checked-view.js";
 import { examineDependents, findUnprotected } from "../../../../src/core/tickets/dependents.js";
 import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
@@ -95,4 +100,32 @@ test("a resource that is only colocated with a dependent is unprotected", () => 
   const promotable = ["clone c-db db meta promotable=true", "rsc_ticket at-site t: c-db:Promoted loss-policy=demote"];
   assert.deepEqual(unprotected(...promotable, "colocation c inf: app c-db:Promoted"), ["app"]);
   assert.deepEqual(unprotected(...promotable, "colocation c inf: app c-db"), []);
+});
+
+test("fencing counts only where a mechanism is verified for the node of a dependent", () => {
+  const lines = [DB, TICKET, "property stonith-watchdog-timeout=13s"];
+  const start: OperationRecord = {
+    resource: "db",
+    agent: { class: "ocf", provider: "test", type: "Dummy" },
+    operation: "start",
+    interval: 0,
+    callId: 1,
+    outcome: "complete",
+    rc: 0,
+    expectedRc: 0,
+    exitReason: "",
+    lastRcChange: 0,
+    execMs: 0,
+    queueMs: 0,
+    digest: "",
+  };
+  const gapWith = (holder: Partial<NodeStatus>) => {
+    const member = { ...NEW_NODE_STATUS, state: "member" } as const;
+    const a = { ...member, ...holder, operations: { [operationKey("db", "start", 0)]: start } };
+    const status = { nodes: { a, b: member, c: member }, fencing: [], oneShotRequests: [] };
+    const input = { configuration: readConfiguration(lines, nodeIds), status, nodeIds, quorate: true, now: 0 };
+    return examineDependents({ ...checkedView(input), input }, "t", { tokenMs: 1000, watchdogMs: 0 }).fencingGap;
+  };
+  assert.match(gapWith({}) ?? "", /^a cannot be fenced .*watchdog is not armed/);
+  assert.equal(gapWith({ watchdogMs: 5000 }), undefined);
 });
