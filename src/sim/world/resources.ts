@@ -7,7 +7,7 @@
  * their daemon.
  *
  * Agents of type `Reloadable` support reload. Agents of type `Stateful` set a promotion score through their daemon, and
- * exit when the daemon has answered.
+ * exit when the daemon has answered. With `score=monitor`, a start sets none.
  * Agents of type `vip` and `Checked` have a `ready` action; the others only have `validate-all`.
  *
  * A migrating resource runs on the target from the end of `migrate_to`, like a virtual machine. A leased address
@@ -275,9 +275,9 @@ export class Resources {
    * The promotion score that the agent sets after an operation. A stop deletes it; a probe of a stopped instance leaves
    * it alone.
    */
-  #promotionScore({ resource, operation }: OperationSpec): { readonly score: string | undefined } | undefined {
+  #promotionScore({ resource, operation, params }: OperationSpec): { readonly score: string | undefined } | undefined {
     if (operation === "stop") return { score: undefined };
-    if (!this.#active.has(resource)) return undefined;
+    if (!this.#active.has(resource) || (operation === "start" && params.score === "monitor")) return undefined;
     return { score: this.#promoted.has(resource) ? "10" : "5" };
   }
 

@@ -5,6 +5,7 @@ import type { ScheduleInput } from "../input.js";
 import type { Observation } from "../observe/observation.js";
 import type { Settings } from "../resolve/settings.js";
 import type { Capacity } from "../solve/problem.js";
+import { withAwaitedScores } from "./awaited-scores.js";
 import { Candidates } from "./candidates.js";
 import { cloneLimits, cloneScope, groupOrders, groupRelations } from "./collectives.js";
 import { compileColocations } from "./colocations.js";
@@ -51,7 +52,9 @@ export function compile(
   ];
   const balanced = withRebalancing(context, policies);
   const checked = withTwoNodeRules(context, withReadiness(context, balanced, relations));
-  const { instances, recheckAt } = withReplicaPenalties(context, checked, { served, relations, orders });
+  const penalized = withReplicaPenalties(context, checked, { served, relations, orders });
+  const { instances, recheckAt } = withAwaitedScores(context, penalized.instances, orders);
+  const expiries = [penalized.recheckAt, recheckAt].filter((time) => time !== undefined);
   const candidates = new Candidates(context.observation.nodes, instances, relations);
   const strategy = settings.options["placement-strategy"];
 
@@ -61,7 +64,7 @@ export function compile(
     problem: { nodeCount: settings.nodes.length, variables: candidates.variables(), relations, strategy },
     orders,
     served,
-    recheckAt,
+    recheckAt: expiries.length > 0 ? Math.min(...expiries) : undefined,
     serializations: ordering.serializations,
     clones: clones.map((clone) => cloneScope(context, clone)),
     instancesOf(id) {

@@ -50,7 +50,7 @@ export function assignmentCallId(
   return Math.max(...monitors.map((monitor) => monitor.callId));
 }
 
-function recordsOn(context: CompileContext, instance: ObservedInstance, node: number) {
+export function recordsOn(context: CompileContext, instance: ObservedInstance, node: number) {
   const state = findNodeState(context, node);
   return (state && historiesById(state).get(instance.historyId)?.operations) ?? [];
 }

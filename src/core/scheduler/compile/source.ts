@@ -34,6 +34,8 @@ export type Source =
   /** The constraint `id` limits the resource to other nodes with `resource-discovery=exclusive`. */
   | { readonly kind: "exclusive-discovery"; readonly id: Name }
   | { readonly kind: "stickiness" }
+  /** A move would restart a promotable clone whose agent has yet to set a promotion score. */
+  | { readonly kind: "awaited-score" }
   /** The node runs fewer instances of this unique clone than the current one. */
   | { readonly kind: "rebalance" }
   /** The other terms add up to a negative total, which rules the node out. */

@@ -136,6 +136,8 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
       return {
         text: publicText`constraint ${source.id} limits ${name} to nodes other than ${node} (resource-discovery=exclusive)`,
       };
+    case "awaited-score":
+      return { text: publicText`moving ${name} would restart a clone that is still waiting for a promotion score` };
     case "rebalance":
       return { text: publicText`${node} runs fewer instances of the clone, which has no stickiness` };
     case "stickiness":
