@@ -35,7 +35,7 @@
  *   partition a b | c
  *   heal
  *   cut PATH | repair PATH
- *   loss 30% [PATH] [only=udp]                TCP stalls until a retransmission arrives
+ *   loss 30% [PATH] [only=udp|tcp]            TCP stalls until a retransmission arrives
  *   duplicate 30% [PATH] | delay 50ms [PATH] | jitter 50ms [PATH]
  *   tcp drop|reset|mtu|open [PATH]            heartbeats still pass
  *   reset NODE...                             peers see its connections closed, but the daemon lives
@@ -121,7 +121,7 @@ import { directedPairs } from "../faults/injector.js";
 import { MAX_SLEW } from "../world/clock.js";
 import { HANGING_COMPONENTS, type Hangable } from "../world/hanging-component.js";
 import { GATE_CONDITIONS } from "../world/lease-gate.js";
-import { type Link, TCP_CONDITIONS } from "../world/network.js";
+import { type Link, LOSS_SCOPES, TCP_CONDITIONS } from "../world/network.js";
 import { type AgentFault, PRECONDITIONS } from "../world/resources.js";
 import { commandRequest, configurationRequest, isConfigurationChange } from "./commands.js";
 import { controlEtcd } from "./etcd-verbs.js";
@@ -245,7 +245,7 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   loss: (scenario, args) =>
     setLinks(scenario, args, args.positional[1], {
       loss: parsePercentage(args.positional[0]),
-      lossSparesTcp: args.named.get("only") === "udp",
+      lossAffects: oneOf(LOSS_SCOPES, args.named.get("only") ?? "all"),
     }),
   duplicate: (scenario, args) =>
     setLinks(scenario, args, args.positional[1], { duplication: parsePercentage(args.positional[0]) }),

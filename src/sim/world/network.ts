@@ -16,6 +16,7 @@ import type { Random } from "../random.js";
 
 export const TCP_CONDITIONS = ["open", "drop", "reset", "mtu"] as const;
 export type TcpCondition = (typeof TCP_CONDITIONS)[number];
+export const LOSS_SCOPES = ["all", "udp", "tcp"] as const;
 
 /** One direction of one link between two nodes. */
 export interface Link {
@@ -24,8 +25,8 @@ export interface Link {
   tcp: TcpCondition;
   /** 0 to 1. */
   loss: number;
-  /** Whether only datagrams are lost. */
-  lossSparesTcp: boolean;
+  /** The packets that `loss` applies to. */
+  lossAffects: (typeof LOSS_SCOPES)[number];
   /** 0 to 1. */
   duplication: number;
   delayMs: Millis;
@@ -78,7 +79,7 @@ const HEALTHY: Link = {
   cut: false,
   tcp: "open",
   loss: 0,
-  lossSparesTcp: false,
+  lossAffects: "all",
   duplication: 0,
   delayMs: 0.25,
   jitterMs: 0.25,
@@ -157,7 +158,7 @@ export class Network {
 
   datagram(from: NodeName, to: NodeName, number: number, deliver: () => void): void {
     const link = this.link(from, to, number);
-    if (link.cut || this.random.chance(link.loss)) return;
+    if (link.cut || (this.random.chance(link.loss) && link.lossAffects !== "tcp")) return;
     this.#sendDatagram(link, deliver);
     if (this.random.chance(link.duplication)) this.#sendDatagram(link, deliver);
   }
@@ -175,7 +176,7 @@ export class Network {
 
   /** Stalls the stream if the link loses the segment. */
   #sendSegment(from: Endpoint, to: Endpoint, link: Link): void {
-    if (!this.random.chance(link.loss) || link.lossSparesTcp) return;
+    if (!this.random.chance(link.loss) || link.lossAffects === "udp") return;
     const stream = this.#stream(from, to);
     if (stream.isStalled) return;
     stream.isStalled = true;
