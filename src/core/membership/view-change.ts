@@ -319,6 +319,15 @@ function isPersistingEpoch(state: MembershipState, node: NodeName, view: View): 
   return peer !== undefined && !peer.acting && peer.epoch === view.id.epoch;
 }
 
+/**
+ * True if the proposer is still between views. It may have given up on another member and be about to send a new
+ * proposal, so the delay says nothing about the path to it.
+ */
+function isStillProposing(state: MembershipState, { id }: View): boolean {
+  const peer = state.peers[id.node];
+  return peer !== undefined && !peer.acting && peer.epoch >= id.epoch;
+}
+
 function extendDeadline(
   state: MembershipState,
   attempt: Extract<ViewChangeAttempt, { deadline: number }>,
@@ -342,7 +351,7 @@ export function dropStaleAttempt(state: MembershipState, now: number): Membershi
       const proposer = attempt.view.id.node;
       const isProposerGone = !state.reachable.some((member) => member.node === proposer);
       if (!isProposerGone && now < attempt.deadline) return { state, effects: [] };
-      if (!isProposerGone && isPersistingEpoch(state, proposer, attempt.view) && now < attempt.maxDeadline)
+      if (!isProposerGone && isStillProposing(state, attempt.view) && now < attempt.maxDeadline)
         return extendDeadline(state, attempt, now);
       const fields = { view: formatViewId(attempt.view.id), cause: isProposerGone ? "proposer-gone" : "timeout" };
       const text = `abandoning proposed view ${formatViewId(attempt.view.id)}: ${isProposerGone ? `${proposer} is gone` : "it was not installed in time"}`;
@@ -381,7 +390,8 @@ function dropStaleProposal(
   const skippedUntil = { ...state.skippedUntil, ...Object.fromEntries(silent.map((member) => [member.node, until])) };
   const text = `proposal ${formatViewId(attempt.view.id)} dropped: ${formatMembers(silent)} did not answer in time`;
   const fields = { view: formatViewId(attempt.view.id), silent: silent.map(({ node }) => node) };
-  const next = countFailedJoins(state, silent, now);
+  const marked = silent.reduce((each, { node }) => markLate(each, node, now), state);
+  const next = countFailedJoins(marked, silent, now);
   return {
     state: updateState(next, { attempt: { kind: "none" }, idleSince: now, skippedUntil }),
     effects: [trace("warn", "membership.proposal-timeout", fields, text)],
