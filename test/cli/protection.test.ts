@@ -60,3 +60,11 @@ test("crm cluster stop says that a leased address ends even in maintenance", asy
     /vip will stop on \w+, and no node will take over: a leased address ends with its daemon/,
   );
 });
+
+test("the status says why SBD cannot fence a node that has not been seen, and what to do", async () => {
+  await crm("maintenance off");
+  for (const step of ["crash lb1 lb2 lb3", "boot lb1 lb2", "run for=15s"]) cluster.step(step);
+  const status = await crm("status");
+  assert.match(status, /lb3 cannot be fenced \(the node is not known to run sbd\)/);
+  assert.match(status, /power it off and run `crm node clearstate lb3`/);
+});

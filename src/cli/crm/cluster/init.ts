@@ -50,7 +50,7 @@ const UNSUPPORTED_OPTIONS: Readonly<Record<string, readonly [flags: string, alte
   multicast: ["-U, --multicast", "Quorate always uses unicast"],
   multiHeartbeats: ["-M, --multi-heartbeats", "specify one interface per link: -i eth0 -i eth1"],
   ipv6: ["-I, --ipv6", "specify the address instead: -i fd00::1"],
-  sbdDevice: ["-s, --sbd-device <device...>", "configure sbd separately and add a stonith:fence_sbd resource"],
+  sbdDevice: ["-s, --sbd-device <device...>", "set up SBD after the nodes have joined; the error lists the steps"],
   enableSbd: ["-S, --enable-sbd", "specify the watchdog instead: -w /dev/watchdog"],
   qdeviceTls: ["--qdevice-tls <mode>", "witness traffic is always encrypted"],
   qdeviceHeuristics: [
@@ -134,9 +134,25 @@ async function init(call: Invocation): Promise<number> {
 }
 
 function refuseUnsupportedOptions(options: Readonly<Record<string, unknown>>): void {
+  if (options.sbdDevice !== undefined)
+    throw notSupported("-s/--sbd-device", describeSbdSetup(String(options.sbdDevice)));
   for (const [name, [flags, alternative]] of Object.entries(UNSUPPORTED_OPTIONS)) {
     if (options[name] !== undefined) throw notSupported(flags.replace(/ <.*/, "").replace(", ", "/"), alternative);
   }
+}
+
+/** The steps of docs/how-to/watchdog.md, for the given disk. */
+function describeSbdSetup(device: string): string {
+  return [
+    "run the command without it, let the other nodes join, and then set up SBD:",
+    "1. on every node, install sbd and the agent fence_sbd, and do not set `watchdog` in quorate.yaml",
+    `2. on one node, overwrite the start of the disk: sbd -d ${device} -1 10 -4 20 create`,
+    `3. on every node, set SBD_DEVICE=${device} in /etc/default/sbd`,
+    "4. on one node at a time: crm cluster restart",
+    `5. crm configure primitive fence-sbd stonith:fence_sbd params devices=${device}`,
+    "6. crm configure property stonith-timeout=60s",
+    "7. crm fence test NODE",
+  ].join("\n");
 }
 
 /** The settings of a cluster that consists of this machine. */
