@@ -38,6 +38,7 @@ import type { Logger } from "./log.js";
 import { clock, type EffectHost, Loop } from "./loop.js";
 import { readAddressRepair } from "./store/address-repair-file.js";
 import { StoreProxy } from "./store/store-proxy.js";
+import { readBootId } from "./system/boot-id.js";
 import { SbdFinder, watchMachine } from "./system/machine-watch.js";
 import { ensurePrivateDirectory } from "./system/private-directory.js";
 import { rebootMachine, resetMachine } from "./system/reboot.js";
@@ -247,6 +248,7 @@ export class Daemon {
     return {
       ...{ cluster, self, version, membership, incarnation, tokenMs },
       clusterKey: this.settings.clusterKey.toString("hex"),
+      bootId: readBootId(),
       ...(watchdog ? { watchdog: watchdog.settings } : {}),
       ...(addressRepair ? { addressRepair } : {}),
       ...(config.reboot ? { canReboot: true } : {}),

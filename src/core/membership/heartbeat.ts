@@ -65,6 +65,8 @@ export interface PeerInfo {
   readonly gateProblem?: string;
   /** The problem that the sender has with etcd. */
   readonly etcdProblem?: string;
+  /** See `NodeSettings`. */
+  readonly bootId?: number;
 }
 
 /** Heartbeat acknowledgements, which renew the membership leases of peers (lease/acks.ts). */

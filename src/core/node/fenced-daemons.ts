@@ -7,6 +7,7 @@ import {
   isNewFenceNotification,
   markSelfFenced,
   namesAsFenced,
+  observeBoot,
   observeFencedDaemon,
   resetIfWatchdogArmed,
 } from "./fencer/fence-reaction.js";
@@ -21,6 +22,7 @@ export function handleFencingEvidence(context: StepContext, from: NodeName, hear
     observeFencedDaemon(context, from, heartbeat);
     return true;
   }
+  observeBoot(context, from, heartbeat);
   if (!reportsOwnFencing(context, from, heartbeat)) return false;
   markSelfFenced(context);
   // This last heartbeat lets the others journal that the node has survived.

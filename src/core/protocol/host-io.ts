@@ -342,6 +342,8 @@ export interface NodeSettings {
   readonly watchdog?: WatchdogSettings;
   /** The host implements the `reboot` effect. */
   readonly canReboot?: true;
+  /** A 32-bit number that changes with every boot of the machine. */
+  readonly bootId?: number;
 }
 
 /** `reset` resets the machine now, without syncing its disks. If that fails, the device does so after its timeout. */

@@ -139,6 +139,7 @@ export class Lifecycle<State> {
       membership: this.world.localMembership(name),
       incarnation: disk.nextIncarnation(machine.wall),
       tokenMs: this.world.options.tokenMs,
+      bootId: machine.bootCount,
       ...(this.world.options.canReboot === false ? {} : { canReboot: true }),
       ...(watchdog ? { watchdog: { timeoutMs: watchdog.timeoutMs, emptyAtStart: machine.isKnownEmpty } } : {}),
     };

@@ -118,6 +118,7 @@ export class Machine<State> {
   powerCycle = 0;
   powered = false;
   poweredSince: Millis = 0;
+  bootCount = 0;
   /** Addresses that were added to those in quorate.yaml. */
   readonly extraAddresses: string[] = [];
   /** The numbers of the links whose interface is down. */
@@ -145,6 +146,7 @@ export class Machine<State> {
   switchOn(): void {
     this.powered = true;
     this.poweredSince = this.queue.now;
+    this.bootCount++;
     this.isKnownEmpty = true;
     this.watchdog?.disarm();
     this.powerCycle++;

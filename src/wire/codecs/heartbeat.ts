@@ -60,6 +60,7 @@ export const heartbeat = record<Heartbeat>({
       hasWrongKeyFile: optional(flag),
       gateProblem: optional(text),
       etcdProblem: optional(text),
+      bootId: optional(count),
     }),
   ),
 });

@@ -23,12 +23,15 @@ import { WATCHDOG } from "../../fencing/watchdog.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import type { Member } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
+import { publicText } from "../../model/public-text.js";
 import { cause, traceCause } from "../../model/trace.js";
 import { newestRevision } from "../context/queries.js";
 import { hasNoRunningOperations, stopAllResources } from "../executor/operations.js";
 import { journalFencing } from "../journal/dc-events.js";
+import { recordLocalEvent } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
 import type { NodeState, StepContext } from "./context.js";
+import type { PeerBoot } from "./state.js";
 import { isWatchdogArmed } from "./watchdog.js";
 import { setFencerState, setSharedState } from "./writer.js";
 
@@ -77,6 +80,31 @@ export function observeFencedDaemon(context: StepContext, node: NodeName, heartb
   context.trace("error", "fencing.target-alive", { node }, text);
   // The node may have answered for an address that has moved here.
   context.emit({ kind: "network-healed" });
+}
+
+/**
+ * Reports a fenced node that returns with a new daemon but without a reboot. The report waits until the node has rejoined,
+ * because a heartbeat may have been in transit during the fencing. The fencing record stays as it is: a device that
+ * cuts off the storage is not meant to reboot the machine.
+ */
+export function observeBoot(context: StepContext, node: NodeName, { incarnation, peerInfo }: Heartbeat): void {
+  const { status, fencer } = context.state;
+  const id = peerInfo?.bootId;
+  if (id === undefined) return;
+  const boot = fencer.peerBoots[node];
+  const setBoot = (next: PeerBoot) => setFencerState(context, { peerBoots: { ...fencer.peerBoots, [node]: next } });
+  if (boot?.id === id && !boot.wasFenced && fencedIncarnation(status, node) === boot.incarnation) {
+    const survivor = fencer.fencedButAlive[node];
+    if (survivor?.incarnation !== boot.incarnation || !survivor.isReported) setBoot({ ...boot, wasFenced: true });
+  }
+  const nodeStatus = status.nodes[node];
+  if (nodeStatus?.state !== "member" || nodeStatus.incarnation !== incarnation) return;
+  if (boot?.id === id && boot.incarnation === incarnation) return;
+  setBoot({ id, incarnation, wasFenced: false });
+  if (boot?.id !== id || !boot.wasFenced) return;
+  const message = publicText`${node} was counted as fenced, but has rejoined without a reboot: unless it was cut off from its storage, its resources may have run twice`;
+  context.trace("error", "fencing.not-rebooted", { node }, message);
+  if (context.state.dc) recordLocalEvent(context, { kind: "fault", peer: node, message, publicMessage: message });
 }
 
 /** Corrects the fencing records of the daemons that have survived. Called after every step of a DC whose view is ready. */

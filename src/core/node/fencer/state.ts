@@ -23,6 +23,8 @@ export interface FencerSlice {
   readonly fencedButAlive: Readonly<
     Record<NodeName, { readonly incarnation: number; readonly since: number; readonly isReported: boolean }>
   >;
+  /** The boot and the daemon with which each peer was last a member (fence-reaction.ts). */
+  readonly peerBoots: Readonly<Record<NodeName, PeerBoot>>;
   /** Peer daemons that are known to have exited. */
   readonly peerExits: PeerExits;
 }
@@ -40,6 +42,7 @@ export function initialFencerState({ self, incarnation }: NodeSettings): FencerS
     watchdog: NO_WATCHDOG,
     machine: { facts: {}, sentAt: Number.NEGATIVE_INFINITY, withdrawBy: Number.POSITIVE_INFINITY },
     fencedButAlive: {},
+    peerBoots: {},
     peerExits: {},
   };
 }
@@ -64,6 +67,13 @@ export interface MachineReport {
   readonly sentAt: number;
   /** Finite while other nodes may rely on an sbd that has ended. */
   readonly withdrawBy: number;
+}
+
+export interface PeerBoot {
+  readonly id: number;
+  readonly incarnation: number;
+  /** That daemon was counted as fenced, and another one has since sent a heartbeat from the same boot. */
+  readonly wasFenced: boolean;
 }
 
 interface PendingDeviceQuery {

@@ -25,6 +25,7 @@ export function localPeerInfo({ state, now }: StepContext): PeerInfo {
     featureLevel: supportedLevel(state.settings.features),
     requiredLevel: featureLevel ?? BASE_FEATURE_LEVEL,
     tokenMs: state.fileTokenMs,
+    ...(state.settings.bootId !== undefined && { bootId: state.settings.bootId }),
     ...(timing && { timing }),
     ...(state.peers.hasWrongKeyFile && { hasWrongKeyFile: true }),
   };
