@@ -68,6 +68,8 @@ export function prepareReleases(): void {
     return { version, files: join(output, version), repository };
   };
   const first = release(runtimes);
+  // The first build has filled npm's cache, so the others need not ask the registry about every package again.
+  process.env.npm_config_prefer_offline = "true";
   run(source, "git", "tag", "first");
   run(source, "npm", "version", "patch", "--no-git-tag-version");
   const releases: Releases = { source, runtimes, first, second: release([runtimes[0]]) };
