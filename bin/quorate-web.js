@@ -1,2 +1,3 @@
 #!/usr/bin/env node
+require("./young-generation.js").limitYoungGeneration();
 require("./command.js").runCommand("quorate-web");
