@@ -16,11 +16,15 @@ export interface BenchResult {
   readonly series: readonly Series[];
   /** Failed checks, one line each. */
   readonly problems: readonly string[];
+  /** Markdown that is shown instead of the summaries of the series. */
+  readonly report?: string;
 }
 
 export interface Bench {
   readonly description: string;
   readonly settings: Settings;
+  /** Whether `--publish` can write the report to the section of benchmarks/README.md with the benchmark's name. */
+  readonly publishable?: boolean;
   run(lab: Lab, values: Readonly<Record<string, readonly number[]>>, log: Log): Promise<BenchResult>;
 }
 

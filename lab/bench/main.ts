@@ -20,6 +20,7 @@ import { handover } from "./handover.js";
 import { heartbeat } from "./heartbeat.js";
 import { leaks } from "./leaks.js";
 import { type BenchOptions, parseOptions } from "./options.js";
+import { describeMachine, publishSection } from "./publishing.js";
 import { resources } from "./resources.js";
 import { restart } from "./restart.js";
 import { routed } from "./routed.js";
@@ -59,20 +60,25 @@ async function launch(options: BenchOptions): Promise<number> {
 
 async function measure(options: BenchOptions, directory: string): Promise<number> {
   onShutdownRequest(() => process.exit(EXIT_TERMINATED));
+  const origin = describeMachine();
   const lab = await Lab.open({ directory });
   try {
     const result = await options.bench.run(lab, options.values, (line) => console.log(`  ${line}`));
     const problems = [...result.problems, ...lab.errors.map((error) => error.message)];
     reportResults(options, { ...result, problems });
+    if (options.publish) {
+      const verdicts = problems.map((problem) => `**Failed:** ${problem}.`);
+      publishSection("benchmarks/README.md", options.name, [origin, result.report, ...verdicts].join("\n\n"));
+    }
     return problems.length === 0 ? 0 : 1;
   } finally {
     await lab.close();
   }
 }
 
-function reportResults({ name, values, json }: BenchOptions, { series, problems }: BenchResult): void {
+function reportResults({ name, values, json }: BenchOptions, { series, problems, report }: BenchResult): void {
   const settings = Object.entries(values).map(([option, numbers]) => `${option} ${numbers.join(",")}`);
-  console.log([`${name}: ${settings.join(", ")}`, ...formatTable(series)].join("\n"));
+  console.log([`${name}: ${settings.join(", ")}`, ...(report ? [report] : formatTable(series))].join("\n"));
   for (const problem of problems) console.error(`FAILED: ${problem}`);
   if (json === undefined) return;
   const machine = { node: process.version, processors: availableParallelism() };

@@ -10,6 +10,7 @@ export interface BenchOptions {
   readonly values: Readonly<Record<string, readonly number[]>>;
   readonly json: string | undefined;
   readonly keepLogs: boolean;
+  readonly publish: boolean;
 }
 
 /** Help text for the two benchmarks that scripts/bench.sh runs as separate programs. */
@@ -23,8 +24,8 @@ export function parseOptions(args: readonly string[], benches: Readonly<Record<s
   const program = createCommand("npm run bench --", "Run a benchmark in a lab.").addHelpText("after", OTHER_BENCHES);
   let parsed: BenchOptions | undefined;
   for (const [name, bench] of Object.entries(benches)) {
-    addBench(program, name, bench).action(({ json, keepLogs, ...values }) => {
-      parsed = { name, bench, values, json, keepLogs };
+    addBench(program, name, bench).action(({ json, keepLogs, publish = false, ...values }) => {
+      parsed = { name, bench, values, json, keepLogs, publish };
     });
   }
   program.parse(args, { from: "user" });
@@ -40,6 +41,7 @@ function addBench(program: Command, name: string, bench: Bench): Command {
         .default(setting.defaults, setting.defaults.join(",")),
     );
   }
+  if (bench.publishable) command.option("--publish", "write the results to benchmarks/README.md");
   return command
     .option("--json <file>", "write the results as JSON")
     .option("--keep-logs", "keep the logs after a successful run", false);

@@ -39,6 +39,10 @@ export function formatTable(series: readonly Series[]): readonly string[] {
   );
 }
 
+export function formatMarkdownTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
+  return [header, header.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+}
+
 /** Aligns text left and numbers right. */
 function pad(cell: string, column: number, widths: readonly number[]): string {
   const width = widths[column] ?? 0;

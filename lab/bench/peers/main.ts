@@ -6,15 +6,15 @@
  * Exit code: 0, even if a goal was missed; 1 if a run failed or no lab can be created; 64 for a usage error.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { availableParallelism, loadavg, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { parseOrExit } from "../../common/command-line.js";
 import { monotonicMs } from "../../common/monotonic.js";
-import { PROJECT } from "../../common/project.js";
 import { labToolsMissing } from "../../common/tools.js";
 import { runIsolated, whyLabUnavailable } from "../../namespaces/isolation.js";
+import { describeMachine, publishSection } from "../publishing.js";
 import type { BatchSettings } from "./batch.js";
 import {
   type Contender,
@@ -31,14 +31,7 @@ import {
 } from "./contenders.js";
 import { parseOptions } from "./options.js";
 import { type Outcome, PAIR_FAULTS, type PairFault, type ScenarioName } from "./outcome.js";
-import {
-  formatComparison,
-  formatOverview,
-  formatPairComparison,
-  formatTokenSearch,
-  isStable,
-  replaceSection,
-} from "./report.js";
+import { formatComparison, formatOverview, formatPairComparison, formatTokenSearch, isStable } from "./report.js";
 
 const BATCH_PROGRAM = fileURLToPath(new URL("./batch.js", import.meta.url));
 /** No run starts after this time, so that the benchmark ends within 12 minutes. */
@@ -123,11 +116,6 @@ function formatOutcome({ metrics, error }: Outcome): string {
   return error ?? values.join(", ");
 }
 
-function publish(file: string, section: string, text: string): void {
-  const path = join(PROJECT, file);
-  if (options.publish) writeFileSync(path, replaceSection(readFileSync(path, "utf8"), section, text));
-}
-
 /** Returns the tables, and the section of benchmarks/README.md that shows them. */
 async function measure(): Promise<{ section: string; tables: string }> {
   if (options.tokens) {
@@ -149,13 +137,11 @@ async function main(): Promise<number> {
     console.error(`cannot create a lab: ${reason}`);
     return 1;
   }
-  const origin =
-    `Measured on ${new Date().toISOString().slice(0, 10)} with ${availableParallelism()} cores and Node.js ` +
-    `${process.version}. The load average before the run was ${loadavg()[0]?.toFixed(1)}.`;
+  const origin = describeMachine();
   const { section, tables } = await measure();
   console.log(`\n${origin}\n\n${tables}\n\nFinished after ${Math.round((monotonicMs() - beganMs) / 1000)} s.`);
-  publish("benchmarks/README.md", section, `${origin}\n\n${tables}`);
-  if (section === "comparison") publish("README.md", "overview", formatOverview(outcomes));
+  if (options.publish) publishSection("benchmarks/README.md", section, `${origin}\n\n${tables}`);
+  if (options.publish && section === "comparison") publishSection("README.md", "overview", formatOverview(outcomes));
   return outcomes.some(({ error }) => error !== undefined) ? 1 : 0;
 }
 

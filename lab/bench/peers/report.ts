@@ -1,5 +1,5 @@
 /** Formats the outcomes as Markdown tables, and checks them against the project's goals. Pure. */
-import { type Summary, summarize } from "../series.js";
+import { formatMarkdownTable, type Summary, summarize } from "../series.js";
 import {
   type Contender,
   KEEPALIVED,
@@ -70,7 +70,10 @@ const GOALS: readonly (readonly [string, Figure, Figure | undefined, number])[] 
 
 export function formatComparison(outcomes: Outcomes): string {
   return [
-    formatTable(["Goal", "Measured", "At most", "Result"], [...checkGoals(outcomes), ...checkConflicts(outcomes)]),
+    formatMarkdownTable(
+      ["Goal", "Measured", "At most", "Result"],
+      [...checkGoals(outcomes), ...checkConflicts(outcomes)],
+    ),
     formatScenario(outcomes, "power-cut", "Power cut of the holder", FAULT_COLUMNS),
     formatScenario(outcomes, "proxy-crash", "HAProxy killed on the holder", FAULT_COLUMNS),
     formatScenario(outcomes, "planned-move", "Planned move", {
@@ -91,7 +94,7 @@ export function formatOverview(outcomes: Outcomes): string {
   const outages = (scenario: ScenarioName) =>
     [QUORATE, PACEMAKER, KEEPALIVED].map((each) => cell(outage(each, scenario), "ms"));
   const tuned = (each: Contender) => cell(outage(each, "power-cut"), "ms");
-  return formatTable(
+  return formatMarkdownTable(
     ["", "Quorate", "Pacemaker and corosync", "keepalived"],
     [
       ["Outage after a power cut", ...outages("power-cut")],
@@ -121,7 +124,7 @@ export function formatPairComparison(outcomes: Outcomes): string {
     return [PAIR_FAULTS[fault], ...[ours, theirs, ...failed].map(formatRange), result];
   });
   const header = ["Quorate's outage, ms", "keepalived's, ms", "Quorate's failed requests", "keepalived's"];
-  return [formatTable(["Fault", ...header, "Never longer"], rows), ...formatErrors(outcomes)].join("\n\n");
+  return [formatMarkdownTable(["Fault", ...header, "Never longer"], rows), ...formatErrors(outcomes)].join("\n\n");
 }
 
 export function formatTokenSearch(outcomes: Outcomes, soakSeconds: number): string {
@@ -141,13 +144,6 @@ export function formatTokenSearch(outcomes: Outcomes, soakSeconds: number): stri
 /** True for a soak in which no request failed, and neither the address nor the membership changed. */
 export function isStable({ error, metrics }: Outcome): boolean {
   return error === undefined && !(metrics.failedRequests || metrics.moves || metrics.viewChanges || metrics.conflictMs);
-}
-
-/** Replaces the text between `<!-- NAME -->` and `<!-- /NAME -->`. Throws if the document lacks these markers. */
-export function replaceSection(document: string, name: string, text: string): string {
-  const section = new RegExp(`<!-- ${name} -->.*<!-- /${name} -->`, "s");
-  if (!section.test(document)) throw new Error(`the document has no section <!-- ${name} -->`);
-  return document.replace(section, () => `<!-- ${name} -->\n\n${text}\n\n<!-- /${name} -->`);
 }
 
 function checkGoals(outcomes: Outcomes): readonly string[][] {
@@ -194,7 +190,7 @@ function formatScenario(outcomes: Outcomes, scenario: ScenarioName, title: strin
     ),
     String(runs.filter(({ contender }) => contender === name).length),
   ]);
-  return formatTable([title, ...Object.values(columns), "Runs"], rows);
+  return formatMarkdownTable([title, ...Object.values(columns), "Runs"], rows);
 }
 
 function formatErrors(outcomes: Outcomes): readonly string[] {
@@ -211,8 +207,4 @@ function formatRange(summary: Summary | undefined): string {
 
 function round(value: number): number {
   return Number(value.toFixed(value < 10 ? 1 : 0));
-}
-
-function formatTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
-  return [header, header.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 }

@@ -36,3 +36,9 @@ test("a log may grow, but not ever faster", () => {
     true,
   );
 });
+
+test("a store with a limit may fill, but never exceed it", () => {
+  const judge = (values: number[]) => judgeGrowth(new Map([["files", { unit: "count", values, limit: 100 }]])).problems;
+  assert.deepEqual(judge([10, 40, 70, 100]), []);
+  assert.deepEqual(judge([101, 90, 90, 90]), ["files reached 101, but its limit is 100 (count)"]);
+});

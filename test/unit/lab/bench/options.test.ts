@@ -13,7 +13,7 @@ const bench = defineBench("a sample", SETTINGS, async () => ({ series: [], probl
 const parse = (...args: string[]) => parseOptions(["sample", ...args], { sample: bench });
 
 test("settings are lists of numbers with defaults", () => {
-  const common = { name: "sample", bench };
+  const common = { name: "sample", bench, publish: false };
   assert.deepEqual(parse(), {
     ...common,
     values: { tokens: [250, 500], nodes: [3] },
@@ -33,5 +33,6 @@ test("an invalid value is rejected with the option's name and range", () => {
   assert.throws(() => parse("--tokens", "100,soon"), CommanderError);
   assert.throws(() => parse("--tokens", "100,"), CommanderError);
   assert.throws(() => parse("--nodez", "3"), CommanderError);
+  assert.throws(() => parse("--publish"), CommanderError);
   assert.throws(() => parse("more"), CommanderError);
 });

@@ -8,12 +8,8 @@ import {
   QUORATE_PAIR,
 } from "../../../../../lab/bench/peers/contenders.js";
 import type { Metrics, Outcome } from "../../../../../lab/bench/peers/outcome.js";
-import {
-  formatComparison,
-  formatPairComparison,
-  isStable,
-  replaceSection,
-} from "../../../../../lab/bench/peers/report.js";
+import { formatComparison, formatPairComparison, isStable } from "../../../../../lab/bench/peers/report.js";
+import { replaceSection } from "../../../../../lab/bench/publishing.js";
 
 function powerCuts({ name }: Contender, ...runs: readonly Metrics[]): Outcome[] {
   return runs.map((metrics) => ({ contender: name, scenario: "power-cut", metrics }));
