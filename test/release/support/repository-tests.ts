@@ -89,7 +89,8 @@ function defineTests(): void {
     assert.ok(others.length <= MAX_FURTHER_PACKAGES, others.join(" "));
     // The lab masks this unit, but a user's machine does not.
     await onAllNodes("systemctl unmask haproxy");
-    await node.sh(`${APT} install haproxy ${others.join(" ")}`);
+    // Disabling HAProxy renames its links in /etc/rc*.d, which must not count as Quorate's files.
+    await node.sh(`${APT} install haproxy ${others.join(" ")}; systemctl disable --now haproxy`);
     addedFiles = await watchFiles(node.machine);
     await onAllNodes(`${APT} install quorate haproxy`);
     assert.deepEqual(
