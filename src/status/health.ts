@@ -6,6 +6,7 @@
  * service is down or would not be recovered.
  */
 
+import { isAddressConflict } from "../core/cib/address-agents.js";
 import type { LocationConstraint } from "../core/cib/configuration.js";
 import { expiryTime } from "../core/cib/constraint-expiry.js";
 import { isDegraded } from "../core/cib/operation-result.js";
@@ -21,7 +22,7 @@ import { DEFAULT_DISPLAY } from "./display-options.js";
 import { etcdProblems } from "./etcd.js";
 import { assessClusterFencing } from "./fencing-readiness.js";
 import { fileProblems } from "./files.js";
-import { failedActions, failureBans } from "./history.js";
+import { type FailureBan, failedActions, failureBans } from "./history.js";
 import { failedLinks, mayRunElsewhere, witnessWarning } from "./membership.js";
 import type { StatusModel } from "./model.js";
 import { passiveResources } from "./passive-resources.js";
@@ -196,9 +197,22 @@ function downBackends(model: StatusModel): HealthProblem[] {
   );
 }
 
+function describeBan({ resource, node, isConflict }: FailureBan): HealthProblem {
+  return isConflict
+    ? advise(
+        resourceProblem(`address conflict: ${resource} on ${node}`, resource),
+        "remove the address from the other host that answers for it; the cluster tries again by itself",
+      )
+    : advise(
+        resourceProblem(`banned resource: ${resource} on ${node}`, resource),
+        `it has failed there; after the repair, run \`crm resource cleanup ${primitiveId(resource)} ${node}\``,
+      );
+}
+
 /** Reports past failures and settings that restrict recovery. */
 function recoveryWarnings(model: StatusModel): HealthProblem[] {
-  const actions = failedActions(model, DEFAULT_DISPLAY);
+  // An address conflict is a problem only while it lasts, and its ban reports that.
+  const actions = failedActions(model, DEFAULT_DISPLAY).filter(({ record }) => !isAddressConflict(record));
   const degraded = actions.filter(({ record }) => isDegraded(record));
   const failureCount = actions.length - degraded.length;
   const cliConstraints = activeCliConstraints(model).filter(isPermanent);
@@ -225,12 +239,7 @@ function recoveryWarnings(model: StatusModel): HealthProblem[] {
           ),
         ]
       : []),
-    ...failureBans(model).map(({ resource, node }) =>
-      advise(
-        resourceProblem(`banned resource: ${resource} on ${node}`, resource),
-        `it has failed there; after the repair, run \`crm resource cleanup ${primitiveId(resource)} ${node}\``,
-      ),
-    ),
+    ...failureBans(model).map(describeBan),
     ...cliConstraints.map(({ resource, node, score }) =>
       advise(
         resourceProblem(`${score < 0 ? "ban constraint" : "pinned resource"}: ${resource} on ${node}`, resource),

@@ -131,6 +131,8 @@ export interface FailureBan {
   readonly until: number;
   /** When the DC will lift the ban for a retry, in milliseconds since the epoch; 0 if it has no such plan. */
   readonly retryAt: number;
+  /** Whether another host answered for the resource's address. Such a ban needs no cleanup. */
+  readonly isConflict: boolean;
 }
 
 /** The bans that fail counts and hard errors cause: at most one per resource and node, sorted by node. */
@@ -138,17 +140,18 @@ export function failureBans({ state, view }: BaseStatusModel): FailureBan[] {
   const { nodes, instances } = view.observation;
   const banned = instances.filter(({ bans }) => bans.length > 0);
   return nodes.flatMap(({ index, name }) =>
-    banned.flatMap(({ historyId, bans, failCounts, node = index }) => {
+    banned.flatMap(({ historyId, bans, failCounts, node = index }): FailureBan[] => {
       const nodeBans = bans.filter((ban) => node === index && ban.node === index && ban.kind !== "on-fail-stop");
       const ban = nodeBans.find(({ kind }) => kind === "threshold") ?? nodeBans[0];
       const until = failCounts.find((count) => count.node === index)?.expiresAt ?? 0;
       const retryAt = 1000 * Number(view.settings.nodes[index]?.attributes[RETRY_AT_PREFIX + historyId]) || 0;
       if (!ban) return [];
       const failure = state?.status.nodes[name]?.operations[lastFailureKey(historyId)];
+      const place = { resource: historyId, node: name, until };
       if (!failure || !isAddressConflict(failure))
-        return [{ resource: historyId, node: name, why: describeBan(ban), until, retryAt }];
+        return [{ ...place, why: describeBan(ban), retryAt, isConflict: false }];
       const why = "another host answers for its address";
-      return [{ resource: historyId, node: name, why, until, retryAt: Math.min(retryAt || until, until) }];
+      return [{ ...place, why, retryAt: Math.min(retryAt || until, until), isConflict: true }];
     }),
   );
 }

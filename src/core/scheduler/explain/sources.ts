@@ -304,7 +304,8 @@ function describeFailCount(
   const operations = nodeReports(context.model.input)
     .get(node)
     ?.histories.find((each) => each.resource === historyId)?.operations;
-  const text = operations?.some(isAddressConflict)
+  const isConflict = operations?.some(isAddressConflict);
+  const text = isConflict
     ? publicText`${name} could not start on ${node}, because another machine answered for its address`
     : source.count >= INFINITY
       ? publicText`${name} failed on ${node} and is ${retriesEnabled ? "banned" : "not retried"} there (fail count INFINITY)`
@@ -317,7 +318,7 @@ function describeFailCount(
   return {
     code: causeCode("fail-count", node, source.count >= INFINITY ? "INFINITY" : `${source.count}/${source.threshold}`),
     text: publicText`${text}${retry || expiry}`,
-    command: `crm resource cleanup ${resource.id} ${node}`,
+    command: isConflict ? undefined : `crm resource cleanup ${resource.id} ${node}`,
   };
 }
 

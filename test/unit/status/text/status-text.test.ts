@@ -16,6 +16,7 @@ import {
   withoutSections,
   withSections,
 } from "../../../../src/status/display-options.js";
+import { findProblems } from "../../../../src/status/health.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
 import { colouredText, plainText } from "../../../../src/status/text/lines.js";
 import { ringStatusLines } from "../../../../src/status/text/link-lines.js";
@@ -404,10 +405,14 @@ test("a ban from an address conflict shows what it waits for, and its expiry as 
   };
   const operations = { vip_last_failure_0: refused };
   const state = clusterState({ nodes: { lb2: { ...member([]), operations, attributes } } });
+  const text = statusText(buildStatusModel(state, FAILED_AT), DEFAULT_DISPLAY).map(plainText).join("\n");
   assert.match(
-    statusText(buildStatusModel(state, FAILED_AT), DEFAULT_DISPLAY).map(plainText).join("\n"),
+    text,
     /vip is banned on lb2 until the next retry at Sat Nov 21 09:20:45 2026 \(another host answers for its address\)/,
   );
+  const problems = JSON.stringify(findProblems(buildStatusModel(state, FAILED_AT)));
+  assert.match(problems, /address conflict: vip on lb2.*the cluster tries again by itself/);
+  assert.doesNotMatch(problems, /banned resource|failed resource action/);
 });
 
 test("a hard error bans the resource from the node", () => {
