@@ -1,12 +1,13 @@
 /** Checks that the cluster can provide what each resource `requires`: a lease or fencing. */
 
-import { implementsLease, LEASE_AGENTS } from "../address-agents.js";
+import { implementsLease, isRoutedAddress, LEASE_AGENTS } from "../address-agents.js";
 import {
   type Configuration,
   childResources,
   formatAgent,
   type Options,
   type Primitive,
+  primitivesOf,
   type Resource,
 } from "../configuration.js";
 import { effectiveValues, inPrecedenceOrder } from "../options/attribute-sets.js";
@@ -36,6 +37,7 @@ export function checkRequirements(issues: Issues, configuration: Configuration):
   const all = resources.flatMap((resource) => requirements(configuration, ["resources"], resource, defaults));
   for (const requirement of all) checkLease(issues, requirement);
   warnOfMissingFencing(issues, configuration, all);
+  for (const resource of resources) warnOfClonedAddress(issues, resource);
 }
 
 function checkLease(issues: Issues, { primitive, candidates }: Requirement): void {
@@ -46,6 +48,19 @@ function checkLease(issues: Issues, { primitive, candidates }: Requirement): voi
     `requires=lease cannot apply to ${primitive.id}, because a lease does not stop ${formatAgent(primitive.agent)}; ` +
       `set it only on ${LEASE_AGENTS.join(" and ")} resources`,
   );
+}
+
+/** The instances of a clone are meant to run at once, so no lease keeps them apart. A rule can give each its own address. */
+function warnOfClonedAddress(issues: Issues, resource: Resource): void {
+  if (resource.kind !== "clone") return;
+  for (const { id, agent, params } of primitivesOf(resource)) {
+    if (!implementsLease(agent) || isRoutedAddress(agent) || params.some(({ rule }) => rule)) continue;
+    issues.warning(
+      ["resources", resource.id],
+      `every instance of ${resource.id} would hold the address of ${id}, but only one node may answer for it; ` +
+        `take ${id} out of the clone`,
+    );
+  }
 }
 
 function warnOfMissingFencing(issues: Issues, configuration: Configuration, all: readonly Requirement[]): void {

@@ -138,6 +138,14 @@ describe("requires=lease", () => {
     assert.deepEqual(validate({ resources: [{ ...db, template: "t" }], templates }), refusal("templates.t.meta"));
   });
 
+  it("does not keep the instances of a cloned address apart, which gets a warning", () => {
+    const warnings = validate({ resources: [clone("c", { ...vip, meta: optionsOf(meta) })] }, "warning");
+    assert.deepEqual(warnings, [
+      "resources.c: every instance of c would hold the address of vip, but only one node may answer for it; " +
+        "take vip out of the clone",
+    ]);
+  });
+
   it("is accepted on a group whose other members override it", () => {
     const proxy = primitive("proxy", { meta: optionsOf({ requires: "quorum" }) });
     assert.deepEqual(validate({ resources: [{ ...group("g", vip, proxy), meta: optionsOf(meta) }] }), []);
