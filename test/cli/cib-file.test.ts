@@ -224,6 +224,11 @@ test("without a daemon, import, verify and plan take the nodes from the text", a
   assert.equal((await run("crm -F configure import - --apply", NO_DAEMON, text)).exitCode, 102);
 });
 
+test("without a daemon, plan starts a leased address although there is no fence device", async () => {
+  const text = "primitive vip ocf:quorate:vip params ip=198.18.0.100 meta requires=lease\n";
+  assert.match(await output("crm -F configure plan -", NO_DAEMON, text), /Start +vip/);
+});
+
 test("plan shows what Quorate would do with a Pacemaker cluster", async () => {
   const move = /^Planned actions:\n.*Move +d +\( a -> b \)/;
   assert.match(await output("crm -F configure plan cib.xml", NO_DAEMON), move);

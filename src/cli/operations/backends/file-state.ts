@@ -53,5 +53,6 @@ export function documentState(document: CibDocument): ClusterState {
 export function idleState(names: readonly NodeName[]): ClusterState {
   const nodes = names.map((name, index) => ({ name, id: String(index + 1) }));
   const status = { ...idleStatus(names), imported: { ...EMPTY_DOCUMENT.status.imported, nodes } };
-  return documentState({ ...EMPTY_DOCUMENT, status, quorate: true });
+  // Unlike a cluster that was imported from a CIB, this one has leases.
+  return { ...documentState({ ...EMPTY_DOCUMENT, status, quorate: true }), status: idleStatus(names) };
 }
