@@ -97,4 +97,4 @@ export class VmCluster extends RunningCluster<VmNode> {
   }
 }
 
-const START_DAEMON = "setsid quorated </dev/null >>/var/log/quorated.log 2>&1 &";
+const START_DAEMON = "setsid lab-daemon </dev/null >/dev/null 2>&1 &";
