@@ -58,10 +58,12 @@ await inVmLab(import.meta.url, () => {
     assert.equal(await sbdPid(), pid);
     await waitForSbd(true);
     await node.sh("systemctl stop quorated");
-    assert.equal(
-      await node.sh("systemctl is-active sbd || cat /sys/class/watchdog/watchdog0/state"),
-      "inactive\ninactive\n",
-    );
+    assert.equal(await node.sh("cat /sys/class/watchdog/watchdog0/state"), "inactive\n");
+    const state = await waitUntil(cluster, "systemd has noticed the end of sbd", async () => {
+      const { stdout } = await node.run("systemctl is-active sbd");
+      return stdout !== "deactivating\n" && stdout;
+    });
+    assert.equal(state, "inactive\n", await node.sh("journalctl --unit sbd --lines 20"));
     await node.sh("systemctl start quorated");
     await waitForSbd(true);
   });
