@@ -85,7 +85,8 @@ export function observeFencedDaemon(context: StepContext, node: NodeName, heartb
 /**
  * Reports a fenced node that returns with a new daemon but without a reboot. The report waits until the node has rejoined,
  * because a heartbeat may have been in transit during the fencing. The fencing record stays as it is: a device that
- * cuts off the storage is not meant to reboot the machine.
+ * cuts off the storage is not meant to reboot the machine. A watchdog is exempt, because a daemon disarms it after it
+ * has stopped all resources.
  */
 export function observeBoot(context: StepContext, node: NodeName, { incarnation, peerInfo }: Heartbeat): void {
   const { status, fencer } = context.state;
@@ -101,10 +102,14 @@ export function observeBoot(context: StepContext, node: NodeName, { incarnation,
   if (nodeStatus?.state !== "member" || nodeStatus.incarnation !== incarnation) return;
   if (boot?.id === id && boot.incarnation === incarnation) return;
   setBoot({ id, incarnation, wasFenced: false });
-  if (boot?.id !== id || !boot.wasFenced) return;
+  if (boot?.id !== id || !boot.wasFenced || latestFencing(status, node)?.device === WATCHDOG) return;
   const message = publicText`${node} was counted as fenced, but has rejoined without a reboot: unless it was cut off from its storage, its resources may have run twice`;
   context.trace("error", "fencing.not-rebooted", { node }, message);
   if (context.state.dc) recordLocalEvent(context, { kind: "fault", peer: node, message, publicMessage: message });
+}
+
+function latestFencing({ fencing }: ClusterStatus, node: NodeName): FencingRecord | undefined {
+  return fencing.findLast(({ target, action }) => target === node && action !== "on");
 }
 
 /** Corrects the fencing records of the daemons that have survived. Called after every step of a DC whose view is ready. */
@@ -116,7 +121,7 @@ export function recordFalseSuccesses(context: StepContext): void {
 
 /** Changes the fencing record from succeeded to failed, to show that the device is unreliable. */
 function recordFalseSuccess(context: StepContext, node: NodeName): void {
-  const record = context.state.status.fencing.findLast(({ target, action }) => target === node && action !== "on");
+  const record = latestFencing(context.state.status, node);
   if (record?.state !== "succeeded") return;
   const source = record.device === "" ? record.origin : record.device;
   const text =
