@@ -15,7 +15,7 @@ interface Partition {
   readonly quorumNote: PublicText;
 }
 
-/** As in `1 of 3 votes; missing: lb2, lb3; run ...`. Only `quorumNote` until the DC has counted the view's votes. */
+/** As in `1 of 3 votes; missing: lb2, lb3; check ...`. Only `quorumNote` until the DC has counted the view's votes. */
 export function describeMissingVotes({ membership, view, status: { quorum }, quorumNote }: Partition): PublicText {
   if (!view || !quorum || !sameViewId(quorum.view, view.id)) return quorumNote;
   const members = memberNames(view);
@@ -28,7 +28,7 @@ export function describeMissingVotes({ membership, view, status: { quorum }, quo
   const isWaitingForAll = membership.quorum.waitForAll && quorum.votes >= quorum.requiredVotes;
   const steps = [
     ...(absent.length > 0
-      ? [publicText`run \`crm cluster start ${joinPublic(absent, " ")}\` or repair the network`]
+      ? [publicText`check the power and the network, and run \`crm cluster start\` on ${joinPublic(absent, " and ")}`]
       : []),
     ...(lacksWitness ? [publicText`\`crm corosync status qdevice\` says why ${witness} does not vote`] : []),
     ...(isWaitingForAll

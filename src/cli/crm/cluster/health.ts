@@ -109,7 +109,7 @@ function checkNodes(state: ClusterState): readonly string[] {
     mismatches.some(({ node, setting }) => node === name && setting !== "token" && setting !== "key-file"),
   );
   const offline = absent.filter((node) => !running.includes(node));
-  const remedy = `start them with \`crm cluster start ${offline.join(" ")}\`, or remove them with \`crm cluster remove ${offline.join(" ")}\``;
+  const remedy = `run \`crm cluster start\` on them, or remove them with \`crm cluster remove ${offline.join(" ")}\``;
   return [
     ...(quorate ? [] : [`no quorum: ${describeMissingVotes(state)}`]),
     ...faults.map(({ message }) => message),

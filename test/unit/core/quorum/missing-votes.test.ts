@@ -18,7 +18,7 @@ function adviceOnA(names: readonly string[], options: Partial<QuorumOptions> = {
 test("names the absent nodes and the command that starts them", () => {
   assert.equal(
     adviceOnA(["a", "b", "c"]),
-    "1 of 3 votes; missing: b, c; run `crm cluster start b c` or repair the network",
+    "1 of 3 votes; missing: b, c; check the power and the network, and run `crm cluster start` on b and c",
   );
 });
 
