@@ -56,7 +56,8 @@ await inLab(import.meta.url, () => {
       SITE_ADDRESS,
       cluster.nodes.map((node) => node.machine),
     );
-    prober = lab().startProber({ machine: client, host: SITE_ADDRESS, port: SITE_PORT });
+    // On a busy machine, the web server cannot keep up with the default rate, and then answers every request too late.
+    prober = lab().startProber({ machine: client, host: SITE_ADDRESS, port: SITE_PORT, rate: 20 });
     const names = cluster.nodes.map((node) => node.name);
     await cluster.waitFor("all are members", (model) => names.every((name) => isMember(model, name)));
     await cluster.load(siteConfiguration(lab(), names));
@@ -143,6 +144,8 @@ await inLab(import.meta.url, () => {
       "web",
     );
     const before = fenceCount(await cluster.waitUntilSettled(), dc);
+    // A process counts as started before it listens.
+    assert.ok(await prober.firstSuccess(monotonicMs(), 60_000), "the service responds");
     const outage = await measureDuring(async () => {
       await cluster.node(dc).machine.cutPower();
       await cluster.waitFor("a new DC has fenced the old one", (current) => {
