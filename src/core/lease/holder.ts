@@ -44,7 +44,7 @@ import {
 export type HolderInput =
   /** Time has passed, or the environment has changed. */
   | { readonly kind: "tick" }
-  | ({ readonly kind: "configured" } & Pick<HolderState, "leased" | "shared">)
+  | ({ readonly kind: "configured" } & Pick<HolderState, "leased" | "shared" | "beginning">)
   /** The DC has dispatched an operation that adds the address. The effects must precede that operation. */
   | { readonly kind: "adding"; readonly resource: ResourceId }
   /** Another program, or the kernel, has removed the address from its interface. */
@@ -114,10 +114,10 @@ export function stepHolder(state: HolderState, input: HolderInput, env: HolderEn
     case "tick":
       return forEach(updateGateAndClaim(state, env), state.leased, updateAddress, env);
     case "configured": {
-      const { leased, shared } = input;
+      const { leased, shared, beginning } = input;
       const unleased = Object.keys(state.addresses).filter((resource) => !leased.includes(resource));
       const permanent = leased.filter((resource) => !state.leased.includes(resource) && isPresent(resource, env));
-      const released = forEach(result({ ...state, leased, shared }), unleased, makePermanent, env);
+      const released = forEach(result({ ...state, leased, shared, beginning }), unleased, makePermanent, env);
       return forEach(released, permanent, limitPermanent, env);
     }
     case "adding":
@@ -218,6 +218,7 @@ function isPresent(resource: ResourceId, env: HolderEnvironment): boolean {
 function updateAddress(state: HolderState, resource: ResourceId, env: HolderEnvironment): HolderStep {
   const address = addressState(state, resource);
   if (!isPresent(resource, env)) return release(state, resource, env);
+  if (!address && state.beginning.includes(resource)) return limitFound(state, resource, env);
   if (!isLease(address)) return acquire(state, resource, env);
   // The lease may seem to be running because the clock has stopped, as in a paused virtual machine.
   if (env.isFenced || address.firstEpoch < env.missedEpoch) return expire(state, resource, env);
@@ -360,6 +361,15 @@ function limitPermanent(state: HolderState, resource: ResourceId, env: HolderEnv
   const gated = updateGateAndClaim(state, env);
   const renewed = renew(gated.state, resource, newLease(env.now, env), claimEnd, env);
   return result(renewed.state, ...gated.effects, ...renewed.effects);
+}
+
+/**
+ * A probe has found an address that may be permanent, and the DC completes the change once it has that result. Without
+ * quorum, the change may be complete already, and the address may have moved.
+ */
+function limitFound(state: HolderState, resource: ResourceId, env: HolderEnvironment): HolderStep {
+  const isSoleHolder = state.shared.includes(resource) || !env.mayBeActiveElsewhere(resource);
+  return env.isQuorate && isSoleHolder ? limitPermanent(state, resource, env) : expire(state, resource, env);
 }
 
 /** The resource no longer has `requires=lease`. */

@@ -9,6 +9,8 @@ export interface HolderState {
   readonly leased: readonly ResourceId[];
   /** The leased resources that several nodes may hold at once: the clones of routed addresses. */
   readonly shared: readonly ResourceId[];
+  /** The leased resources that only a pending change leases. Their addresses may still be permanent. */
+  readonly beginning: readonly ResourceId[];
   /** A leased resource without an entry has no lease on this node, and is not behind the gate. */
   readonly addresses: Readonly<Record<ResourceId, AddressState>>;
   readonly gate: GateState;
@@ -67,6 +69,7 @@ type GateState =
 export const INITIAL_HOLDER: HolderState = {
   leased: [],
   shared: [],
+  beginning: [],
   addresses: {},
   gate: { kind: "off" },
   claims: [],

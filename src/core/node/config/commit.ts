@@ -40,7 +40,7 @@ import { clearOperationBackoff } from "../controller/backoff.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { driveFencer } from "../fencer/dispatch.js";
 import { journalRevision } from "../journal/replication.js";
-import { newLeaseError } from "../leases/new-leases.js";
+import { awaitsProbes, newLeaseError } from "../leases/new-leases.js";
 import { isWitnessUpToDate } from "../quorum/witness-client.js";
 import { changeStatus, replicate } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
@@ -212,7 +212,11 @@ export function completePendingChange(context: StepContext, client?: RequestOrig
   const current = context.dc.replication.revision;
   const { pending, author, comment } = current;
   if (!pending || context.dc.config.writing) return;
-  if (findCompletionObstacle(context) || !isDurable(context)) {
+  if (
+    findCompletionObstacle(context) ||
+    !isDurable(context) ||
+    awaitsProbes(currentSchedulerInput(context), pending.configuration)
+  ) {
     const text = "the change is stored, and takes effect as soon as the cluster can complete it";
     replyToClient(context, client, { kind: "refused", code: "outcome-unknown", message: text });
     return;

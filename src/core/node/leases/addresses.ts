@@ -129,18 +129,23 @@ function mayHaveCompletedChange(previous: Revision, { parent }: Revision, hasNew
 function findLeasedResources(
   { state: { status, nodeIds, membershipConfig }, now }: StepContext,
   { configuration: current, pending, previousMembership = membershipConfig }: Revision,
-): Pick<HolderState, "leased" | "shared"> | undefined {
-  if (membershipConfig.quorum.twoNode && previousMembership.quorum.twoNode) return { leased: [], shared: [] };
+): Pick<HolderState, "leased" | "shared" | "beginning"> | undefined {
+  if (membershipConfig.quorum.twoNode && previousMembership.quorum.twoNode)
+    return { leased: [], shared: [], beginning: [] };
   const byId = new Map<ResourceId, PrimitiveSettings>();
+  const beginning = new Set<ResourceId>();
   for (const configuration of pending ? [pending.configuration, current] : [current]) {
     if (!configuration.resources.flatMap(primitivesOf).some(({ agent }) => implementsLease(agent))) continue;
     const view = tryView({ configuration, status, nodeIds, quorate: true, leases: "none", now: now.wall });
     if (!view) return undefined;
-    for (const each of view.settings.primitives) if (each.requires === "lease") byId.set(each.id, each);
+    for (const each of view.settings.primitives) {
+      if (each.requires === "lease") byId.set(each.id, each);
+      else if (byId.has(each.id)) beginning.add(each.id);
+    }
   }
   const leased = [...byId.values()];
   const shared = leased.filter(({ agent, clone }) => clone !== undefined && isRoutedAddress(agent));
-  return { leased: leased.map(({ id }) => id), shared: shared.map(({ id }) => id) };
+  return { leased: leased.map(({ id }) => id), shared: shared.map(({ id }) => id), beginning: [...beginning] };
 }
 
 function driveHolder(context: StepContext, input: HolderInput): void {

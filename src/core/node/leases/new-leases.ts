@@ -1,20 +1,28 @@
-/** Refuses to lease an address that a lost node may hold without a lease. */
+/** Decides when an address that exists without a lease may be given one. Every node that holds it must limit it first. */
 
 import type { Configuration } from "../../cib/configuration.js";
+import { primitiveId, sortedKeys } from "../../model/names.js";
 import { tryView } from "../../scheduler/checked-view.js";
+import { compile } from "../../scheduler/compile/compile.js";
+import type { ClusterView } from "../../scheduler/current.js";
+import { planProbes } from "../../scheduler/diff/monitors.js";
 import type { ScheduleInput } from "../../scheduler/input.js";
+import type { ObservedInstance } from "../../scheduler/observe/observation.js";
 import { needsFencing } from "../../scheduler/resolve/settings.js";
 
 /** A lost node does not learn of the change, so its address would never expire. Returns the error, or undefined. */
 export function newLeaseError(input: ScheduleInput, configuration: Configuration): string | undefined {
-  if (!Object.values(input.status.nodes).some(({ state }) => state === "lost" || state === "left")) return undefined;
-  const leased = tryView({ ...input, configuration })?.settings.primitives.filter(
-    ({ requires }) => requires === "lease",
-  );
-  const before = leased?.length ? tryView(input)?.observation : undefined;
-  for (const { resource, active } of before?.instances ?? []) {
-    if (resource.orphan || !needsFencing(resource) || !leased?.some(({ id }) => id === resource.id)) continue;
-    const holder = active.map(({ node }) => before?.nodes[node]).find((node) => node?.presence !== "online")?.name;
+  const { nodes } = input.status;
+  if (!Object.values(nodes).some(({ state }) => state === "lost" || state === "left")) return undefined;
+  const before = tryView(input);
+  for (const { resource, active } of before ? newlyLeased(input, before, configuration) : []) {
+    const hasReported = (node: string) =>
+      Object.values(nodes[node]?.operations ?? {}).some(
+        (record) => primitiveId(record.resource) === resource.id && record.outcome !== "pending",
+      );
+    const holder =
+      active.map(({ node }) => before?.observation.nodes[node]).find((node) => node?.presence !== "online")?.name ??
+      sortedKeys(nodes).find((node) => nodes[node]?.state === "lost" && !hasReported(node));
     if (holder === undefined) continue;
     return (
       `cannot set requires=lease on ${resource.id}: ${holder} is offline and may hold it without a lease; ` +
@@ -22,4 +30,30 @@ export function newLeaseError(input: ScheduleInput, configuration: Configuration
     );
   }
   return undefined;
+}
+
+/** A daemon that has just started learns only from a probe that its machine holds an address. */
+export function awaitsProbes(input: ScheduleInput, configuration: Configuration): boolean {
+  const before = tryView(input);
+  if (!before) return false;
+  const unknown = newlyLeased(input, before, configuration).filter(
+    ({ unprobed, probing }) => unprobed.length + probing.length > 0,
+  );
+  if (unknown.length === 0) return false;
+  const online = before.observation.nodes.filter(({ presence }) => presence === "online").map(({ index }) => index);
+  try {
+    const probes = planProbes(compile(input, before.settings, before.observation), new Set(online));
+    return probes.some(({ instance }) => unknown.some(({ index }) => index === instance));
+  } catch {
+    // The scheduler runs no probe with such a configuration, so the wait would never end.
+    return false;
+  }
+}
+
+function newlyLeased(input: ScheduleInput, before: ClusterView, configuration: Configuration): ObservedInstance[] {
+  const after = tryView({ ...input, configuration })?.settings.primitives ?? [];
+  const leased = new Set(after.filter(({ requires }) => requires === "lease").map(({ id }) => id));
+  return before.observation.instances.filter(
+    ({ resource }) => !resource.orphan && needsFencing(resource) && leased.has(resource.id),
+  );
 }

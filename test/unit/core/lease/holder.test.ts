@@ -36,7 +36,7 @@ function createHolder(resource = "vip") {
     state = next.state;
     return next.effects;
   };
-  step(-2, { kind: "configured", leased: [resource], shared: [] });
+  step(-2, { kind: "configured", leased: [resource], shared: [], beginning: [] });
   step(-2, TICK);
   step(-1, { kind: "gate", problem: undefined });
   step(-1, TICK);
@@ -120,7 +120,7 @@ test("when the gate fails, the claim covers the lifetime of the address at once"
 });
 
 test("an address that is no longer leased becomes permanent", () => {
-  const effects = holdAddress().step(100, { kind: "configured", leased: [], shared: [] });
+  const effects = holdAddress().step(100, { kind: "configured", leased: [], shared: [], beginning: [] });
   assert.deepEqual(effects, [{ kind: "lease", resource: "vip", seconds: Number.POSITIVE_INFINITY }]);
 });
 
