@@ -7,8 +7,8 @@
  * After five repairs within a minute, another program is evidently managing the address. Repairs then stop, and the
  * monitor reports the failure as usual.
  *
- * Never: a resource is repaired that is unmanaged, blocked, promoted, failed, being stopped or migrating away; a node
- * repairs while it is not active in a view.
+ * Never: a resource is repaired that is unmanaged, blocked, promoted, failed, being stopped, migrating away or active
+ * on another member; a node repairs while it is not active in a view.
  */
 
 import { operationKey } from "../../cib/status.js";
@@ -18,7 +18,7 @@ import { OcfRc } from "../../model/ocf.js";
 import { type Cause, cause, traceCause } from "../../model/trace.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { tryView } from "../../scheduler/checked-view.js";
-import { instanceViews } from "../../scheduler/current.js";
+import { type InstanceView, instanceViews } from "../../scheduler/current.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import { recordLocalEvent } from "../journal/replication.js";
 import type { StepContext } from "./context.js";
@@ -131,7 +131,10 @@ function findRepairBlocker(context: StepContext, resource: ResourceId): Cause | 
   if (isPromoted(context, resource))
     return cause("promoted", [], "the resource is promoted, and a start would not restore that role");
   if (hasFailed(context, resource)) return cause("monitor-failed", [], "the resource's monitor has already failed");
-  if (!isManaged(context, resource)) return cause("unmanaged", [], "the resource is unmanaged or blocked");
+  const instance = findLocalInstance(context, resource);
+  if (!instance?.managed || instance.blocked) return cause("unmanaged", [], "the resource is unmanaged or blocked");
+  if (isActiveElsewhere(context, instance))
+    return cause("duplicate", [], "the resource is also active on another node");
   if (recentRepairTimes(context, resource).length >= MAX_REPAIRS)
     return cause("repair-limit", [MAX_REPAIRS], `already restored ${MAX_REPAIRS} times within a minute`);
   return undefined;
@@ -150,14 +153,19 @@ function hasFailed(context: StepContext, resource: ResourceId): boolean {
 }
 
 /** Asks the scheduler, so that there is only one definition of "managed". */
-function isManaged(context: StepContext, resource: ResourceId): boolean {
+function findLocalInstance(context: StepContext, resource: ResourceId): InstanceView | undefined {
   const { status, nodeIds } = context.state;
   const { configuration } = newestRevision(context.state);
   const view = tryView({ configuration, status, nodeIds, quorate: isQuorate(context.state), now: context.now.wall });
-  const instance = view?.resources
+  return view?.resources
     .flatMap(instanceViews)
     .find(({ historyId, on }) => historyId === resource && on.some(({ node }) => node === context.self));
-  return instance?.managed === true && !instance.blocked;
+}
+
+/** A leased address has its own check, which also covers absent nodes (lease/holder.ts). */
+function isActiveElsewhere({ state, self }: StepContext, { historyId, on }: InstanceView): boolean {
+  if (state.leases.holder.leased.includes(historyId)) return false;
+  return on.some(({ node }) => node !== self && state.status.nodes[node]?.state === "member");
 }
 
 function recentRepairTimes(context: StepContext, resource: ResourceId): readonly number[] {
