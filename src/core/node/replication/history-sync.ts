@@ -34,11 +34,11 @@ function isTransferInFlight(context: StepContext): boolean {
   return Object.values(context.dc.replication.pendingBroadcasts).some(({ then }) => then.kind === "history-sync");
 }
 
-/** The versions on any member's disk that are within the history limit and not being written now, newest first. */
+/** The versions that any member has, that are within the history limit and not being written now, newest first. */
 function versionsToSync(context: StepContext): readonly RevisionVersion[] {
   const versions = [
     versionsOnDisk(context.state),
-    ...memberNames(context.dc.view).map((node) => storedVersionsOf(context, node)),
+    ...memberNames(context.dc.view).map((node) => availableVersionsOf(context, node)),
   ].flat();
   if (!isEmptyVersion(context.dc.replication.revision.version)) versions.push(context.dc.replication.revision.version);
   const distinct = [...new Map(versions.map((version) => [formatVersion(version), version])).values()];
@@ -65,6 +65,12 @@ export function storedVersionsOf(context: StepContext, node: NodeName): readonly
     : (context.dc.replication.memberStores[node]?.versions ?? []);
 }
 
+/** The versions that a member can send. It may still have been writing its newest revision when it reported. */
+function availableVersionsOf(context: StepContext, node: NodeName): readonly RevisionVersion[] {
+  const newest = context.dc.reports[node]?.revision;
+  return [...storedVersionsOf(context, node), ...(newest && !isEmptyVersion(newest) ? [newest] : [])];
+}
+
 export function hasOnDisk(context: StepContext, node: NodeName, version: RevisionVersion): boolean {
   return node === context.self
     ? isOnDisk(context.state, version)
@@ -84,7 +90,7 @@ function transferRevision(context: StepContext, version: RevisionVersion, recipi
     return true;
   }
   const holder = memberNames(context.dc.view).find(
-    (node) => node !== context.self && hasOnDisk(context, node, version),
+    (node) => node !== context.self && includesVersion(availableVersionsOf(context, node), version),
   );
   if (holder === undefined) return false;
   setReplicationDcState(context, { pendingFetch: { version, from: holder, until: context.now.mono + BACKOFF_MS } });
