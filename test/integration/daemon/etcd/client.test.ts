@@ -137,6 +137,9 @@ describe("with a real etcd", { skip: whyEtcdUnavailable() }, () => {
     await recovers(client);
     silent.signal("SIGSTOP");
     try {
+      // On a busy machine, the member's other threads keep answering until one of them has received the signal.
+      const direct = connect({ endpoints: [silent.clientUrl] });
+      await eventually("the member is silent", async () => (await direct.request(READ, 1000)).kind === "failed");
       await succeed(client, READ);
       await succeed(client, put("key"));
     } finally {
