@@ -333,7 +333,11 @@ export class Resources {
   }
 
   #completeStart(spec: OperationSpec): ExitCode {
-    if (!this.#mayAdd(spec.resource)) return OcfRc.ok;
+    if (!this.#mayAdd(spec.resource)) {
+      // An address that was added before the deadline keeps its short lifetime, and serves if a renewal follows.
+      if (this.#active.get(spec.resource) === "starting") this.receive(spec.resource);
+      return OcfRc.ok;
+    }
     if (this.#active.get(spec.resource) !== "started" && !this.files.load(spec.resource)) {
       this.#failStart(spec, false);
       return OcfRc.error;
