@@ -176,6 +176,11 @@ test("a readiness check uses the best action that the agent has", async (context
   };
   assert.equal(await check("Dummy"), "validate-all 0 ");
   assert.match(await check("Absent"), /^none 5 agent .*Absent is not installed$/);
-  assert.equal(await check("vip", { ip: "198.18.0.100", nic: "lo" }), "ready 0 ");
-  assert.match(await check("vip", { ip: "198.18.0.100", nic: "absent0" }), /^ready 5 .*no interface absent0/);
+  const onInterface = (nic: string) => check("vip", { ip: "198.18.0.100", nic });
+  if (process.getuid?.() === 0) {
+    assert.equal(await onInterface("lo"), "ready 0 ");
+    assert.match(await onInterface("absent0"), /^ready 5 .*no interface absent0/);
+  } else {
+    assert.match(await onInterface("lo"), /^ready 4 .*CAP_NET_ADMIN/);
+  }
 });
