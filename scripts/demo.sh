@@ -4,5 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 scripts/setup.sh
 npm run --silent build
+# An ordinary user's PATH lacks the directories of haproxy and nft.
+PATH=$PATH:/usr/sbin:/sbin
 # Exit if npm is killed.
 exec setpriv --pdeathsig TERM node --enable-source-maps dist/lab/demo/main.js "$@"
