@@ -72,7 +72,7 @@ export interface MachineReport {
 export interface PeerBoot {
   readonly id: number;
   readonly incarnation: number;
-  /** That daemon was counted as fenced, and another one has since sent a heartbeat from the same boot. */
+  /** True if this incarnation was counted as fenced, but the machine has not rebooted. */
   readonly wasFenced: boolean;
 }
 
