@@ -177,9 +177,12 @@ async function failOver(lab: Lab, cluster: Cluster, round: number): Promise<void
   const model = await cluster.waitFor("the address has a holder", (each) => activeNode(each, "lb-vip") !== undefined);
   const { name, machine } = cluster.node(activeNode(model, "lb-vip") ?? "");
   if (round % 3 === 0) {
-    await lab.network.unplug(machine.port(0));
+    // Each node takes its turn, so that the DC changes too. A node that first ran the scheduler late in the run would
+    // grow then, and look like a leak.
+    const port = cluster.node(`lb${1 + ((round / 3) % 3)}`).machine.port(0);
+    await lab.network.unplug(port);
     await delay(4000);
-    await lab.network.plug(machine.port(0));
+    await lab.network.plug(port);
   } else if (round % 3 === 1) {
     machine.signalByName("haproxy", "SIGKILL");
   } else {
