@@ -222,6 +222,8 @@ function updateAddress(state: HolderState, resource: ResourceId, env: HolderEnvi
   if (!isLease(address)) return acquire(state, resource, env);
   // The lease may seem to be running because the clock has stopped, as in a paused virtual machine.
   if (env.isFenced || address.firstEpoch < env.missedEpoch) return expire(state, resource, env);
+  if ((address.addUntil ?? Number.POSITIVE_INFINITY) <= env.now && !env.isBeingAdded(resource))
+    return expire(state, resource, env);
   return address.endsAt > env.now
     ? maintain(state, resource, address, env)
     : handleLapse(state, resource, address, env);
@@ -245,10 +247,10 @@ function acquire(state: HolderState, resource: ResourceId, env: HolderEnvironmen
 /** Begins the lease of an address that an agent is about to add. Without a usable claim, the gate starts closed. */
 function begin(state: HolderState, resource: ResourceId, claimEnd: Millis, env: HolderEnvironment): HolderStep {
   const gateUntil = isUsable(state, claimEnd, env) ? claimEnd - GATE_MARGIN_MS : env.now;
-  const lease = newLease(gateUntil, env);
-  const next = withLease(withoutLease(state, resource, env), resource, lease, gateUntil, env);
   const addUntil = isUsable(state, claimEnd, env) ? addingDeadline(claimEnd, state.gate.kind === "working") : env.now;
-  return result(next, hostEffect(state, { resource, gateUntil, addUntil }));
+  const effect = hostEffect(state, { resource, gateUntil, addUntil });
+  const lease = { ...newLease(gateUntil, env), addUntil: effect.addUntil };
+  return result(withLease(withoutLease(state, resource, env), resource, lease, gateUntil, env), effect);
 }
 
 function newLease(endsAt: Millis, { view }: HolderEnvironment): Lease {
@@ -300,9 +302,16 @@ function renew(
   const keptLifetime = isAdding ? undefined : lifetimeEnd(lease);
   const lifetimeEndsAt = seconds === undefined ? keptLifetime : env.now + 1000 * seconds;
   const endsAt = state.gate.kind === "working" ? gateUntil : (lifetimeEndsAt ?? gateUntil);
-  const renewed = { ...lease, kind: "held", renewedAt: env.now, endsAt, lifetimeEndsAt } as const;
   const addUntil = isAdding ? addingDeadline(claimEnd, state.gate.kind === "working") : undefined;
   const effect = hostEffect(state, { resource, gateUntil, seconds, addUntil });
+  const renewed: Lease = {
+    ...lease,
+    kind: "held",
+    renewedAt: env.now,
+    endsAt,
+    lifetimeEndsAt,
+    addUntil: effect.addUntil,
+  };
   return result(withLease(state, resource, renewed, gateUntil, env), effect);
 }
 
