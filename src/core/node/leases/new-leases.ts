@@ -40,9 +40,8 @@ export function awaitsProbes(input: ScheduleInput, configuration: Configuration)
     ({ unprobed, probing }) => unprobed.length + probing.length > 0,
   );
   if (unknown.length === 0) return false;
-  const online = before.observation.nodes.filter(({ presence }) => presence === "online").map(({ index }) => index);
   try {
-    const probes = planProbes(compile(input, before.settings, before.observation), new Set(online));
+    const probes = planProbes(compile(input, before.settings, before.observation));
     return probes.some(({ instance }) => unknown.some(({ index }) => index === instance));
   } catch {
     // The scheduler runs no probe with such a configuration, so the wait would never end.

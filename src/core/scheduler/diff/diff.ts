@@ -15,15 +15,12 @@ import { planRetries } from "./retries.js";
 export function diff(model: Model, { placement }: Solution): Plan {
   const { steps, dependencies } = planLifeCycles(model, placement);
 
-  const healthy = model.observation.nodes.filter(({ presence, unclean }) => presence === "online" && !unclean);
-  const usable = new Set(healthy.map(({ index }) => index));
-
   return {
     steps,
     dependencies,
     numbers: instanceNumbers(model, placement),
-    probes: planProbes(model, usable),
-    monitors: planMonitors(model, steps, usable),
+    probes: planProbes(model),
+    monitors: planMonitors(model, steps),
     fencing: planFencing(model),
     retries: planRetries(model, placement, steps),
   };

@@ -8,8 +8,9 @@ import { activityOn, type StepsByInstance } from "./lookup.js";
 import type { LifeCycleStep, MonitorChange, Probe, StepOperation } from "./plan.js";
 
 /** `usable` nodes can execute operations. A pending probe is planned again so that steps can wait for it. */
-export function planProbes(model: Model, usable: ReadonlySet<number>): Probe[] {
+export function planProbes(model: Model): Probe[] {
   if (!model.settings.options["enable-startup-probes"]) return [];
+  const usable = usableNodes(model);
   return model.observation.instances.flatMap(({ index, kind, unprobed, probing }) => {
     if (kind === "orphan" || unprobed.length + probing.length === 0) return [];
     const { undiscovered } = at(model.instances, index);
@@ -20,7 +21,8 @@ export function planProbes(model: Model, usable: ReadonlySet<number>): Probe[] {
 }
 
 /** The recurring operations to start and cancel, so that each node monitors the role that its instances end up in. */
-export function planMonitors(model: Model, steps: StepsByInstance, usable: ReadonlySet<number>): MonitorChange[] {
+export function planMonitors(model: Model, steps: StepsByInstance): MonitorChange[] {
+  const usable = usableNodes(model);
   return model.observation.instances.flatMap((instance) => {
     const instanceSteps = at(steps, instance.index);
     if (instanceSteps.length === 0 && isFullyMonitored(model, instance)) return [];
@@ -37,6 +39,11 @@ export function planMonitors(model: Model, steps: StepsByInstance, usable: Reado
         ),
       );
   });
+}
+
+function usableNodes({ observation }: Model): ReadonlySet<number> {
+  const healthy = observation.nodes.filter(({ presence, unclean }) => presence === "online" && !unclean);
+  return new Set(healthy.map(({ index }) => index));
 }
 
 /** A shortcut for the common case: exactly the configured operations are armed, and all suit the current role. */

@@ -1,4 +1,5 @@
 /** The sequence stage: arranges the plan as a graph in which each action waits only for those that must precede it. */
+import { implementsLease } from "../../cib/address-agents.js";
 import { at, groupBy } from "../../model/collections.js";
 import type { Model, OrderSide } from "../compile/model.js";
 import { awaitedFencing, isAbandoned, needsUnfencing } from "../diff/fencing.js";
@@ -64,7 +65,9 @@ function orderUnfencing(transition: TransitionBuilder): void {
     const isAffected = ({ instance, node }: Probe | LifeCycleStep) =>
       node === unfencing.node && needsUnfencing(model, instanceAt(model, instance), node);
     const affected = steps.flat().filter(isAffected);
-    transition.require([unfencing], plan.probes.filter(isAffected));
+    // The probe of an address needs no access, and a change to `requires=lease` waits for it.
+    const needsAccess = ({ instance }: Probe) => !implementsLease(instanceAt(model, instance).resource.agent);
+    transition.require([unfencing], plan.probes.filter(isAffected).filter(needsAccess));
     transition.require(
       [unfencing],
       affected.filter(({ operation }) => isActivation(operation)).map((step) => firstActivationStep(steps, step)),
