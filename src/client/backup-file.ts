@@ -42,7 +42,7 @@ export interface Backup {
 export class InvalidBackup extends Error {}
 
 const MAGIC = "quorate-backup";
-/** Development builds wrote format 1. */
+/** Pre-release builds wrote format 1. */
 const FORMAT_VERSION = 2;
 const ENCRYPTION = "scrypt-aes-256-gcm";
 /** 64 MiB of memory. One of the settings that OWASP's Password Storage Cheat Sheet recommends. */
@@ -93,8 +93,8 @@ export async function parseBackup(text: string, source: PassphraseSource): Promi
   if (Number(version) > FORMAT_VERSION) throw tooNew(`format ${version}`);
   if (Number(version) < FORMAT_VERSION)
     throw new InvalidBackup(
-      "was written by a development build of Quorate; restore it with that build, and then follow " +
-        '"From a development build" in docs/runbooks/upgrade.md',
+      "was written by a pre-release build of Quorate; restore it with that build, and then follow " +
+        '"From a pre-release build" in docs/runbooks/upgrade.md',
     );
   if (rest.length === 0 && checksum.length < checksumLine("").length)
     throw new InvalidBackup("is truncated: its checksum is missing; use another copy");

@@ -6,7 +6,7 @@ import { clusterState } from "./codecs/cluster-state.js";
 
 /** The version of all protocols. Compatible versions have the same major, and minors that differ by at most one. */
 export const PROTOCOL = { major: 2, minor: 0 } as const;
-const DEVELOPMENT_MAJOR = 1;
+const PRE_RELEASE_MAJOR = 1;
 
 export interface ProtocolVersion {
   readonly major: number;
@@ -18,8 +18,8 @@ export function checkProtocolVersion(peer: ProtocolVersion): string | undefined 
   const isCompatible = peer.major === PROTOCOL.major && Math.abs(peer.minor - PROTOCOL.minor) <= 1;
   if (isCompatible) return undefined;
   const mismatch = `protocol ${formatProtocol(peer)} is incompatible with ${formatProtocol(PROTOCOL)}`;
-  if (peer.major === DEVELOPMENT_MAJOR)
-    return `${mismatch}: that is a development build, which must be stopped; see docs/runbooks/upgrade.md`;
+  if (peer.major === PRE_RELEASE_MAJOR)
+    return `${mismatch}: that is a pre-release build, which must be stopped; see docs/runbooks/upgrade.md`;
   return `${mismatch}: upgrade one minor version at a time`;
 }
 

@@ -1,6 +1,6 @@
 /**
  * The format version of the state directories of nodes and witnesses. The first record of each file states it, except
- * in the files of development builds. A damaged or missing file is no evidence of either, and is left to its reader.
+ * in the files of pre-release builds. A damaged or missing file is no evidence of either, and is left to its reader.
  *
  * Never: a directory in another format is changed in any way. Check it before taking the lock or fixing permissions.
  */
@@ -48,8 +48,8 @@ function checkFormat(directory: string, record: unknown, advice: string): void {
   throw new StateFormatError(
     typeof format === "number"
       ? `${directory} was written by a newer version of Quorate (format ${format}). Install that version again`
-      : `${directory} was written by a development build of Quorate, which this version cannot read. Nothing was ` +
-          `changed. ${advice}. See "From a development build" in docs/runbooks/upgrade.md`,
+      : `${directory} was written by a pre-release build of Quorate, which this version cannot read. Nothing was ` +
+          `changed. ${advice}. See "From a pre-release build" in docs/runbooks/upgrade.md`,
   );
 }
 
