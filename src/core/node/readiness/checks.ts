@@ -4,7 +4,7 @@
  * A check runs periodically, and sooner after a change of the configuration or the network, after a stop, and on
  * request. Checks run beside the resource's operations, so they never delay one.
  */
-import { isAddress, type ReadinessProblem, WHOLE_NODE } from "../../cib/readiness.js";
+import { isAddress, preventsStart, type ReadinessProblem, WHOLE_NODE } from "../../cib/readiness.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
@@ -33,8 +33,25 @@ export function setChecks(context: StepContext, checks: Checks): void {
   const isFull = entries.length - waiting.length >= MAX_CONCURRENT_CHECKS;
   const due = isFull ? Infinity : Math.min(...waiting.map(([, { due }]) => due));
   setReadinessState(context, { checks, due });
-  const problems = Object.fromEntries(entries.flatMap(([id, { problem }]) => (problem ? [[id, problem]] : [])));
+  const { packetLoss, plan } = context.state.readiness;
+  const problems = Object.fromEntries(
+    entries.flatMap(([id, { problem: found }]) => {
+      const agent = getOwn(plan?.targets, id)?.spec.agent;
+      const problem = packetLoss && agent && isAddress(agent) && !preventsStart(found) ? packetLoss : found;
+      return problem ? [[id, problem]] : [];
+    }),
+  );
   if (!deepEqual(problems, context.state.readiness.problems)) setReadinessState(context, { problems });
+}
+
+/** A lossy node would serve clients badly. Loss on a single path does not count, because either end may cause it. */
+export function trackPacketLoss(context: StepContext): void {
+  const { state, self, now } = context;
+  const isLossy = state.membership.packetLoss.some(({ node, peers }) => node === self && peers.length > 1);
+  if (isLossy === (state.readiness.packetLoss !== undefined)) return;
+  const problem = { state: "unready", since: Math.floor(now.wall / 1000), reason: "it has packet loss" } as const;
+  setReadinessState(context, { packetLoss: isLossy ? problem : undefined });
+  setChecks(context, state.readiness.checks);
 }
 
 export function getCheck({ state }: StepContext, resource: ResourceId): Check | undefined {

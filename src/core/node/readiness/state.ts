@@ -17,7 +17,9 @@ export interface ReadinessSlice {
   readonly checks: Readonly<Record<ResourceId, Check>>;
   /** When the next check can start. */
   readonly due: number;
-  /** The problems that the checks have found. */
+  /** The problem of every address while this node loses packets. */
+  readonly packetLoss: ReadinessProblem | undefined;
+  /** The problems that the checks have found, and `packetLoss` for the addresses. */
   readonly problems: ReadinessProblems;
   /** The last report to the DC, until the status shows it. */
   readonly sent:
@@ -86,6 +88,7 @@ export const INITIAL_READINESS_STATE: ReadinessSlice = {
   plan: undefined,
   checks: {},
   due: Infinity,
+  packetLoss: undefined,
   problems: {},
   sent: undefined,
   round: undefined,

@@ -1,7 +1,7 @@
 /** Checks that this node could take over each resource. See docs/internals/readiness.md. */
 
 import type { Subsystem } from "../context/subsystem.js";
-import { handleNetworkChange, runDueChecks } from "./checks.js";
+import { handleNetworkChange, runDueChecks, trackPacketLoss } from "./checks.js";
 import type { NodeState } from "./context.js";
 import { answerReadinessRequests, handleReadinessReport } from "./dc.js";
 import { updatePlan } from "./plan.js";
@@ -30,6 +30,7 @@ export const READINESS = {
   },
   finish(context) {
     updatePlan(context);
+    trackPacketLoss(context);
     runDueChecks(context);
     releaseOverdueFailures(context);
     reportReadiness(context);
