@@ -144,5 +144,5 @@ export function reportPreflight(context: StepContext, correlationId: number, pro
   if (running?.correlationId !== correlationId) return;
   const { view, id } = running;
   setConfigState(context, { runningPreflight: undefined });
-  if (context.isActiveView(view)) context.send([view.node], { kind: "preflight-result", view, id, problem });
+  context.send([view.node], { kind: "preflight-result", view, id, problem });
 }

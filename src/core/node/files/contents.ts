@@ -96,7 +96,7 @@ export function handleDemand(
 function answerDemand(context: StepContext, demand: Demand, error: string): void {
   const { view, id } = demand;
   update(context, { demands: context.state.files.contents.demands.filter((each) => each !== demand) });
-  if (context.isActiveView(view)) context.send([view.node], { kind: "contents-obtained", view, id, error });
+  context.send([view.node], { kind: "contents-obtained", view, id, error });
 }
 
 function versionsIn({ files, pending }: Revision): readonly ManagedFile[] {

@@ -14,14 +14,12 @@ import {
   withFiles,
 } from "../../cib/managed-files.js";
 import { isFailedOperation, isProbe } from "../../cib/operation-result.js";
-import { actingView } from "../../membership/membership.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId } from "../../model/names.js";
 import { describeExitCode } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import { cause, traceCause } from "../../model/trace.js";
-import { sameViewId } from "../../model/view-id.js";
 import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
 import { computePlan } from "../executor/takeover-plan.js";
@@ -206,8 +204,7 @@ function continueInstallation(context: StepContext, installation: Installation):
 function onReloadEnded(context: StepContext, { resource, request, error = "" }: Reload): void {
   const { job, staleResource } = context.state.files;
   if (!error && staleResource?.resource === resource) setFilesState(context, { staleResource: undefined });
-  if (request && sameViewId(request.view, actingView(context.state.membership)?.id))
-    context.send([request.view.node], { kind: "reloaded", ...request, error });
+  if (request) context.send([request.view.node], { kind: "reloaded", ...request, error });
   if (request || job?.kind !== "reload") return;
   const { rollout } = job.installation;
   if (error && rollout) {
