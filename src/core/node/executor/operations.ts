@@ -5,7 +5,7 @@
  * Never: an operation dispatched in another view is run; two runs of a recurring monitor overlap; its schedule drifts.
  */
 
-import { isDegraded, isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
+import { isDegraded, isProbe, isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { firstRunDelayMs } from "../../cib/options/first-run.js";
 import { traceForRun } from "../../cib/options/tracing.js";
@@ -217,12 +217,15 @@ function trackActiveResource(context: StepContext, spec: OperationSpec, { kind, 
   const { [spec.resource]: existing, ...others } = execution.active;
   const isActive = ACTIVE_CODES.includes(rc) && kind === "exited" && PROVES_ACTIVE.includes(spec.operation);
   const isStopped = kind === "exited" && (spec.operation === "stop" ? rc === OcfRc.ok : rc === OcfRc.notRunning);
-  // After a failed stop or a failed start, the resource may be active.
+  // After a failed start, the resource may be active.
   const startAttempted = ["start", "migrate_from"].includes(spec.operation) && rc !== OcfRc.notInstalled;
-  const mayBeActive = !isStopped && (spec.operation === "stop" || startAttempted);
+  const mayBeActive = !isStopped && startAttempted;
   if (isStopped && existing) setExecutorState(context, { execution: { ...execution, active: others } });
   const paramsApplied = isActive && APPLIES_PARAMS.includes(spec.operation);
-  if (paramsApplied || ((isActive || mayBeActive) && !existing))
+  // A wrong parameter may be what made the stop fail. The probe after the cleanup then brings the corrected one.
+  const stopFailed = spec.operation === "stop" && !isStopped;
+  const isFoundAgain = isActive && isProbe(spec) && existing?.operation === "stop";
+  if (paramsApplied || stopFailed || isFoundAgain || ((isActive || mayBeActive) && !existing))
     setExecutorState(context, { execution: { ...execution, active: { ...others, [spec.resource]: spec } } });
 }
 
