@@ -1,6 +1,8 @@
-/** Tells the user why a command waits while a node drains its connections. */
+/** Tells the user why a command waits while a node drains its connections or shuts down. */
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { instanceViews } from "../../core/scheduler/current.js";
 import { type Drain, describeDrain, listDrains } from "../../status/drains.js";
+import { buildStatusModel } from "../../status/model.js";
 import type { SessionServices } from "./session-services.js";
 
 /** The drains on nodes where a stop is running, and so may be waiting for them. */
@@ -26,11 +28,26 @@ export function drainReporter(session: Pick<SessionServices, "info">): (state: C
   };
 }
 
-/** Reports drains until the daemon exits or the session is closed. Never rejects. */
-export async function followDrains(session: SessionServices): Promise<void> {
-  const report = drainReporter(session);
+/**
+ * Reports what a shutdown of this node waits for, until the daemon exits or the session is closed. Never rejects.
+ */
+export async function followShutdown(session: Pick<SessionServices, "info" | "warn" | "states">): Promise<void> {
+  const reportDrains = drainReporter(session);
+  const reported = new Set<string>();
   try {
-    for await (const state of session.states()) report(state);
+    for await (const state of session.states()) {
+      reportDrains(state);
+      for (const { historyId: id, blocked, on } of buildStatusModel(state, Date.now()).view.resources.flatMap(
+        instanceViews,
+      )) {
+        if (!blocked || reported.has(id) || !on.some(({ node }) => node === state.self)) continue;
+        reported.add(id);
+        session.warn(
+          `the shutdown waits for ${id}, which is blocked here after a failure: ` +
+            `repair it, and run \`crm resource cleanup ${id} ${state.self}\``,
+        );
+      }
+    }
   } catch {
     // The connection ends with the daemon.
   }

@@ -9,7 +9,7 @@ import { describeMissingVotes } from "../../../core/quorum/missing-votes.js";
 import { clusterName } from "../../../status/cluster-name.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { followDrains } from "../../operations/drain-progress.js";
+import { followShutdown } from "../../operations/drain-progress.js";
 import { stateWithFreshReadiness } from "../../operations/readiness.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { checkHealth } from "./health.js";
@@ -131,7 +131,7 @@ async function start({ session }: Invocation, service = localService()): Promise
 
 async function stop({ session }: Invocation, service = localService()): Promise<void> {
   if (await isDaemonReachable()) session.info("moving resources off this node");
-  void followDrains(session);
+  void followShutdown(session);
   await service.stop();
   session.info("stopped quorated");
 }
