@@ -32,6 +32,7 @@ import {
   lifetimeEnd,
 } from "./state.js";
 import {
+  AGENT_WAIT_MS,
   addingDeadline,
   EXTENDED_LEASE_MS,
   GATE_MARGIN_MS,
@@ -222,8 +223,8 @@ function updateAddress(state: HolderState, resource: ResourceId, env: HolderEnvi
   if (!isLease(address)) return acquire(state, resource, env);
   // The lease may seem to be running because the clock has stopped, as in a paused virtual machine.
   if (env.isFenced || address.firstEpoch < env.missedEpoch) return expire(state, resource, env);
-  if ((address.addUntil ?? Number.POSITIVE_INFINITY) <= env.now && !env.isBeingAdded(resource))
-    return expire(state, resource, env);
+  const mayHaveGivenUp = address.addUntil !== undefined && env.now >= address.addUntil + AGENT_WAIT_MS;
+  if (mayHaveGivenUp && !env.isBeingAdded(resource)) return expire(state, resource, env);
   return address.endsAt > env.now
     ? maintain(state, resource, address, env)
     : handleLapse(state, resource, address, env);

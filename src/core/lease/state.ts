@@ -37,7 +37,7 @@ export type Lease = {
   readonly view: ViewId | undefined;
   /** When the address stops answering: the gate closes or, without a working gate, the lifetime ends. */
   readonly endsAt: Millis;
-  /** The deadline of the agent that is adding the address. An agent that misses it succeeds without the address. */
+  /** The deadline of the agent that is adding the address. */
   readonly addUntil?: Millis | undefined;
 } & (
   | {

@@ -98,3 +98,6 @@ export function forgottenClaimsExpiredAt(startedAt: Millis, tokenMs: Millis): Mi
 export function leaseExpiredAt(lastHeartbeatAt: Millis, tokenMs: Millis): Millis {
   return claimExpiredAt(lastHeartbeatAt, lifetimeClaimMs(leaseMs(tokenMs)));
 }
+
+/** How long an agent waits for an extension of its deadline. It then succeeds without the address (`require_lease`). */
+export const AGENT_WAIT_MS: Millis = 1000;

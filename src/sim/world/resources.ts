@@ -17,6 +17,7 @@
 
 import { isRoutedAddress } from "../../core/cib/address-agents.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import { AGENT_WAIT_MS } from "../../core/lease/timing.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { describeExitCode, type ExitCode, OcfRc } from "../../core/model/ocf.js";
@@ -57,6 +58,7 @@ interface Job {
 /** The duration of each operation without faults. */
 const DURATION_MS: Readonly<Record<string, Millis>> = { start: 100, stop: 50, monitor: 10 };
 const DEFAULT_DURATION_MS = 30;
+const LEASE_POLL_MS = 20;
 
 /** The worst case: a change of another address has just postponed the kernel's next check by a second. */
 const KERNEL_EXPIRY_DELAY_MS = 1050;
@@ -253,8 +255,13 @@ export class Resources {
     const workMs = failure?.kind === "slow" ? failure.takesMs : usualMs;
     const killed = failure?.kind === "hangs" || workMs > spec.timeoutMs;
     const beganAt = this.clock.now;
-    this.clock.after(killed ? spec.timeoutMs : workMs, () => {
+    const end = () => {
       if (this.#jobs.get(spec.resource)?.[0] !== job) return;
+      const awaitsLease = activatesResource(spec) && !this.#active.has(spec.resource) && !this.#mayAdd(spec.resource);
+      if (awaitsLease && !killed && this.clock.now < beganAt + workMs + AGENT_WAIT_MS) {
+        this.clock.after(LEASE_POLL_MS, end);
+        return;
+      }
       const outcome = killed ? this.#timeOut(spec, failure) : this.#finish(job, failure);
       const complete = () => {
         const queued = this.#jobs.get(spec.resource);
@@ -268,7 +275,8 @@ export class Resources {
       const promotion = spec.agent.type === STATEFUL && !killed ? this.#promotionScore(spec) : undefined;
       if (promotion) this.hooks.setAttribute(`master-${spec.resource}`, promotion.score, complete);
       else complete();
-    });
+    };
+    this.clock.after(killed ? spec.timeoutMs : workMs, end);
   }
 
   /**

@@ -130,3 +130,17 @@ test("a resource may have the name of an inherited property", () => {
   holder.step(0, TICK);
   assert.equal(holder.kind(), "held");
 });
+
+test("without a gate, an address whose agent may have given up is added again", () => {
+  const kindAfterStart = (lateMs: number) => {
+    const holder = createHolder();
+    holder.step(-1, { kind: "gate", problem: "no nftables" });
+    holder.step(-1, TICK);
+    const [effect] = holder.step(0, { kind: "adding", resource: "vip" });
+    assert.ok(effect?.kind === "lease" && effect.addUntil !== undefined);
+    holder.step(effect.addUntil + lateMs, TICK);
+    return holder.kind();
+  };
+  assert.equal(kindAfterStart(999), "held");
+  assert.equal(kindAfterStart(1000), "expired");
+});
