@@ -62,6 +62,7 @@ interface ObserveContext {
 
 /**
  * Quorate rule: a failed start does not expire while the resource works elsewhere, as each retry would be an outage.
+ * The rule must not revive a failure that would stop the working instance, or affect the node's other resources.
  */
 function keepStartFailures(instance: ReportedInstance, nowMs: number): ReportedInstance {
   const failedToStart = ({ activity, report }: LocalStatus) =>
@@ -69,9 +70,13 @@ function keepStartFailures(instance: ReportedInstance, nowMs: number): ReportedI
   const isHealthy = ({ activity, report }: LocalStatus) => activity && !activity.failure && report.node.available;
   if (!instance.statuses.some(failedToStart) || !instance.statuses.some(isHealthy)) return instance;
   const resource = { ...instance.resource, failureTimeout: 0 };
-  const statuses = instance.statuses.map((each) =>
-    failedToStart(each) ? computeLocalStatus(resource, each.report, nowMs) : each,
-  );
+  const isHarmless = ({ state, penalties }: LocalStatus) =>
+    !penalties?.bans.some(({ everywhere }) => everywhere) &&
+    !state.failures.some(({ recovery }) => recovery === "fence" || recovery === "standby");
+  const statuses = instance.statuses.map((each) => {
+    const kept = failedToStart(each) ? computeLocalStatus(resource, each.report, nowMs) : each;
+    return isHarmless(kept) ? kept : each;
+  });
   return { ...instance, statuses };
 }
 

@@ -86,6 +86,12 @@ describe("failure-timeout", () => {
   expectAfter("a:start=1", "a:monitor a:start", { meta, ...withFailCount("start_0") });
   expectAfter("a:start a:stop=1", "a:stop b:start", { meta, properties: NO_FENCING, prefer: "b" });
   expectAfter("a:start a:stop=1", "", { meta, ...onFail("stop", "block"), prefer: "b" });
+  // A failed start is kept while the resource runs elsewhere, unless keeping it would disrupt something.
+  const keptStart = { meta, ...withFailCount("start_0") };
+  expectAfter("a:start=1 a:stop b:start", "", { ...keptStart, prefer: "a" });
+  expectAfter("a:start=6 a:stop b:start", "", { ...keptStart, prefer: "b" });
+  for (const response of ["stop", "fence"])
+    expectAfter("a:start=1 a:stop b:start", "", { ...keptStart, ...onFail("start", response), prefer: "b" });
 
   test("the next check is due when the latest failure expires", () => {
     const input = buildInput("a:start=1 a:stop", { meta, ...withFailCount("start_0", "1", HISTORY_START + 90) });
