@@ -20,6 +20,7 @@ import { COROSYNC_DIRECTORY, CorosyncConfFile } from "./config/corosync-conf-fil
 import { MembershipFileSync } from "./config/membership-file-sync.js";
 import { waitForOwnAddress } from "./config/own-address.js";
 import { EtcdProxy } from "./etcd/etcd-proxy.js";
+import { readActiveResources } from "./executor/active-resources.js";
 import { ExecutorProxy } from "./executor/executor-proxy.js";
 import type { ExecutorEvents } from "./executor/executor-worker.js";
 import { AddressLifetimes } from "./gate/address-lifetimes.js";
@@ -130,7 +131,8 @@ export class Daemon {
     await ensurePrivateDirectory(config.runDir, 0o755);
     const watchdog = config.watchdog && WatchdogDevice.prepare(config.watchdog, config.runDir, this.logger);
     const repair = await readAddressRepair(config.stateDir);
-    const loop = new Loop(this.nodeSettings(store, watchdog, repair), store.disk);
+    const activeResources = readActiveResources(config.runDir, (message) => this.logger.warn(message));
+    const loop = new Loop(this.nodeSettings(store, watchdog, repair), { ...store.disk, activeResources });
     this.loop = loop;
     await waitForOwnAddress(this.settings, loop.state().membership, this.logger, {
       signal: this.callbacks.interrupted,
@@ -386,6 +388,7 @@ export class Daemon {
       },
       useLeaseGate: (enabled) => components.gate.setEnabled(enabled),
       storeHandoverData: (resource, text) => executor.notify("storeHandoverData", resource, text),
+      recordActive: (resource, spec) => executor.notify("recordActive", resource, spec),
       runAlert: (run) => executor.notify("alert", run),
       notifyChanged,
       trace: (event) => logTrace(this.logger, event),

@@ -84,6 +84,7 @@ export interface EffectHost {
   readonly probeMachine: (addresses: readonly string[], onResponse: () => void) => void;
   readonly setLease: (lease: LeaseEffect) => void;
   readonly useLeaseGate: (enabled: boolean) => void;
+  readonly recordActive: (resource: ResourceId, spec: OperationSpec | undefined) => void;
   readonly storeHandoverData: (resource: ResourceId, text: string) => void;
   readonly runAlert: (run: AlertRun) => void;
   /** Returns an error message, or undefined on success. */
@@ -305,6 +306,9 @@ export class Loop {
         break;
       case "use-lease-gate":
         host.useLeaseGate(effect.enabled);
+        break;
+      case "record-active":
+        host.recordActive(effect.resource, effect.spec);
         break;
       case "handover-data":
         host.storeHandoverData(effect.resource, effect.text);

@@ -1,5 +1,6 @@
 /** Kills daemons and checks that a prompt restart causes neither fencing nor a resource restart. */
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { readDispatchedActions } from "../../lab/bench/dispatched-actions.js";
 import { killAndWait, pickVictim } from "../../lab/bench/restart.js";
@@ -80,4 +81,24 @@ await inLab(import.meta.url, () => {
       assert.ok(outage.requests > 0);
     });
   }
+
+  test("a resource that was deleted before a restart is stopped with the parameters of its start", async () => {
+    const cluster = await Cluster.start(lab(), { prefix: "solo", size: 1 });
+    const { machine } = cluster.node("solo1");
+    const isRunning = () => existsSync(machine.pathInside("/run/deleted.state"));
+    const crm = (line: string) => cluster.crm("--force", ...line.split(" "));
+    await cluster.load(
+      "property stonith-enabled=false\nprimitive db ocf:quorate:Dummy params state=/run/deleted.state\n",
+      "deleted.crm",
+    );
+    await cluster.waitUntilSettled(TIMEOUT_MS);
+    await crm("maintenance on");
+    await crm("configure delete db");
+    await cluster.node("solo1").stopDaemon();
+    cluster.node("solo1").startDaemon();
+    await cluster.waitUntilSettled(TIMEOUT_MS);
+    assert.ok(isRunning(), "maintenance leaves the resource alone");
+    await crm("--wait maintenance off");
+    assert.ok(!isRunning(), "the resource is stopped");
+  });
 });

@@ -13,6 +13,7 @@ import { sendRevisionToNonMember } from "./config/reconfiguration.js";
 import { applyTiming, recordPeerTiming } from "./config/timing.js";
 import type { Handlers } from "./context/subsystem.js";
 import { handleSchedulerFailure, handleTransitionPlan } from "./controller/transition.js";
+import { handleClearedHistory } from "./executor/deleted-resources.js";
 import { runForcedOperation } from "./executor/forced-operations.js";
 import { executeOperation, stopClearedMonitors } from "./executor/operations.js";
 import { handleFencingEvidence } from "./fenced-daemons.js";
@@ -71,6 +72,7 @@ export const SHARED_HANDLERS = {
       alertOnAttributes(context, message.changes);
       onQuorumStatusReceived(context, message, before);
       stopClearedMonitors(context, message.changes);
+      handleClearedHistory(context, message.changes);
       acknowledge(context, message, "");
     },
     execute(context, message) {

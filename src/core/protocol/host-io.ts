@@ -188,6 +188,8 @@ export type NodeEffect =
   | { readonly kind: "use-lease-gate"; readonly enabled: boolean }
   /** Replaces the local agent's handover data with data from another node. */
   | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
+  /** Sets or removes a resource's entry in `DiskState.activeResources`, before any later operation. Best effort. */
+  | { readonly kind: "record-active"; readonly resource: ResourceId; readonly spec: OperationSpec | undefined }
   /** Reboots this machine immediately. Any later effects of the step apply only if the reboot fails. */
   | { readonly kind: "reboot" }
   /** Runs an alert agent, without a completion. Alerts to the same recipient run in order. */
@@ -286,6 +288,8 @@ export interface DiskState {
   readonly revisions: readonly Revision[];
   /** The newest journal entries, in order. */
   readonly journal?: readonly JournalEntry[];
+  /** What earlier daemons have recorded with `record-active` since the machine booted. From the run directory. */
+  readonly activeResources?: readonly OperationSpec[];
 }
 
 export interface OperationRun extends OperationSpec {

@@ -21,6 +21,7 @@ export interface ExecutorService
     | "announceAddresses"
     | "storeHandoverData"
     | "setLeaseDeadline"
+    | "recordActive"
     | "close"
   > {
   open(paths: Omit<ExecutorPaths, "tools">, activeDevices: Set<ResourceId>): void;
@@ -50,6 +51,7 @@ export function runExecutorWorker(): void {
     announceAddresses: () => requireExecutor().announceAddresses(),
     storeHandoverData: (resource, text) => requireExecutor().storeHandoverData(resource, text),
     setLeaseDeadline: (resource, deadline) => requireExecutor().setLeaseDeadline(resource, deadline),
+    recordActive: (resource, spec) => requireExecutor().recordActive(resource, spec),
     probeNetwork: (probe) => prober.probe(probe),
     alert: (run) => alerts.run(run),
     close: () => {

@@ -42,6 +42,7 @@ import type { InView } from "../files/candidate-view.js";
 import { FileTasks } from "../files/file-tasks.js";
 import { validationOperation } from "../files/validator.js";
 import { runHostTask } from "../takeover/host-tasks.js";
+import { writeActiveResource } from "./active-resources.js";
 import { AddressWatch, type WatchedAddress } from "./address-watch.js";
 import { AgentAttributes, type AttributeWriter } from "./agent-attributes.js";
 import { setLauncherLockFile } from "./agent-launcher.js";
@@ -119,6 +120,7 @@ export class Executor {
     async (set, remove) => (await this.callbacks.writeAttributes?.(set, remove)) ?? true,
   );
   private readonly systemd = new SystemdExecutor();
+  private readonly runDirectory: string;
   /** For each busy resource, the completion of its last queued operation. */
   private readonly queues = new Map<ResourceId, Promise<unknown>>();
 
@@ -135,6 +137,7 @@ export class Executor {
       socket,
       ...(tools ? { tools: tools.path } : {}),
     };
+    this.runDirectory = runDirectory;
     this.tools = tools;
     this.handoverFiles = new HandoverFiles(this.directories.handoverData);
     this.files = new FileTasks({
@@ -225,6 +228,10 @@ export class Executor {
         replaceRunFile(file, `${deadline}\n`);
       }
     });
+  }
+
+  recordActive(resource: ResourceId, spec: OperationSpec | undefined): void {
+    this.bestEffort(`record the state of ${resource}`, () => writeActiveResource(this.runDirectory, resource, spec));
   }
 
   /** Sends SIGTERM to running agents and does not wait for them. */

@@ -13,7 +13,7 @@ import { withSecretValues } from "../../core/cib/secret-values.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { memberNames } from "../../core/membership/view.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
-import { type NodeName, sortedNames } from "../../core/model/names.js";
+import { type NodeName, primitiveId, sortedNames } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { currentView, type InstanceView, instanceViews } from "../../core/scheduler/current.js";
 import type { Action } from "../../core/scheduler/graph.js";
@@ -121,7 +121,12 @@ function statusMismatches<State>(
     on.filter((each) => each.node === node).map((each) => ({ ...each, resource: historyId })),
   );
   const { active } = world.machine(node).resources;
-  const unrecorded = [...active.keys()].filter((id) => !recorded.some(({ resource }) => resource === id));
+  const isReleased = (id: string) =>
+    world.mayHaveReleased &&
+    instances.every(({ historyId, orphan }) => orphan || primitiveId(historyId) !== primitiveId(id));
+  const unrecorded = [...active.keys()].filter(
+    (id) => !isReleased(id) && !recorded.some(({ resource }) => resource === id),
+  );
   const missing = recorded.filter(
     ({ resource, failed, failureIgnored }) => !failed && !failureIgnored && !active.has(resource),
   );

@@ -104,7 +104,8 @@ export class DaemonLoop<State> {
 
   #create(machine: Machine<State>, settings: NodeSettings): Step<State, NodeEffect> {
     try {
-      return this.world.core.create(settings, machine.disk.state, machine.clocks());
+      const disk = { ...machine.disk.state, activeResources: [...machine.resources.recorded.values()] };
+      return this.world.core.create(settings, disk, machine.clocks());
     } catch (error) {
       throw toViolation(machine.name, error);
     }

@@ -185,6 +185,10 @@ export class Effects<State> {
       case "reboot":
         this.lifecycle.fence(machine, "reboot", "self");
         return;
+      case "record-active":
+        if (effect.spec) machine.resources.recorded.set(effect.resource, effect.spec);
+        else machine.resources.recorded.delete(effect.resource);
+        return;
       case "alert":
       case "keyring":
       case "changed":

@@ -94,6 +94,8 @@ export interface AgentHooks {
 export class Resources {
   readonly gate: LeaseGate;
   readonly files: Files;
+  /** The daemon's record of the active resources, which lasts until the power is cut. */
+  readonly recorded = new Map<ResourceId, OperationSpec>();
   readonly #active = new Map<ResourceId, Activity>();
   readonly #promoted = new Set<ResourceId>();
   readonly #jobs = new Map<ResourceId, Job[]>();
@@ -232,6 +234,7 @@ export class Resources {
   }
 
   powerCut(): void {
+    this.recorded.clear();
     this.#addDeadlines.clear();
     this.#jobs.clear();
     this.#active.clear();

@@ -52,6 +52,7 @@ export class World<State> extends WorldState<State> {
   readonly #loop: DaemonLoop<State>;
   readonly #lifecycle: Lifecycle<State>;
   readonly #clients: Clients<State>;
+  #mayHaveReleased = false;
   #simultaneousEvents = 0;
 
   constructor(core: NodeCore<State>, options: WorldOptions, environment?: Environment) {
@@ -247,7 +248,13 @@ export class World<State> extends WorldState<State> {
 
   /** Sends a request to the node's daemon. The result appears in the trace under `label`. */
   request(node: NodeName, label: string, request: Request): void {
+    this.#mayHaveReleased ||= request.kind === "refresh" || request.kind === "cleanup";
     this.#clients.request(node, label, request, this.clientsRetry);
+  }
+
+  /** Whether an administrator has cleared operation history, which leaves a deleted resource running for good. */
+  get mayHaveReleased(): boolean {
+    return this.#mayHaveReleased;
   }
 
   /** Makes a write that the S2 invariant tracks: a node attribute named after `mark`. */

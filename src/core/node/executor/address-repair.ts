@@ -21,6 +21,7 @@ import { tryView } from "../../scheduler/checked-view.js";
 import { type InstanceView, instanceViews } from "../../scheduler/current.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import { recordLocalEvent } from "../journal/replication.js";
+import { trackActiveResource } from "./active-resources.js";
 import type { StepContext } from "./context.js";
 import { startCall, triggerMonitor } from "./operations.js";
 import type { Call } from "./state.js";
@@ -67,6 +68,8 @@ export function handleRepairResult(context: StepContext, correlationId: number, 
   const { [correlationId]: call, ...calls } = execution.calls;
   if (!call?.repair) return false;
   setExecutorState(context, { execution: { ...execution, calls } });
+  // A monitor that ran before the repair may have found the resource stopped. Its lease must not end with that.
+  trackActiveResource(context, call.spec, result);
   const { description, startedAt } = call.repair;
   const { resource } = call.spec;
   const outcome = result.kind === "exited" && result.rc === OcfRc.ok ? "repaired" : "failed";

@@ -5,7 +5,7 @@
  * Never: an operation dispatched in another view is run; two runs of a recurring monitor overlap; its schedule drifts.
  */
 
-import { isDegraded, isProbe, isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
+import { isDegraded, isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { firstRunDelayMs } from "../../cib/options/first-run.js";
 import { traceForRun } from "../../cib/options/tracing.js";
@@ -15,7 +15,6 @@ import type { StatusChange } from "../../cib/status-changes.js";
 import { addressState } from "../../lease/state.js";
 import { actingView } from "../../membership/membership.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
-import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { traceCause } from "../../model/trace.js";
 import type { OperationResult, OperationRun } from "../../protocol/host-io.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
@@ -23,6 +22,7 @@ import { computeNamedDigest } from "../../scheduler/resolve/digest.js";
 import { newestRevision } from "../context/queries.js";
 import { alertOnOperation } from "../journal/alerts.js";
 import { recordOwnResult } from "../replication/status-replica.js";
+import { recordStart, setActive, trackActiveResource } from "./active-resources.js";
 import type { StepContext } from "./context.js";
 import { NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
 import type { Call, ExecutionState, RecurringOperation } from "./state.js";
@@ -33,17 +33,10 @@ export const CANCELS_MONITORS: ReadonlySet<string> = new Set([
   ...["start", "stop", "promote", "demote"],
   ...["migrate_to", "migrate_from"],
 ]);
-/** Operations whose success shows that the resource is active. */
-const PROVES_ACTIVE: readonly string[] = ["start", "migrate_from", "monitor", "promote", "demote", "reload-agent"];
-/** Operations after which the resource runs with the operation's parameters. */
-const APPLIES_PARAMS: readonly string[] = ["start", "migrate_from", "reload-agent"];
 /** Operations that use the parameters of the active resource, even if the configuration has changed since. */
 const USES_ACTIVE_PARAMS: readonly string[] = ["stop", "demote"];
 /** Each report aborts the transition, and a reason may contain a measurement that differs at every run. */
 const WARNING_UPDATE_INTERVAL_MS = 10_000;
-
-/** Exit codes that mean that the resource is active. */
-export const ACTIVE_CODES: readonly ExitCode[] = [OcfRc.ok, OcfRc.promoted, OcfRc.degraded, OcfRc.degradedPromoted];
 
 /** Starts an operation that the DC has dispatched. `adjust` may add parameters to those that the agent gets. */
 export function executeOperation(
@@ -96,10 +89,10 @@ export function highestCallId({ calls, recurring }: ExecutionState): number {
 
 /** Cancels the monitors of resources that are known to be gone from this node, and no longer counts them as active. */
 export function forgetResources(context: StepContext, resources: readonly ResourceId[]): void {
-  for (const resource of resources) stopMonitors(context, resource);
-  const { execution } = context.state.executor;
-  const kept = Object.entries(execution.active).filter(([resource]) => !resources.includes(resource));
-  setExecutorState(context, { execution: { ...execution, active: Object.fromEntries(kept) } });
+  for (const resource of resources) {
+    stopMonitors(context, resource);
+    setActive(context, resource, undefined);
+  }
 }
 
 /** Cancels the resource's recurring monitors and discards their outstanding results. The DC restarts those it needs. */
@@ -147,6 +140,7 @@ function stopRecurring(context: StepContext, key: string): void {
 
 export function startCall(context: StepContext, call: Call): void {
   const correlationId = addCall(context, call);
+  recordStart(context, call.spec);
   context.emit({
     kind: "run-operation",
     correlationId,
@@ -209,24 +203,6 @@ export function handleOperationFinished(context: StepContext, correlationId: num
 function isBeingRestored({ state }: StepContext, resource: ResourceId): boolean {
   if (addressState(state.leases.holder, resource)?.kind === "expired") return true;
   return Object.values(state.executor.execution.calls).some(({ spec, repair }) => repair && spec.resource === resource);
-}
-
-/** Tracks which resources may be active here, and with which parameters they were started or found. */
-function trackActiveResource(context: StepContext, spec: OperationSpec, { kind, rc }: OperationResult): void {
-  const { execution } = context.state.executor;
-  const { [spec.resource]: existing, ...others } = execution.active;
-  const isActive = ACTIVE_CODES.includes(rc) && kind === "exited" && PROVES_ACTIVE.includes(spec.operation);
-  const isStopped = kind === "exited" && (spec.operation === "stop" ? rc === OcfRc.ok : rc === OcfRc.notRunning);
-  // After a failed start, the resource may be active.
-  const startAttempted = ["start", "migrate_from"].includes(spec.operation) && rc !== OcfRc.notInstalled;
-  const mayBeActive = !isStopped && startAttempted;
-  if (isStopped && existing) setExecutorState(context, { execution: { ...execution, active: others } });
-  const paramsApplied = isActive && APPLIES_PARAMS.includes(spec.operation);
-  // A wrong parameter may be what made the stop fail. The probe after the cleanup then brings the corrected one.
-  const stopFailed = spec.operation === "stop" && !isStopped;
-  const isFoundAgain = isActive && isProbe(spec) && existing?.operation === "stop";
-  if (paramsApplied || stopFailed || isFoundAgain || ((isActive || mayBeActive) && !existing))
-    setExecutorState(context, { execution: { ...execution, active: { ...others, [spec.resource]: spec } } });
 }
 
 function buildRecord(

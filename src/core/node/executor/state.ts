@@ -1,10 +1,16 @@
 /** State of the resource operations that run on this node. */
 
 import type { OperationSpec } from "../../cib/operation-spec.js";
+import type { Revision } from "../../cib/revision.js";
 import type { ResourceId } from "../../model/names.js";
 
 export interface ExecutorSlice {
   readonly execution: ExecutionState;
+  /**
+   * The resources that may be active here without the status showing it: those of the previous daemon, and those whose
+   * history was cleared. `checkedRevision` is the last one that was searched for their deletion.
+   */
+  readonly unreported: { readonly specs: ExecutionState["active"]; readonly checkedRevision?: Revision };
   /** The client request ID of each running forced operation, by correlation ID. */
   readonly forcedOperations: Readonly<Record<number, number>>;
   readonly handoverData: HandoverData;
@@ -54,8 +60,11 @@ export interface MonitorFailures {
 /** The data written by this node's agents, unless another node has published newer data for the resource. */
 type HandoverData = Readonly<Record<ResourceId, string>>;
 
-export const INITIAL_EXECUTOR_STATE: ExecutorSlice = {
-  execution: { calls: {}, active: {}, recurring: {}, repairs: {} },
-  forcedOperations: {},
-  handoverData: {},
-};
+export function initialExecutorState(inherited: readonly OperationSpec[] = []): ExecutorSlice {
+  return {
+    execution: { calls: {}, active: {}, recurring: {}, repairs: {} },
+    unreported: { specs: Object.fromEntries(inherited.map((spec) => [spec.resource, spec])) },
+    forcedOperations: {},
+    handoverData: {},
+  };
+}

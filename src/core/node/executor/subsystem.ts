@@ -3,16 +3,17 @@
 import type { Subsystem } from "../context/subsystem.js";
 import { handleRepairResult } from "./address-repair.js";
 import type { NodeState } from "./context.js";
+import { probeDeletedResources } from "./deleted-resources.js";
 import { handleForcedResult } from "./forced-operations.js";
 import { publishHandoverData, receiveHandoverData } from "./handover-data.js";
 import { cancelOperation, executionDeadline, runDueMonitors, triggerMonitor } from "./operations.js";
 import { handleProcessExit } from "./process-exit.js";
-import { INITIAL_EXECUTOR_STATE } from "./state.js";
+import { initialExecutorState } from "./state.js";
 
 export const EXECUTOR = {
   name: "executor",
 
-  initialState: () => INITIAL_EXECUTOR_STATE,
+  initialState: (_, disk) => initialExecutorState(disk.activeResources),
   inputs: {
     time: runDueMonitors,
     // readiness/ passes on the results of the DC's operations, because it may hold a failure back.
@@ -30,5 +31,6 @@ export const EXECUTOR = {
   messagesFromDc: {
     cancel: (context, { resource, operation, interval }) => cancelOperation(context, resource, operation, interval),
   },
+  finish: probeDeletedResources,
   deadline: (state) => executionDeadline(state.executor.execution),
 } as const satisfies Subsystem<NodeState>;

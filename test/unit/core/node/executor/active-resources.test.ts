@@ -1,8 +1,13 @@
-/** Which parameters a stop gets when the configuration has changed since the start. */
+/** Which resources count as active, and which parameters a stop gets after the configuration has changed. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
-import { executeOperation, handleOperationFinished } from "../../../../../src/core/node/executor/operations.js";
+import { handleRepairResult } from "../../../../../src/core/node/executor/address-repair.js";
+import {
+  executeOperation,
+  handleOperationFinished,
+  startCall,
+} from "../../../../../src/core/node/executor/operations.js";
 import { beginStep, createNode } from "../../../../../src/core/node/node.js";
 
 const NOW = { mono: 0, wall: 0 };
@@ -11,9 +16,11 @@ const SETTINGS = { cluster: "web", self: "lb1", version: "1", membership: MEMBER
 const VIEW = { epoch: 1, node: "lb1", incarnation: 1 };
 const AGENT = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
 
+const createContext = () => beginStep(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
+const exited = (rc: number) => ({ kind: "exited", rc, exitReason: "", execMs: 0, queueMs: 0 }) as const;
+
 /** Returns a function that runs an operation to its end, and returns the `path` that the agent got. */
-function startExecutor() {
-  const context = beginStep(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
+function startExecutor(context = createContext()) {
   let callId = 0;
   return (operation: string, path: string, rc = 0) => {
     const spec = { resource: "db", agent: AGENT, operation, interval: 0, timeoutMs: 20_000, params: { path } };
@@ -21,7 +28,7 @@ function startExecutor() {
     executeOperation(context, { kind: "execute", ...message });
     const [running] = Object.entries(context.state.executor.execution.calls);
     assert.ok(running);
-    handleOperationFinished(context, Number(running[0]), { kind: "exited", rc, exitReason: "", execMs: 0, queueMs: 0 });
+    handleOperationFinished(context, Number(running[0]), exited(rc));
     return running[1].spec.params.path;
   };
 }
@@ -40,4 +47,18 @@ test("after a failed stop, the probe of a cleanup brings the corrected parameter
   assert.equal(run("stop", "corrected", 1), "wrong");
   run("monitor", "corrected");
   assert.equal(run("stop", "corrected"), "corrected");
+});
+
+test("a repaired address counts as active, although a monitor just before found it stopped", () => {
+  const context = createContext();
+  const run = startExecutor(context);
+  run("start", "address");
+  const spec = context.state.executor.execution.active.db;
+  assert.ok(spec);
+  run("monitor", "address", 7);
+  const repair = { description: "expired", startedAt: 0 };
+  startCall(context, { callId: 0, spec, expectedRc: 0, digest: "", isRepeat: false, repair });
+  const [correlationId] = Object.keys(context.state.executor.execution.calls);
+  handleRepairResult(context, Number(correlationId), exited(0));
+  assert.deepEqual(context.state.executor.execution.active, { db: spec });
 });

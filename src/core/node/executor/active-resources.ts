@@ -1,0 +1,58 @@
+/**
+ * Tracks which resources may be active on this node, and with which parameters they were started or found.
+ *
+ * The host keeps a copy until the next boot, so that the next daemon can find a resource that has been deleted from the
+ * configuration but not stopped (deleted-resources.ts).
+ */
+
+import { isProbe } from "../../cib/operation-result.js";
+import type { OperationSpec } from "../../cib/operation-spec.js";
+import type { ResourceId } from "../../model/names.js";
+import { type ExitCode, OcfRc } from "../../model/ocf.js";
+import { getOwn } from "../../model/records.js";
+import type { OperationResult } from "../../protocol/host-io.js";
+import type { StepContext } from "./context.js";
+import { setExecutorState } from "./writer.js";
+
+const STARTS: readonly string[] = ["start", "migrate_from"];
+/** Operations whose success shows that the resource is active. */
+const PROVES_ACTIVE: readonly string[] = ["start", "migrate_from", "monitor", "promote", "demote", "reload-agent"];
+/** Operations after which the resource runs with the operation's parameters. */
+const APPLIES_PARAMS: readonly string[] = ["start", "migrate_from", "reload-agent"];
+
+/** Exit codes that mean that the resource is active. */
+export const ACTIVE_CODES: readonly ExitCode[] = [OcfRc.ok, OcfRc.promoted, OcfRc.degraded, OcfRc.degradedPromoted];
+
+/** Call it before every operation, because the daemon may die while an agent is starting the resource. */
+export function recordStart(context: StepContext, spec: OperationSpec): void {
+  if (STARTS.includes(spec.operation)) context.emit({ kind: "record-active", resource: spec.resource, spec });
+}
+
+/** Call it with the result of every operation. */
+export function trackActiveResource(context: StepContext, spec: OperationSpec, { kind, rc }: OperationResult): void {
+  const { resource, operation } = spec;
+  const { execution, unreported } = context.state.executor;
+  const existing = getOwn(execution.active, resource);
+  if (kind === "exited" && rc === (operation === "stop" ? OcfRc.ok : OcfRc.notRunning)) {
+    if (existing || getOwn(unreported.specs, resource)) setActive(context, resource, undefined);
+    return;
+  }
+  const isActive = kind === "exited" && ACTIVE_CODES.includes(rc) && PROVES_ACTIVE.includes(operation);
+  const mayBeActive = isActive || (STARTS.includes(operation) && rc !== OcfRc.notInstalled);
+  // A wrong parameter may be what made a stop fail. The probe after the cleanup then brings the corrected one.
+  const isCorrection = isProbe(spec) && existing?.operation === "stop";
+  const hasNewParams = isActive && (APPLIES_PARAMS.includes(operation) || isCorrection);
+  if (operation === "stop" || hasNewParams || (mayBeActive && !existing)) setActive(context, resource, spec);
+}
+
+/** Without `spec`, the resource no longer counts as active. */
+export function setActive(context: StepContext, resource: ResourceId, spec: OperationSpec | undefined): void {
+  const { execution, unreported } = context.state.executor;
+  const { [resource]: _before, ...others } = execution.active;
+  const { [resource]: _reported, ...specs } = unreported.specs;
+  setExecutorState(context, {
+    execution: { ...execution, active: spec ? { ...others, [resource]: spec } : others },
+    unreported: { ...unreported, specs },
+  });
+  context.emit({ kind: "record-active", resource, spec });
+}

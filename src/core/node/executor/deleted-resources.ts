@@ -1,0 +1,65 @@
+/**
+ * Finds resources that were deleted from the configuration while the status did not show them as active here, as after
+ * a restart of the daemon. The DC probes only configured resources, so the node probes these itself. The scheduler then
+ * stops them like any other deleted resource.
+ */
+
+import { primitivesOf } from "../../cib/configuration.js";
+import type { Revision } from "../../cib/revision.js";
+import type { StatusChange } from "../../cib/status-changes.js";
+import { primitiveId, type ResourceId } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
+import { memoize } from "../../model/records.js";
+import { currentQuorum, newestRevision } from "../context/queries.js";
+import { setActive } from "./active-resources.js";
+import type { StepContext } from "./context.js";
+import { startCall } from "./operations.js";
+import { setExecutorState } from "./writer.js";
+
+const primitiveIds = memoize(
+  ({ configuration }: Revision) => new Set(configuration.resources.flatMap(primitivesOf).map(({ id }) => id)),
+);
+
+/** Called after every step. */
+export function probeDeletedResources(context: StepContext): void {
+  const { state } = context;
+  const { specs, checkedRevision } = state.executor.unreported;
+  const revision = newestRevision(state);
+  // The quorum result arrives with the join's snapshot, which would overwrite the result of an earlier probe.
+  if (revision === checkedRevision || !currentQuorum(state) || state.fenced) return;
+  setExecutorState(context, { unreported: { specs, checkedRevision: revision } });
+  for (const [resource, spec] of Object.entries(specs)) {
+    // A resource that no revision has ever had belongs to a cluster whose state is lost, and must keep running.
+    if (isConfigured(revision, resource) || !state.revisions.some((each) => isConfigured(each, resource))) continue;
+    setActive(context, resource, spec);
+    if (reportedResources(context).has(resource)) continue;
+    const probe = { ...spec, operation: "monitor", interval: 0 };
+    startCall(context, { callId: 0, spec: probe, expectedRc: OcfRc.notRunning, digest: "", isRepeat: false });
+  }
+}
+
+/**
+ * Call it after applying the changes. An administrator who clears the history of a deleted resource wants it to keep
+ * running outside the cluster.
+ */
+export function handleClearedHistory(context: StepContext, changes: readonly StatusChange[]): void {
+  if (!changes.some((change) => change.kind === "clear-operations" && change.node === context.self)) return;
+  const reported = reportedResources(context);
+  const cleared = Object.entries(context.state.executor.execution.active).filter(([id]) => !reported.has(id));
+  const { unreported } = context.state.executor;
+  setExecutorState(context, {
+    unreported: { ...unreported, specs: { ...unreported.specs, ...Object.fromEntries(cleared) } },
+  });
+  for (const [resource] of cleared)
+    if (!isConfigured(newestRevision(context.state), resource)) setActive(context, resource, undefined);
+}
+
+function isConfigured(revision: Revision, resource: ResourceId): boolean {
+  return primitiveIds(revision).has(primitiveId(resource));
+}
+
+/** The resources of which the status has a result on this node. */
+function reportedResources({ state, self }: StepContext): ReadonlySet<ResourceId> {
+  const records = Object.values(state.status.nodes[self]?.operations ?? {});
+  return new Set(records.flatMap(({ resource, outcome }) => (outcome === "pending" ? [] : resource)));
+}
