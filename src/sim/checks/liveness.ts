@@ -39,8 +39,8 @@ export function checkLiveness<State>(world: World<State>): void {
   if (fault.kind === "hang" && fault.component === "executor") {
     world.request(victim, "refresh", { kind: "refresh", node: victim });
     world.runFor(PROBE_MS);
-    // Nothing is probed while every resource waits for unfencing.
-    if (!world.machine(victim).daemon?.components.executor.holdsWork) return;
+    // Nothing is probed while every resource waits for unfencing. A readiness check that hangs evicts no node.
+    if (!world.machine(victim).daemon?.components.executor.holds("operation")) return;
   }
   // If nothing fences the node and it might keep its resources alone, an eviction would start them a second time.
   const { configuration } = world.invariants;

@@ -262,9 +262,8 @@ export class Effects<State> {
       if (operation.interval === 0) this.world.markActivity();
       if (["start", "migrate_from"].includes(operation.operation))
         this.world.segment.announce(daemon.node, operation.resource);
-      daemon.components.executor.runWhenReleased(() =>
-        this.loop.deliver(daemon, { kind: "operation-finished", correlationId, result }),
-      );
+      const deliver = () => this.loop.deliver(daemon, { kind: "operation-finished", correlationId, result });
+      daemon.components.executor.runWhenReleased(deliver, "operation");
     });
   }
 

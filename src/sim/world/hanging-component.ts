@@ -1,9 +1,11 @@
+type WorkKind = "operation" | "other";
+
 /** A component of a daemon that can hang: work that reaches it waits until it is released. */
 export class Hangable {
-  #held: (() => void)[] | undefined;
+  #held: { readonly work: () => void; readonly kind: WorkKind }[] | undefined;
 
-  get holdsWork(): boolean {
-    return (this.#held?.length ?? 0) > 0;
+  holds(kind: WorkKind): boolean {
+    return this.#held?.some((each) => each.kind === kind) ?? false;
   }
 
   hang(): void {
@@ -13,11 +15,11 @@ export class Hangable {
   release(): void {
     const held = this.#held ?? [];
     this.#held = undefined;
-    for (const work of held) work();
+    for (const { work } of held) work();
   }
 
-  runWhenReleased(work: () => void): void {
-    if (this.#held) this.#held.push(work);
+  runWhenReleased(work: () => void, kind: WorkKind = "other"): void {
+    if (this.#held) this.#held.push({ work, kind });
     else work();
   }
 }
