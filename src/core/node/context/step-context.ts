@@ -114,10 +114,11 @@ export class Context<State extends SharedState = SharedState> {
     this.effects.push(effect);
   }
 
-  /** Drops a message of a view that this node has since promised to leave, such as the result of a slow task. */
+  /** Drops a message of a view in which this node may no longer act, such as the result of a slow task. */
   send(to: readonly NodeName[], message: PeerMessage): void {
     const view = "view" in message && message.kind !== "refuse" ? message.view : undefined;
-    if (view && view.epoch < this.state.membership.promised) return;
+    const { promised, acting, view: last } = this.state.membership;
+    if (view && (view.epoch < promised || (!acting && sameViewId(view, last?.id)))) return;
     const others = to.filter((node) => node !== this.self);
     if (others.length > 0) this.emit({ kind: "send", to: others, message });
     if (others.length < to.length) {
