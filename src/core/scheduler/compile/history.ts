@@ -1,7 +1,8 @@
 /** Looks up when the cluster itself last started an instance, as opposed to finding it active with a probe. */
 
+import { at } from "../../model/collections.js";
 import { OcfRc } from "../../model/ocf.js";
-import { memoize } from "../../model/records.js";
+import { getOwn, memoize } from "../../model/records.js";
 import { type NodeReport, nodeReports } from "../node-reports.js";
 import type { ObservedInstance } from "../observe/observation.js";
 import type { CompileContext } from "./context.js";
@@ -15,6 +16,16 @@ export function findNodeState({ input, settings }: CompileContext, node: number)
 /** The call id of the latest start or incoming migration: Infinity while it is pending, -Infinity if there is none. */
 export function lastStartCallId(context: CompileContext, instance: ObservedInstance, node: number): number {
   return lastCallId(context, instance, node, ["start", "migrate_from"]);
+}
+
+/** What `compareHolders` needs to know of a node. A service goes by the node's first address. */
+export function describeHolder(context: CompileContext, instance: ObservedInstance, node: number) {
+  const { addresses } = at(context.settings.nodes, node).conditions;
+  const findings =
+    instance.resource.availability === "address"
+      ? getOwn(addresses, instance.resource.id)
+      : Object.values(addresses)[0];
+  return { index: node, gateway: findings?.gateway, startCallId: lastStartCallId(context, instance, node) };
 }
 
 /** Like `lastStartCallId`, for any of these operations. */

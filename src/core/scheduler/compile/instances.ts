@@ -1,10 +1,12 @@
 /** Collects, for each instance, its policy and every preference that does not involve another instance. */
+
+import { compareHolders } from "../../cib/two-node.js";
 import { addScores, INFINITY, parseScore, type Score } from "../../model/score.js";
 import { hasGlobalCallIds } from "../input.js";
 import type { Activity, FailureBan, ObservedInstance } from "../observe/observation.js";
 import { primitivesIn } from "../resolve/settings.js";
 import { type CompileContext, leadsGroup } from "./context.js";
-import { assignmentCallId, lastStartCallId } from "./history.js";
+import { assignmentCallId, describeHolder, lastStartCallId } from "./history.js";
 import { compileLocations, NO_LOCATIONS } from "./locations.js";
 import type { InstancePolicy } from "./model.js";
 import { belongsTo, findFixedReason, multipleActivePolicy } from "./policy.js";
@@ -72,12 +74,16 @@ function currentActivity(context: CompileContext, instance: ObservedInstance): A
   const staying = active.filter(({ pending }) => pending !== "stop");
   const usable = staying.filter(({ node }) => context.observation.nodes[node]?.available);
   const healthy = usable.filter(({ failure }) => !failure);
-  // In availability mode the gateway counts for more than the order (two-node.ts).
   const isOrdered = hasGlobalCallIds(context.input) && !instance.resource.availability;
   const startedAt = ({ node }: Activity) =>
     isOrdered ? assignmentCallId(context, instance, node, "Started") : lastStartCallId(context, instance, node);
   const started = healthy.filter((each) => startedAt(each) >= 0);
   if (isOrdered) started.sort((a, b) => startedAt(b) - startedAt(a));
+  // Infinite stickiness would outweigh the penalty of two-node.ts, so both must choose the same holder.
+  if (instance.resource.availability) {
+    const holder = ({ node }: Activity) => describeHolder(context, instance, node);
+    started.sort((a, b) => compareHolders(holder(a), holder(b)));
+  }
   return started[0] ?? healthy[0] ?? usable[0] ?? staying[0] ?? active[0];
 }
 

@@ -78,7 +78,13 @@ export function multipleActivePolicy(
     ({ node, pending, departed }) =>
       !departed && (observation.nodes[node]?.unclean ? awaitsFencing : pending !== "stop"),
   );
-  if (counted.length <= 1) return undefined;
+  return counted.length > 1 ? effectiveMultipleActive(settings, resource) : undefined;
+}
+
+export function effectiveMultipleActive(
+  settings: Settings,
+  resource: PrimitiveSettings,
+): PrimitiveSettings["multipleActive"] {
   return survivesDuplicate(settings, resource) && resource.multipleActive === "stop_start"
     ? "stop_unexpected"
     : resource.multipleActive;

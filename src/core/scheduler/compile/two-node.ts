@@ -10,7 +10,7 @@ import { getOwn } from "../../model/records.js";
 import { INFINITY } from "../../model/score.js";
 import type { NodeSettings } from "../resolve/settings.js";
 import type { CompileContext } from "./context.js";
-import { lastStartCallId } from "./history.js";
+import { describeHolder } from "./history.js";
 import type { CompiledInstance } from "./instances.js";
 import { ban } from "./preference.js";
 import type { Source } from "./source.js";
@@ -59,13 +59,9 @@ function withPenalty(
   instance: CompiledInstance,
   online: readonly NodeSettings[],
 ): CompiledInstance {
-  const { resource, active, migration } = instance.observed;
+  const { active, migration } = instance.observed;
   const [winner, loser] = online
-    .map(({ index, conditions }) => ({
-      index,
-      gateway: getOwn(conditions.addresses, resource.id)?.gateway,
-      startCallId: lastStartCallId(context, instance.observed, index),
-    }))
+    .map(({ index }) => describeHolder(context, instance.observed, index))
     .sort(compareHolders);
   if (!winner || !loser || compareHolders(winner, loser) === 0 || instance.penalties?.has(loser.index)) return instance;
   const isDuplicate = active.length > 1 && !migration;

@@ -5,6 +5,7 @@ import type { Name } from "../../model/names.js";
 import { type PublicText, publicText } from "../../model/public-text.js";
 import { causeCode } from "../../model/trace.js";
 import type { InstanceOrder } from "../compile/model.js";
+import { effectiveMultipleActive } from "../compile/policy.js";
 import type { Blocker, LifeCycleStep, StepOperation } from "../diff/plan.js";
 import type { ChangeKind } from "../graph.js";
 import { type ExplainContext, type ExplanationPoint, formatList, sameValue } from "./context.js";
@@ -125,8 +126,10 @@ function describeCause(context: ExplainContext, { instance, node, cause }: LifeC
       return [];
     case "failure":
       return [describeFailure(context, instance, cause.node)];
-    case "multiple-active":
-      return [describeRestriction(context, instance, { kind: "multiple-active", policy: resource.multipleActive })];
+    case "multiple-active": {
+      const policy = effectiveMultipleActive(context.model.settings, resource);
+      return [describeRestriction(context, instance, { kind: "multiple-active", policy })];
+    }
     case "parameters-changed":
       return [{ code: causeCode(cause.kind), text: publicText`the parameters of ${name} have changed` }];
     case "requested":
