@@ -97,11 +97,15 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
     instances.some(({ blocked, on }) => blocked || on.some(({ failureIgnored }) => failureIgnored));
   const hasFailure = (node: NodeName) =>
     instances.some(({ on }) => on.some((each) => each.node === node && (each.failed || each.failureIgnored)));
+  // A migration that the cluster may not finish counts as active on both nodes, wherever the resource really is.
+  const undecided = view.observation.instances.flatMap(({ historyId, migration }) =>
+    isStuck && migration ? historyId : [],
+  );
   return [
     ...Object.entries(isStuck ? {} : placements).flatMap(([instance, placement]) =>
       placementMismatches(world, members, instance, placement),
     ),
-    ...members.flatMap((node) => statusMismatches(world, instances, node)),
+    ...members.flatMap((node) => statusMismatches(world, instances, undecided, node)),
     ...members.filter((node) => !isStuck || !hasFailure(node)).flatMap((node) => roleMismatches(world, state, node)),
   ];
 }
@@ -115,6 +119,7 @@ export function lacksFenceDevice({ options, primitives, hasFenceDevice, hasLease
 function statusMismatches<State>(
   world: World<State>,
   instances: readonly InstanceView[],
+  undecided: readonly string[],
   node: NodeName,
 ): readonly string[] {
   const recorded = instances.flatMap(({ historyId, on }) =>
@@ -128,7 +133,8 @@ function statusMismatches<State>(
     (id) => !isReleased(id) && !recorded.some(({ resource }) => resource === id),
   );
   const missing = recorded.filter(
-    ({ resource, failed, failureIgnored }) => !failed && !failureIgnored && !active.has(resource),
+    ({ resource, failed, failureIgnored }) =>
+      !failed && !failureIgnored && !active.has(resource) && !undecided.includes(resource),
   );
   return [
     ...unrecorded.map((resource) => `${resource} counts as stopped on ${node}, but is running`),
