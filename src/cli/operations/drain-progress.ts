@@ -37,9 +37,8 @@ export async function followShutdown(session: Pick<SessionServices, "info" | "wa
   try {
     for await (const state of session.states()) {
       reportDrains(state);
-      for (const { historyId: id, blocked, on } of buildStatusModel(state, Date.now()).view.resources.flatMap(
-        instanceViews,
-      )) {
+      const instances = buildStatusModel(state, Date.now()).view.resources.flatMap(instanceViews);
+      for (const { historyId: id, blocked, on } of instances) {
         if (!blocked || reported.has(id) || !on.some(({ node }) => node === state.self)) continue;
         reported.add(id);
         session.warn(
