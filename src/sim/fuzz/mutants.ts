@@ -7,6 +7,7 @@
 import { primitivesOf } from "../../core/cib/configuration.js";
 import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { isDown } from "../../core/cib/status.js";
+import { actingView } from "../../core/membership/membership.js";
 import type { Millis } from "../../core/model/duration.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { mapValues } from "../../core/model/records.js";
@@ -109,6 +110,7 @@ export const MUTANTS: readonly Mutant[] = [
   }),
   mutant("act-on-old-epoch", "S3", "keeps acting in its old view after promising a newer one", {
     match: INTERRUPTED_WRITE,
+    before: overlooksPromise,
     after: keepsActing,
   }),
   mutant("forget-epochs", "S3", "starts without the epoch on its disk", {
@@ -345,10 +347,18 @@ function withoutRequestId(input: NodeInput): NodeInput {
 
 // --- S3
 
+/** Sending has its own check of the promised epoch, which would hide the effect of `keepsActing`. */
+function overlooksPromise(state: NodeState): NodeState {
+  const view = actingView(state.membership);
+  return view ? { ...state, membership: { ...state.membership, promised: view.id.epoch } } : state;
+}
+
 function keepsActing(step: Step, _now: Now, before: NodeState): Step {
-  const { membership } = step.state;
+  const promised = Math.max(step.state.membership.promised, before.membership.promised);
+  const membership = { ...step.state.membership, promised };
   const isChangingView = membership.attempt.kind !== "none";
-  if (!isChangingView || !before.membership.acting || membership.view !== before.membership.view) return step;
+  if (!isChangingView || !before.membership.acting || membership.view !== before.membership.view)
+    return { ...step, state: { ...step.state, membership } };
   return { ...step, state: { ...step.state, dc: before.dc, membership: { ...membership, acting: true } } };
 }
 
