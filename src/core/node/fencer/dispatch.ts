@@ -79,7 +79,23 @@ export function driveFencer(context: StepContext, input: FencerInput): void {
   };
   const { state, effects } = stepFencer(context.state.fencer.coordinator, input, environment, context.now);
   setFencerState(context, { coordinator: state });
-  for (const effect of effects) applyFencerEffect(context, effect);
+  for (const effect of effects) {
+    if (effect.kind === "ended" && input.kind !== "scheduled") rescheduleAfterLateFailure(context, effect);
+    applyFencerEffect(context, effect);
+  }
+}
+
+/**
+ * An attempt whose agent is running outlives its transition when the target rejoins. The fencer refuses to unfence the
+ * target until then, so its resources may be waiting for the end of the attempt.
+ */
+function rescheduleAfterLateFailure(
+  context: StepContext,
+  { request: { target, action }, succeeded }: Extract<FencerEffect, { kind: "ended" }>,
+): void {
+  if (succeeded || action === "on" || context.runningActions().some((each) => isFencingOf(each, target))) return;
+  if (memberNames(context.dc.view).includes(target))
+    context.abortTransition(cause("fencing-ended", [target], `the attempt to fence ${target} has ended`));
 }
 
 function applyFencerEffect(context: StepContext, effect: FencerEffect): void {
