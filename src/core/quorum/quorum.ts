@@ -95,10 +95,10 @@ function evaluateConfig(config: MembershipConfig, input: QuorumInput): QuorumRes
   };
 }
 
-function votersNote({ nodes, quorum, adjustments }: MembershipConfig): (Cause & { text: PublicText }) | undefined {
-  if (!adjustments?.voters) return undefined;
-  if (quorum.lastManStanding) return { code: "last_man_standing", text: publicText`last_man_standing` };
-  const missing: NodeName[] = sortedKeys(nodes).filter((node) => !adjustments.voters?.includes(node));
+function votersNote(config: MembershipConfig): (Cause & { text: PublicText }) | undefined {
+  if (!config.adjustments?.voters) return undefined;
+  if (config.quorum.lastManStanding) return { code: "last_man_standing", text: publicText`last_man_standing` };
+  const missing = nonVotersOf(config);
   return {
     code: causeCode("not-joined", missing),
     text: publicText`not counted until joined: ${joinPublic(missing, " ")}`,
@@ -128,6 +128,12 @@ function quorumSignature(config: MembershipConfig): unknown {
 /** The nodes whose votes currently count. */
 export function votersOf({ nodes, adjustments }: MembershipConfig): readonly NodeName[] {
   return adjustments?.voters ?? Object.keys(nodes);
+}
+
+/** The nodes whose votes do not count, because they have not joined yet or last_man_standing has dropped them. */
+export function nonVotersOf({ nodes, adjustments }: MembershipConfig): readonly NodeName[] {
+  const voters = adjustments?.voters;
+  return voters ? sortedKeys(nodes).filter((node) => !voters.includes(node)) : [];
 }
 
 /** The total votes of `nodes`. Nodes that are not currently voters count as 0. */

@@ -438,14 +438,14 @@ function isAlive(record: ClusterRecord, node: NodeName, now: Millis): boolean {
 
 function buildCriteria(
   record: ClusterRecord,
-  { algorithm, tieBreaker, nodeIds }: WitnessRequest,
+  { algorithm, tieBreaker, nodeIds, nonVoters = [] }: WitnessRequest,
   now: Millis,
 ): PartitionCriteria {
   const seen = sortedKeys(record.nodes).filter((node) => isAlive(record, node, now));
   const late = Object.entries(record.nodes).flatMap(([node, { lateAt, tokenMs }]) =>
     lateAt !== undefined && now - lateAt < LATE_MEMORY_TOKENS * tokenMs ? node : [],
   );
-  return { algorithm, tieBreaker, nodeIds, seen: new Set(seen), late: new Set(late) };
+  return { algorithm, tieBreaker, nodeIds, nonVoters, seen: new Set(seen), late: new Set(late) };
 }
 
 /** The other views that hold a lease or are requesting one. */

@@ -68,6 +68,8 @@ export interface WitnessClientEnvironment {
   readonly incarnation: number;
   readonly tokenMs: Millis;
   readonly nodeIds: Readonly<Record<NodeName, number>>;
+  /** The nodes that have no vote. Defaults to none. */
+  readonly nonVoters?: readonly NodeName[];
   /** The newest revision that this node knows. */
   readonly revision: RevisionVersion;
   /**
@@ -334,7 +336,7 @@ function sendRequest(
   env: WitnessClientEnvironment,
   now: Millis,
 ): WitnessClientStep {
-  const { incarnation, tokenMs, nodeIds, view, change, revision } = env;
+  const { incarnation, tokenMs, nodeIds, nonVoters = [], view, change, revision } = env;
   const number = state.number + 1;
   const request: WitnessRequest = {
     number,
@@ -344,6 +346,7 @@ function sendRequest(
     algorithm: witness.algorithm,
     tieBreaker: witness.tieBreaker,
     nodeIds,
+    ...(nonVoters.length > 0 ? { nonVoters } : {}),
     revision,
     reconfiguring: change !== undefined,
     ...(view ? { view } : {}),

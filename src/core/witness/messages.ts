@@ -21,6 +21,8 @@ export interface WitnessRequest {
   readonly tieBreaker: TieBreaker;
   /** All nodes of the cluster, with their ids. */
   readonly nodeIds: Readonly<Record<NodeName, number>>;
+  /** The nodes that were added and have no vote until they join. */
+  readonly nonVoters?: readonly NodeName[];
   /** The installed view that the sender is the DC of. Absent if the sender only reports that it is alive. */
   readonly view?: View;
   /**

@@ -1,7 +1,7 @@
 /**
  * Chooses the partition that gets the witness's votes: the larger one, then the one with more nodes that the witness
  * sees, then the one with fewer late nodes (Quorate rule), then by the tie-breaker.
- * With `ffsplit`, a partition with less than half of the nodes is ineligible, because
+ * With `ffsplit`, a partition with less than half of the voters is ineligible, because
  * one vote would not make it quorate.
  *
  * Rules: corosync-qdevice(8), `ffsplit`, `lms`, `tie_breaker`.
@@ -15,6 +15,7 @@ export interface PartitionCriteria {
   readonly algorithm: WitnessOptions["algorithm"];
   readonly tieBreaker: TieBreaker;
   readonly nodeIds: Readonly<Record<NodeName, number>>;
+  readonly nonVoters?: readonly NodeName[];
   readonly seen: ReadonlySet<NodeName>;
   /** The nodes whose requests were recently late. They would probably fail to renew the votes. */
   readonly late: ReadonlySet<NodeName>;
@@ -22,8 +23,9 @@ export interface PartitionCriteria {
 
 export type Partition = readonly NodeName[];
 
-export function isEligible(partition: Partition, { algorithm, nodeIds }: PartitionCriteria): boolean {
-  return algorithm === "lms" || 2 * partition.length >= Object.keys(nodeIds).length;
+export function isEligible(partition: Partition, { algorithm, nodeIds, nonVoters = [] }: PartitionCriteria): boolean {
+  const countVoters = (nodes: readonly NodeName[]) => nodes.filter((node) => !nonVoters.includes(node)).length;
+  return algorithm === "lms" || 2 * countVoters(partition) >= countVoters(Object.keys(nodeIds));
 }
 
 /** True if `a` is preferred to `b`. The partitions must be disjoint. */

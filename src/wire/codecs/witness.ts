@@ -17,7 +17,7 @@ import {
   union,
 } from "../codec.js";
 import type { ProtocolVersion } from "../frames.js";
-import { revisionVersion, view } from "./common.js";
+import { nameList, revisionVersion, view } from "./common.js";
 import { tieBreaker } from "./membership-config.js";
 
 export type WitnessFrame =
@@ -44,6 +44,7 @@ export const witnessFrame = union<WitnessFrame>({
     reconfiguring: flag,
     holdsLease: flag,
     claimMs: number,
+    nonVoters: optional(nameList),
   },
   response: {
     number: count,

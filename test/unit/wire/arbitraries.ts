@@ -918,7 +918,7 @@ export const witnessFrame = oneOf<WitnessFrame>({
       holdsLease: fc.boolean(),
       claimMs: number,
     },
-    { view: fc.record({ id: viewId, members }) },
+    { view: fc.record({ id: viewId, members }), nonVoters: fc.array(name, few) },
   ),
   response: withOptional(
     {

@@ -20,7 +20,7 @@ import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { WitnessStatus } from "../../protocol/client-api.js";
 import type { WitnessQueryOutcome } from "../../protocol/host-io.js";
-import { evaluateQuorum, maxWitnessVotes, sumVotes } from "../../quorum/quorum.js";
+import { evaluateQuorum, maxWitnessVotes, nonVotersOf, sumVotes } from "../../quorum/quorum.js";
 import {
   awaitsVotes,
   holdsVotes,
@@ -183,6 +183,7 @@ function buildEnvironment(state: NodeState): WitnessClientEnvironment {
     tokenMs,
     minTokenMs: state.timing.minMs,
     nodeIds,
+    nonVoters: nonVotersOf(state.membershipConfig),
     ...query,
     claimMs: (now) => currentClaimMs(state.leases.holder, now),
   };
