@@ -5,7 +5,8 @@
  * Only a committed revision weakens protection. A revision counts as committed once every member of a quorate view has
  * it on disk. An instance that a revision left unprotected stays exempt until its node is in a quorate view again,
  * because the others may already have written it off. A committed revision also counts for its pending change, because
- * every later quorum completes that.
+ * every later quorum completes that. A resource that no such revision defines has no protection that could be weakened,
+ * so the uncommitted revisions that define it decide.
  */
 
 import type { Configuration } from "../../core/cib/configuration.js";
@@ -29,7 +30,10 @@ export class Exemptions {
   /** Per node: the last commit in which it took part, followed by all later commits of other nodes. */
   readonly #commits = new Map<NodeName, readonly (readonly Snapshot[])[]>();
 
-  constructor(private readonly nodes: readonly NodeName[]) {}
+  constructor(
+    private readonly nodes: readonly NodeName[],
+    private readonly written: () => readonly Configuration[],
+  ) {}
 
   /** All nodes start with this configuration. */
   preloaded(configuration: Configuration, membership: MembershipConfig = { nodes: {}, quorum: DEFAULT_QUORUM }): void {
@@ -44,13 +48,15 @@ export class Exemptions {
   /** Whether `node` may start or promote the resource although it may be active or promoted on `holder`. */
   allowsSecondInstance(resource: ResourceId, node: NodeName, holder: NodeName): boolean {
     const commits = [...(this.#commits.get(node)?.slice(0, 1) ?? []), ...(this.#commits.get(holder) ?? [])];
-    return commits
-      .flat()
-      .map(scopeOf)
-      .some((scope) => {
-        const settings = scope.settings.primitives.find(({ id }) => id === resource);
-        return settings !== undefined && !excludesSecondInstance(protectionOf(scope, settings, holder));
-      });
+    const judge = (snapshot: Snapshot) => {
+      const scope = scopeOf(snapshot);
+      const settings = scope.settings.primitives.find(({ id }) => id === resource);
+      return settings ? [!excludesSecondInstance(protectionOf(scope, settings, holder))] : [];
+    };
+    const verdicts = commits.flat().flatMap(judge);
+    if (verdicts.length > 0) return verdicts.includes(true);
+    const last = commits[0]?.[0];
+    return last !== undefined && this.written().some((configuration) => judge({ ...last, configuration })[0]);
   }
 }
 

@@ -126,11 +126,15 @@ export class Invariants {
   /** Whether any revision has made a resource unmanaged, which may also keep others from stopping. */
   #hadUnmanaged = false;
   readonly #exemptions: Exemptions;
+  /** The instances that ran side by side while that was allowed. Stronger protection cannot undo such an overlap. */
+  readonly #duplicates = new Map<ResourceId, Set<NodeName>>();
   /** Per node, the view and the revision of its last commit. */
   readonly #lastCommit = new Map<NodeName, { readonly view: View; readonly revision: Revision }>();
 
   constructor(private readonly truth: GroundTruth) {
-    this.#exemptions = new Exemptions(truth.nodes);
+    this.#exemptions = new Exemptions(truth.nodes, () =>
+      [...this.#revisions.values()].map((each) => each.configuration),
+    );
   }
 
   /** The addresses with `requires=lease`. */
@@ -142,10 +146,14 @@ export class Invariants {
     return sortedNames(this.#acknowledged);
   }
 
-  becameActive(node: NodeName, resource: ResourceId): void {
+  /** An instance has been started, or has resumed answering after its gate was closed or its machine was paused. */
+  becameActive(node: NodeName, resource: ResourceId, how: "started" | "resumed" = "started"): void {
     if (this.#multiInstance.has(resource)) return;
+    const duplicates = this.#duplicates.get(resource) ?? new Set();
+    if (how === "started") this.#noteDuplicates(node, resource, duplicates);
     const isRival = (other: NodeName) =>
       other !== node &&
+      !(how === "resumed" && duplicates.has(node) && duplicates.has(other)) &&
       !(this.#everLeased.has(resource) && (this.#recentPauses.has(node) || this.#recentPauses.has(other))) &&
       this.truth.migrationTarget(other, resource) !== node &&
       this.truth.migrationTarget(node, resource) !== other &&
@@ -157,6 +165,15 @@ export class Invariants {
     const unfenced = [...(this.#unfenced.get(resource) ?? [])].filter(isRival);
     if (unfenced.length > 0)
       throw new Violation("S1: started before fencing", { resource, node, lastSeenOn: unfenced });
+  }
+
+  #noteDuplicates(node: NodeName, resource: ResourceId, duplicates: Set<NodeName>): void {
+    duplicates.delete(node);
+    for (const other of this.truth.nodes) {
+      if (other === node || !this.truth.answers(other, resource)) continue;
+      if (this.#exemptions.allowsSecondInstance(resource, node, other)) duplicates.add(node).add(other);
+    }
+    this.#duplicates.set(resource, duplicates);
   }
 
   becamePromoted(node: NodeName, resource: ResourceId): void {
@@ -198,7 +215,7 @@ export class Invariants {
     this.#recentPauses.delete(node);
     const kept = [...this.#leased].filter((resource) => this.truth.answers(node, resource));
     const violation = catchViolation(() => {
-      for (const resource of kept) this.becameActive(node, resource);
+      for (const resource of kept) this.becameActive(node, resource, "resumed");
     });
     if (violation) throw new Violation("S1: a resumed node kept its lease", violation.details);
   }

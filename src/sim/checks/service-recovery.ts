@@ -4,6 +4,7 @@ import { effectiveValues, optionsOf } from "../../core/cib/options/attribute-set
 import { NEW_CLUSTER_PROPERTIES } from "../../core/joining/initial-configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 import { OcfRc } from "../../core/model/ocf.js";
+import { INFINITY } from "../../core/model/score.js";
 import { Random } from "../random.js";
 import type { AgentFault } from "../world/resources.js";
 import type { World } from "../world/world.js";
@@ -43,7 +44,8 @@ export function checkServiceRecovery<State>(world: World<State>): void {
   if (dc && nodes.length > 2 && hasFenceDevice(dc.revision.configuration) && random.chance(0.3)) world.crash(dc.self);
 
   const survivors = nodes.filter((node) => world.machine(node).powered);
-  const repaired = random.chance(0.5) ? nodes : [random.pick(survivors)];
+  const needsAll = dc !== undefined && confinesPromotion(dc.revision.configuration);
+  const repaired = random.chance(0.5) || needsAll ? nodes : [random.pick(survivors)];
   for (const fault of faults) if (repaired.some((node) => node === fault.node)) fault.times = 0;
   const deadline = world.now + RECOVERY_MS;
   for (let downAt = world.now; world.now - downAt < STEADY_MS; world.runFor(POLL_MS)) {
@@ -59,6 +61,19 @@ export function checkServiceRecovery<State>(world: World<State>): void {
 function withRetries(configuration: Configuration): Configuration {
   const properties = optionsOf({ ...NEW_CLUSTER_PROPERTIES, ...effectiveValues(configuration.properties) });
   return { ...configuration, properties, rscDefaults: optionsOf({ "migration-threshold": "2" }) };
+}
+
+/**
+ * Whether a service needs a promoted instance of a clone that must follow another resource. An agent sets promotion
+ * scores only where it runs, so the scheduler cannot know that moving them all to the repaired node would help.
+ */
+function confinesPromotion({ constraints }: Configuration): boolean {
+  const colocations = constraints
+    .filter((each) => each.kind === "colocation")
+    .filter((each) => each.score === INFINITY);
+  return colocations.some(
+    (service) => service.withRole === "Promoted" && colocations.some(({ resource }) => resource === service.with),
+  );
 }
 
 function hasFenceDevice({ resources }: Configuration): boolean {

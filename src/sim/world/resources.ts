@@ -74,7 +74,7 @@ const RELOADABLE = "Reloadable";
 /** The callbacks through which agents affect the rest of the world. */
 export interface AgentHooks {
   /** An instance has just become active. */
-  readonly becameActive: (resource: ResourceId) => void;
+  readonly becameActive: (resource: ResourceId, how: "started" | "resumed") => void;
   /** A promotion has just begun. */
   readonly becamePromoted: (resource: ResourceId) => void;
   /**
@@ -115,7 +115,7 @@ export class Resources {
     private readonly hooks: AgentHooks,
   ) {
     const onOpened = (resource: ResourceId) => {
-      if (this.#active.has(resource)) hooks.becameActive(resource);
+      if (this.#active.has(resource)) hooks.becameActive(resource, "resumed");
     };
     this.gate = new LeaseGate(clock, onOpened, hooks.gateClosed);
     this.files = new Files(clock);
@@ -391,8 +391,10 @@ export class Resources {
     if (!leavesRunning) this.#promoted.delete(resource);
   }
 
-  #failStart({ resource }: OperationSpec, leavesRunning: boolean): void {
+  #failStart(spec: OperationSpec, leavesRunning: boolean): void {
+    const { resource } = spec;
     if (this.#active.get(resource) !== "starting") return;
+    if (leavesRunning && !isLeased(spec)) this.gate.releaseInherited(resource);
     if (leavesRunning) this.receive(resource);
     else this.#active.delete(resource);
   }
@@ -404,7 +406,7 @@ export class Resources {
   #setActivity(resource: ResourceId, activity: Activity): void {
     const wasInactive = !this.#active.has(resource);
     this.#active.set(resource, activity);
-    if (wasInactive) this.hooks.becameActive(resource);
+    if (wasInactive) this.hooks.becameActive(resource, "started");
   }
 
   #missingPrecondition({ resource, operation, interval }: OperationSpec): AgentFault["failure"] | undefined {

@@ -280,8 +280,8 @@ export class World<State> extends WorldState<State> {
     const { seed, watchdogMs, withoutWatchdog = [] } = this.options;
     const clock = new Clock(this.queue);
     const resources = new Resources(clock, node, this.agentFaults, {
-      becameActive: (resource) => {
-        this.invariants.becameActive(node, resource);
+      becameActive: (resource, how) => {
+        this.invariants.becameActive(node, resource, how);
         this.environment.siteInvariant.check(node, resource);
       },
       becamePromoted: (resource) => {
