@@ -37,7 +37,7 @@ export function planRetries(model: Model, placement: Placement, steps: StepsByIn
   const relaxed = relaxedProblem(model, candidates);
   const possible = solve(relaxed).placement;
   const restored = down.filter(({ index }) => possible[index] && !placement[index]).map(({ index }) => index);
-  const needed = withPrerequisites(relaxed, restored);
+  const needed = withPrerequisites(relaxed, restored, (index) => isMoved(instances, placement, possible, index));
   return candidates.filter((retry) =>
     affectedInstances(model, retry).some(
       (index) =>
@@ -135,8 +135,19 @@ function price({ dueAt }: Retry, now: number): number {
   return Math.ceil(PRICE_WHEN_DUE * (waitSeconds > 0 ? 1 + waitSeconds : 1 / (1 - waitSeconds)));
 }
 
-/** These instances, and all whose placement decides whether they can run. */
-function withPrerequisites({ relations }: Problem<unknown>, instances: readonly number[]): Set<number> {
+function isMoved(instances: readonly ObservedInstance[], from: Placement, to: Placement, index: number): boolean {
+  return at(instances, index).kind === "primitive" && from[index] !== undefined && from[index].node !== to[index]?.node;
+}
+
+/**
+ * These instances, and all whose placement decides whether they can run. That includes the other dependents of a
+ * primary that must move, because the solver would not stop one of them to start another.
+ */
+function withPrerequisites(
+  { relations }: Problem<unknown>,
+  instances: readonly number[],
+  mustMove: (index: number) => boolean,
+): Set<number> {
   const prerequisites = new Map<number, (readonly number[])[]>();
   for (const relation of relations) {
     if (!("primary" in relation)) continue;
@@ -144,6 +155,8 @@ function withPrerequisites({ relations }: Problem<unknown>, instances: readonly 
     for (const index of dependent.variables) append(prerequisites, index, primary.variables);
     if (relation.kind === "colocation" && relation.score < 0)
       for (const index of primary.variables) append(prerequisites, index, dependent.variables);
+    if (relation.kind === "colocation" && relation.score > 0)
+      for (const index of primary.variables.filter(mustMove)) append(prerequisites, index, dependent.variables);
   }
   const needed = new Set(instances);
   // Iterating over a Set also visits the items that are added during the loop.
