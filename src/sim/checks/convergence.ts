@@ -98,9 +98,11 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
   const hasFailure = (node: NodeName) =>
     instances.some(({ on }) => on.some((each) => each.node === node && (each.failed || each.failureIgnored)));
   // A migration that the cluster may not finish counts as active on both nodes, wherever the resource really is.
-  const undecided = view.observation.instances.flatMap(({ historyId, migration }) =>
-    isStuck && migration ? historyId : [],
-  );
+  // A blocked resource gets no new monitor, so nothing corrects a wrong probe.
+  const undecided = [
+    ...view.observation.instances.filter(({ migration }) => isStuck && migration),
+    ...instances.filter(({ blocked }) => blocked),
+  ].map(({ historyId }) => historyId);
   return [
     ...Object.entries(isStuck ? {} : placements).flatMap(([instance, placement]) =>
       placementMismatches(world, members, instance, placement),

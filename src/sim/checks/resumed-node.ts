@@ -2,10 +2,12 @@
  * A virtual machine resumes after another node has taken over its leased address. The invariants check that it does not
  * renew its old lease (S1). This check adds that the node which now serves the address keeps it.
  */
-import { isAvailabilityMode } from "../../core/fencing/availability-mode.js";
 import type { Millis } from "../../core/model/duration.js";
+import type { ResourceId } from "../../core/model/names.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
 import { Random } from "../random.js";
 import type { World } from "../world/world.js";
+import { scopeOf } from "./exemptions.js";
 import { Violation } from "./violation.js";
 
 const OBSERVATION_MS: Millis = 10_000;
@@ -19,9 +21,8 @@ export function checkResumedNode<State>(world: World<State>): void {
   const resource = [...world.invariants.leased].find((each) => world.holders(each).length === 1);
   const [node] = resource === undefined ? [] : world.holders(resource);
   if (resource === undefined || node === undefined) return;
-  // With two_node, nothing is leased, and only availability mode decides which holder stays.
   const state = world.stateOf(node);
-  if (state?.membership.quorum.twoNode && !isAvailabilityMode(state.revision.configuration, state.membership)) return;
+  if (state?.membership.quorum.twoNode && !isInAvailabilityMode(state, resource)) return;
   // A fenced machine would never resume.
   for (const { id } of world.invariants.configuration.resources) world.devices.behaviour(id).mode = "fails";
   world.pause(node);
@@ -44,4 +45,10 @@ export function checkResumedNode<State>(world: World<State>): void {
     world.runFor(SAMPLE_MS);
   }
   world.runFor(Math.max(0, end - world.now));
+}
+
+/** With two_node, nothing is leased. Only availability mode decides which holder stays, and not for routed addresses. */
+function isInAvailabilityMode({ revision, membership, status }: ClusterState, resource: ResourceId): boolean {
+  const { settings } = scopeOf({ configuration: revision.configuration, membership, status });
+  return settings.primitives.some(({ id, availability }) => id === resource && availability !== undefined);
 }
