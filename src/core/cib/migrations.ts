@@ -9,7 +9,7 @@
 import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "./status.js";
-import { clearingChanges, type StatusChange } from "./status-changes.js";
+import { clearingChanges, type RecordsToClear, type StatusChange } from "./status-changes.js";
 
 /** A migration to this node that it has not confirmed. `node` and `incarnation` identify the source. */
 export interface IncomingMigration {
@@ -197,4 +197,22 @@ function clearableRecordKeys({ operations }: NodeStatus, resource: ResourceId): 
 /** The status changes that clear the outdated records, so that the scheduler probes the target again. */
 export function reprobeChanges({ node, operations }: UnconfirmedMigration): readonly StatusChange[] {
   return clearingChanges(node, { attributes: [], operations });
+}
+
+/**
+ * The status changes that clear a node's history, as a cleanup does. If that erases the only record of a migration,
+ * its target is probed again too.
+ */
+export function forgettingChanges(
+  nodes: NodeStatuses,
+  node: NodeName,
+  records: RecordsToClear,
+): readonly StatusChange[] {
+  const source = nodes[node];
+  if (!source) return [];
+  const erased = records.operations.flatMap((key) =>
+    source.operations[key] ? [[key, source.operations[key]] as const] : [],
+  );
+  const migrations = unconfirmedFromSource(nodes, { ...source, operations: Object.fromEntries(erased) });
+  return [...clearingChanges(node, records), ...migrations.flatMap(reprobeChanges)];
 }

@@ -4,6 +4,7 @@
  * Never: an action that could activate a resource is sent before every member has recorded it as pending.
  */
 
+import { forgettingChanges } from "../../cib/migrations.js";
 import { isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
 import { lastFailureKey, type OperationRecord, operationKey } from "../../cib/status.js";
 import { clearingChanges, type StatusChange } from "../../cib/status-changes.js";
@@ -149,7 +150,7 @@ function clearCancelledMonitors(
 function dispatchClear(context: StepContext, action: ClearAction): void {
   const status = context.state.status.nodes[action.node];
   const changes = status && [
-    ...clearingChanges(action.node, recordsToClear(action, status)),
+    ...forgettingChanges(context.state.status.nodes, action.node, recordsToClear(action, status)),
     ...beginRetry(context, action),
   ];
   if (changes) changeStatus(context, changes, { kind: "nothing" });

@@ -1,9 +1,10 @@
 /** Requests that act on resources: move, restart, cleanup, refresh and fail. */
 
 import { allResources } from "../../cib/configuration.js";
+import { forgettingChanges } from "../../cib/migrations.js";
 import { isFailedOperation } from "../../cib/operation-result.js";
 import { lastFailureKey, type NodeStatus, type OperationRecord } from "../../cib/status.js";
-import { clearingChanges, type StatusChange } from "../../cib/status-changes.js";
+import type { StatusChange } from "../../cib/status-changes.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { Refusal } from "../../model/refusal.js";
@@ -157,7 +158,7 @@ function historyClearingChanges(
     .filter(([, record]) => !draining.includes(record.resource) || !isSuccessfulMigration(record))
     .map(([key]) => key);
   const attributes = failCountAttributes(status.attributes, isSelected, operation);
-  return clearingChanges(node, { attributes, operations: keys });
+  return forgettingChanges(context.state.status.nodes, node, { attributes, operations: keys });
 }
 
 function isSuccessfulMigration(record: OperationRecord): boolean {
