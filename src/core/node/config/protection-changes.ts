@@ -11,8 +11,8 @@ import { needsFencing, type PrimitiveSettings, type Settings } from "../../sched
 export function changesProtection(input: ScheduleInput, configuration: Configuration): boolean {
   try {
     const [before, after] = [resolve(input), resolve({ ...input, configuration })];
-    const exclusive = before.primitives.filter(({ isExclusive }) => isExclusive);
-    return exclusive.length > 0 && (relaxesOptions(before, after) || exclusive.some((each) => isAffected(each, after)));
+    if (before.primitives.some((each) => isAffected(each, after))) return true;
+    return before.primitives.some(({ isExclusive }) => isExclusive) && relaxesOptions(before, after);
   } catch {
     // The scheduler does nothing with such a configuration, so the change may be the repair.
     return false;
@@ -28,7 +28,6 @@ function relaxesOptions({ options: before }: Settings, { options: after }: Setti
 function isAffected(before: PrimitiveSettings, { resourcesById }: Settings): boolean {
   const after = resourcesById.get(before.id);
   if (after?.kind !== "primitive") return before.requires === "lease";
-  return (
-    (before.requires === "lease") !== (after.requires === "lease") || (needsFencing(before) && !needsFencing(after))
-  );
+  if ((before.requires === "lease") !== (after.requires === "lease")) return true;
+  return before.isExclusive && needsFencing(before) && !needsFencing(after);
 }

@@ -16,6 +16,8 @@ export function newLeaseError(input: ScheduleInput, configuration: Configuration
   if (!Object.values(nodes).some(({ state }) => state === "lost" || state === "left")) return undefined;
   const before = tryView(input);
   for (const { resource, active } of before ? newlyLeased(input, before, configuration) : []) {
+    // Any other address has already been recovered from the offline node.
+    if (!needsFencing(resource)) continue;
     const hasReported = (node: string) =>
       Object.values(nodes[node]?.operations ?? {}).some(
         (record) => primitiveId(record.resource) === resource.id && record.outcome !== "pending",
@@ -53,6 +55,6 @@ function newlyLeased(input: ScheduleInput, before: ClusterView, configuration: C
   const after = tryView({ ...input, configuration })?.settings.primitives ?? [];
   const leased = new Set(after.filter(({ requires }) => requires === "lease").map(({ id }) => id));
   return before.observation.instances.filter(
-    ({ resource }) => !resource.orphan && needsFencing(resource) && leased.has(resource.id),
+    ({ resource }) => !resource.orphan && resource.requires !== "lease" && leased.has(resource.id),
   );
 }
