@@ -472,11 +472,11 @@ export class Invariants {
     this.#noteReportedMarks(revision);
     this.checkWrites(node, configuration, (mark) => {
       if (isSuperseded) return true;
+      if (merged || (previous && marksIn(previous.configuration).has(mark))) return false;
+      // A node of a pair also writes alone if it has been removed without its knowledge.
+      if (forkedFrom && !this.#writtenIn.get(mark)?.includes(node)) return true;
       const added = this.#writtenAlone.get(mark);
-      const isInherited = previous !== undefined && marksIn(previous.configuration).has(mark);
-      return (
-        added !== undefined && !isInherited && !merged && (forkedFrom !== undefined || version.epoch <= added.epoch)
-      );
+      return added !== undefined && (forkedFrom !== undefined || version.epoch <= added.epoch);
     });
     for (const mark of marksIn(configuration).keys()) {
       // A retry may also confirm, alone, a write that reached only one disk before the split.
