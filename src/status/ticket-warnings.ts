@@ -1,6 +1,8 @@
 /** Finds the mistakes that let a service with an automatic ticket run at two sites, or leave it without a second one. */
 
+import { usesWatchdogFencing } from "../core/cib/options/registry.js";
 import { extractSchedulerInput } from "../core/client/scheduler-input.js";
+import { memberNames } from "../core/membership/view.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { tryView } from "../core/scheduler/checked-view.js";
 import { findUnprotected } from "../core/tickets/dependents.js";
@@ -14,8 +16,18 @@ export function ticketWarnings(state: ClusterState, { name, arbitration }: Ticke
   return [
     ...(problem === undefined ? [] : [problem]),
     ...constraintWarnings(state, name, now),
+    ...watchdogWarnings(state),
     ...(isAlone ? ["no other site is online with this ticket, in the same etcd and under the same prefix"] : []),
   ];
+}
+
+/** A fence device does not help here, because a site without quorum fences nothing. */
+export function watchdogWarnings({ revision, status, view }: ClusterState): string[] {
+  const risk = "nothing stops the resources of a hung node in a site that has no quorum";
+  if (!usesWatchdogFencing(revision.configuration))
+    return [`without watchdog fencing, ${risk}: set stonith-watchdog-timeout`];
+  const unarmed = memberNames(view).filter((node) => !status.nodes[node]?.watchdogMs);
+  return unarmed.length > 0 ? [`the watchdog is not armed on ${unarmed.join(", ")}, so ${risk}`] : [];
 }
 
 /** Costs a scheduler view. */

@@ -82,6 +82,13 @@ test("maintenance suspends automatic takeover until it ends", async () => {
   assert.equal(ticket()?.granted, true);
 });
 
+test("the status warns until a watchdog would reset a hung node", async () => {
+  assert.match(await succeeds("status"), /without watchdog fencing, nothing stops/);
+  await succeeds("configure property stonith-watchdog-timeout=30s");
+  cluster.runFor(5000);
+  assert.doesNotMatch(await succeeds("status"), /nothing stops/);
+});
+
 test("etcd stays until the ticket is removed, which revokes it", async () => {
   await fails("--yes cluster etcd remove", /needs etcd/);
   await succeeds("--yes site ticket remove web");

@@ -1,10 +1,9 @@
 /** The commands for automatic tickets: `crm site ticket add|remove` and `crm site switchover`. */
 import { DEFAULT_TICKET_LEASE_MS, type TicketOptions } from "../../../core/cib/membership-config.js";
-import { usesWatchdogFencing } from "../../../core/cib/options/registry.js";
 import { findTicket } from "../../../core/cib/tickets.js";
 import { formatDuration, parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { constraintWarnings } from "../../../status/ticket-warnings.js";
+import { constraintWarnings, watchdogWarnings } from "../../../status/ticket-warnings.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
@@ -25,9 +24,8 @@ export const AUTOMATIC_TICKET_COMMANDS: Readonly<Record<string, TicketCommand>> 
     await configureTicket(call, ticket, parseOptions(call.options));
     session.info(`ticket ${ticket} is now granted automatically; add it at every other site too`);
     const state = await session.state();
-    for (const warning of constraintWarnings(state, ticket, Date.now())) session.warn(warning);
-    if (!usesWatchdogFencing(state.revision.configuration))
-      session.warn("without watchdog fencing, nothing stops the resources of a hung node in a site that has no quorum");
+    for (const warning of [...constraintWarnings(state, ticket, Date.now()), ...watchdogWarnings(state)])
+      session.warn(warning);
     return ExitCode.ok;
   },
   remove: async (ticket, call) => {
