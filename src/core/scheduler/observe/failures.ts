@@ -1,6 +1,6 @@
 /** Fail counts, their expiry, and the bans that failures cause (Pacemaker Explained, "Handling Resource Failure"). */
 
-import { isAddressConflict } from "../../cib/address-agents.js";
+import { implementsLease, isAddressConflict } from "../../cib/address-agents.js";
 import type { Values } from "../../cib/configuration.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
@@ -45,7 +45,12 @@ export function countExpiry(
 ): number {
   const failures = records.filter((record) => classifyResult(record) === "failure");
   if (failures.some((record) => blocksUntilCleanup(resource, record))) return Infinity;
-  return expiryAfter(resource, sortChronologically(failures).at(-1), latestFailure(counters));
+  const last = sortChronologically(failures).at(-1);
+  // A fail count outlives its record if the daemon restarts. The failed start of an address may then have been a conflict.
+  const isConflict = last
+    ? isAddressConflict(last)
+    : implementsLease(resource.agent) && counters.some(({ operation }) => operation === "start");
+  return expiryAfter(resource, isConflict, latestFailure(counters));
 }
 
 /** When (ms) a failed operation expires: not before the fail count that includes it. Infinity if it never does. */
@@ -58,7 +63,8 @@ export function recordExpiry(
   const counted = counters.some(
     ({ operation, interval }) => operation === record.operation && interval === record.interval,
   );
-  return expiryAfter(resource, record, Math.max(record.changedAt, counted ? latestFailure(counters) : 0));
+  const failedAt = Math.max(record.changedAt, counted ? latestFailure(counters) : 0);
+  return expiryAfter(resource, isAddressConflict(record), failedAt);
 }
 
 /** The time of the latest failure in seconds since the epoch; 0 if unknown. */
@@ -69,12 +75,8 @@ export function latestFailure(counters: readonly FailCounter[]): number {
 /** Quorate rule: an address conflict is a passing condition of the network, so it expires without a `failure-timeout`. */
 const CONFLICT_TIMEOUT_MS: Millis = 15_000;
 
-function expiryAfter(
-  { failureTimeout }: PrimitiveSettings,
-  failure: OperationHistory | undefined,
-  failedAtSeconds: number,
-): number {
-  const limitMs = failure && isAddressConflict(failure) ? CONFLICT_TIMEOUT_MS : Infinity;
+function expiryAfter({ failureTimeout }: PrimitiveSettings, isConflict: boolean, failedAtSeconds: number): number {
+  const limitMs = isConflict ? CONFLICT_TIMEOUT_MS : Infinity;
   return failedAtSeconds > 0 ? failedAtSeconds * 1000 + Math.min(failureTimeout || Infinity, limitMs) : Infinity;
 }
 
