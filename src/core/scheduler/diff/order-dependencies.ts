@@ -1,5 +1,6 @@
 /** Applies the order relations of the model to the planned steps (Pacemaker Explained, "Ordering Properties"). */
 import { at } from "../../model/collections.js";
+import { memoize } from "../../model/records.js";
 import type { InstanceOrder, Model, OrderSide } from "../compile/model.js";
 import { survivesDuplicate } from "../compile/policy.js";
 import { isAbandoned } from "./fencing.js";
@@ -114,13 +115,32 @@ function stopTolerance(model: Model, order: InstanceOrder, side: OrderSide): Tol
 
 /** Quorate rule: a group stops before it starts, so a member never starts underneath later members that are active. */
 function groupRestartRules(model: Model, steps: StepsByInstance, order: InstanceOrder): DependencyRule[] {
-  const { first, then } = order;
-  if (order.source.kind !== "group" || first.action !== "start") return [];
-  const later = findSteps(steps, first.instances, "start");
+  if (!isGroupStart(order)) return [];
+  const later = findSteps(steps, order.first.instances, "start");
   if (later.length === 0) return [];
+  const then = { ...order.then, instances: laterActiveMembers(model).get(at(order.first.instances, 0)) ?? [] };
   const earlier = findSteps(steps, then.instances, "stop").filter(({ implied }) => !implied);
   return [{ earlier, later, ordering: "preferred", ...stopTolerance(model, order, then) }];
 }
+
+function isGroupStart({ source, first }: InstanceOrder): boolean {
+  return source.kind === "group" && first.action === "start";
+}
+
+/** By group member: the next member that is active, and all active ones after it that are fixed. */
+const laterActiveMembers = memoize((model: Model) => {
+  const members = new Map<number, readonly number[]>();
+  const isFixed = (index: number) => at(model.instances, index).fixed !== undefined;
+  for (const { first, then } of model.orders.filter(isGroupStart).reverse()) {
+    const next = at(then.instances, 0);
+    const rest = members.get(next) ?? [];
+    members.set(
+      at(first.instances, 0),
+      instanceAt(model, next).active.length > 0 ? [next, ...rest.filter(isFixed)] : rest,
+    );
+  }
+  return members;
+});
 
 /**
  * Whether the instance is active and cannot be stopped, so that the resources it depends on must keep running. Quorate

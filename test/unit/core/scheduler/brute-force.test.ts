@@ -130,7 +130,7 @@ test("the placement obeys every constraint and stops nothing needlessly, whateve
   for (let seed = 0; seed < Number(process.env.SCHEDULER_RUNS ?? 500); seed++) {
     const example = drawExample(seed);
     const members = example.resources.flat();
-    const { model, solution, violations } = runScheduler(toSnapshot(buildCluster(example)));
+    const { model, solution, plan, violations } = runScheduler(toSnapshot(buildCluster(example)));
     const indexOf = ({ id }: Member) => model.instancesOf(id)[0] ?? -1;
     const placement = new Map(members.map((each) => [each, NODES[solution.placement[indexOf(each)]?.node ?? -1]]));
     // A member also stays if an order makes its stop wait for one that cannot happen.
@@ -147,6 +147,12 @@ test("the placement obeys every constraint and stops nothing needlessly, whateve
       description,
     );
     assert.ok(isValid(example, held, placement), description);
+    const starts = (member: Member) =>
+      plan.steps[indexOf(member)]?.some(({ operation, blocked }) => operation === "start" && !blocked);
+    for (const group of example.resources) {
+      const lastHeld = group.findLastIndex((member) => held.has(member) && member.node !== undefined);
+      assert.ok(!group.some((member, position) => position < lastHeld && starts(member)), description);
+    }
     const runsMore = (other: Placement) =>
       members.every((each) => other.get(each) || !placement.get(each)) &&
       members.some((each) => other.get(each) && !placement.get(each));
