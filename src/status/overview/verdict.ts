@@ -131,6 +131,8 @@ function redundancyVerdict(
   const [first] = fatal;
   if (!first) {
     if (model.state.dc === undefined) return { survives: false, tone: "warning", text: "Unknown: there is no DC" };
+    if (serving.size < wanted.length)
+      return { survives: false, tone: "quiet", text: "Only the resources that are running survive the loss of a node" };
     return { survives: true, tone: "good", text: "Survives the loss of any one node" };
   }
   const alike = fatal.filter(({ reason }) => reason === first.reason);

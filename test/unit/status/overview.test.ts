@@ -96,6 +96,12 @@ test("the service is down if no backend has a server, and partly down if one has
   assert.deepEqual([stateWith("0"), stateWith("1")], ["down", "degraded"]);
 });
 
+test("a service that is down does not survive the loss of a node, although other resources would", () => {
+  const { verdict } = overview({ nodes: { lb1: member([...running(FENCE, API), ...stopped(VIP, HAPROXY)]) } });
+  assert.equal(verdict.redundancy.survives, false);
+  assert.match(verdict.redundancy.text, /^Only the resources that are running/);
+});
+
 test("a partition without quorum does not claim to know whether the service is up", () => {
   const { verdict } = overview({ nodes: { lb1: member(IDLE) }, state: { quorate: false } });
   assert.equal(verdict.service.state, "unknown");
