@@ -201,8 +201,12 @@ function describeBlocker(context: ExplainContext, instance: number, blocker: Blo
       const text = publicText`${name} may be active on ${context.nodeName(blocker.node)}, which cannot run operations now`;
       return [{ text }, ...(presence && presence !== "online" ? [describeNode(context, blocker.node, presence)] : [])];
     }
-    case "lease":
-      return [{ text: publicText`${context.nodeName(blocker.node)} may hold ${name} until its lease expires` }];
+    case "lease": {
+      const { status, now } = context.model.input;
+      const seconds = Math.ceil(((status.leases?.until ?? now) - now) / 1000);
+      const text = publicText`${context.nodeName(blocker.node)} may hold ${name} until its lease expires`;
+      return [{ text: seconds > 0 ? publicText`${text} in ${seconds} s` : text }];
+    }
     case "policy":
       return [describeRestriction(context, instance, blocker.source)];
     case "occupied": {
