@@ -24,6 +24,8 @@ const LOSS_WINDOW = 40;
 const LOSSY_PERCENT = 20;
 /** Loss is reported in steps, because every change of a heartbeat costs its receivers a review. */
 const LOSS_STEP_PERCENT = 5;
+/** A peer with packet loss may be silent for this long although it runs. */
+const LOSSY_SILENCE_TOKENS = 3;
 
 const EMPTY: readonly never[] = [];
 const NEW_PATH: PathRecord = { lateAt: NEVER, faultAt: NEVER, received: 0, gaps: EMPTY };
@@ -85,6 +87,17 @@ export function gradePaths(state: MembershipState, now: number): MembershipState
 /** Under heavy loss a peer is unreachable most of the time, although it runs. */
 function isRecentlySeen(state: MembershipState, node: NodeName, now: number): boolean {
   return !state.peers[node]?.gone && silenceMs(state, node, now) < LATE_MEMORY_TOKENS * state.settings.tokenMs;
+}
+
+/** Whether some peer's heartbeats still arrive, but with a measurable loss in either direction. */
+export function hearsLossyPeer(state: MembershipState, now: number): boolean {
+  const { self, tokenMs } = state.settings;
+  return state.roster.others.some(
+    (node) =>
+      !state.peers[node]?.gone &&
+      silenceMs(state, node, now) < LOSSY_SILENCE_TOKENS * tokenMs &&
+      measuredLossPercent(state, node, self) + measuredLossPercent(state, self, node) > 0,
+  );
 }
 
 /** The impaired paths towards `node`, by its own report. */

@@ -42,6 +42,7 @@
  *   link-down NODE LINK | link-up NODE LINK   one interface
  *   address NODE ADDRESS                      add an address to the machine
  *   segment detach|attach NODE...             the clients' network, which is separate from the cluster's links
+ *   segment-loss 30% NODE                     the node loses packets on that network
  *   gateway lost|ok NODE...                   whether the node reaches the gateway of that network
  *   witness cut NODE... | repair [NODE...] | delay 50ms [NODE...]
  *   witness kill|crash|start|rate=1.01        its process, power and clock
@@ -354,6 +355,8 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   fencing: (scenario, { positional }) => formatFencingHistory(scenario, requireArgument(positional, 0)),
   segment: ({ world }, { positional: [change = "", ...nodes] }) =>
     setMembers(world.segment.detached, nodes, oneOf(["detach", "attach"], change) === "detach"),
+  "segment-loss": ({ world }, { positional }) =>
+    withoutOutput(() => world.segment.loss.set(requireArgument(positional, 1), parsePercentage(positional[0]))),
   gateway: ({ world }, { positional: [change = "", ...nodes] }) =>
     setMembers(world.segment.withoutGateway, nodes, oneOf(["lost", "ok"], change) === "lost"),
   served: (scenario, { positional, named }) =>

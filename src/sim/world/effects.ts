@@ -100,7 +100,7 @@ export class Effects<State> {
         return;
       case "probe-network": {
         const { correlationId, probe } = effect;
-        const result = this.world.segment.probe(daemon.node, probe);
+        const result = this.world.segment.probe(daemon.node, probe, this.world.random);
         const delay = probe.kind === "gateway" && result.responded ? 1 : probe.waitMs;
         const deliver = () => this.loop.deliver(daemon, { kind: "network-probed", correlationId, result });
         this.world.queue.after(delay, () => daemon.components.executor.runWhenReleased(deliver));

@@ -4,12 +4,15 @@
  */
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import type { NetworkProbe, NetworkProbeResult } from "../../core/protocol/host-io.js";
+import type { Random } from "../random.js";
 import type { Machine } from "./machine.js";
 
 export class Segment {
   /** The nodes that are cut off from the segment, although they have a carrier. */
   readonly detached = new Set<NodeName>();
   readonly withoutGateway = new Set<NodeName>();
+  /** The share of each node's packets that the segment loses in each direction, from 0 to 1. It affects only probes. */
+  readonly loss = new Map<NodeName, number>();
   readonly #announcedBy = new Map<ResourceId, NodeName>();
 
   constructor(private readonly machines: ReadonlyMap<NodeName, Machine<unknown>>) {}
@@ -33,9 +36,11 @@ export class Segment {
     return this.responders(resource).find((node) => node === this.#announcedBy.get(resource));
   }
 
-  probe(node: NodeName, { kind, resource }: NetworkProbe): NetworkProbeResult {
-    if (kind === "gateway") return { responded: this.reachesGateway(node) };
-    const isHeard = (other: NodeName) => other !== node && !this.detached.has(node) && !this.detached.has(other);
+  probe(node: NodeName, { kind, resource }: NetworkProbe, random: Random): NetworkProbeResult {
+    const passes = (each: NodeName) =>
+      !this.detached.has(each) && !random.chance(1 - (1 - (this.loss.get(each) ?? 0)) ** 2);
+    if (kind === "gateway") return { responded: this.reachesGateway(node) && passes(node) };
+    const isHeard = (other: NodeName) => other !== node && passes(node) && passes(other);
     return {
       responded: this.responders(resource).some(isHeard),
       peerResponded: [...this.machines.values()].some(({ name, responds }) => responds && isHeard(name)),

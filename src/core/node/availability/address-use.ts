@@ -15,6 +15,8 @@ const CONTESTED_PAUSE_MS: Millis = 150;
 const QUIET_PAUSE_MS: Millis = 1000;
 /** Unanswered probes after which a host that has answered counts as gone. */
 const MISSES_TO_FREE = 3;
+/** The same under packet loss. At 60 % in each direction, five of six probes get no answer. */
+const LOSSY_MISSES_TO_FREE = 100;
 /** Separates the times at which two holders would yield by more than the pause between quiet probes. */
 const ANSWERS_PER_RANK = 6;
 /** How long a node that has yielded leaves the address to its peer. */
@@ -28,6 +30,8 @@ export interface UseInput {
   readonly isAbandoned: boolean;
   /** The peer's machine has answered on the address's network, and its daemon may be running. */
   readonly isPeerPresent: boolean;
+  /** The peer is alive, and this node may be losing its answers. */
+  readonly isLossy: boolean;
   readonly gateway: GatewayState | undefined;
   /** The node reached the gateway at some time since it last acquired or yielded the address. */
   readonly hadGateway: boolean;
@@ -44,6 +48,8 @@ export function trackUse(previous: UseTracker, input: UseInput, now: number): Us
   if (input.isAnswered && input.isAbandoned) return { use: "free", streak: 1, due: now + CONTESTED_PAUSE_MS };
   if (input.isHeld && mustYield(input, streak)) return { use: "yielding", streak: 0, due: now + YIELD_MS };
   if (input.isAnswered) return { use: "in-use", streak, due: now + CONTESTED_PAUSE_MS };
+  if (input.isLossy && previous.use !== "free" && streak > -LOSSY_MISSES_TO_FREE)
+    return { use: previous.use === "in-use" ? "in-use" : "probing", streak, due: now };
   if (previous.use === "in-use" && streak > -MISSES_TO_FREE) return { use: "in-use", streak, due: now };
   return { use: "free", streak, due: now + QUIET_PAUSE_MS };
 }

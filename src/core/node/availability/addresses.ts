@@ -10,6 +10,7 @@ import { isDown } from "../../cib/status.js";
 import type { AddressFindings } from "../../cib/two-node.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { actingView } from "../../membership/membership.js";
+import { hearsLossyPeer } from "../../membership/path-quality.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
@@ -20,7 +21,7 @@ import { computePlan } from "../executor/takeover-plan.js";
 import { probeWaitMs, trackUse } from "./address-use.js";
 import type { NodeState, StepContext } from "./context.js";
 import { holding, peerStatus } from "./duplicate-addresses.js";
-import { GATEWAY_TIMEOUT_MS, trackGateway } from "./gateway.js";
+import { answersReliably, GATEWAY_TIMEOUT_MS, trackGateway } from "./gateway.js";
 import { addressLifetimeMs, renewLifetimes } from "./lifetimes.js";
 import type { AddressWatch, TwoNodeState } from "./state.js";
 import { setAvailabilityState } from "./writer.js";
@@ -158,7 +159,8 @@ function recordUse(context: StepContext, resource: ResourceId, isAnswered: boole
     (node) => isDaemonDead(state, node) && !isInMaintenance(state, node),
   );
   const peerDeadSince = isPeerDead ? (watch.peerDeadSince ?? now.mono) : undefined;
-  const input = { isHeld, isAnswered, isPeerPresent, gateway: gateway.state, hadGateway, hasLowerId };
+  const isLossy = !answersReliably(gateway) && hearsLossyPeer(state.membership, now.mono);
+  const input = { isHeld, isAnswered, isPeerPresent, isLossy, gateway: gateway.state, hadGateway, hasLowerId };
   const usage = trackUse(
     watch.usage,
     { ...input, isAbandoned: isAbandoned({ ...watch, peerDeadSince }, state, now.mono) },
@@ -171,7 +173,7 @@ function recordUse(context: StepContext, resource: ResourceId, isAnswered: boole
     hadGateway: hadGateway && usage.use !== "yielding",
   });
   // The other holder has gone, and the neighbours may still use its MAC address.
-  if (isHeld && !isAnswered && watch.usage.streak > 0) context.emit({ kind: "network-healed" });
+  if (isHeld && !isAnswered && !isLossy && watch.usage.streak > 0) context.emit({ kind: "network-healed" });
   if (usage.use === watch.usage.use) return;
   const isTakenEarly = usage.use === "free" && isAnswered;
   const text = `${resource}: ${isTakenEarly ? "the peer's daemon is dead, so its address is expiring" : USE_TEXTS[usage.use]}`;

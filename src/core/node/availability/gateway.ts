@@ -10,6 +10,12 @@ export const GATEWAY_TIMEOUT_MS: Millis = 500;
  */
 const FAILURES_TO_UNREACHABLE = 5;
 const SUCCESSES_TO_REACHABLE = 3;
+const SUCCESSES_TO_RELIABLE = 10;
+
+/** Whether so many pings in a row have succeeded that this node cannot have heavy packet loss. */
+export function answersReliably({ streak }: GatewayTracker): boolean {
+  return streak >= SUCCESSES_TO_RELIABLE;
+}
 
 /** `responded` is undefined if there is no gateway. `startedAt` is the monotonic time at which the ping began. */
 export function trackGateway(

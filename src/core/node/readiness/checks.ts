@@ -9,6 +9,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
+import { answersReliably } from "../availability/gateway.js";
 import type { StepContext } from "./context.js";
 import type { Check } from "./state.js";
 import { activeResources } from "./verdict.js";
@@ -33,25 +34,40 @@ export function setChecks(context: StepContext, checks: Checks): void {
   const isFull = entries.length - waiting.length >= MAX_CONCURRENT_CHECKS;
   const due = isFull ? Infinity : Math.min(...waiting.map(([, { due }]) => due));
   setReadinessState(context, { checks, due });
-  const { packetLoss, plan } = context.state.readiness;
+  const { impairment, plan } = context.state.readiness;
   const problems = Object.fromEntries(
     entries.flatMap(([id, { problem: found }]) => {
       const agent = getOwn(plan?.targets, id)?.spec.agent;
-      const problem = packetLoss && agent && isAddress(agent) && !preventsStart(found) ? packetLoss : found;
+      const problem = impairment && agent && isAddress(agent) && !preventsStart(found) ? impairment : found;
       return problem ? [[id, problem]] : [];
     }),
   );
   if (!deepEqual(problems, context.state.readiness.problems)) setReadinessState(context, { problems });
 }
 
-/** A lossy node would serve clients badly. Loss on a single path does not count, because either end may cause it. */
-export function trackPacketLoss(context: StepContext): void {
-  const { state, self, now } = context;
-  const isLossy = state.membership.packetLoss.some(({ node, peers }) => node === self && peers.length > 1);
-  if (isLossy === (state.readiness.packetLoss !== undefined)) return;
-  const problem = { state: "unready", since: Math.floor(now.wall / 1000), reason: "it has packet loss" } as const;
-  setReadinessState(context, { packetLoss: isLossy ? problem : undefined });
+export function trackImpairment(context: StepContext): void {
+  const { state, now } = context;
+  const reason = findImpairment(context);
+  if (reason === state.readiness.impairment?.reason) return;
+  const since = Math.floor(now.wall / 1000);
+  setReadinessState(context, { impairment: reason ? { state: "unready", since, reason } : undefined });
   setChecks(context, state.readiness.checks);
+}
+
+/**
+ * Why this node would serve clients badly. Either end may cause the loss on a single path, so that counts only if the
+ * node also loses pings to its gateway.
+ */
+function findImpairment({ state, self, now }: StepContext): string | undefined {
+  if (state.readiness.resultDue <= now.mono) return "its executor does not respond";
+  const losesPings = () =>
+    Object.values(state.availability.twoNode?.addresses ?? {}).some(
+      ({ gateway }) => gateway.streak !== 0 && !answersReliably(gateway),
+    );
+  const isLossy = state.membership.packetLoss.some(
+    ({ node, peers }) => (node === self && peers.length > 1) || losesPings(),
+  );
+  return isLossy ? "it has packet loss" : undefined;
 }
 
 export function getCheck({ state }: StepContext, resource: ResourceId): Check | undefined {

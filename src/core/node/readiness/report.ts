@@ -11,6 +11,8 @@ import { setReadinessState } from "./writer.js";
 const RESEND_MS: Millis = 10_000;
 /** A request repeats every check that has found a problem, but only this many others. */
 const MAX_REQUESTED_CHECKS = 50;
+/** Ends before the DC answers the request, so that the change that follows avoids a node whose executor hangs. */
+const FIRST_RESULT_MS: Millis = 4500;
 
 /**
  * Sends this node's problems and the findings of availability/ if the status shows others, or if the DC waits for
@@ -43,13 +45,14 @@ export function reportReadiness(context: StepContext): void {
 export function handleCheckRequest(context: StepContext, view: ViewId, number: number): void {
   const since = context.now.mono;
   recheck(context, since, (_, { problem }, index) => problem !== undefined || index < MAX_REQUESTED_CHECKS);
-  setReadinessState(context, { round: { view, number, since } });
+  const resultDue = Math.min(context.state.readiness.resultDue, since + FIRST_RESULT_MS);
+  setReadinessState(context, { round: { view, number, since }, resultDue });
 }
 
 function takeFinishedRound(context: StepContext, view: ViewId): number | undefined {
   const { round, checks } = context.state.readiness;
   if (!round) return undefined;
   if (Object.values(checks).some(({ running, due }) => running !== undefined || due <= round.since)) return undefined;
-  setReadinessState(context, { round: undefined });
+  setReadinessState(context, { round: undefined, resultDue: Infinity });
   return sameViewId(round.view, view) ? round.number : undefined;
 }

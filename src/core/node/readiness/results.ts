@@ -83,6 +83,7 @@ function forgetProblem(context: StepContext, resource: ResourceId): void {
 
 export function handleCheckResult(context: StepContext, correlationId: number, result: ReadinessResult): void {
   finishResourceCheck(context, correlationId, result);
+  setReadinessState(context, { resultDue: Infinity });
   const { state, now } = context;
   const entry = Object.entries(state.readiness.checks).find(([, { running }]) => running === correlationId);
   if (!entry) return;

@@ -17,9 +17,11 @@ export interface ReadinessSlice {
   readonly checks: Readonly<Record<ResourceId, Check>>;
   /** When the next check can start. */
   readonly due: number;
-  /** The problem of every address while this node loses packets. */
-  readonly packetLoss: ReadinessProblem | undefined;
-  /** The problems that the checks have found, and `packetLoss` for the addresses. */
+  /** The problem of every address while this node loses packets, or its executor does not respond. */
+  readonly impairment: ReadinessProblem | undefined;
+  /** When the first result for the DC's request is overdue. Infinity if none is awaited. */
+  readonly resultDue: number;
+  /** The problems that the checks have found, and `impairment` for the addresses. */
   readonly problems: ReadinessProblems;
   /** The last report to the DC, until the status shows it. */
   readonly sent:
@@ -88,7 +90,8 @@ export const INITIAL_READINESS_STATE: ReadinessSlice = {
   plan: undefined,
   checks: {},
   due: Infinity,
-  packetLoss: undefined,
+  impairment: undefined,
+  resultDue: Infinity,
   problems: {},
   sent: undefined,
   round: undefined,

@@ -1,7 +1,7 @@
 /** Checks that this node could take over each resource. See docs/internals/readiness.md. */
 
 import type { Subsystem } from "../context/subsystem.js";
-import { handleNetworkChange, runDueChecks, trackPacketLoss } from "./checks.js";
+import { handleNetworkChange, runDueChecks, trackImpairment } from "./checks.js";
 import type { NodeState } from "./context.js";
 import { answerReadinessRequests, handleReadinessReport } from "./dc.js";
 import { updatePlan } from "./plan.js";
@@ -30,16 +30,17 @@ export const READINESS = {
   },
   finish(context) {
     updatePlan(context);
-    trackPacketLoss(context);
+    trackImpairment(context);
     runDueChecks(context);
     releaseOverdueFailures(context);
     reportReadiness(context);
     if (context.state.dc) answerReadinessRequests(context);
   },
   // Replanning and resending are not urgent, and wait for the next heartbeat.
-  deadline: (state) =>
+  deadline: (state, now) =>
     Math.min(
       state.readiness.due,
+      state.readiness.resultDue > now ? state.readiness.resultDue : Infinity,
       state.readiness.heldFailures[0]?.until ?? Infinity,
       state.dc?.readiness.requests[0]?.until ?? Infinity,
     ),
