@@ -2,6 +2,7 @@
 
 import { hasNoServerUp } from "../../core/cib/backend-attributes.js";
 import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
+import { getOwn } from "../../core/model/records.js";
 import { findServices, type Service, type ServicePart } from "../../core/scheduler/services.js";
 import { nodeBackends } from "../backends.js";
 import { findProblems, type HealthProblem } from "../health.js";
@@ -62,6 +63,12 @@ function serviceVerdict(
   const down = wanted.filter(({ serving }) => !serving);
   if (down.length > 0 && !quorate && !usesAvailabilityMode(model))
     return { state: "unknown", tone: "bad", text: `Not serving here: ${self} has no quorum` };
+  // The absent node of a pair may still serve the clients.
+  const findings = getOwn(model.state.status.nodes, self)?.conditions?.addresses;
+  if (down.length > 0 && down.every(({ id }) => getOwn(findings, id)?.use === "in-use")) {
+    const text = `Not serving here: the other node, or another host, answers for ${listNames(down.map(({ id }) => id))}`;
+    return { state: "unknown", tone: "bad", text };
+  }
   const rows = new Map(wanted.map((row) => [row.id, row]));
   const services = wantedServices(model, rows);
   const unserved = services.filter((service) => !isServed(service, rows, model));

@@ -107,6 +107,15 @@ test("a partition without quorum does not claim to know whether the service is u
   assert.equal(verdict.service.state, "unknown");
 });
 
+test("a node without its peer does not call an address down that still answers", () => {
+  const conditions = { ...NO_CONDITIONS, addresses: { vip: { use: "in-use" } } } as const;
+  const { verdict } = overview({
+    configuration: { ...CONFIGURATION, resources: [VIP] },
+    nodes: { lb1: member(stopped(VIP), { conditions }) },
+  });
+  assert.equal(verdict.service.state, "unknown");
+});
+
 test("every problem has a next step, and a stopped resource has the scheduler's reason", () => {
   const { problems } = buildOverview(buildStatusModel(FAILING_CLUSTER, NOW)).verdict;
   assert.ok(problems.length > 0);
