@@ -24,8 +24,6 @@ const LOSS_WINDOW = 40;
 const LOSSY_PERCENT = 20;
 /** Loss is reported in steps, because every change of a heartbeat costs its receivers a review. */
 const LOSS_STEP_PERCENT = 5;
-/** A peer with packet loss may be silent for this long although it runs. */
-const LOSSY_SILENCE_TOKENS = 3;
 
 const EMPTY: readonly never[] = [];
 const NEW_PATH: PathRecord = { lateAt: NEVER, faultAt: NEVER, received: 0, gaps: EMPTY };
@@ -89,14 +87,12 @@ function isRecentlySeen(state: MembershipState, node: NodeName, now: number): bo
   return !state.peers[node]?.gone && silenceMs(state, node, now) < LATE_MEMORY_TOKENS * state.settings.tokenMs;
 }
 
-/** Whether some peer's heartbeats still arrive, but with a measurable loss in either direction. */
-export function hearsLossyPeer(state: MembershipState, now: number): boolean {
-  const { self, tokenMs } = state.settings;
+/** Whether the last heartbeats of some peer showed a loss in either direction. Its silence since then proves little. */
+export function hasLossyPeer(state: MembershipState): boolean {
+  const { self } = state.settings;
   return state.roster.others.some(
     (node) =>
-      !state.peers[node]?.gone &&
-      silenceMs(state, node, now) < LOSSY_SILENCE_TOKENS * tokenMs &&
-      measuredLossPercent(state, node, self) + measuredLossPercent(state, self, node) > 0,
+      !state.peers[node]?.gone && measuredLossPercent(state, node, self) + measuredLossPercent(state, self, node) > 0,
   );
 }
 

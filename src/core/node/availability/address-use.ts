@@ -30,7 +30,7 @@ export interface UseInput {
   readonly isAbandoned: boolean;
   /** The peer's machine has answered on the address's network, and its daemon may be running. */
   readonly isPeerPresent: boolean;
-  /** The peer is alive, and this node may be losing its answers. */
+  /** The path to the peer has packet loss, and this node may be the cause. */
   readonly isLossy: boolean;
   readonly gateway: GatewayState | undefined;
   /** The node reached the gateway at some time since it last acquired or yielded the address. */

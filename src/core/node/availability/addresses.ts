@@ -10,7 +10,8 @@ import { isDown } from "../../cib/status.js";
 import type { AddressFindings } from "../../cib/two-node.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { actingView } from "../../membership/membership.js";
-import { hearsLossyPeer } from "../../membership/path-quality.js";
+import { hasLossyPeer } from "../../membership/path-quality.js";
+import { silenceMs } from "../../membership/state.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
@@ -100,13 +101,15 @@ function startDueProbes(context: StepContext, resource: ResourceId): void {
 }
 
 /** Undefined if the peer is known to be down. */
-function absentPeer({ state, self }: StepContext) {
-  const mayRun = (node: string) => !isDown(state.status.nodes[node]) && !isDaemonDead(state, node);
+function absentPeer({ state, self, now }: StepContext) {
+  const mayRun = (node: string) => !isDown(state.status.nodes[node]) && !isDaemonDead(state, node, now.mono);
   return Object.entries(state.membershipConfig.nodes).find(([node]) => node !== self && mayRun(node))?.[1];
 }
 
 /** The node's daemon has closed its connections, and has not restarted within the grace period. */
-function isDaemonDead({ status, fencer }: NodeState, node: NodeName): boolean {
+function isDaemonDead({ status, fencer, membership, settings }: NodeState, node: NodeName, now: number): boolean {
+  // A live daemon also closes a connection that has stalled.
+  if (silenceMs(membership, node, now) < settings.tokenMs) return false;
   const exit = fencer.peerExits[node];
   const { state, awaited } = status.nodes[node] ?? {};
   return exit !== undefined && exit.newIncarnation === undefined && state === "lost" && !awaited;
@@ -154,12 +157,12 @@ function recordUse(context: StepContext, resource: ResourceId, isAnswered: boole
   const isHeld = state.executor.execution.active[resource] !== undefined;
   const hasLowerId = state.nodeIds[self] === Math.min(...Object.values(state.nodeIds));
   const { hadGateway, gateway } = watch;
+  const isLossy = !answersReliably(gateway) && hasLossyPeer(state.membership);
   // The addresses of a node in maintenance do not expire.
   const isPeerDead = Object.keys(state.nodeIds).some(
-    (node) => isDaemonDead(state, node) && !isInMaintenance(state, node),
+    (node) => isDaemonDead(state, node, now.mono) && !isInMaintenance(state, node),
   );
-  const peerDeadSince = isPeerDead ? (watch.peerDeadSince ?? now.mono) : undefined;
-  const isLossy = !answersReliably(gateway) && hearsLossyPeer(state.membership, now.mono);
+  const peerDeadSince = isPeerDead && !isLossy ? (watch.peerDeadSince ?? now.mono) : undefined;
   const input = { isHeld, isAnswered, isPeerPresent, isLossy, gateway: gateway.state, hadGateway, hasLowerId };
   const usage = trackUse(
     watch.usage,
