@@ -78,7 +78,7 @@ export async function testLifecycle(machine: Machine, manager: PackageManager): 
   assert.notEqual(await runningDaemon(), daemon);
   assert.match(await sh("readlink /proc/$(pgrep -of 'bin/[q]uorated')/exe"), /^\/usr\/lib\/quorate-runtime\//);
 
-  await sh(manager.remove);
+  assert.match(await sh(manager.remove), /^quorate: site will stop/m);
   assert.equal(await runningDaemon(), "");
   await sh("test -s /etc/quorate/key && test -d /var/lib/quorate");
   await sh(manager.purge);
