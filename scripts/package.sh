@@ -38,6 +38,7 @@ trap 'rm -rf "$work"' EXIT
 umask 022
 
 if [ -n "$pinned" ]; then
+  echo "package.sh: fetching and compressing the pinned Node.js, which takes a few minutes" >&2
   archive=$(scripts/release/runtimes.sh "$(node -p process.arch)")
   mkdir "$work/nodejs"
   tar -xf "$archive" -C "$work/nodejs" --strip-components=1 --no-same-owner

@@ -28,7 +28,7 @@ body:
     id: version
     attributes:
       label: Version
-      description: The output of `crm --version`, and whether you use the .deb, the RPM or a checkout.
+      description: The output of `dpkg-query -W quorate` or `rpm -q quorate`, or the commit of your checkout.
     validations:
       required: true
   - type: textarea

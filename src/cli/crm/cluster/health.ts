@@ -161,7 +161,7 @@ function checkRuntime({ runtime }: LocalHealth): HealthCheck[] {
     problems.push(`this is a development build with the unsupported ${name}; install a package with Node.js ${major}`);
   else if (new Date().toISOString().slice(0, 10) > endOfLife)
     problems.push(`${name} has had no security updates since ${endOfLife}; upgrade Quorate`);
-  return [{ subject: "runtime", problems, okText: `${name}, whose release line is supported until ${endOfLife}` }];
+  return [{ subject: "runtime", problems, okText: `${name} on this node, supported until ${endOfLife}` }];
 }
 
 function describeWorkingFencing(state: ClusterState): string {
