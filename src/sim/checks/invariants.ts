@@ -45,6 +45,7 @@ import {
 } from "../../core/cib/revision.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../core/cib/status.js";
 import { memberNames, type View } from "../../core/membership/view.js";
+import { append } from "../../core/model/collections.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { type NodeName, type ResourceId, sortedNames } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
@@ -108,6 +109,8 @@ export class Invariants {
   readonly #lostBy = new Map<string, Set<NodeName>>();
   /** Each entry is a node and a version that its disk had before it was damaged. */
   readonly #lostVersions = new Set<string>();
+  /** Per node, the versions that it has begun to write, whether or not they reached its disk. */
+  readonly #writtenVersions = new Map<NodeName, RevisionVersion[]>();
   readonly #reusedVersions = new Set<string>();
   readonly #acknowledged = new Set<string>();
   /** Per mark that one node of a pair wrote alone, the version that it acknowledged. */
@@ -355,6 +358,7 @@ export class Invariants {
 
   persists(node: NodeName, revision: Revision): void {
     const version = formatVersion(revision.version);
+    append(this.#writtenVersions, node, revision.version);
     const existing = this.#revisions.get(version);
     if (existing && deepEqual(existing, revision)) return;
     // A view in which every disk has lost a version cannot avoid its reuse.
@@ -396,7 +400,7 @@ export class Invariants {
     this.#promisedEpochs.delete(node);
     // Nothing can remember a version that no disk has.
     const kept = this.truth.nodes.flatMap((each) => this.truth.revisionsOnDisk(each).map(({ version }) => version));
-    for (const { version } of previous) {
+    for (const version of [...previous.map((each) => each.version), ...(this.#writtenVersions.get(node) ?? [])]) {
       this.#lostVersions.add(`${node} ${formatVersion(version)}`);
       if (!includesVersion(kept, version)) this.#reusedVersions.add(formatVersion(version));
     }

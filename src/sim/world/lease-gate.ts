@@ -35,7 +35,12 @@ export class LeaseGate {
   }
 
   passes(resource: ResourceId): boolean {
-    return (this.#closesAt.get(resource) ?? Number.POSITIVE_INFINITY) > this.clock.now;
+    return this.closesAt(resource) > this.clock.now;
+  }
+
+  /** On the machine's clock; Infinity if the address is not gated. */
+  closesAt(resource: ResourceId): Millis {
+    return this.#closesAt.get(resource) ?? Number.POSITIVE_INFINITY;
   }
 
   setCondition(condition: GateCondition): void {

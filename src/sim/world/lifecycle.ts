@@ -44,7 +44,7 @@ export class Lifecycle<State> {
     const { daemon, powerCycle } = machine;
     const tokenMs = (daemon && this.world.core.tokenMs?.(daemon.state)) ?? this.world.options.tokenMs;
     machine.resume();
-    machine.clock.after(tokenMs + LEASE_OVERRUN_MS, () => {
+    machine.clock.after(Math.max(tokenMs + LEASE_OVERRUN_MS, machine.resources.remainingLeaseMs + 1), () => {
       if (machine.powerCycle === powerCycle) this.world.invariants.outlivedPause(machine.name);
     });
     if (daemon) this.loop.catchUp(daemon);

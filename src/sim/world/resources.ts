@@ -187,6 +187,12 @@ export class Resources {
     this.#expireAt(resource, this.clock.now + seconds * 1000 + (seconds > 0 ? KERNEL_EXPIRY_DELAY_MS : 0));
   }
 
+  /** The time until the kernel has silenced every leased address, if nothing renews them. */
+  get remainingLeaseMs(): Millis {
+    const ends = [...this.#leases].map(([resource, expiresAt]) => Math.min(expiresAt, this.gate.closesAt(resource)));
+    return Math.max(0, ...ends.filter(Number.isFinite).map((end) => end - this.clock.now));
+  }
+
   /** Sets or removes the time until which an agent may add a leased address. */
   allowAdding(resource: ResourceId, until: Millis | undefined): void {
     if (until === undefined) this.#addDeadlines.delete(resource);
