@@ -44,7 +44,7 @@ export function checkServiceRecovery<State>(world: World<State>): void {
   if (dc && nodes.length > 2 && hasFenceDevice(dc.revision.configuration) && random.chance(0.3)) world.crash(dc.self);
 
   const survivors = nodes.filter((node) => world.machine(node).powered);
-  const needsAll = dc !== undefined && confinesPromotion(dc.revision.configuration);
+  const needsAll = dc !== undefined && confinesPromotion(dc.revision.configuration, nodes.length);
   const repaired = random.chance(0.5) || needsAll ? nodes : [random.pick(survivors)];
   for (const fault of faults) if (repaired.some((node) => node === fault.node)) fault.times = 0;
   const deadline = world.now + RECOVERY_MS;
@@ -64,16 +64,17 @@ function withRetries(configuration: Configuration): Configuration {
 }
 
 /**
- * Whether a service needs a promoted instance of a clone that must follow another resource. An agent sets promotion
+ * Whether a service needs a promoted instance of a clone that does not run on every node. An agent sets promotion
  * scores only where it runs, so the scheduler cannot know that moving them all to the repaired node would help.
  */
-function confinesPromotion({ constraints }: Configuration): boolean {
+function confinesPromotion({ constraints, resources }: Configuration, nodeCount: number): boolean {
   const colocations = constraints
     .filter((each) => each.kind === "colocation")
     .filter((each) => each.score === INFINITY);
-  return colocations.some(
-    (service) => service.withRole === "Promoted" && colocations.some(({ resource }) => resource === service.with),
-  );
+  const isConfined = (clone: string) =>
+    colocations.some(({ resource }) => resource === clone) ||
+    resources.some(({ id, meta }) => id === clone && Number(effectiveValues(meta)["clone-max"]) < nodeCount);
+  return colocations.some((each) => each.withRole === "Promoted" && isConfined(each.with));
 }
 
 function hasFenceDevice({ resources }: Configuration): boolean {
