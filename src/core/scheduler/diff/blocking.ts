@@ -1,9 +1,10 @@
 /** Finds the steps that cannot run in this transition: directly, through a dependency, or because of an order cycle. */
 import { append, at } from "../../model/collections.js";
+import { getOwn } from "../../model/records.js";
 import type { Model } from "../compile/model.js";
 import { findCycles, shortestPath } from "./digraph.js";
 import { safetyBlocker } from "./fencing.js";
-import { isActivation } from "./lookup.js";
+import { instanceAt, isActivation } from "./lookup.js";
 import type { Blocker, Dependency, LifeCycleStep } from "./plan.js";
 
 export function findBlocked(
@@ -13,7 +14,7 @@ export function findBlocked(
 ): Map<LifeCycleStep, Blocker> {
   const blocked = new Map<LifeCycleStep, Blocker>();
   for (const step of steps) {
-    const blocker = policyBlocker(model, step) ?? safetyBlocker(model, step);
+    const blocker = policyBlocker(model, step) ?? outdatedBlocker(model, step) ?? safetyBlocker(model, step);
     if (blocker) blocked.set(step, blocker);
   }
   for (const { later, tolerance, origin } of dependencies) {
@@ -28,6 +29,13 @@ export function findBlocked(
 function policyBlocker(model: Model, { instance, operation }: LifeCycleStep): Blocker | undefined {
   const source = at(model.instances, instance).startBlocked;
   return source && isActivation(operation) && operation !== "reload" ? { kind: "policy", source } : undefined;
+}
+
+/** A running instance is not banned from a node with outdated files, so the placement alone would let it restart there. */
+function outdatedBlocker(model: Model, { instance, operation, node }: LifeCycleStep): Blocker | undefined {
+  if (operation !== "start") return undefined;
+  const problem = getOwn(at(model.settings.nodes, node).conditions.outdated, instanceAt(model, instance).resource.id);
+  return problem && { kind: "policy", source: { kind: "not-ready", reason: problem.reason } };
 }
 
 /** The first blocker of a step is kept, because it is the closest to the root cause. */
