@@ -160,7 +160,9 @@ function hasIncomingMigrations(context: StepContext, node: NodeName): boolean {
 function isDrained(context: StepContext, node: NodeName): boolean {
   const view = tryView(currentSchedulerInput(context));
   if (!view) return false;
-  const activeInstances = activeInstancesOn(view, node).filter(({ managed, blocked }) => managed || blocked);
+  const activeInstances = [...activeInstancesOn(view, node), ...awaitingCleanupOn(view, node)].filter(
+    ({ managed, blocked }) => managed || blocked,
+  );
   if (activeInstances.length > 0) {
     const ids = activeInstances.map((instance) => instance.id).join(", ");
     context.trace(
@@ -187,6 +189,19 @@ function activeInstancesOn({ resources }: ClusterView, node: NodeName): Instance
   return resources
     .flatMap(instanceViews)
     .filter(({ agent, on }) => agent.class !== "stonith" && on.some((active) => active.node === node));
+}
+
+/** The instances that have migrated away from the node, and still need their stop there. */
+function awaitingCleanupOn(
+  { resources, observation: { instances, nodes } }: ClusterView,
+  node: NodeName,
+): InstanceView[] {
+  const dangling = instances.filter(({ danglingSources }) =>
+    danglingSources.some((each) => nodes[each]?.name === node),
+  );
+  return resources
+    .flatMap(instanceViews)
+    .filter(({ historyId }) => dangling.some((each) => each.historyId === historyId));
 }
 
 /** Marks the node as `left`. The node is allowed to exit once every member has acknowledged that. */

@@ -31,7 +31,8 @@ const UNFINISHED_MIGRATION: StepCause = { kind: "unfinished-migration" };
 export function lifeCycleSteps(goal: InstanceGoal): LifeCycleStep[] {
   const { model, instance } = goal;
   const { fixed } = at(model.instances, instance.index);
-  if (fixed && fixed.kind !== "draining") return [];
+  // A migration is cleaned up without a fence device too, or its source could never shut down.
+  if (fixed && fixed.kind !== "draining" && fixed.kind !== "no-fence-device") return [];
   const dangling = instance.danglingSources.map((node) => buildStep(goal, "stop", node, { kind: "migration-cleanup" }));
   return fixed ? dangling : [...dangling, ...(migrationSteps(goal) ?? ordinarySteps(goal))];
 }
