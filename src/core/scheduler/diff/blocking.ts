@@ -1,11 +1,13 @@
 /** Finds the steps that cannot run in this transition: directly, through a dependency, or because of an order cycle. */
 import { append, at } from "../../model/collections.js";
 import { getOwn } from "../../model/records.js";
+import { isPromoted } from "../compile/context.js";
 import type { Model } from "../compile/model.js";
+import type { ObservedInstance } from "../observe/observation.js";
 import { findCycles, shortestPath } from "./digraph.js";
 import { safetyBlocker } from "./fencing.js";
 import { instanceAt, isActivation } from "./lookup.js";
-import type { Blocker, Dependency, LifeCycleStep } from "./plan.js";
+import type { Blocker, Dependency, LifeCycleStep, StepOperation } from "./plan.js";
 
 export function findBlocked(
   model: Model,
@@ -14,7 +16,11 @@ export function findBlocked(
 ): Map<LifeCycleStep, Blocker> {
   const blocked = new Map<LifeCycleStep, Blocker>();
   for (const step of steps) {
-    const blocker = policyBlocker(model, step) ?? outdatedBlocker(model, step) ?? safetyBlocker(model, step);
+    const blocker =
+      policyBlocker(model, step) ??
+      outdatedBlocker(model, step) ??
+      safetyBlocker(model, step) ??
+      failedDemoteBlocker(model, steps, step);
     if (blocker) blocked.set(step, blocker);
   }
   for (const { later, tolerance, origin } of dependencies) {
@@ -36,6 +42,24 @@ function outdatedBlocker(model: Model, { instance, operation, node }: LifeCycleS
   if (operation !== "start") return undefined;
   const problem = getOwn(at(model.settings.nodes, node).conditions.outdated, instanceAt(model, instance).resource.id);
   return problem && { kind: "policy", source: { kind: "not-ready", reason: problem.reason } };
+}
+
+/** Quorate rule: an instance whose demote has failed counts towards `promoted-max` for as long as it is not stopped. */
+function failedDemoteBlocker(model: Model, steps: readonly LifeCycleStep[], step: LifeCycleStep): Blocker | undefined {
+  if (step.operation !== "promote") return undefined;
+  const { id, clone } = instanceAt(model, step.instance).resource;
+  const siblings = model.observation.instancesOf.get(id) ?? [];
+  const will = (operation: StepOperation, { index }: ObservedInstance) =>
+    steps.some((each) => each.instance === index && each.operation === operation);
+  const stuck = siblings.filter((each) => each.active.some(({ demoteFailed }) => demoteFailed) && !will("stop", each));
+  const [first] = stuck;
+  if (!first) return undefined;
+  const promoted = siblings.filter(
+    (each) =>
+      stuck.includes(each) ||
+      (will("promote", each) ? each.index <= step.instance : isPromoted(each) && !will("demote", each)),
+  );
+  return promoted.length > (clone?.promotedMax ?? 0) ? { kind: "occupied", instance: first.index } : undefined;
 }
 
 /** The first blocker of a step is kept, because it is the closest to the root cause. */

@@ -15,7 +15,7 @@ import {
   type Placement,
   type Selector,
 } from "../solve/problem.js";
-import { findSteps, firstActivationStep, hasSteps, instanceAt, type StepsByInstance } from "./lookup.js";
+import { activityOn, findSteps, firstActivationStep, hasSteps, instanceAt, type StepsByInstance } from "./lookup.js";
 import type { Dependency, LifeCycleStep } from "./plan.js";
 
 interface PlannedPlacement {
@@ -47,9 +47,13 @@ function arrivals({ steps, placement }: PlannedPlacement, { variables, role }: S
 }
 
 /** The steps after which an instance no longer matches the selector. */
-function departures({ steps }: PlannedPlacement, { variables, role }: Selector): LifeCycleStep[] {
+function departures({ model, steps }: PlannedPlacement, { variables, role }: Selector): LifeCycleStep[] {
   if (role === "unpromoted") return findSteps(steps, variables, "stop", "promote");
-  return findSteps(steps, variables, role === "promoted" ? "demote" : "stop");
+  if (role === undefined) return findSteps(steps, variables, "stop");
+  return findSteps(steps, variables, "demote", "stop").filter(
+    ({ operation, instance, node }) =>
+      operation === "demote" || activityOn(instanceAt(model, instance), node)?.demoteFailed,
+  );
 }
 
 /** The node of each instance that matches the selector in the final placement. */

@@ -23,6 +23,8 @@ export interface LocalState {
   /** All failures that are neither expired nor ignored, oldest first. Some have effects that outlast their recovery. */
   failures: readonly Failure[];
   failureIgnored: boolean;
+  /** A demote has failed, and no later result shows the role. */
+  demoteFailed: boolean;
   /** The latest record of each armed recurring operation. */
   monitors: readonly OperationHistory[];
   /** The record whose digest tells which parameters the resource is running with. */
@@ -44,6 +46,7 @@ export const NO_HISTORY: Readonly<LocalState> = {
   failure: undefined,
   failures: [],
   failureIgnored: false,
+  demoteFailed: false,
   monitors: [],
   definition: undefined,
   departure: undefined,
@@ -120,6 +123,7 @@ function replacesDefinition(current: OperationHistory | undefined, record: Opera
 function enterRole(state: LocalState, role: LocalRole | "active" | undefined): void {
   if (role === undefined) return;
   state.known = true;
+  state.demoteFailed &&= role === "active";
   if (role !== "active") state.role = role;
   else if (state.role === "Stopped") state.role = "Started";
   if (role !== "Stopped") return;
@@ -160,6 +164,7 @@ function applyFailure(state: LocalState, record: OperationHistory, { resource }:
   } else {
     const failure = { record, recovery };
     enterRole(state, roleAfterFailure(failure, resource));
+    state.demoteFailed ||= record.operation === "demote" && record.rc !== OcfRc.notRunning;
     state.failures = [...state.failures, failure];
     const worst = state.failure?.recovery ?? recovery;
     if (RECOVERIES_BY_SEVERITY.indexOf(recovery) >= RECOVERIES_BY_SEVERITY.indexOf(worst)) state.failure = failure;

@@ -120,6 +120,7 @@ function buildActivity(
     // The loss of a node takes precedence: fencing recovers the resource whatever `on-fail` says.
     failure: node.unclean && node.presence !== "online" ? undefined : failure,
     failureIgnored,
+    ...(state.demoteFailed && { demoteFailed: true }),
     drift: isReplaced(resource, agent) ? "restart" : definition && detectDrift(definition, resource, nodeSettings),
     agent,
   };

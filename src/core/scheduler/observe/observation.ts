@@ -123,6 +123,8 @@ export interface Activity {
   readonly failure: Failure | undefined;
   /** An operation failed, but `on-fail=ignore` applies. */
   readonly failureIgnored: boolean;
+  /** The instance does not serve as a promoted one, but may still be promoted until it stops. */
+  readonly demoteFailed?: true;
   /** How to apply a definition that has changed since the start, if the instance stays on this node. */
   readonly drift: "restart" | "reload" | undefined;
   /** The instance has migrated away, and the cleanup on this node has failed. */

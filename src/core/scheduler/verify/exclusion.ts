@@ -88,7 +88,8 @@ export function* checkPromotionLimits(replay: Replay): Iterable<Violation> {
 /** The nodes on which the instance can be promoted by the time that `promotion` completes. */
 function promotedDuring(replay: Replay, timeline: Timeline, promotion: Action): number[] {
   const stillPromoted = timeline.instance.active.filter(
-    ({ node, role }) => role === "Promoted" && !isReleased(replay, timeline, node, promotion),
+    ({ node, role, demoteFailed }) =>
+      (role === "Promoted" || demoteFailed) && !isReleased(replay, timeline, node, promotion),
   );
   const newlyPromoted = timeline.changes.filter(
     ({ effect, action }) => effect === "promote" && !replay.precedence.precedes(promotion, action),
