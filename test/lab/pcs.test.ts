@@ -122,5 +122,8 @@ async function installCluster(nodes: readonly Machine[]): Promise<void> {
   for (const node of nodes)
     await eventually("all nodes are online", async () =>
       /Online: \[ lb1 lb2 \]/.test((await node.run(["crm_mon", "-1"])).stdout),
-    );
+    ).catch(async (error: Error) => {
+      const reports = nodes.map((each) => sh(each, "hostname; crm_mon -1 2>&1 || true; tail -n 30 /run/quorated.log"));
+      assert.fail([error.message, ...(await Promise.all(reports))].join("\n"));
+    });
 }

@@ -43,6 +43,8 @@ export class IpcServer {
   private readonly queue = new FairQueue(() => this.host.refresh?.());
   private readonly pendingReplies = new Map<number, (response: Response) => void>();
   private readonly servers: Server[] = [];
+  /** The connections that arrive during `open`, each with the function that accepts it. Undefined afterwards. */
+  private earlyConnections: Map<Socket, () => void> | undefined = new Map();
   private lastId = 0;
   private notifyTimer: NodeJS.Timeout | undefined;
   private dirty = false;
@@ -61,7 +63,10 @@ export class IpcServer {
     return join(runDirectory, "quorated.ro.sock");
   }
 
-  /** Rejects if a socket cannot be created. */
+  /**
+   * Rejects if a socket cannot be created. No client is served before the caller has resumed, because the caller needs
+   * the server to reply, and may have privileges to drop.
+   */
   static async open(runDirectory: string, host: IpcHost): Promise<IpcServer> {
     const ipc = new IpcServer(host);
     try {
@@ -69,6 +74,7 @@ export class IpcServer {
       ipc.servers.push(await listenAt(path, ADMINISTRATORS, ipc.acceptor(false)));
       const readOnly = IpcServer.readOnlySocketPath(runDirectory);
       ipc.servers.push(await listenAt(readOnly, READERS, ipc.acceptor(true)));
+      setImmediate(() => ipc.acceptEarlyConnections());
       return ipc;
     } catch (error) {
       ipc.close();
@@ -92,12 +98,23 @@ export class IpcServer {
   close(): void {
     clearTimeout(this.notifyTimer);
     for (const server of this.servers) server.close();
+    for (const socket of this.earlyConnections?.keys() ?? []) socket.destroy();
     for (const client of [...this.clients.keys()]) client.disconnect("the daemon is shutting down");
   }
 
   private acceptor(readOnly: boolean): (socket: Socket) => void {
     const authenticator = new ClientAuthenticator();
-    return (socket) => this.accept(socket, readOnly, authenticator);
+    return (socket) => {
+      const accept = () => this.accept(socket, readOnly, authenticator);
+      if (!this.earlyConnections) return accept();
+      socket.on("error", () => undefined);
+      this.earlyConnections.set(socket, accept);
+    };
+  }
+
+  private acceptEarlyConnections(): void {
+    for (const [socket, accept] of this.earlyConnections ?? []) if (!socket.destroyed) accept();
+    this.earlyConnections = undefined;
   }
 
   private accept(socket: Socket, readOnly: boolean, authenticator: ClientAuthenticator): void {
