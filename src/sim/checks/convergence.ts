@@ -134,9 +134,10 @@ function statusMismatches<State>(
   const unrecorded = [...active.keys()].filter(
     (id) => !isReleased(id) && !recorded.some(({ resource }) => resource === id),
   );
+  // A member that waits to be fenced gets no new monitor, so nothing corrects a wrong probe there.
   const missing = recorded.filter(
-    ({ resource, failed, failureIgnored }) =>
-      !failed && !failureIgnored && !active.has(resource) && !undecided.includes(resource),
+    ({ resource, failed, failureIgnored, unclean }) =>
+      !unclean && !failed && !failureIgnored && !active.has(resource) && !undecided.includes(resource),
   );
   return [
     ...unrecorded.map((resource) => `${resource} counts as stopped on ${node}, but is running`),

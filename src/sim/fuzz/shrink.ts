@@ -14,8 +14,9 @@ export function shrinkList<T>(items: readonly T[], fails: (items: readonly T[]) 
   return smallest;
 }
 
-/** An operation, or a single option. */
-const OPTIONAL_PARTS = / op \w+( [\w-]+=\S+)*| (?!ip=|seed=)[\w-]+=\S+| [a-z]+_[a-z_]+(?= |$)/g;
+/** An operation, or a single option. Monitors stay: without them, the final checks would fail for another cause. */
+const OPTIONAL_PARTS =
+  / op (?!monitor)\w+( [\w-]+=\S+)*| (?!ip=|seed=|interval=|role=)[\w-]+=\S+| [a-z]+_[a-z_]+(?= |$)/g;
 const EMPTY_SECTION = / meta(?= op |$)/;
 const LAST_NODE = /(?<= n\d+) n\d+(?! n\d|\d)/;
 const SHORTER_WAITS_MS: readonly Millis[] = [0, 1000, 4000];

@@ -27,11 +27,11 @@ describe("shrinking", () => {
     );
   });
 
-  it("removes steps, lines, options, nodes and waiting time", () => {
+  it("removes steps, lines, options, nodes and waiting time, but no monitor", () => {
     const fails = (candidate: TestCase) => /n2 .*freeze.*primitive db.*fault frozen/s.test(formatTestCase(candidate));
     assert.deepEqual(shrinkTestCase(LARGE, fails, 1000), {
       cluster: "cluster n1 n2 seed=7",
-      configuration: ["property no-quorum-policy=freeze", "primitive db ocf:test:Dummy"],
+      configuration: ["property no-quorum-policy=freeze", "primitive db ocf:test:Dummy op monitor interval=5s"],
       steps: [
         { at: 0, text: "fault frozen node=n2" },
         { at: 0, text: "check convergence" },
