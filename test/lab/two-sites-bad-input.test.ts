@@ -50,6 +50,8 @@ await inLab(import.meta.url, () => {
     await context.test("a snapshot that names the previous holder does not make both sites active", async () => {
       const snapshot = join(lab().settings.directory, "snapshot.db");
       await etcd.saveSnapshot(snapshot);
+      // Otherwise the writes of one site could make up for the lost revisions before the other has seen them fall.
+      for (let count = 0; count < 50; count++) await etcd.etcdctl(["put", "unrelated", String(count)]);
       await runFault(sites, switchover);
       await etcd.restoreSnapshot(snapshot);
       await sites.waitUntilStopped(west);
