@@ -10,6 +10,7 @@ import {
   type Paragraph,
 } from "../../../../../src/core/scheduler/explain/explain.js";
 import { runScheduler, type SchedulerRun } from "../../../../../src/core/scheduler/pipeline.js";
+import { readConfiguration } from "../../../../../src/sim/scenario/configuration-text.js";
 import { converged } from "../run-transitions.js";
 import {
   type Cluster,
@@ -593,4 +594,19 @@ test("crm explain covers every other node", () => {
     "vip is not placed on lb1:",
     "vip is not placed on lb3:",
   ]);
+});
+
+test("an address that waits for a lease says when the lease ends", () => {
+  const configuration = readConfiguration(["primitive vip ocf:quorate:vip meta requires=lease"], {
+    lb1: 1,
+    lb2: 2,
+    lb3: 3,
+  });
+  const snapshot = toSnapshot(withState(cluster(NODES, configuration), "lb2", "lost"));
+  const status = { ...snapshot.status, leases: { expired: false, until: NOW + 2500 } };
+  const run = runScheduler({ ...snapshot, status, leases: "running" });
+  assert.match(
+    formatParagraphs(explainState(run, "vip")).join("\n"),
+    /lb2 may hold vip until its lease expires in 3 s/,
+  );
 });
