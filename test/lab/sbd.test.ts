@@ -51,6 +51,8 @@ else
       const [first] = cluster.nodes;
       await first?.machine.runOrFail(["sbd", "-d", device, "-1", `${WATCHDOG_S}`, "-4", `${MSGWAIT_S}`, "create"]);
       for (const { machine } of cluster.nodes) {
+        // Without a slot, `watch` reads all 255 of them, and exits if that takes longer than the watchdog timeout.
+        await machine.runOrFail(["sbd", "-d", device, "allocate", machine.name]);
         watchdogs.set(machine.name, lab().addWatchdog(machine, WATCHDOG_S * 1000));
         const { boot } = machine;
         machine.boot = async () => {
