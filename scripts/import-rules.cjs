@@ -48,7 +48,6 @@ const SRC = {
   agents: { folders: ["core", "formats", "linux"], packages: ["dbus-native"] },
   client: { folders: ["core", "formats", "wire"], packages: ["zod"] },
   daemon: { folders: ["core", "formats", "linux", "agents", "wire"], packages: ["commander", "pino", "zod"] },
-  sim: { folders: ["core", "formats", "wire"], packages: ["commander"] },
   status: { folders: ["core", "formats"], packages: ["zod"] },
   tui: { folders: ["core", "client", "status"], packages: ["blessed"] },
   web: { folders: ["core", "client", "status"], packages: ["fastify", "preact", "prom-client", "uplot", "zod"] },
@@ -103,7 +102,7 @@ module.exports = {
       forbid(
         "folder-layers",
         { path: `^src/${folder}/` },
-        { path: "^(src|lab|test)/", pathNot: `^src/${anyOf([folder, ...folders])}/` },
+        { path: "^(src|sim|lab|test)/", pathNot: `^src/${anyOf([folder, ...folders])}/` },
       ),
       forbid(
         "package-homes",
@@ -111,7 +110,9 @@ module.exports = {
         { path: "node_modules/", pathNot: `node_modules/${anyOf(packages)}/` },
       ),
     ]),
-    forbid("protobuf-only-in-wire", { path: "^src/", pathNot: "^src/wire/" }, { path: "^proto/" }),
+    forbid("folder-layers", { path: "^sim/" }, { path: "^(src|lab|test)/", pathNot: "^src/(core|formats|wire)/" }),
+    forbid("package-homes", { path: "^sim/" }, { path: "node_modules/", pathNot: "node_modules/commander/" }),
+    forbid("protobuf-only-in-wire", { path: "^(src|sim)/", pathNot: "^src/wire/" }, { path: "^proto/" }),
     forbid("no-io", { path: "^src/core/" }, { dependencyTypes: ["core"] }),
     // Hashes and the parsers of certificates and keys are pure functions.
     forbid("no-io-in-formats", { path: "^src/formats/" }, { dependencyTypes: ["core"], pathNot: "^crypto$" }),
@@ -123,10 +124,10 @@ module.exports = {
       { path: "^src/core/node/", pathNot: "^src/core/node/context/" },
     ),
     ...STATE_OWNERSHIP,
-    forbid("node-is-private", { pathNot: "^src/(core/node|daemon|sim)/" }, { path: "^src/core/node/" }),
+    forbid("node-is-private", { pathNot: "^(src/core/node|src/daemon|sim)/" }, { path: "^src/core/node/" }),
     forbid(
       "node-is-private",
-      { path: "^src/(daemon|sim)/" },
+      { path: "^(src/daemon|sim)/" },
       { path: "^src/core/node/", pathNot: "^src/core/node/node\\.ts$" },
     ),
     // Tools that are aliases of a crm command may run it.

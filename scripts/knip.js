@@ -7,13 +7,13 @@ export default {
   entry: [
     ...commands,
     "scripts/*.{js,cjs}",
-    "{src,lab,test,scripts}/**/main.{ts,tsx}",
-    "src/sim/fuzz/seed-worker.ts",
+    "{src,sim,lab,test,scripts}/**/main.{ts,tsx}",
+    "sim/fuzz/seed-worker.ts",
     "lab/programs/*.ts",
     "test/**/*.test.ts",
     "test/every-file.ts",
   ],
-  project: ["{src,lab,test,scripts}/**/*.{ts,tsx}", "scripts/*.{js,cjs}"],
+  project: ["{src,sim,lab,test,scripts}/**/*.{ts,tsx}", "scripts/*.{js,cjs}"],
   // Used by dependency-cruiser.
   ignoreDependencies: ["@swc/core"],
   // The programs that we spawn come from the system, not from npm.

@@ -6,7 +6,7 @@
 import { constants, setPriority } from "node:os";
 import { relative } from "node:path";
 import fc from "fast-check";
-import { tuneCompilerForSimulation } from "../src/sim/jit.js";
+import { tuneCompilerForSimulation } from "../sim/jit.js";
 import { isComputation } from "./runner/suites.js";
 
 fc.configureGlobal({ seed: Number(process.env.TEST_SEED ?? 1) });

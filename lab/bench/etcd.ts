@@ -8,13 +8,13 @@
 import { join } from "node:path";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { setTimeout as delay } from "node:timers/promises";
+import { productionCore } from "../../sim/node-core.js";
+import { commandRequest } from "../../sim/scenario/commands.js";
+import { readConfiguration } from "../../sim/scenario/configuration-text.js";
+import { Scenario } from "../../sim/scenario/scenario.js";
 import { DEFAULT_QUORUM, ETCD_WITNESS } from "../../src/core/cib/membership-config.js";
 import type { EtcdRequest } from "../../src/core/etcd/messages.js";
 import { EtcdClient } from "../../src/daemon/etcd/client.js";
-import { productionCore } from "../../src/sim/node-core.js";
-import { commandRequest } from "../../src/sim/scenario/commands.js";
-import { readConfiguration } from "../../src/sim/scenario/configuration-text.js";
-import { Scenario } from "../../src/sim/scenario/scenario.js";
 import { LabError } from "../common/command.js";
 import { Etcd, whyEtcdUnavailable } from "../services/etcd.js";
 import { defineBench, type Log } from "./bench.js";

@@ -1,6 +1,6 @@
 /** Injects random faults. Each is undone after a few seconds; the next may begin before the cluster has recovered. */
 import { setTimeout as delay } from "node:timers/promises";
-import type { Random } from "../../src/sim/random.js";
+import type { Random } from "../../sim/random.js";
 import type { LabNode } from "../cluster/node.js";
 import { LabError } from "../common/command.js";
 import type { Lab } from "../lab.js";

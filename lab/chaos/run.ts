@@ -2,9 +2,9 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { Random } from "../../sim/random.js";
 import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
 import { formatVersion } from "../../src/core/cib/revision.js";
-import { Random } from "../../src/sim/random.js";
 import { activeNode, Cluster } from "../cluster/cluster.js";
 import type { LabNode } from "../cluster/node.js";
 import { LabError } from "../common/command.js";

@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { readConfiguration } from "../../sim/scenario/configuration-text.js";
 import { planLoadBalancer } from "../../src/cli/crm/setup/configuration.js";
 import { refuseStandby } from "../../src/cli/crm/setup/keepalived/hosts.js";
 import { describeMode } from "../../src/cli/crm/setup/mode.js";
 import { parseOptions } from "../../src/cli/crm/setup/options.js";
 import { DEFAULT_QUORUM } from "../../src/core/cib/membership-config.js";
 import { idleStatus } from "../../src/core/cib/status.js";
-import { readConfiguration } from "../../src/sim/scenario/configuration-text.js";
 import { CommandRunner } from "./support/command-runner.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 

@@ -4,8 +4,8 @@
  */
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { Random } from "../../sim/random.js";
 import { IpcClient } from "../../src/daemon/ipc/ipc-client.js";
-import { Random } from "../../src/sim/random.js";
 import { type ClientFrame, PROTOCOL } from "../../src/wire/frames.js";
 import { frame, MAX_FRAME_BYTES } from "../../src/wire/framing.js";
 import { clientFrameCodec } from "../../src/wire/message-codecs.js";

@@ -7,12 +7,12 @@
 import assert from "node:assert/strict";
 import { Writable } from "node:stream";
 import fc from "fast-check";
+import { Random } from "../../sim/random.js";
 import type { Heartbeat } from "../../src/core/membership/heartbeat.js";
 import { HeartbeatLink } from "../../src/daemon/links/heartbeat-link.js";
 import { HeartbeatReader } from "../../src/daemon/links/heartbeat-reader.js";
 import { HeartbeatSealer, type SealSettings } from "../../src/daemon/links/heartbeat-seal.js";
 import { createLogger } from "../../src/daemon/log.js";
-import { Random } from "../../src/sim/random.js";
 import { heartbeatCodec } from "../../src/wire/message-codecs.js";
 import * as arbitraries from "../unit/wire/arbitraries.js";
 import { extended, flipped, noise, spliced, truncated } from "./mutation.js";

@@ -1,5 +1,5 @@
 /** Mutations of valid byte strings. */
-import { Random } from "../../src/sim/random.js";
+import { Random } from "../../sim/random.js";
 
 const POOL_BYTES = 64 * 1024;
 const pool = Buffer.alloc(POOL_BYTES);

@@ -6,9 +6,9 @@
  */
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { Random } from "../../sim/random.js";
 import { PeerConnection } from "../../src/daemon/links/peer-connection.js";
 import { PeerSession } from "../../src/daemon/links/peer-session.js";
-import { Random } from "../../src/sim/random.js";
 import { type PeerFrame, type PeerHello, PROTOCOL } from "../../src/wire/frames.js";
 import { frame, MAX_FRAME_BYTES } from "../../src/wire/framing.js";
 import { peerFrameCodec, peerMessageCodec } from "../../src/wire/message-codecs.js";

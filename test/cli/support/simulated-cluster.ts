@@ -8,6 +8,13 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type NodeCore, productionCore } from "../../../sim/node-core.js";
+import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
+import { Scenario } from "../../../sim/scenario/scenario.js";
+import { runVerb } from "../../../sim/scenario/verbs.js";
+import type { Etcd } from "../../../sim/world/etcd.js";
+import { START_WALL_MS } from "../../../sim/world/machine.js";
+import type { Precondition } from "../../../sim/world/resources.js";
 import type { MachineFacts } from "../../../src/core/cib/conditions.js";
 import type { Configuration } from "../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
@@ -18,13 +25,6 @@ import type { NodeInput } from "../../../src/core/protocol/host-io.js";
 import { IpcServer } from "../../../src/daemon/ipc/ipc-server.js";
 import { newToken } from "../../../src/daemon/links/join-server.js";
 import { SchedulerInputArchive } from "../../../src/daemon/scheduler/scheduler-input-archive.js";
-import { type NodeCore, productionCore } from "../../../src/sim/node-core.js";
-import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
-import { Scenario } from "../../../src/sim/scenario/scenario.js";
-import { runVerb } from "../../../src/sim/scenario/verbs.js";
-import type { Etcd } from "../../../src/sim/world/etcd.js";
-import { START_WALL_MS } from "../../../src/sim/world/machine.js";
-import type { Precondition } from "../../../src/sim/world/resources.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 const LOCAL_NODE = "lb1";
@@ -122,7 +122,7 @@ export class SimulatedCluster {
     this.settle();
   }
 
-  /** Runs one step of a scenario (src/sim/scenario/verbs.ts). */
+  /** Runs one step of a scenario (sim/scenario/verbs.ts). */
   step(line: string): void {
     const [verb = "", ...words] = line.split(" ");
     runVerb(this.scenario, verb, words, [], readConfiguration);

@@ -1,7 +1,8 @@
 /** Generates the CIB of a random cluster whose nodes are online and whose resources have not started yet. */
+
+import { Random } from "../../../sim/random.js";
+import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
 import { printCib } from "../../../src/formats/cib-xml/printer.js";
-import { Random } from "../../../src/sim/random.js";
-import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
 
 export function generateCib(seed: number): string {
   const random = new Random(seed, "generated-cluster");

@@ -2,10 +2,11 @@
  * Mutates a CIB at random: a node leaves or is lost, an operation gets another result, an option or score changes, or a
  * constraint is added or removed. This turns a corpus case into a new but still realistic input.
  */
+
+import type { Random } from "../../../sim/random.js";
 import type { Values } from "../../../src/core/cib/configuration.js";
 import { childOf, element, type XmlElement } from "../../../src/formats/xml/element.js";
 import { printXmlFlat } from "../../../src/formats/xml/printer.js";
-import type { Random } from "../../../src/sim/random.js";
 
 export interface MutatedCib {
   readonly cib: XmlElement;

@@ -6,9 +6,9 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { findCore } from "../../../src/sim/fuzz/mutants.js";
-import { productionCore } from "../../../src/sim/node-core.js";
-import { withExtraFaults } from "../../../src/sim/scenario/extra-faults.js";
+import { findCore } from "../../../sim/fuzz/mutants.js";
+import { productionCore } from "../../../sim/node-core.js";
+import { withExtraFaults } from "../../../sim/scenario/extra-faults.js";
 
 const FOLDER = join(process.env.QUORATE_ROOT ?? process.cwd(), "test", "scenario");
 const SEEDS = [1, 2, 3];

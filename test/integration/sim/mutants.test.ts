@@ -1,8 +1,8 @@
 /** A mutant is a copy of the core with a deliberate bug. Each must violate the invariant that it targets. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { MUTANTS } from "../../../src/sim/fuzz/mutants.js";
-import { testMutant } from "../../../src/sim/fuzz/mutation-testing.js";
+import { MUTANTS } from "../../../sim/fuzz/mutants.js";
+import { testMutant } from "../../../sim/fuzz/mutation-testing.js";
 
 /** The search ends with the first seed that exposes the mutant, which usually is among the first ten. */
 const SEEDS = 100;

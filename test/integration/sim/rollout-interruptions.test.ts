@@ -1,9 +1,9 @@
 /** A rollout that is interrupted at any moment ends with one version on all nodes, which the journal names. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { productionCore } from "../../../src/sim/node-core.js";
-import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
-import { runScenario } from "../../../src/sim/scenario/run.js";
+import { productionCore } from "../../../sim/node-core.js";
+import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
+import { runScenario } from "../../../sim/scenario/run.js";
 
 /** The rollout takes about 200 ms, of which a reload takes 30. Each interruption starts at another offset. */
 const [DURATION_MS, STEP_MS] = [220, 30];

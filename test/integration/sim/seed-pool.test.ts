@@ -1,10 +1,10 @@
 /** The simulator is deterministic: a seed gives the same trace on any thread. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { fuzz } from "../../../src/sim/fuzz/fuzz.js";
-import type { FuzzOptions } from "../../../src/sim/fuzz/options.js";
-import { runSeeds } from "../../../src/sim/fuzz/seed-pool.js";
-import { productionCore } from "../../../src/sim/node-core.js";
+import { fuzz } from "../../../sim/fuzz/fuzz.js";
+import type { FuzzOptions } from "../../../sim/fuzz/options.js";
+import { runSeeds } from "../../../sim/fuzz/seed-pool.js";
+import { productionCore } from "../../../sim/node-core.js";
 
 const SIMULATION = { nodes: 3 };
 

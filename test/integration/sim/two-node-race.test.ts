@@ -4,10 +4,10 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { productionCore } from "../../../src/sim/node-core.js";
-import { Random } from "../../../src/sim/random.js";
-import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
-import { runScenario } from "../../../src/sim/scenario/run.js";
+import { productionCore } from "../../../sim/node-core.js";
+import { Random } from "../../../sim/random.js";
+import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
+import { runScenario } from "../../../sim/scenario/run.js";
 
 const RACES = 100;
 const NODES = ["alpha", "beta"] as const;

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { productionCore } from "../../../sim/node-core.js";
+import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
+import { runScenario } from "../../../sim/scenario/run.js";
 import { parseSchedulerInput } from "../../../src/client/saved-json.js";
 import { runSchedulerJob, type SchedulerResult } from "../../../src/core/planner/scheduler-job.js";
-import { productionCore } from "../../../src/sim/node-core.js";
-import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
-import { runScenario } from "../../../src/sim/scenario/run.js";
 
 const FOLDER = join(process.env.QUORATE_ROOT ?? process.cwd(), "test", "scenario");
 

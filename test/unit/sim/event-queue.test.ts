@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
-import { EventQueue, roundToTick } from "../../../src/sim/event-queue.js";
-import { Random } from "../../../src/sim/random.js";
+import { EventQueue, roundToTick } from "../../../sim/event-queue.js";
+import { Random } from "../../../sim/random.js";
 
 describe("the event queue", () => {
   it("runs events in time order, and simultaneous ones in insertion order", () => {

@@ -1,9 +1,9 @@
 /** Losing a voter that does not hold a leased address never interrupts it, at whatever moment that happens. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { productionCore } from "../../../src/sim/node-core.js";
-import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
-import { runScenario } from "../../../src/sim/scenario/run.js";
+import { productionCore } from "../../../sim/node-core.js";
+import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
+import { runScenario } from "../../../sim/scenario/run.js";
 
 const CASES: readonly (readonly [cluster: string, fault: string])[] = [
   ["a b c", "crash a"],

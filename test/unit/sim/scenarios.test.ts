@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { productionCore } from "../../../src/sim/node-core.js";
-import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
-import { runScenario } from "../../../src/sim/scenario/run.js";
+import { productionCore } from "../../../sim/node-core.js";
+import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
+import { runScenario } from "../../../sim/scenario/run.js";
 
 const FOLDER = join(process.env.QUORATE_ROOT ?? process.cwd(), "test", "scenario");
 

@@ -1,12 +1,12 @@
 /** A stub core for testing the simulator: it records its inputs and returns the effects that the test chooses. */
 
+import type { NodeCore } from "../../../sim/node-core.js";
+import type { WorldOptions } from "../../../sim/world/options.js";
+import { World } from "../../../sim/world/world.js";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
 import { publicText } from "../../../src/core/model/public-text.js";
 import type { Now } from "../../../src/core/model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../../src/core/protocol/host-io.js";
-import type { NodeCore } from "../../../src/sim/node-core.js";
-import type { WorldOptions } from "../../../src/sim/world/options.js";
-import { World } from "../../../src/sim/world/world.js";
 
 export interface StubState {
   readonly settings: NodeSettings;

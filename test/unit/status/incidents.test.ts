@@ -1,12 +1,12 @@
 /** Incidents found in the journals of simulated clusters. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { productionCore } from "../../../sim/node-core.js";
+import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
+import { Scenario } from "../../../sim/scenario/scenario.js";
+import { parseScenario } from "../../../sim/scenario/syntax.js";
+import { runVerb } from "../../../sim/scenario/verbs.js";
 import type { JournalEntry } from "../../../src/core/journal/entry.js";
-import { productionCore } from "../../../src/sim/node-core.js";
-import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
-import { Scenario } from "../../../src/sim/scenario/scenario.js";
-import { parseScenario } from "../../../src/sim/scenario/syntax.js";
-import { runVerb } from "../../../src/sim/scenario/verbs.js";
 import { findIncidents, type Incident } from "../../../src/status/incidents.js";
 
 const FENCE = "primitive fence-all stonith:fence_sim";

@@ -1,11 +1,11 @@
 /** The outages that the journal shows, compared with what the clients of a simulated cluster saw. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { productionCore } from "../../../src/sim/node-core.js";
-import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
-import { Scenario } from "../../../src/sim/scenario/scenario.js";
-import { parseScenario } from "../../../src/sim/scenario/syntax.js";
-import { runVerb } from "../../../src/sim/scenario/verbs.js";
+import { productionCore } from "../../../sim/node-core.js";
+import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
+import { Scenario } from "../../../sim/scenario/scenario.js";
+import { parseScenario } from "../../../sim/scenario/syntax.js";
+import { runVerb } from "../../../sim/scenario/verbs.js";
 import { describeOutcome } from "../../../src/status/incidents/outcome-text.js";
 import { findIncidents, type Incident } from "../../../src/status/incidents.js";
 import { findOutages, totalOutageMs } from "../../../src/status/outages.js";

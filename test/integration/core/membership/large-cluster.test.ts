@@ -1,10 +1,10 @@
 /** Membership in a cluster that is too large for a readable scenario. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { productionCore } from "../../../../sim/node-core.js";
+import { World } from "../../../../sim/world/world.js";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import { memberNames } from "../../../../src/core/membership/view.js";
-import { productionCore } from "../../../../src/sim/node-core.js";
-import { World } from "../../../../src/sim/world/world.js";
 
 const [NODES, CRASHED] = [128, 40];
 

@@ -5,13 +5,13 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Random } from "../../../../sim/random.js";
 import type { Constraint, Primitive, Resource } from "../../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { at } from "../../../../src/core/model/collections.js";
 import { INFINITY } from "../../../../src/core/model/score.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
 import type { Placement, Problem, Selector } from "../../../../src/core/scheduler/solve/problem.js";
-import { Random } from "../../../../src/sim/random.js";
 import { type RunningResources, runTransition } from "../../../unit/core/scheduler/run-transitions.js";
 import * as small from "../../../unit/core/scheduler/small-cluster.js";
 import { bestCriteria, createScorer, isValid } from "../../../unit/core/scheduler/solve/brute-force.js";

@@ -6,6 +6,9 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { EventQueue } from "../../../../sim/event-queue.js";
+import { Random } from "../../../../sim/random.js";
+import { Etcd } from "../../../../sim/world/etcd.js";
 import { memberNames, type View } from "../../../../src/core/membership/view.js";
 import {
   holdsVotes,
@@ -17,9 +20,6 @@ import {
   witnessLeaseMs,
 } from "../../../../src/core/witness/client.js";
 import { type EtcdDeviceInput, INITIAL_ETCD_DEVICE, stepEtcdDevice } from "../../../../src/core/witness/etcd/device.js";
-import { EventQueue } from "../../../../src/sim/event-queue.js";
-import { Random } from "../../../../src/sim/random.js";
-import { Etcd } from "../../../../src/sim/world/etcd.js";
 
 const NAMES = ["a", "b", "c"];
 const TOKEN_MS = 1000;

@@ -5,6 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, type TestContext, test } from "node:test";
 import { Etcd, whyEtcdUnavailable } from "../../../../lab/services/etcd.js";
+import { EventQueue } from "../../../../sim/event-queue.js";
+import { Random } from "../../../../sim/random.js";
+import { Etcd as EtcdModel } from "../../../../sim/world/etcd.js";
 import { DEFAULT_ETCD_PREFIX } from "../../../../src/core/cib/membership-config.js";
 import {
   type EtcdOperation,
@@ -14,9 +17,6 @@ import {
   readRequest,
 } from "../../../../src/core/etcd/messages.js";
 import { EtcdClient } from "../../../../src/daemon/etcd/client.js";
-import { EventQueue } from "../../../../src/sim/event-queue.js";
-import { Random } from "../../../../src/sim/random.js";
-import { Etcd as EtcdModel } from "../../../../src/sim/world/etcd.js";
 import { eventually } from "../../../lab/support/eventually.js";
 
 const TIMEOUT_MS = 30_000;

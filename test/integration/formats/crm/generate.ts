@@ -2,7 +2,7 @@
  * Generates configurations in the grammar of crmsh's manual (`man crm`, "configure"). They are valid for the CIB schema
  * but need not make sense to a scheduler. crmsh resolves references in one pass, so they only point backwards.
  */
-import { Random } from "../../../../src/sim/random.js";
+import { Random } from "../../../../sim/random.js";
 
 export const NODE_IDS = { n1: 1, n2: 2, n3: 3, n4: 4 };
 const NODES = Object.keys(NODE_IDS);

@@ -1,8 +1,8 @@
 /** Fixed simulator seeds. They are spread over several files, because the runner's timeout is per file. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { FuzzOptions } from "../../../../src/sim/fuzz/options.js";
-import { runSeeds, type SeedRange } from "../../../../src/sim/fuzz/seed-pool.js";
+import type { FuzzOptions } from "../../../../sim/fuzz/options.js";
+import { runSeeds, type SeedRange } from "../../../../sim/fuzz/seed-pool.js";
 
 export function testSeeds(title: string, range: SeedRange, options: Omit<FuzzOptions, "seed"> = {}): void {
   test(`${range.count} seeds ${title} violate no invariant`, async () => {

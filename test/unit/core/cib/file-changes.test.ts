@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
+import { fileData } from "../../../../sim/world/files.js";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { beginRollout, endRollout, unregisterFiles } from "../../../../src/core/cib/file-changes.js";
 import { FILE_LIMITS, type FileUpdate, type ManagedFiles, NO_FILES } from "../../../../src/core/cib/managed-files.js";
-import { fileData } from "../../../../src/sim/world/files.js";
 
 const settings = { owner: "root", group: "root", mode: 0o644, secret: false, resources: [] };
 let rollouts = 0;

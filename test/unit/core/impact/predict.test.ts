@@ -1,18 +1,18 @@
 /** The predicted impact of drawn changes is compared with what the simulated machines then do. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { type NodeCore, productionCore } from "../../../../sim/node-core.js";
+import { Random } from "../../../../sim/random.js";
+import { commandRequest } from "../../../../sim/scenario/commands.js";
+import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
+import { Scenario } from "../../../../sim/scenario/scenario.js";
+import { START_WALL_MS } from "../../../../sim/world/machine.js";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import type { Change } from "../../../../src/core/impact/change.js";
 import type { Impact } from "../../../../src/core/impact/consequence.js";
 import { predictImpact } from "../../../../src/core/impact/predict.js";
 import type { NodeState } from "../../../../src/core/node/node.js";
 import type { ClusterState, Request, Response } from "../../../../src/core/protocol/client-api.js";
-import { type NodeCore, productionCore } from "../../../../src/sim/node-core.js";
-import { Random } from "../../../../src/sim/random.js";
-import { commandRequest } from "../../../../src/sim/scenario/commands.js";
-import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
-import { Scenario } from "../../../../src/sim/scenario/scenario.js";
-import { START_WALL_MS } from "../../../../src/sim/world/machine.js";
 
 const NODES = ["n1", "n2", "n3"];
 const PRIMITIVES = ["vip", "proxy", "fs", "db", "job"];

@@ -1,11 +1,11 @@
 /** One node is lossy, flapping or slow. The others must stay together, keep quorum and keep their address. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { productionCore } from "../../../../src/sim/node-core.js";
-import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
-import { Scenario } from "../../../../src/sim/scenario/scenario.js";
-import { parseScenario } from "../../../../src/sim/scenario/syntax.js";
-import { runVerb } from "../../../../src/sim/scenario/verbs.js";
+import { productionCore } from "../../../../sim/node-core.js";
+import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
+import { Scenario } from "../../../../sim/scenario/scenario.js";
+import { parseScenario } from "../../../../sim/scenario/syntax.js";
+import { runVerb } from "../../../../sim/scenario/verbs.js";
 
 /** `a` is the DC, and `b` holds the address. */
 function runWithBadDc(cluster: string, seed: number, faults: string) {

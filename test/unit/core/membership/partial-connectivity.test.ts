@@ -1,10 +1,10 @@
 /** Cuts random pairs of nodes. The views must stop changing, and must merge into one after the network heals. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { productionCore } from "../../../../sim/node-core.js";
+import { Random } from "../../../../sim/random.js";
+import { World } from "../../../../sim/world/world.js";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
-import { productionCore } from "../../../../src/sim/node-core.js";
-import { Random } from "../../../../src/sim/random.js";
-import { World } from "../../../../src/sim/world/world.js";
 
 const CASES: readonly (readonly [nodes: number, cut: number, networks: number])[] = [
   [4, 0.4, 6],

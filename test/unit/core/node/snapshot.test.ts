@@ -1,10 +1,10 @@
 /** Watchers must be notified of the DC's final state, because `crm --wait` returns when the activity becomes empty. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { type NodeCore, productionCore } from "../../../../sim/node-core.js";
+import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
+import { runScenario } from "../../../../sim/scenario/run.js";
 import type { NodeState } from "../../../../src/core/node/subsystems.js";
-import { type NodeCore, productionCore } from "../../../../src/sim/node-core.js";
-import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
-import { runScenario } from "../../../../src/sim/scenario/run.js";
 
 test("watchers are notified when the DC becomes idle", () => {
   const activities: string[] = [];

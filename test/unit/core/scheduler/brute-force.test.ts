@@ -4,9 +4,9 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Random } from "../../../../sim/random.js";
+import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
-import { Random } from "../../../../src/sim/random.js";
-import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
 import { type Cluster, cluster, toSnapshot, withOperation, withStatusAttributes } from "./small-cluster.js";
 
 const NODES = ["n1", "n2"];

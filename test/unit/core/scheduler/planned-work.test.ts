@@ -1,8 +1,8 @@
 /** Restarts of clones and the stops of proxies, which must not interrupt the clients of an address. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
 import type { Action } from "../../../../src/core/scheduler/graph.js";
-import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
 import { converged, runTransition } from "./run-transitions.js";
 import {
   actionName,

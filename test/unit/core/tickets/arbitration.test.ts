@@ -1,6 +1,8 @@
 /** The arbitration of one ticket against the model of etcd, with interleavings that need exact control. */
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
+import { EventQueue } from "../../../../sim/event-queue.js";
+import { EtcdStore } from "../../../../sim/world/etcd-store.js";
 import type { EtcdRequest } from "../../../../src/core/etcd/messages.js";
 import { expireTenure, handleResult, isGranted, poll } from "../../../../src/core/tickets/arbitration.js";
 import { type HolderRecord, holderKey } from "../../../../src/core/tickets/records.js";
@@ -11,8 +13,6 @@ import {
   INITIAL_ARBITRATION,
   type Site,
 } from "../../../../src/core/tickets/state.js";
-import { EventQueue } from "../../../../src/sim/event-queue.js";
-import { EtcdStore } from "../../../../src/sim/world/etcd-store.js";
 
 const LEASE_MS = 5000;
 const WAIT_MS = 20_000;

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
 import {
   NEW_NODE_STATUS,
   type NodeStatus,
@@ -8,7 +9,6 @@ import {
 } from "../../../../src/core/cib/status.js";
 import { checkedView } from "../../../../src/core/scheduler/checked-view.js";
 import { examineDependents, findUnprotected } from "../../../../src/core/tickets/dependents.js";
-import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
 
 const nodeIds = { a: 1, b: 2, c: 3 };
 const DB = "primitive db ocf:test:Dummy";

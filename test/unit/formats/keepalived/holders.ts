@@ -1,7 +1,7 @@
+import { productionCore } from "../../../../sim/node-core.js";
+import { runScenario } from "../../../../sim/scenario/run.js";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import { effectiveValues } from "../../../../src/core/cib/options/attribute-sets.js";
-import { productionCore } from "../../../../src/sim/node-core.js";
-import { runScenario } from "../../../../src/sim/scenario/run.js";
 
 /**
  * Simulates the steps, given in scenario syntax. Returns the resource's node at the start and after each step. The

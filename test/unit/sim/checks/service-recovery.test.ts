@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { runTestCase } from "../../../../src/sim/fuzz/fuzz.js";
-import { productionCore } from "../../../../src/sim/node-core.js";
+import { runTestCase } from "../../../../sim/fuzz/fuzz.js";
+import { productionCore } from "../../../../sim/node-core.js";
 
 function checkWith(seed: number, ...lines: readonly string[]) {
   const configuration = [

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { SiteInvariant } from "../../../../src/sim/checks/sites.js";
-import { catchViolation } from "../../../../src/sim/checks/violation.js";
-import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
+import { SiteInvariant } from "../../../../sim/checks/sites.js";
+import { catchViolation } from "../../../../sim/checks/violation.js";
+import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
 
 const CONFIGURATION = readConfiguration(
   [

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { Fault } from "../../../../src/sim/faults/fault.js";
-import { FaultInjector } from "../../../../src/sim/faults/injector.js";
+import type { Fault } from "../../../../sim/faults/fault.js";
+import { FaultInjector } from "../../../../sim/faults/injector.js";
 import { stubWorld } from "../stub-core.js";
 
 const NODES = ["a", "b", "c"];

@@ -1,9 +1,9 @@
 /** Faults that the product once had, in the scenarios to which the fuzzer shrank them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { runTestCase } from "../../../../src/sim/fuzz/fuzz.js";
-import { findCore } from "../../../../src/sim/fuzz/mutants.js";
-import type { TestCase } from "../../../../src/sim/fuzz/test-case.js";
+import { runTestCase } from "../../../../sim/fuzz/fuzz.js";
+import { findCore } from "../../../../sim/fuzz/mutants.js";
+import type { TestCase } from "../../../../sim/fuzz/test-case.js";
 
 const CASES: Readonly<Record<string, Omit<TestCase, "cluster">>> = {
   "trust-clean-exit": {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { shrinkList, shrinkTestCase } from "../../../../src/sim/fuzz/shrink.js";
-import { formatTestCase, type TestCase } from "../../../../src/sim/fuzz/test-case.js";
+import { shrinkList, shrinkTestCase } from "../../../../sim/fuzz/shrink.js";
+import { formatTestCase, type TestCase } from "../../../../sim/fuzz/test-case.js";
 
 const LARGE: TestCase = {
   cluster: "cluster n1 n2 n3 n4 seed=7 token=500ms wait_for_all links=2",

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { drawTestCase, formatTestCase } from "../../../../src/sim/fuzz/test-case.js";
-import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
+import { drawTestCase, formatTestCase } from "../../../../sim/fuzz/test-case.js";
+import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
 
 const CASES = Array.from({ length: 300 }, (_, index) => drawTestCase({ seed: index + 1 }));
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { runScenario } from "../../../../src/sim/scenario/run.js";
-import { parseScenario, ScenarioError, withOutput } from "../../../../src/sim/scenario/syntax.js";
+import { runScenario } from "../../../../sim/scenario/run.js";
+import { parseScenario, ScenarioError, withOutput } from "../../../../sim/scenario/syntax.js";
 import { stubCore } from "../stub-core.js";
 
 const TEXT = `# a scenario

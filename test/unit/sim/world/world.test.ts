@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
+import { Violation } from "../../../../sim/checks/violation.js";
+import type { Disk } from "../../../../sim/world/disk.js";
+import type { World } from "../../../../sim/world/world.js";
 import type { OperationSpec } from "../../../../src/core/cib/operation-spec.js";
 import type { Revision } from "../../../../src/core/cib/revision.js";
 import type { Now } from "../../../../src/core/model/step.js";
 import type { NodeEffect, NodeInput } from "../../../../src/core/protocol/host-io.js";
 import type { PeerMessage } from "../../../../src/core/protocol/peer-messages.js";
-import { Violation } from "../../../../src/sim/checks/violation.js";
-import type { Disk } from "../../../../src/sim/world/disk.js";
-import type { World } from "../../../../src/sim/world/world.js";
 import { receivedKinds, type StubState, stubWorld } from "../stub-core.js";
 
 const VIEW = { epoch: 1, node: "a", incarnation: 1 };

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { productionCore } from "../../../../../sim/node-core.js";
+import { World } from "../../../../../sim/world/world.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { WRITE_IN_DOUBT } from "../../../../../src/core/protocol/host-io.js";
-import { productionCore } from "../../../../../src/sim/node-core.js";
-import { World } from "../../../../../src/sim/world/world.js";
 
 /** Makes a change; one member fails both the write and its revert with `error`. */
 function failWrite(error: string) {

@@ -1,14 +1,14 @@
 /** Join tokens and key rotation in a simulated cluster. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { type NodeCore, productionCore } from "../../../../../sim/node-core.js";
+import { commandRequest } from "../../../../../sim/scenario/commands.js";
+import { World } from "../../../../../sim/world/world.js";
 import { EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
 import { type Keyring, resolveKeyring } from "../../../../../src/core/cib/credentials.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { type NodeState, stepNode } from "../../../../../src/core/node/node.js";
 import type { CredentialChange, Request } from "../../../../../src/core/protocol/client-api.js";
-import { type NodeCore, productionCore } from "../../../../../src/sim/node-core.js";
-import { commandRequest } from "../../../../../src/sim/scenario/commands.js";
-import { World } from "../../../../../src/sim/world/world.js";
 
 const OLD_KEY = "a".repeat(64);
 const [TOKEN_ID, TOKEN_SECRET] = ["1".repeat(12), "5ec2e7".repeat(6).slice(0, 32)];

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { quorate } from "#messages";
+import { type NodeCore, productionCore } from "../../../../../sim/node-core.js";
+import { World } from "../../../../../sim/world/world.js";
 import { type Feature, newestFeatureUsed } from "../../../../../src/core/cib/feature-level.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { effectiveValues, optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import type { NodeState } from "../../../../../src/core/node/node.js";
 import type { PeerMessage } from "../../../../../src/core/protocol/peer-messages.js";
-import { type NodeCore, productionCore } from "../../../../../src/sim/node-core.js";
-import { World } from "../../../../../src/sim/world/world.js";
 import { peerMessageCodec } from "../../../../../src/wire/message-codecs.js";
 
 const ZONES: Feature = {

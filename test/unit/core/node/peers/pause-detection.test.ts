@@ -3,6 +3,8 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { productionCore } from "../../../../../sim/node-core.js";
+import { World } from "../../../../../sim/world/world.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { actingView } from "../../../../../src/core/membership/membership.js";
@@ -12,8 +14,6 @@ import { sameViewId } from "../../../../../src/core/model/view-id.js";
 import { clusterState, type NodeState, nextDeadline, stepNode } from "../../../../../src/core/node/node.js";
 import { suggestedToken } from "../../../../../src/core/node/peers/pause-detection.js";
 import type { NodeEffect, NodeInput } from "../../../../../src/core/protocol/host-io.js";
-import { productionCore } from "../../../../../src/sim/node-core.js";
-import { World } from "../../../../../src/sim/world/world.js";
 
 const TOKEN_MS = 1000;
 

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { productionCore } from "../../../../../sim/node-core.js";
+import { commandRequest } from "../../../../../sim/scenario/commands.js";
+import { World } from "../../../../../sim/world/world.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { stepNode } from "../../../../../src/core/node/node.js";
 import type { PeerMessage } from "../../../../../src/core/protocol/peer-messages.js";
-import { productionCore } from "../../../../../src/sim/node-core.js";
-import { commandRequest } from "../../../../../src/sim/scenario/commands.js";
-import { World } from "../../../../../src/sim/world/world.js";
 
 test("the DC accepts messages only from members, not from other nodes or earlier incarnations", () => {
   const nodes = ["a", "b", "c"];

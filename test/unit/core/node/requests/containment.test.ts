@@ -2,6 +2,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { productionCore } from "../../../../../sim/node-core.js";
+import { readConfiguration } from "../../../../../sim/scenario/configuration-text.js";
+import { Scenario } from "../../../../../sim/scenario/scenario.js";
 import type { Configuration, Primitive, Rule, Values } from "../../../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { effectiveValues, optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
@@ -12,9 +15,6 @@ import { guardRequest } from "../../../../../src/core/node/requests/guard.js";
 import { initialDcState } from "../../../../../src/core/node/subsystems.js";
 import type { Request } from "../../../../../src/core/protocol/client-api.js";
 import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
-import { productionCore } from "../../../../../src/sim/node-core.js";
-import { readConfiguration } from "../../../../../src/sim/scenario/configuration-text.js";
-import { Scenario } from "../../../../../src/sim/scenario/scenario.js";
 import { checkHealth } from "../../../../../src/status/health.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { productionCore } from "../../../../../sim/node-core.js";
+import { World } from "../../../../../sim/world/world.js";
 import { HISTORY_LIMIT } from "../../../../../src/core/cib/history.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { confirmationRequest, type Request } from "../../../../../src/core/protocol/client-api.js";
-import { productionCore } from "../../../../../src/sim/node-core.js";
-import { World } from "../../../../../src/sim/world/world.js";
 
 const FIRST_ATTEMPT = { attempt: { id: "first" } };
 const RETRY = { attempt: { id: "first", retrySince: { epoch: 0, number: 0 } } };

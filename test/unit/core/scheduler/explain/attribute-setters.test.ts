@@ -1,9 +1,9 @@
 /** `crm why` follows the attribute of a rule to the resource that should set it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { readConfiguration } from "../../../../../sim/scenario/configuration-text.js";
 import { explainState } from "../../../../../src/core/scheduler/explain/explain.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
-import { readConfiguration } from "../../../../../src/sim/scenario/configuration-text.js";
 import { converged } from "../run-transitions.js";
 import { cluster, toSnapshot } from "../small-cluster.js";
 

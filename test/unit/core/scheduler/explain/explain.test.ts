@@ -1,6 +1,7 @@
 /** `crm why` and `crm explain` in common situations. The command that removes a cause follows `->`. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { readConfiguration } from "../../../../../sim/scenario/configuration-text.js";
 import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { INFINITY } from "../../../../../src/core/model/score.js";
 import {
@@ -10,7 +11,6 @@ import {
   type Paragraph,
 } from "../../../../../src/core/scheduler/explain/explain.js";
 import { runScheduler, type SchedulerRun } from "../../../../../src/core/scheduler/pipeline.js";
-import { readConfiguration } from "../../../../../src/sim/scenario/configuration-text.js";
 import { converged } from "../run-transitions.js";
 import {
   type Cluster,

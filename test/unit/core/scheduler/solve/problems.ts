@@ -1,4 +1,6 @@
 /** Builds placement problems for tests: handwritten ones, small random ones, and large or hard ones. */
+
+import { Random } from "../../../../../sim/random.js";
 import type {
   Colocation,
   Placement,
@@ -7,7 +9,6 @@ import type {
   Selector,
   Variable,
 } from "../../../../../src/core/scheduler/solve/problem.js";
-import { Random } from "../../../../../src/sim/random.js";
 
 export const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 export const onNode = (node: number, promoted = false) => ({ node, promoted });

@@ -5,6 +5,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { readConfiguration } from "../../../../../sim/scenario/configuration-text.js";
 import { publicText } from "../../../../../src/core/model/public-text.js";
 import { mapValues } from "../../../../../src/core/model/records.js";
 import { compile } from "../../../../../src/core/scheduler/compile/compile.js";
@@ -17,7 +18,6 @@ import { runScheduler, type Stages } from "../../../../../src/core/scheduler/pip
 import { toSchedule } from "../../../../../src/core/scheduler/schedule.js";
 import { sequence } from "../../../../../src/core/scheduler/sequence/sequence.js";
 import { solve } from "../../../../../src/core/scheduler/solve/solve.js";
-import { readConfiguration } from "../../../../../src/sim/scenario/configuration-text.js";
 import { converged } from "../run-transitions.js";
 import {
   actionName,

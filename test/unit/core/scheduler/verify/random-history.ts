@@ -1,5 +1,6 @@
 /** Generates random sequences of scheduler runs, with failures, interrupted transitions and configuration changes. */
 
+import { Random } from "../../../../../sim/random.js";
 import type { Configuration } from "../../../../../src/core/cib/configuration.js";
 import type { NodeStatus } from "../../../../../src/core/cib/status.js";
 import { mapValues } from "../../../../../src/core/model/records.js";
@@ -8,7 +9,6 @@ import { StatusEditor } from "../../../../../src/core/planner/status-editor.js";
 import { type ScheduleInput, withStatus } from "../../../../../src/core/scheduler/input.js";
 import { runScheduler, type SchedulerRun } from "../../../../../src/core/scheduler/pipeline.js";
 import { parseCrmText } from "../../../../../src/formats/crm/parser.js";
-import { Random } from "../../../../../src/sim/random.js";
 import { cluster, toSnapshot } from "../small-cluster.js";
 
 const NODES = ["n1", "n2", "n3"];

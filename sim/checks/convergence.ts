@@ -1,0 +1,212 @@
+/**
+ * The convergence invariant (S5), checked when the cluster is idle.
+ *
+ * Given the DC's configuration and status, the scheduler must find nothing to do. A resource that it places on a node
+ * must really be active there, and one that it places nowhere must be active on no member.
+ */
+
+import { primitivesOf } from "../../src/core/cib/configuration.js";
+import { buildHistory } from "../../src/core/cib/history.js";
+import { nodeIdsByName } from "../../src/core/cib/membership-config.js";
+import { formatVersion, type Revision } from "../../src/core/cib/revision.js";
+import { withSecretValues } from "../../src/core/cib/secret-values.js";
+import type { JournalEntry } from "../../src/core/journal/entry.js";
+import { memberNames } from "../../src/core/membership/view.js";
+import { deepEqual } from "../../src/core/model/deep-equal.js";
+import { type NodeName, primitiveId, sortedNames } from "../../src/core/model/names.js";
+import type { ClusterState } from "../../src/core/protocol/client-api.js";
+import { currentView, type InstanceView, instanceViews } from "../../src/core/scheduler/current.js";
+import type { Action } from "../../src/core/scheduler/graph.js";
+import { leaseInput } from "../../src/core/scheduler/input.js";
+import { nodeFencing } from "../../src/core/scheduler/protection.js";
+import { needsFencing, type Settings } from "../../src/core/scheduler/resolve/settings.js";
+import { type Placement, schedule } from "../../src/core/scheduler/schedule.js";
+import type { World } from "../world/world.js";
+
+/** Describes how the quorate partitions differ from the scheduler's placement. Empty if they have converged. */
+export function convergenceProblems<State>(world: World<State>): readonly string[] {
+  return dcStates(world)
+    .filter((state) => state.quorate)
+    .flatMap((state) => partitionProblems(world, state));
+}
+
+/** The state of each running DC: one in a healthy cluster, otherwise none or several. */
+export function dcStates<State>(world: World<State>): readonly ClusterState[] {
+  return world.machines.flatMap(({ name, daemon }) => {
+    const state = daemon?.frozen ? undefined : world.stateOf(name);
+    return state?.dc === name ? [state] : [];
+  });
+}
+
+/** Empty if all nodes are in one quorate view. */
+export function membershipProblems<State>(world: World<State>): readonly string[] {
+  const dcs = dcStates(world);
+  if (dcs.length !== 1) return [`there are ${dcs.length} DCs: ${dcs.map((state) => state.self).join(" ")}`];
+  const [state] = dcs;
+  const members = memberNames(state?.view);
+  const missing = world.options.nodes.filter((node) => !members.includes(node));
+  if (missing.length > 0) return [`missing from the DC's view: ${missing.join(" ")}`];
+  return state?.quorate ? [] : ["the view of all nodes is not quorate"];
+}
+
+/** Empty if all running nodes have the same revision history on disk. */
+export function differingHistories<State>(world: World<State>): readonly string[] {
+  const histories = world.machines
+    .filter(({ daemon }) => daemon)
+    .map(({ name, disk }) => ({ name, versions: versionsIn(disk.revisions) }));
+  const [first] = histories;
+  return histories
+    .filter(({ versions }) => versions !== first?.versions)
+    .map(({ name, versions }) => `${name} has revisions ${versions}, but ${first?.name} has ${first?.versions}`);
+}
+
+function versionsIn(revisions: readonly Revision[]): string {
+  return buildHistory(revisions)
+    .map(({ version }) => formatVersion(version))
+    .join(" ");
+}
+
+function partitionProblems<State>(world: World<State>, state: ClusterState): readonly string[] {
+  const { revision, status, membership, quorate, self } = state;
+  const configuration = withSecretValues(revision);
+  const now = world.machine(self).wall;
+  const input = {
+    configuration,
+    status,
+    nodeIds: nodeIdsByName(membership),
+    quorate,
+    ...leaseInput(status, membership, revision.previousMembership),
+    dc: self,
+    now,
+  };
+  const { graph, placements } = schedule(input);
+  const pendingActions = graph.actions.filter((action) => action.kind !== "pseudo");
+  // Only a device can unfence. Without one, the cluster rightly waits for the administrator.
+  const hasDevice = configuration.resources.flatMap(primitivesOf).some(({ agent }) => agent.class === "stonith");
+  if (!hasDevice && pendingActions.some((action) => action.kind === "fence" && action.action === "on")) return [];
+  // The same holds if a failure or a request calls for fencing a node that nothing can fence.
+  const view = currentView(input);
+  const isUnfenceable = (node: NodeName) => view.nodes.length === 1 || nodeFencing(view, node).kind === "nothing";
+  if (pendingActions.some((action) => action.kind === "fence" && isUnfenceable(action.node))) return [];
+  if (pendingActions.length > 0) return pendingActions.map((action) => `${self} would still ${formatAction(action)}`);
+  const members = memberNames(state.view);
+  const instances = view.resources.flatMap(instanceViews);
+  // A resource that the configuration leaves alone also holds up those that depend on it.
+  const isStuck =
+    lacksFenceDevice(view.settings) ||
+    instances.some(({ blocked, on }) => blocked || on.some(({ failureIgnored }) => failureIgnored));
+  const hasFailure = (node: NodeName) =>
+    instances.some(({ on }) => on.some((each) => each.node === node && (each.failed || each.failureIgnored)));
+  // A migration that the cluster may not finish counts as active on both nodes, wherever the resource really is.
+  // A blocked resource gets no new monitor, so nothing corrects a wrong probe.
+  const undecided = [
+    ...view.observation.instances.filter(({ migration }) => isStuck && migration),
+    ...instances.filter(({ blocked }) => blocked),
+  ].map(({ historyId }) => historyId);
+  return [
+    ...Object.entries(isStuck ? {} : placements).flatMap(([instance, placement]) =>
+      placementMismatches(world, members, instance, placement),
+    ),
+    ...members.flatMap((node) => statusMismatches(world, instances, undecided, node)),
+    ...members.filter((node) => !isStuck || !hasFailure(node)).flatMap((node) => roleMismatches(world, state, node)),
+  ];
+}
+
+/** Whether some resource is left alone until a fence device is configured. */
+export function lacksFenceDevice({ options, primitives, hasFenceDevice, hasLeases }: Settings): boolean {
+  return options["stonith-enabled"] && !hasFenceDevice && (primitives.some(needsFencing) || !hasLeases);
+}
+
+/** A resource that counts as stopped on a node is really stopped there, and one that counts as healthy is running. */
+function statusMismatches<State>(
+  world: World<State>,
+  instances: readonly InstanceView[],
+  undecided: readonly string[],
+  node: NodeName,
+): readonly string[] {
+  const recorded = instances.flatMap(({ historyId, on }) =>
+    on.filter((each) => each.node === node).map((each) => ({ ...each, resource: historyId })),
+  );
+  const { active } = world.machine(node).resources;
+  const isReleased = (id: string) =>
+    world.mayHaveReleased &&
+    instances.every(({ historyId, orphan }) => orphan || primitiveId(historyId) !== primitiveId(id));
+  const unrecorded = [...active.keys()].filter(
+    (id) => !isReleased(id) && !recorded.some(({ resource }) => resource === id),
+  );
+  // A member that waits to be fenced gets no new monitor, so nothing corrects a wrong probe there.
+  const missing = recorded.filter(
+    ({ resource, failed, failureIgnored, unclean }) =>
+      !unclean && !failed && !failureIgnored && !active.has(resource) && !undecided.includes(resource),
+  );
+  return [
+    ...unrecorded.map((resource) => `${resource} counts as stopped on ${node}, but is running`),
+    ...missing.map(({ resource }) => `${resource} counts as running on ${node}, but is not`),
+  ];
+}
+
+/** Compares the instances that the DC records as promoted on a node with those that really are promoted. */
+function roleMismatches<State>(world: World<State>, state: ClusterState, node: NodeName): readonly string[] {
+  const recorded = sortedNames(promotedOn(state, node)).join(" ");
+  const actual = sortedNames(world.machine(node).resources.promoted).join(" ");
+  return recorded === actual
+    ? []
+    : [`promoted on ${node}: ${actual || "nothing"}; according to ${state.self}: ${recorded || "nothing"}`];
+}
+
+function promotedOn({ revision, status, membership, quorate }: ClusterState, node: NodeName): ReadonlySet<string> {
+  const configuration = withSecretValues(revision);
+  const input = { configuration, status, nodeIds: nodeIdsByName(membership), quorate, now: 0 };
+  const instances = currentView(input).resources.flatMap(instanceViews);
+  const promoted = instances.filter(({ on }) => on.some((each) => each.node === node && each.role === "Promoted"));
+  return new Set(promoted.map(({ historyId }) => historyId));
+}
+
+function placementMismatches<State>(
+  world: World<State>,
+  members: readonly NodeName[],
+  instance: string,
+  { node }: Placement,
+): readonly string[] {
+  const [resource = instance, cloneIndex] = instance.split(":");
+  const holders = world.holders(resource).filter((holder) => members.includes(holder));
+  if (node !== undefined && !holders.includes(node)) return [`${instance} should be running on ${node}, but is not`];
+  if (node === undefined && cloneIndex === undefined && holders.length > 0) {
+    return [`${instance} should be stopped, but is running on ${holders.join(" ")}`];
+  }
+  return [];
+}
+
+function formatAction(action: Action): string {
+  switch (action.kind) {
+    case "resource":
+      return `${action.operation} ${action.instance} on ${action.node}`;
+    case "clear":
+      return `clear ${action.scope} of ${action.resource} on ${action.node}`;
+    case "fence":
+      return `fence ${action.node}`;
+    case "pseudo":
+      return action.task;
+  }
+}
+
+/** Empty if every member has the same journal entries as its DC, in the same order. */
+export function differingJournals<State>(world: World<State>): readonly string[] {
+  return dcStates(world).flatMap(({ self, view }) => {
+    const dcJournal = world.journalOf(self);
+    return memberNames(view).flatMap((node) => {
+      const memberJournal = world.journalOf(node);
+      const firstDifference = dcJournal.findIndex((entry, index) => !isSameEntry(entry, memberJournal[index]));
+      if (firstDifference < 0 && memberJournal.length === dcJournal.length) return [];
+      const entryIndex = firstDifference < 0 ? dcJournal.length : firstDifference;
+      const [dcEntry, memberEntry] = [dcJournal[entryIndex], memberJournal[entryIndex]].map((entry) =>
+        JSON.stringify(entry),
+      );
+      return [`the journals of ${self} and ${node} differ at entry ${entryIndex}: ${dcEntry} and ${memberEntry}`];
+    });
+  });
+}
+
+function isSameEntry(a: JournalEntry, b: JournalEntry | undefined): boolean {
+  return deepEqual(a, b) || JSON.stringify(a) === JSON.stringify(b);
+}

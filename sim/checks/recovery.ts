@@ -1,0 +1,158 @@
+/**
+ * The final check of a run with random faults. After all faults have ended, the cluster reaches the scheduler's
+ * placement and has kept every acknowledged write (S5). After the administrator has also removed every restriction, all
+ * services run (S9). That second part does not rely on the scheduler's opinion.
+ */
+import type { Configuration, Constraint, Options } from "../../src/core/cib/configuration.js";
+import { mapResources } from "../../src/core/cib/editing/map-resources.js";
+import { changeOptions } from "../../src/core/cib/options/changes.js";
+import { deepEqual } from "../../src/core/model/deep-equal.js";
+import type { Millis } from "../../src/core/model/duration.js";
+import type { ResourceId } from "../../src/core/model/names.js";
+import { mapValues } from "../../src/core/model/records.js";
+import { INFINITY } from "../../src/core/model/score.js";
+import type { FaultInjector } from "../faults/injector.js";
+import type { World } from "../world/world.js";
+import {
+  convergenceProblems,
+  dcStates,
+  differingHistories,
+  differingJournals,
+  lacksFenceDevice,
+  membershipProblems,
+} from "./convergence.js";
+import { scopeOf } from "./exemptions.js";
+import { fileProblems } from "./managed-files.js";
+import { Violation } from "./violation.js";
+
+/** The time a healed cluster may take to converge: pending fencing, a boot, and the timeouts of hung agents. */
+const CONVERGENCE_MS: Millis = 200_000;
+
+/** Without monitors, the status may rightly differ from the world. */
+const MAINTENANCE = ["maintenance-mode", "maintenance", "is-managed"];
+const STOPS = ["stop-all-resources", "standby", "target-role"];
+
+export interface Service {
+  readonly resource: ResourceId;
+  readonly isPromotable: boolean;
+}
+
+/** Throws a Violation. */
+export function checkRecovery<State>(world: World<State>, faults: FaultInjector<State>): void {
+  faults.healEverything();
+  converge(world, faults, "S5: the healed cluster did not converge", () => {
+    const isChanging = reconfigure(world, "end maintenance", (configuration) => without(configuration, MAINTENANCE));
+    return isChanging ? ["maintenance has not ended"] : [];
+  });
+  const findStopped = () => servicesDown(world, expectedServices(world)).map((resource) => `${resource} is down`);
+  if (findStopped().length > 0) {
+    let isCleanedUp = false;
+    converge(world, faults, "S9: a service stayed down although nothing restricts it", () => {
+      if (removeRestrictions(world)) return ["restrictions remain"];
+      if (isCleanedUp) return findStopped();
+      for (const { self } of dcStates(world)) world.request(self, "cleanup", { kind: "cleanup" });
+      isCleanedUp = true;
+      return ["failures remain"];
+    });
+  }
+  for (const { self, revision } of dcStates(world)) world.invariants.checkWrites(self, revision.configuration);
+}
+
+/**
+ * The cluster may be idle before it has converged, for example between two fencing attempts, so the check is repeated.
+ * `repair` may send requests, and returns further problems.
+ */
+function converge<State>(
+  world: World<State>,
+  faults: FaultInjector<State>,
+  rule: string,
+  repair: () => readonly string[],
+): void {
+  const deadline = world.now + CONVERGENCE_MS;
+  repair();
+  let problems: readonly string[];
+  do {
+    faults.startEverything();
+    const isIdle = world.runUntilIdle(deadline - world.now + CONVERGENCE_MS / 10);
+    problems = [
+      ...(isIdle ? [] : ["the cluster never becomes idle"]),
+      ...membershipProblems(world),
+      ...convergenceProblems(world),
+      ...differingHistories(world),
+      ...differingJournals(world),
+      ...fileProblems(world),
+      ...repair(),
+    ];
+  } while (problems.length > 0 && world.now < deadline);
+  if (problems.length > 0) throw new Violation(rule, { problems });
+}
+
+/**
+ * Asks the DC to remove everything that may keep a resource from running on any node, and to apply `change`. Returns
+ * false if there is nothing to change.
+ */
+export function removeRestrictions<State>(
+  world: World<State>,
+  change = (configuration: Configuration) => configuration,
+): boolean {
+  return reconfigure(world, "remove restrictions", (configuration) => {
+    const constraints = configuration.constraints.filter((constraint) => !isBan(constraint));
+    const withoutOnFail = mapResources({ ...without(configuration, STOPS), constraints }, (resource) => {
+      if (resource.kind !== "primitive") return resource;
+      const operations = resource.operations.map(({ options: { "on-fail": _, ...options }, ...rest }) => ({
+        ...rest,
+        options,
+      }));
+      return { ...resource, operations };
+    });
+    return change(withoutOnFail);
+  });
+}
+
+function isBan(constraint: Constraint): boolean {
+  return "score" in constraint && constraint.score === -INFINITY;
+}
+
+/** Returns false if the DC's configuration needs no change, or there is no DC. */
+function reconfigure<State>(
+  world: World<State>,
+  comment: string,
+  change: (configuration: Configuration) => Configuration,
+): boolean {
+  const dc = dcStates(world).find(({ quorate }) => quorate);
+  if (!dc) return false;
+  const configuration = change(dc.revision.configuration);
+  if (deepEqual(configuration, dc.revision.configuration)) return false;
+  world.request(dc.self, comment, { kind: "replace-configuration", configuration, base: dc.revision.version, comment });
+  return true;
+}
+
+/** Removes the properties, node attributes and meta-attributes with these names. */
+function without(configuration: Configuration, remove: readonly string[]): Configuration {
+  const strip = (options: Options) => changeOptions(options, { set: {}, remove });
+  return {
+    ...mapResources(configuration, (resource) => ({ ...resource, meta: strip(resource.meta) })),
+    properties: strip(configuration.properties),
+    nodes: mapValues(configuration.nodes, (node) => ({ ...node, attributes: strip(node.attributes) })),
+  };
+}
+
+/** The services that an unrestricted cluster must run. There are none if a resource waits for a fence device. */
+export function expectedServices<State>(world: World<State>): readonly Service[] {
+  return dcStates(world).flatMap(({ revision: { configuration }, status, membership }) => {
+    const { settings } = scopeOf({ configuration, status, membership });
+    if (settings.unfencing && !settings.primitives.some(({ isFenceDevice }) => isFenceDevice)) return [];
+    if (lacksFenceDevice(settings)) return [];
+    return settings.primitives
+      .filter(({ isFenceDevice }) => !isFenceDevice)
+      .map(({ id, clone }) => ({ resource: id, isPromotable: clone?.promotable ?? false }));
+  });
+}
+
+export function servicesDown<State>(world: World<State>, services: readonly Service[]): readonly ResourceId[] {
+  const isUp = ({ resource, isPromotable }: Service) =>
+    world.machines.some(({ resources }) =>
+      isPromotable ? resources.promoted.has(resource) : resources.serves(resource),
+    );
+  return services.filter((service) => !isUp(service)).map(({ resource }) => resource);
+}

@@ -1,0 +1,50 @@
+/** Runs one seed. The same seed gives the same trace, byte for byte. */
+import type { Millis } from "../../src/core/model/duration.js";
+import { catchViolation, type Violation } from "../checks/violation.js";
+import type { NodeCore } from "../node-core.js";
+import { readConfiguration } from "../scenario/configuration-text.js";
+import { Scenario } from "../scenario/scenario.js";
+import { parseScenario } from "../scenario/syntax.js";
+import { runVerb } from "../scenario/verbs.js";
+import { formatLogLine } from "../trace-log.js";
+import type { Environment } from "../world/environment.js";
+import { type FuzzOptions, siteOptions } from "./options.js";
+import { planSiteFaults } from "./site-plan.js";
+import { runSites } from "./sites.js";
+import { drawTestCase, formatTestCase, type TestCase } from "./test-case.js";
+
+export interface FuzzResult {
+  readonly violation: Violation | undefined;
+  /** Virtual time that the run took. */
+  readonly simulatedMs: Millis;
+  readonly trace: () => readonly string[];
+}
+
+export function fuzz<State>(options: FuzzOptions, core: NodeCore<State>): FuzzResult {
+  return options.sites ? fuzzSitePlan(options, core) : runTestCase(drawTestCase(options), core);
+}
+
+/** Runs the case's scenario, so a file with that text behaves the same. Throws a RangeError for an invalid case. */
+export function runTestCase<State>(testCase: TestCase, core: NodeCore<State>): FuzzResult {
+  const scenario = new Scenario(core, "none");
+  const violation = catchViolation(() => {
+    for (const { verb, words, body } of parseScenario(formatTestCase(testCase)))
+      runVerb(scenario, verb, words, body, readConfiguration);
+  });
+  return buildResult(scenario.world, violation);
+}
+
+/** `plan` may be a subset of the seed's plan. */
+export function fuzzSitePlan<State>(
+  options: FuzzOptions,
+  core: NodeCore<State>,
+  plan = planSiteFaults(siteOptions(options)),
+): FuzzResult {
+  const { environment, violation } = runSites(siteOptions(options), core, plan);
+  return buildResult(environment, violation);
+}
+
+function buildResult(world: Pick<Environment, "queue" | "trace">, violation: Violation | undefined): FuzzResult {
+  const trace = () => world.trace.map((line) => formatLogLine(line, 0, 3));
+  return { violation, simulatedMs: world.queue.now, trace };
+}

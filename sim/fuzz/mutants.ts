@@ -1,0 +1,475 @@
+/**
+ * Deliberately broken cores, which show that the invariants catch the bugs they are meant for.
+ *
+ * Each mutant wraps the production core, which has no switches for this. A mutant that no seed exposes means that an
+ * invariant is not really checked.
+ */
+import { primitivesOf } from "../../src/core/cib/configuration.js";
+import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
+import { isDown } from "../../src/core/cib/status.js";
+import { actingView } from "../../src/core/membership/membership.js";
+import type { Millis } from "../../src/core/model/duration.js";
+import { OcfRc } from "../../src/core/model/ocf.js";
+import { mapValues } from "../../src/core/model/records.js";
+import type { Now } from "../../src/core/model/step.js";
+import { type NodeState, newestRevision } from "../../src/core/node/node.js";
+import type { Response } from "../../src/core/protocol/client-api.js";
+import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../src/core/protocol/host-io.js";
+import type { Tenure } from "../../src/core/tickets/state.js";
+import { type NodeCore, productionCore } from "../node-core.js";
+
+export interface Mutant {
+  readonly name: string;
+  /** The invariant that the mutant must violate. */
+  readonly invariant: "S1" | "S2" | "S3" | "S4" | "S5" | "S9" | "S10";
+  /** A description of the injected bug. */
+  readonly defect: string;
+  readonly core: NodeCore<NodeState>;
+  /** Selects the scenarios that have what the bug needs in order to show. It only saves time. */
+  readonly match?: RegExp;
+}
+
+type Step = ReturnType<typeof productionCore.step>;
+
+const FENCED_NODE = /n3 .*stonith:.*fault (power-cut|partition)/s;
+const LOST_LEASE = /n3 .*requires=lease.*fault power-cut/s;
+/** A gated claim has ended by the time that the loss is noticed. Only the longer claim without a gate has not. */
+const LOST_WITHOUT_GATE =
+  /n3 .*requires=lease.*bad-gate node=(n\d) broken=true[^\n]*\n([^\n]*\n){0,4}fault power-cut node=\1/s;
+/** The node that runs the resources is cut off early, and for longer than the others wait for its watchdog. */
+const ISOLATED_HOLDER =
+  /n3 [^\n]*\nretries\nconfig\n[^\n]*watchdog-timeout[^\n]*policy=freeze.*home [^\n]*: (n\d)\n([^\n]*\n){1,5}fault partition groups=\[\["\1"\]\] for=(1[7-9]|2\d)\d{3}ms/s;
+const INTERRUPTED_WRITE = /n3 .*\nwrite .*fault (power-cut|daemon-killed|partition)/s;
+
+export const MUTANTS: readonly Mutant[] = [
+  mutant("recover-before-fencing", "S1", "treats a lost node as fenced", {
+    match: FENCED_NODE,
+    after: lostCountsAsFenced,
+  }),
+  mutant("skip-fence-agent", "S1", "reports fencing as done without running the agent", {
+    match: FENCED_NODE,
+    after: skipsFenceAgent,
+  }),
+  mutant("always-feed-watchdog", "S1", "feeds its watchdog without a membership lease", {
+    match: ISOLATED_HOLDER,
+    after: feedsAlways,
+  }),
+  mutant("wait-too-short", "S1", "does not wait for the watchdog timeout", {
+    match: /n3 .*stonith-watchdog-timeout.*fault power-cut/s,
+    before: skipsWatchdogWait,
+  }),
+  mutant("gate-closes-late", "S1", "keeps the lease gate open beyond its claim", {
+    match: LOST_LEASE,
+    after: gateClosesLate,
+  }),
+  mutant("ignore-claims", "S1", "does not wait for the claim of a lost node", {
+    match: LOST_WITHOUT_GATE,
+    before: ignoresClaims,
+  }),
+  mutant("trust-broken-gate", "S1", "takes short leases although its gate does not work", {
+    match: LOST_WITHOUT_GATE,
+    input: trustsGate,
+  }),
+  mutant("trust-clean-exit", "S1", "assumes that a node which left in maintenance runs nothing", {
+    match:
+      /n3 .*stonith:.*location home [^\n]*: (n\d).*maintenance-mode=true[^\n]*\n(run [^\n]*\n)?fault clean-stop node=\1/s,
+    after: forgetsLeftResources,
+  }),
+  mutant("end-lease-uncommitted", "S1", "ends a lease for a change that is not committed", {
+    match:
+      /n3 .*requires=lease.*\[\["n1"\]\][^\n]*\n(run for=\d+ms\n)?crm resource meta vip\S* set requires [^l]\S* via=n1/s,
+    after: endsLeaseBeforeCommit,
+  }),
+  mutant("renew-after-pause", "S1", "renews a lease although a later view lacked its node", {
+    match: /n3 .*requires=lease.*(check resumed-node|fault vm-pause)/s,
+    input: withoutAbsences,
+  }),
+  mutant("skip-probes", "S1", "reports every probe as not running", {
+    match: /stonith:.*(fault daemon-killed|resource refresh)/s,
+    after: probesFindNothing,
+  }),
+  mutant("acknowledge-before-sync", "S2", "acknowledges a revision before it is on disk", {
+    match: /\nwrite /,
+    after: acknowledgesBeforeSync,
+  }),
+  mutant("acknowledge-alone", "S2", "commits after one member's acknowledgement", {
+    match: /\nwrite /,
+    after: oneAcknowledgementIsEnough,
+  }),
+  mutant("refuse-when-unknown", "S2", "reports an interrupted write as not applied", {
+    match: INTERRUPTED_WRITE,
+    after: unknownBecomes({ kind: "refused", code: "failed", message: "" }),
+  }),
+  mutant("ignore-request-ids", "S2", "treats a retry as a new write", {
+    match: INTERRUPTED_WRITE,
+    input: withoutRequestId,
+  }),
+  mutant("succeed-when-unknown", "S2", "reports an interrupted write as committed", {
+    match: INTERRUPTED_WRITE,
+    after: unknownBecomes({ kind: "done", message: "" }),
+  }),
+  mutant("act-on-old-epoch", "S3", "keeps acting in its old view after promising a newer one", {
+    match: INTERRUPTED_WRITE,
+    before: overlooksPromise,
+    after: keepsActing,
+  }),
+  mutant("forget-epochs", "S3", "starts without the epoch on its disk", {
+    match: /fault (power-cut|daemon-killed)/,
+    disk: (disk) => ({ ...disk, epoch: 0 }),
+  }),
+  mutant("count-votes-wrongly", "S3", "counts its own vote a hundredfold", {
+    match: /n3 .*fault partition/s,
+    settings: inflateOwnVotes,
+  }),
+  mutant("steal-etcd-vote", "S3", "takes etcd's vote from a live holder without waiting", {
+    match: /n2 seed.*witness=etcd.*fault partition/s,
+    input: hidesPresence,
+    before: skipsEtcdWaits,
+  }),
+  mutant("skip-stall-check", "S4", "ignores its own stalls", { match: /fault frozen/, before: ignoresStalls }),
+  mutant("believe-stale-heartbeats", "S5", "ignores the new incarnation of a restarted peer", {
+    match: /fault daemon-killed/,
+    input: keepsOldIncarnation,
+  }),
+  mutant("skip-monitors", "S5", "never runs recurring monitors", { match: /detection=silent/, after: skipsMonitors }),
+  mutant("never-settle", "S5", "keeps running the scheduler although nothing changes", {
+    before: throttleRescheduling,
+    after: alwaysReschedules,
+  }),
+  mutant("ignore-packet-loss", "S9", "trusts a lossy peer as much as a sound one", {
+    match: /check sound-majority/,
+    input: withoutImpairedPaths,
+    before: forgetsPathQuality,
+  }),
+  siteMutant("skip-ticket-wait", "uses a ticket as soon as its tenure begins", {
+    before: (state) => withDelay(state, 0),
+  }),
+  siteMutant("keep-ticket", "keeps a ticket that it cannot renew", { before: keepsTicket }),
+  siteMutant("trust-missing-record", "takes a ticket at once if etcd has no record of it", {
+    after: trustsMissingRecord,
+  }),
+  siteMutant("wait-for-lease-only", "waits for the old holder's lease, but not for its stop", {
+    before: waitsForLeaseOnly,
+  }),
+  siteMutant("release-early", "hands over a ticket before its resources have stopped", {
+    after: assumesStopped,
+  }),
+];
+
+/** `name` is `production` or the name of a mutant. */
+export function findCore(name: string): NodeCore<NodeState> {
+  const core = name === "production" ? productionCore : MUTANTS.find((mutant) => mutant.name === name)?.core;
+  if (!core)
+    throw new RangeError(`unknown core ${name}; the mutants are ${MUTANTS.map((mutant) => mutant.name).join(", ")}`);
+  return core;
+}
+
+/** Hooks that alter the production core's settings, disk state, input, state before a step, and result of a step. */
+interface Hooks extends Pick<Mutant, "match"> {
+  readonly settings?: (settings: NodeSettings) => NodeSettings;
+  readonly disk?: (disk: DiskState) => DiskState;
+  readonly input?: (input: NodeInput, state: NodeState) => NodeInput | undefined;
+  readonly before?: (state: NodeState, now: Now) => NodeState;
+  readonly after?: (step: Step, now: Now, before: NodeState) => Step;
+}
+
+function mutant(name: string, invariant: Mutant["invariant"], defect: string, hooks: Hooks): Mutant {
+  const identity = <T>(value: T): T => value;
+  const { settings = identity, disk = identity, input = identity, before = identity, after = identity } = hooks;
+  const core: NodeCore<NodeState> = {
+    ...productionCore,
+    create: (candidate, diskState, now) => productionCore.create(settings(candidate), disk(diskState), now),
+    step: (state, original, now) => {
+      const alteredInput = input(original, state);
+      return alteredInput
+        ? after(productionCore.step(before(state, now), alteredInput, now), now, state)
+        : { state, effects: [] };
+    },
+  };
+  return { name, invariant, defect, core, match: hooks.match };
+}
+
+function siteMutant(name: string, defect: string, hooks: Hooks): Mutant {
+  return mutant(name, "S10", defect, hooks);
+}
+
+type DcState = NonNullable<NodeState["dc"]>;
+
+/** Changes one subsystem's slice of the DC's state. Does nothing on other nodes. */
+function withDcSlice<Name extends Exclude<keyof DcState, "phase" | "installedAt">>(
+  state: NodeState,
+  name: Name,
+  changes: Partial<DcState[Name]>,
+): NodeState {
+  const { dc } = state;
+  return dc ? { ...state, dc: { ...dc, [name]: { ...dc[name], ...changes } } } : state;
+}
+
+// --- S1
+
+function lostCountsAsFenced(step: Step): Step {
+  const { status, dc } = step.state;
+  const lost = dc ? Object.entries(status.nodes).filter(([, node]) => node.state === "lost") : [];
+  if (lost.length === 0) return step;
+  const fenced = lost.map(([name, node]) => [name, { ...node, state: "fenced" as const, operations: {} }]);
+  const nodes = { ...status.nodes, ...Object.fromEntries(fenced) };
+  return { ...step, state: { ...step.state, status: { ...status, nodes } } };
+}
+
+function skipsFenceAgent({ state, effects }: Step, now: Now): Step {
+  const fencing = effects.find((effect) => effect.kind === "run-fence-agent" && effect.run.action !== "list");
+  if (fencing?.kind !== "run-fence-agent") return { state, effects };
+  const result = { kind: "exited", rc: 0, output: "", exitReason: "", execMs: 0 } as const;
+  const after = productionCore.step(
+    state,
+    { kind: "fence-agent-finished", correlationId: fencing.correlationId, result },
+    now,
+  );
+  return { state: after.state, effects: [...effects.filter((effect) => effect !== fencing), ...after.effects] };
+}
+
+function feedsAlways({ state, effects }: Step): Step {
+  if (state.fencer.watchdog.device !== "armed") return { state, effects };
+  return { state, effects: [...effects, { kind: "watchdog", action: "feed" }] };
+}
+
+function skipsWatchdogWait(state: NodeState, { mono }: Now): NodeState {
+  const { dc } = state;
+  const { watchdog } = state.fencer;
+  if (dc?.quorum.quorateSince === undefined) return state;
+  return withDcSlice(state, "quorum", { quorateSince: mono - watchdog.timeoutMs });
+}
+
+function gateClosesLate({ state, effects }: Step, { mono }: Now): Step {
+  const delayed = effects.map((effect) =>
+    effect.kind === "lease" && effect.gateUntil !== undefined && effect.gateUntil > mono
+      ? { ...effect, gateUntil: effect.gateUntil + state.timing.tokenMs }
+      : effect,
+  );
+  return { state, effects: delayed };
+}
+
+function ignoresClaims(state: NodeState): NodeState {
+  const { dc } = state;
+  if (!dc) return state;
+  const claimEndsAt = Object.fromEntries(Object.keys(dc.leases.claimEndsAt).map((node) => [node, dc.installedAt]));
+  return withDcSlice(state, "leases", { claimEndsAt });
+}
+
+function trustsGate(input: NodeInput): NodeInput {
+  return input.kind === "lease-gate" ? { kind: "lease-gate" } : input;
+}
+
+function forgetsLeftResources(step: Step): Step {
+  const { status } = step.state;
+  if (Object.values(status.nodes).every((node) => node.state !== "left" || isDown(node))) return step;
+  const nodes = mapValues(status.nodes, (node) => (node.state === "left" ? { ...node, operations: {} } : node));
+  return { ...step, state: { ...step.state, status: { ...status, nodes } } };
+}
+
+/** Makes an address permanent as soon as a pending change no longer leases it. */
+function endsLeaseBeforeCommit({ state, effects }: Step): Step {
+  const ended = (newestRevision(state).pending?.configuration.resources ?? [])
+    .flatMap(primitivesOf)
+    .filter(({ id, meta }) => state.leases.holder.leased.includes(id) && effectiveValues(meta).requires !== "lease")
+    .map(({ id }) => id);
+  const others = effects.filter((effect) => effect.kind !== "lease" || !ended.includes(effect.resource));
+  const permanent = ended.map((resource) => ({ kind: "lease", resource, seconds: Number.POSITIVE_INFINITY }) as const);
+  return { state, effects: [...others, ...permanent] };
+}
+
+function withoutAbsences(input: NodeInput): NodeInput {
+  if (input.kind !== "heartbeat" || !input.heartbeat.acks) return input;
+  const { absences: _, ...acks } = input.heartbeat.acks;
+  return { ...input, heartbeat: { ...input.heartbeat, acks } };
+}
+
+function probesFindNothing({ state, effects }: Step, now: Now): Step {
+  let step: Step = { state, effects: effects.filter((effect) => !isProbe(effect)) };
+  for (const effect of effects) {
+    if (effect.kind !== "run-operation" || !isProbe(effect)) continue;
+    const result = { kind: "exited", rc: OcfRc.notRunning, exitReason: "", execMs: 0, queueMs: 0 } as const;
+    const after = productionCore.step(
+      step.state,
+      { kind: "operation-finished", correlationId: effect.correlationId, result },
+      now,
+    );
+    step = { state: after.state, effects: [...step.effects, ...after.effects] };
+  }
+  return step;
+}
+
+function isProbe(effect: NodeEffect): boolean {
+  return effect.kind === "run-operation" && effect.operation.operation === "monitor" && effect.operation.interval === 0;
+}
+
+// --- S2
+
+function acknowledgesBeforeSync({ state, effects }: Step, now: Now): Step {
+  let step: Step = { state, effects };
+  for (const effect of effects) {
+    if (effect.kind !== "persist" || effect.record.kind !== "revision") continue;
+    const after = productionCore.step(step.state, { kind: "persisted", correlationId: effect.correlationId }, now);
+    step = { state: after.state, effects: [...step.effects, ...after.effects] };
+  }
+  return step;
+}
+
+function oneAcknowledgementIsEnough(step: Step): Step {
+  const { dc } = step.state;
+  if (!dc) return step;
+  const broadcasts = Object.entries(dc.replication.pendingBroadcasts).map(([number, broadcast]) => {
+    const reduced =
+      broadcast.then.kind === "commit-revision" ? { ...broadcast, members: broadcast.members.slice(0, 1) } : broadcast;
+    return [number, reduced] as const;
+  });
+  return {
+    ...step,
+    state: withDcSlice(step.state, "replication", { pendingBroadcasts: Object.fromEntries(broadcasts) }),
+  };
+}
+
+function unknownBecomes(response: Response): (step: Step) => Step {
+  const isUnknown = (candidate: Response) => candidate.kind === "refused" && candidate.code === "outcome-unknown";
+  return ({ state, effects }) => ({
+    state,
+    effects: effects.map((effect) =>
+      effect.kind === "reply" && isUnknown(effect.response) ? { ...effect, response } : effect,
+    ),
+  });
+}
+
+function withoutRequestId(input: NodeInput): NodeInput {
+  if (input.kind !== "request") return input;
+  const { attempt: _, ...request } = input.request;
+  return { ...input, request };
+}
+
+// --- S3
+
+/** Sending has its own check of the promised epoch, which would hide the effect of `keepsActing`. */
+function overlooksPromise(state: NodeState): NodeState {
+  const view = actingView(state.membership);
+  return view ? { ...state, membership: { ...state.membership, promised: view.id.epoch } } : state;
+}
+
+function keepsActing(step: Step, _now: Now, before: NodeState): Step {
+  const promised = Math.max(step.state.membership.promised, before.membership.promised);
+  const membership = { ...step.state.membership, promised };
+  const isChangingView = membership.attempt.kind !== "none";
+  if (!isChangingView || !before.membership.acting || membership.view !== before.membership.view)
+    return { ...step, state: { ...step.state, membership } };
+  return { ...step, state: { ...step.state, dc: before.dc, membership: { ...membership, acting: true } } };
+}
+
+function inflateOwnVotes(settings: NodeSettings): NodeSettings {
+  const ownNode = settings.membership.nodes[settings.self];
+  const nodes = ownNode ? { ...settings.membership.nodes, [settings.self]: { ...ownNode, votes: 100 } } : {};
+  return { ...settings, membership: { ...settings.membership, nodes } };
+}
+
+function hidesPresence(input: NodeInput, { settings }: NodeState): NodeInput {
+  if (input.kind !== "etcd-finished" || input.result.kind !== "ok") return input;
+  const entries = input.result.entries.filter(({ key }) => !key.includes("/nodes/") || key.endsWith(settings.self));
+  return { ...input, result: { ...input.result, entries } };
+}
+
+function skipsEtcdWaits(state: NodeState): NodeState {
+  const { etcdDevice } = state.quorum;
+  if (!etcdDevice.state.observation) return state;
+  const observation = { ...etcdDevice.state.observation, formerHolders: [], holderSeenAt: 0 };
+  return {
+    ...state,
+    quorum: { ...state.quorum, etcdDevice: { ...etcdDevice, state: { ...etcdDevice.state, observation } } },
+  };
+}
+
+// --- S4
+
+function ignoresStalls(state: NodeState, now: Now): NodeState {
+  return { ...state, wakeAt: Math.max(state.wakeAt, now.mono) };
+}
+
+// --- S5
+
+function keepsOldIncarnation(input: NodeInput, state: NodeState): NodeInput {
+  if (input.kind !== "heartbeat") return input;
+  const known = state.membership.peers[input.from];
+  return known ? { ...input, heartbeat: { ...input.heartbeat, incarnation: known.incarnation } } : input;
+}
+
+function skipsMonitors({ state, effects }: Step): Step {
+  const withoutMonitors = effects.filter(
+    (effect) => effect.kind !== "run-operation" || effect.operation.interval === 0,
+  );
+  return { state, effects: withoutMonitors };
+}
+
+const NO_REASON = "for no reason";
+
+function alwaysReschedules(step: Step): Step {
+  const { dc } = step.state;
+  if (dc?.phase !== "ready" || dc.controller.transition || dc.controller.rescheduleReason !== undefined) return step;
+  return { ...step, state: withDcSlice(step.state, "controller", { rescheduleReason: NO_REASON }) };
+}
+
+/** Limits the needless scheduler runs to one per second; one per step would take minutes to simulate. */
+function throttleRescheduling(state: NodeState, now: Now): NodeState {
+  const { dc, steppedAt } = state;
+  if (dc?.controller.rescheduleReason !== NO_REASON || Math.floor(now.mono / 1000) !== Math.floor(steppedAt / 1000))
+    return state;
+  return withDcSlice(state, "controller", { rescheduleReason: undefined });
+}
+
+// --- S9
+
+function withoutImpairedPaths(input: NodeInput): NodeInput {
+  if (input.kind !== "heartbeat") return input;
+  const { impaired: _impaired, broadcastNumber: _number, ...heartbeat } = input.heartbeat;
+  return { ...input, heartbeat };
+}
+
+function forgetsPathQuality(state: NodeState): NodeState {
+  const { membership } = state;
+  return Object.keys(membership.paths).length === 0 ? state : { ...state, membership: { ...membership, paths: {} } };
+}
+
+// --- S10
+
+function withTenures(state: NodeState, change: (tenure: Tenure) => Tenure): NodeState {
+  const arbitrations = mapValues(state.tickets.arbitrations, (each) => ({
+    ...each,
+    tenure: each.tenure && change(each.tenure),
+  }));
+  return { ...state, tickets: { ...state.tickets, arbitrations } };
+}
+
+function keepsTicket(state: NodeState, { mono }: Now): NodeState {
+  return withTenures(state, (tenure) => ({ ...tenure, until: Math.max(tenure.until, mono + 1000) }));
+}
+
+function withDelay(state: NodeState, delayMs: Millis): NodeState {
+  return withTenures(state, (tenure) =>
+    tenure.phase.kind === "acquiring" && tenure.phase.delayMs > delayMs
+      ? { ...tenure, phase: { ...tenure.phase, delayMs } }
+      : tenure,
+  );
+}
+
+function trustsMissingRecord(step: Step): Step {
+  const isMissing = Object.values(step.state.tickets.arbitrations).some(({ records }) => records && !records.holder);
+  return isMissing ? { ...step, state: withDelay(step.state, 0) } : step;
+}
+
+function waitsForLeaseOnly(state: NodeState): NodeState {
+  const [options] = Object.values(state.membershipConfig.tickets ?? {});
+  return options ? withDelay(state, options.leaseMs) : state;
+}
+
+function assumesStopped({ state, effects }: Step): Step {
+  const examinations = mapValues(state.tickets.examinations, (each) => ({
+    ...each,
+    report: { ...each.report, activity: "stopped" as const },
+  }));
+  return { state: { ...state, tickets: { ...state.tickets, examinations } }, effects };
+}

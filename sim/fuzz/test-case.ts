@@ -1,0 +1,90 @@
+/** Turns a seed into a test case, and a test case into a scenario. */
+import { formatDuration, type Millis } from "../../src/core/model/duration.js";
+import { Random, type Weighted } from "../random.js";
+import { clusterStep, type DrawnCluster, drawCluster, drawNodeCount } from "./cluster.js";
+import { type DrawnConfiguration, drawConfiguration, drawProperties, loadBalancer } from "./configuration.js";
+import type { FuzzOptions } from "./options.js";
+import { drawFocus, drawTimeline, type TimedStep } from "./timeline.js";
+
+export interface TestCase {
+  /** The `cluster` step. */
+  readonly cluster: string;
+  /** The body of the `config` step. */
+  readonly configuration: readonly string[];
+  /** Sorted by time. */
+  readonly steps: readonly TimedStep[];
+}
+
+interface Setup {
+  readonly cluster: DrawnCluster;
+  readonly configuration: DrawnConfiguration;
+}
+
+type Draw = (random: Random, nodeCount: number, durationMs: Millis) => Setup & Pick<TestCase, "steps">;
+
+const DEFAULT_DURATION_MS: Millis = 20_000;
+const LOAD_BALANCER_SHARE = 0.2;
+
+export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): TestCase {
+  const random = new Random(seed, "test case");
+  const nodeCount = nodes ?? drawNodeCount(random);
+  const draws: readonly Weighted<Draw>[] = [
+    [40, randomEvents],
+    [2, checkOnly("service-recovery")],
+    [nodeCount > 2 ? 2 : 0, checkOnly("partial-failure")],
+    [nodeCount > 2 ? 2 : 0, checkOnly("sound-majority")],
+    [nodeCount > 1 ? 2 : 0, checkOnly("resumed-node")],
+    [nodeCount === 2 ? 2 : 0, availabilityCheck],
+  ];
+  const durationMs = minutes === undefined ? DEFAULT_DURATION_MS : minutes * 60_000;
+  const { cluster, configuration, steps } = random.pickWeighted(draws)(random, nodeCount, durationMs);
+  return { cluster: clusterStep(cluster, seed), configuration: configuration.lines, steps };
+}
+
+function drawSetup(random: Random, nodeCount: number): Setup {
+  if (random.chance(LOAD_BALANCER_SHARE)) {
+    const cluster = drawCluster(random, nodeCount, random.chance(0.7) ? "none" : undefined);
+    return { cluster, configuration: loadBalancer(cluster, random.chance(0.5) ? drawProperties(random, cluster) : []) };
+  }
+  const cluster = drawCluster(random, nodeCount);
+  return { cluster, configuration: drawConfiguration(random, cluster) };
+}
+
+function randomEvents(random: Random, nodeCount: number, durationMs: Millis): ReturnType<Draw> {
+  const { cluster, configuration } = drawSetup(random, nodeCount);
+  const { services } = configuration;
+  const focus = drawFocus(random, cluster, services);
+  const steps = drawTimeline(random, cluster, services, focus, durationMs);
+  // A fault matters most on the node that runs the resource.
+  const home = random.chance(0.7) ? [`location home ${focus.service.id} 10: ${focus.node}`] : [];
+  const lines = [...configuration.lines, ...home];
+  const at = (steps.at(-1)?.at ?? 0) + Math.round(random.between(0, 6000));
+  return { cluster, configuration: { services, lines }, steps: [...steps, { at, text: "check convergence" }] };
+}
+
+/** These checks draw their own faults. */
+function checkOnly(name: string): Draw {
+  return (random, nodeCount) => ({ ...drawSetup(random, nodeCount), steps: [{ at: 0, text: `check ${name}` }] });
+}
+
+/** `db` needs fencing, so S1 applies to it. */
+function availabilityCheck(random: Random): ReturnType<Draw> {
+  const cluster = { ...drawCluster(random, 2, "none"), quorum: ["two_node"], watchdogMs: undefined };
+  const lines = [
+    "property two-node-mode=availability",
+    "primitive vip ocf:quorate:vip params ip=198.18.0.100 meta requires=lease allow-migrate=false op monitor interval=5s",
+    "primitive proxy ocf:test:Dummy meta requires=quorum op monitor interval=5s",
+    "clone proxies proxy",
+    "primitive db ocf:test:Dummy op monitor interval=5s",
+  ];
+  return { cluster, configuration: { services: [], lines }, steps: [{ at: 0, text: "check availability" }] };
+}
+
+/** The text of a scenario file, without expected output. */
+export function formatTestCase({ cluster, configuration, steps }: TestCase): string {
+  const timeline = steps.flatMap(({ at, text }, index) => {
+    const waitMs = at - (steps[index - 1]?.at ?? 0);
+    return waitMs > 0 || index === 0 ? [`run for=${formatDuration(waitMs)}`, text] : [text];
+  });
+  return [cluster, "retries", "config", ...configuration.map((line) => `  ${line}`), ...timeline, ""].join("\n");
+}

@@ -1,0 +1,313 @@
+/**
+ * Executes a core's effects in the simulated world. Every effect with a correlation id is answered exactly once, unless
+ * its daemon has exited.
+ */
+
+import type { OperationSpec } from "../../src/core/cib/operation-spec.js";
+import type { FenceAgentSpec } from "../../src/core/fencing/agent-call.js";
+import type { Heartbeat } from "../../src/core/membership/heartbeat.js";
+import { memberNames } from "../../src/core/membership/view.js";
+import type { NodeName } from "../../src/core/model/names.js";
+import { publicText } from "../../src/core/model/public-text.js";
+import { sameViewId } from "../../src/core/model/view-id.js";
+import { runSchedulerJob } from "../../src/core/planner/scheduler-job.js";
+import type { ClusterState } from "../../src/core/protocol/client-api.js";
+import type { DiskRecord, NodeEffect, WatchdogAction } from "../../src/core/protocol/host-io.js";
+import type { PeerMessage } from "../../src/core/protocol/peer-messages.js";
+import { PREFLIGHT_TIMEOUT_MS } from "../../src/core/protocol/preflight.js";
+import { heartbeatCodec, peerMessageCodec } from "../../src/wire/message-codecs.js";
+import { Violation } from "../checks/violation.js";
+import type { Clients } from "./clients.js";
+import type { DaemonLoop } from "./daemon-loop.js";
+import { type FenceDevices, fenceTarget } from "./fence-devices.js";
+import type { Lifecycle } from "./lifecycle.js";
+import type { Daemon, Machine } from "./machine.js";
+import { simulatePreflight, testEtcd } from "./preflight.js";
+import type { WorldState } from "./state.js";
+import { transmit } from "./wire.js";
+
+/** For speed, only one in this many heartbeats is encoded and decoded. They are most of the traffic, and all alike. */
+const HEARTBEAT_SAMPLING = 16;
+/** For speed, only one seed in this many encodes and decodes messages between nodes. Scenarios use seed 1 by default. */
+const CODEC_SEEDS = 8;
+/** The time that the agent takes to announce an address. On a busy machine, that is longer than a stop. */
+const ANNOUNCE_MS = 100;
+const TCP_DIAGNOSIS = publicText`TCP does not answer`;
+
+export class Effects<State> {
+  #keysGenerated = 0;
+
+  constructor(
+    private readonly world: WorldState<State>,
+    private readonly loop: DaemonLoop<State>,
+    private readonly lifecycle: Lifecycle<State>,
+    private readonly clients: Clients<State>,
+    private readonly devices: FenceDevices,
+  ) {}
+
+  get #usesCodecs(): boolean {
+    return this.world.options.seed % CODEC_SEEDS === 1;
+  }
+
+  execute(machine: Machine<State>, daemon: Daemon<State>, effect: NodeEffect): void {
+    switch (effect.kind) {
+      case "heartbeat": {
+        const isSampled = this.#usesCodecs && effect.heartbeat.number % HEARTBEAT_SAMPLING === 0;
+        const heartbeat = isSampled ? transmit(heartbeatCodec, effect.heartbeat) : effect.heartbeat;
+        for (const to of effect.to) this.#sendHeartbeat(daemon, to, heartbeat);
+        return;
+      }
+      case "send": {
+        const isRestarting = effect.message.kind === "leave" && this.#hasAnnouncedRestart(daemon);
+        this.world.invariants.sends(daemon.node, effect.message, isRestarting);
+        const message = this.#usesCodecs ? transmit(peerMessageCodec, effect.message) : effect.message;
+        for (const to of effect.to) this.#sendMessage(daemon, to, message);
+        return;
+      }
+      case "persist":
+        daemon.components.disk.runWhenReleased(() =>
+          this.#persist(machine, daemon, effect.correlationId, effect.record),
+        );
+        return;
+      case "run-operation":
+        this.#runOperation(machine, daemon, effect.correlationId, effect.operation);
+        return;
+      case "check-readiness":
+        machine.resources.checkReadiness(effect.operation, (result) =>
+          daemon.components.executor.runWhenReleased(() =>
+            this.loop.deliver(daemon, { kind: "readiness-checked", correlationId: effect.correlationId, result }),
+          ),
+        );
+        return;
+      case "read-traffic":
+        this.loop.deliver(daemon, { kind: "traffic-read", query: effect.query, traffic: undefined });
+        return;
+      case "run-host-task": {
+        const result = { kind: "failed", message: "a simulated machine has no other programs" } as const;
+        this.loop.deliver(daemon, { kind: "host-task-finished", task: effect.task, result });
+        return;
+      }
+      case "run-file-task":
+        if (!["inspect", "sweep", "read-chunks"].includes(effect.task.kind)) this.world.markActivity();
+        machine.resources.files.run(
+          effect.task,
+          () => machine.daemon === daemon,
+          (result) =>
+            daemon.components.executor.runWhenReleased(() =>
+              this.loop.deliver(daemon, { kind: "file-task-finished", correlationId: effect.correlationId, result }),
+            ),
+        );
+        return;
+      case "probe-network": {
+        const { correlationId, probe } = effect;
+        const result = this.world.segment.probe(daemon.node, probe, this.world.random);
+        const delay = probe.kind === "gateway" && result.responded ? 1 : probe.waitMs;
+        const deliver = () => this.loop.deliver(daemon, { kind: "network-probed", correlationId, result });
+        this.world.queue.after(delay, () => daemon.components.executor.runWhenReleased(deliver));
+        return;
+      }
+      case "network-healed":
+        machine.clock.after(ANNOUNCE_MS, () => {
+          for (const resource of machine.resources.active.keys()) this.world.segment.announce(daemon.node, resource);
+        });
+        return;
+      case "run-fence-agent":
+        this.#runFenceAgent(machine, daemon, effect.correlationId, effect.run);
+        return;
+      case "run-scheduler":
+        this.world.queue.after(this.world.options.schedulerMs ?? 0, () => {
+          const result = runSchedulerJob(effect.job);
+          const error = result.kind === "decided" ? result.decision.error : undefined;
+          if (error) throw new Violation("a transition failed verification", { node: daemon.node, error });
+          this.loop.deliver(daemon, { kind: "scheduler-finished", correlationId: effect.correlationId, result });
+        });
+        return;
+      case "query-witness":
+        this.world.witness.query(daemon, effect.witness, effect.request, (outcome) => {
+          this.loop.deliver(daemon, { kind: "witness-query-finished", number: effect.request.number, outcome });
+        });
+        return;
+      case "etcd-request": {
+        const { correlationId, etcd, request, timeoutMs } = effect;
+        this.world.etcd.request(daemon.node, etcd.prefix, request, timeoutMs, (result) => {
+          this.loop.deliver(daemon, { kind: "etcd-finished", correlationId, result });
+        });
+        return;
+      }
+      // Simulated links are not encrypted, so the keys only have to differ.
+      case "generate-key": {
+        const key = String(++this.#keysGenerated).padStart(64, "0");
+        this.loop.deliverAfter(0, daemon, { kind: "key-generated", key });
+        return;
+      }
+      case "update-witness-key":
+        this.loop.deliverAfter(1, daemon, {
+          kind: "witness-key-updated",
+          correlationId: effect.correlationId,
+          stored: true,
+        });
+        return;
+      case "run-preflight": {
+        const { timesOut, ...result } = simulatePreflight(this.world, daemon.node, effect.preflight);
+        const input = { kind: "preflight-finished", correlationId: effect.correlationId, ...result } as const;
+        const { etcd } = effect.preflight;
+        if (etcd && result.problem === undefined)
+          testEtcd(this.world, daemon.node, etcd, (problem) =>
+            this.loop.deliver(daemon, { ...input, ...(problem && { problem }) }),
+          );
+        else this.loop.deliverAfter(timesOut ? PREFLIGHT_TIMEOUT_MS : 1, daemon, input);
+        return;
+      }
+      case "reply":
+        this.clients.reply(daemon, effect.id, effect.response);
+        return;
+      case "keepalive-interval":
+        this.world.network.keepaliveMs.set(daemon.node, effect.intervalMs);
+        return;
+      case "route":
+        daemon.routes.set(effect.peer, effect.links);
+        this.world.network.resume();
+        return;
+      case "watchdog":
+        this.#controlWatchdog(machine, daemon, effect.action, effect.empty ?? false);
+        return;
+      case "use-lease-gate":
+        if (effect.enabled) this.lifecycle.reportGate(machine, daemon);
+        return;
+      case "lease":
+        if (effect.seconds !== undefined) machine.resources.lease(effect.resource, effect.seconds);
+        machine.resources.allowAdding(effect.resource, effect.addUntil && machine.clockTime(effect.addUntil));
+        machine.resources.gate.set(effect.resource, effect.gateUntil && machine.clockTime(effect.gateUntil));
+        return;
+      case "probe-machine":
+        this.#probeMachine(daemon, effect.peer);
+        return;
+      case "reboot":
+        this.lifecycle.fence(machine, "reboot", "self");
+        return;
+      case "record-active":
+        if (effect.spec) machine.resources.recorded.set(effect.resource, effect.spec);
+        else machine.resources.recorded.delete(effect.resource);
+        return;
+      case "alert":
+      case "keyring":
+      case "changed":
+      case "handover-data":
+        return;
+      case "trace":
+        this.world.record(daemon.node, effect.event);
+        return;
+      case "exit":
+        this.lifecycle.exit(machine, daemon, effect);
+        return;
+    }
+  }
+
+  #sendHeartbeat(daemon: Daemon<State>, to: NodeName, heartbeat: Heartbeat): void {
+    const peer = this.world.machine(to);
+    for (let link = 0; link < this.world.network.linkCount; link++) {
+      this.world.network.datagram(daemon.node, to, link, () => {
+        if (!peer.daemon) return;
+        const connection = {
+          receivedBytes: this.world.network.keepalives(daemon, peer.daemon),
+          diagnosis: TCP_DIAGNOSIS,
+        };
+        this.loop.deliver(peer.daemon, { kind: "heartbeat", from: daemon.node, link, heartbeat, connection });
+      });
+    }
+  }
+
+  #hasAnnouncedRestart({ node, state }: Daemon<State>): boolean {
+    return (this.world.core.clusterState(state).status.nodes[node]?.restartTimeoutMs ?? 0) > 0;
+  }
+
+  #probeMachine(daemon: Daemon<State>, peer: NodeName): void {
+    const { network } = this.world;
+    const respond = () => this.loop.deliver(daemon, { kind: "machine-responded", peer });
+    for (let link = 0; link < network.linkCount; link++) {
+      network.datagram(daemon.node, peer, link, () => {
+        if (this.world.machine(peer).responds) network.datagram(peer, daemon.node, link, respond);
+      });
+    }
+  }
+
+  #sendMessage(daemon: Daemon<State>, to: NodeName, message: PeerMessage): void {
+    const peer = this.world.machine(to).daemon;
+    if (!peer) return;
+    const { node: from, incarnation } = daemon;
+    this.world.network.message(daemon, peer, () =>
+      peer.components.messages.runWhenReleased(() =>
+        this.loop.deliver(peer, { kind: "message", from, incarnation, message }),
+      ),
+    );
+  }
+
+  #persist(machine: Machine<State>, daemon: Daemon<State>, correlationId: number, record: DiskRecord): void {
+    if (record.kind === "revision") this.world.invariants.persists(daemon.node, record.revision);
+    machine.disk.persist(record, (error) => {
+      this.loop.deliver(daemon, { kind: "persisted", correlationId, ...(error === undefined ? {} : { error }) });
+    });
+  }
+
+  #runOperation(machine: Machine<State>, daemon: Daemon<State>, correlationId: number, operation: OperationSpec): void {
+    if (operation.interval === 0) {
+      this.world.markActivity();
+      this.world.invariants.startsOperation(daemon.node, operation.operation);
+      if (operation.operation === "start") this.#checkFiles(machine, daemon, operation.resource);
+      if (!["monitor", "notify", "reload"].includes(operation.operation)) {
+        this.world.invariants.checkIntent(daemon.node, operation, this.#memberStates(daemon));
+      }
+    }
+    machine.resources.run(operation, (result) => {
+      if (operation.interval === 0) this.world.markActivity();
+      if (["start", "migrate_from"].includes(operation.operation))
+        this.world.segment.announce(daemon.node, operation.resource);
+      const deliver = () => this.loop.deliver(daemon, { kind: "operation-finished", correlationId, result });
+      daemon.components.executor.runWhenReleased(deliver, "operation");
+    });
+  }
+
+  /** No resource starts with a file that is older than the cluster's version. */
+  #checkFiles({ name: node, resources }: Machine<State>, daemon: Daemon<State>, resource: string): void {
+    for (const file of this.world.core.clusterState(daemon.state).revision.files?.current ?? []) {
+      const version = resources.files.onDisk.get(file.path)?.version ?? 0;
+      if (file.resources.includes(resource) && version < file.version)
+        throw new Violation("started with an outdated file", { node, resource, path: file.path, version });
+    }
+  }
+
+  /** The states of the members of the daemon's view that are still in that view. */
+  #memberStates(daemon: Daemon<State>): readonly ClusterState[] {
+    const view = this.world.core.clusterState(daemon.state).view;
+    const states = memberNames(view).flatMap((node) => this.world.stateOf(node) ?? []);
+    return states.filter((state) => sameViewId(state.view?.id, view?.id));
+  }
+
+  #runFenceAgent(machine: Machine<State>, daemon: Daemon<State>, correlationId: number, run: FenceAgentSpec): void {
+    if (run.action === "reboot" || run.action === "off") {
+      this.world.invariants.fences(daemon.node, fenceTarget(run), this.#memberStates(daemon));
+    }
+    const cycle = machine.powerCycle;
+    this.world.pendingTasks++;
+    this.world.markActivity();
+    const alive = () => machine.powerCycle === cycle;
+    this.devices.run(run, alive, (result) => {
+      this.world.pendingTasks--;
+      if (result)
+        daemon.components.executor.runWhenReleased(() =>
+          this.loop.deliver(daemon, { kind: "fence-agent-finished", correlationId, result }),
+        );
+    });
+  }
+
+  #controlWatchdog(machine: Machine<State>, daemon: Daemon<State>, action: WatchdogAction, empty: boolean): void {
+    if (action === "disarm") {
+      machine.watchdog?.disarm();
+      machine.isKnownEmpty = empty;
+      return;
+    }
+    if (action === "reset") this.lifecycle.fence(machine, "reboot", "self");
+    else machine.watchdog?.feed();
+    if (action === "open") this.loop.deliverAfter(0, daemon, { kind: "watchdog-opened" });
+  }
+}

@@ -1,0 +1,201 @@
+/**
+ * The managed files on one machine, and the simulated host that works on them.
+ *
+ * The content of a file decides its effect. With the word `invalid` it fails validation, with `unloadable` a start or
+ * reload, and with `unhealthy` the monitors of a resource that has loaded it. `unloadable-once` fails only the first
+ * reload on each machine, after loading the file. `malformed` fails validation only if a resource's agent is asked.
+ */
+import type { Values } from "../../src/core/cib/configuration.js";
+import type { FileData, ManagedFile } from "../../src/core/cib/managed-files.js";
+import type { ResourceId } from "../../src/core/model/names.js";
+import type { Request } from "../../src/core/protocol/client-api.js";
+import { batchChunks, chunksOf, isLastChunk } from "../../src/core/protocol/content-chunks.js";
+import type { ContentTask, FileTask, FileTaskResult } from "../../src/core/protocol/file-tasks.js";
+import { chunkOf, contentHash, toNodeFile } from "../../src/formats/managed-files/content.js";
+import { placeholdersIn, renderTemplate } from "../../src/formats/managed-files/template.js";
+import { Violation } from "../checks/violation.js";
+import type { Clock } from "./clock.js";
+
+const STEP_MS = 5;
+
+export interface StoredFile {
+  readonly text: string;
+  readonly resources: readonly ResourceId[];
+  /** Absent if the cluster did not write the file. */
+  readonly version?: number;
+}
+
+/** `text` is for the simulated client, which sends it ahead of the request. The core ignores it. */
+export function fileData(text: string): FileData & { readonly text: string } {
+  return { hash: contentHash(Buffer.from(text)), size: Buffer.byteLength(text), text };
+}
+
+/** The requests that send the contents of `request`, as far as they are from `fileData`. */
+export function contentRequests(request: Request): Request[] {
+  const updates = request.kind === "roll-out-files" ? request.files : [];
+  const chunks = updates.flatMap(({ data }) =>
+    data && "text" in data ? chunksOf(data).map((chunk) => chunkOf(Buffer.from(String(data.text)), chunk)) : [],
+  );
+  return batchChunks(chunks).map((batch) => ({ kind: "store-contents", chunks: batch }));
+}
+
+export class Files {
+  readonly onDisk = new Map<string, StoredFile>();
+  /** The content store, by hash. */
+  readonly contents = new Map<string, Buffer>();
+  /** The content store accepts nothing. */
+  isFull = false;
+  /** Writes of files fail. */
+  isReadOnly = false;
+  #record: Values = {};
+  readonly #partial = new Map<string, Buffer>();
+  readonly #failed = new Set<string>();
+  readonly #preserved = new Map<string, StoredFile | undefined>();
+  /** The file contents that each resource loaded at its last start or reload. */
+  readonly #loaded = new Map<ResourceId, ReadonlyMap<string, StoredFile>>();
+
+  constructor(private readonly clock: Clock) {}
+
+  /** The task takes several steps, and ends after any of them once `isAlive` is false. */
+  run(task: FileTask, isAlive: () => boolean, done: (result: FileTaskResult) => void): void {
+    const error = task.kind === "write" || task.kind === "validate" ? this.#findUnusable(task.files) : undefined;
+    const steps = error ? [() => error] : task.kind === "write" ? this.#writeSteps(task) : [];
+    const next = () => {
+      if (!isAlive()) return;
+      const step = steps.shift();
+      const error = step?.();
+      if (error) done({ error });
+      else if (step) this.clock.after(STEP_MS, next);
+      else done(this.#result(task));
+    };
+    this.clock.after(STEP_MS, next);
+  }
+
+  edit(path: string, text: string): void {
+    this.onDisk.set(path, { resources: [], ...this.onDisk.get(path), text });
+  }
+
+  /** Returns false, and keeps what was loaded before, if the resource refuses a file. */
+  load(resource: ResourceId): boolean {
+    const isRefused = ({ text, resources }: StoredFile) =>
+      resources.includes(resource) && /unloadable(?!-once)/.test(text);
+    if ([...this.onDisk.values()].some(isRefused)) return false;
+    this.#loaded.set(resource, new Map(this.onDisk));
+    return true;
+  }
+
+  reload(resource: ResourceId): boolean {
+    if (!this.load(resource)) return false;
+    const failing = [...this.onDisk.values()].find(
+      ({ text, resources }) =>
+        resources.includes(resource) && text.includes("unloadable-once") && !this.#failed.has(text),
+    );
+    if (failing) this.#failed.add(failing.text);
+    return !failing;
+  }
+
+  loadedText(resource: ResourceId, path: string): string | undefined {
+    return this.#loaded.get(resource)?.get(path)?.text;
+  }
+
+  isHealthy(resource: ResourceId): boolean {
+    const loaded = [...(this.#loaded.get(resource)?.values() ?? [])];
+    return !loaded.some(({ text, resources }) => resources.includes(resource) && text.includes("unhealthy"));
+  }
+
+  #result(task: FileTask): FileTaskResult {
+    if (task.kind === "read") {
+      const file = this.onDisk.get(task.path);
+      return file ? { file: toNodeFile(Buffer.from(file.text)) } : {};
+    }
+    if (task.kind === "read-chunks" || task.kind === "store-chunks" || task.kind === "sweep")
+      return this.#runContentTask(task);
+    if (task.kind === "write") return {};
+    if (task.kind === "validate") {
+      const isRefused = task.operations.length > 0 && this.#contain(task.files, "malformed");
+      return isRefused || this.#contain(task.files, "invalid") ? { error: "simulated: syntax error" } : {};
+    }
+    const drifted = task.files.filter((file) => !this.isResultOf(file, this.onDisk.get(file.path)?.text));
+    return {
+      record: this.#record,
+      drift: Object.fromEntries(drifted.map(({ path }) => [path, "the content differs"])),
+    };
+  }
+
+  #runContentTask(task: ContentTask): FileTaskResult {
+    const { contents } = this;
+    if (task.kind === "read-chunks")
+      return {
+        chunks: task.chunks.flatMap((chunk) =>
+          contents.has(chunk.hash) ? chunkOf(contents.get(chunk.hash) as Buffer, chunk) : [],
+        ),
+      };
+    if (task.kind === "sweep") {
+      for (const [hash, content] of contents)
+        if (task.keep?.includes(hash) === false || contentHash(content) !== hash) contents.delete(hash);
+      for (const { path, hash } of task.committed) {
+        const installed = Buffer.from(this.onDisk.get(path)?.text ?? "");
+        if (!contents.has(hash) && !this.isFull && contentHash(installed) === hash) contents.set(hash, installed);
+      }
+      return { stored: [...contents.keys()] };
+    }
+    if (this.isFull) return { error: "simulated: no space left on device" };
+    for (const chunk of task.chunks) {
+      const content = this.#partial.get(chunk.hash) ?? Buffer.alloc(chunk.size);
+      content.write(chunk.data, chunk.offset, "base64");
+      this.#partial.set(chunk.hash, content);
+      if (!isLastChunk(chunk)) continue;
+      this.#partial.delete(chunk.hash);
+      if (contentHash(content) === chunk.hash) contents.set(chunk.hash, content);
+    }
+    return { stored: task.chunks.map(({ hash }) => hash).filter((hash) => contents.has(hash)) };
+  }
+
+  /** Whether `text` is what this machine installs for `file`, which has only this machine's values. */
+  isResultOf(file: ManagedFile, text: string | undefined): boolean {
+    return text !== undefined && (file.template ? text === this.#textOf(file) : fileData(text).hash === file.hash);
+  }
+
+  /** Undefined if the content or a value is missing. */
+  #textOf({ path, hash, template }: ManagedFile): string | undefined {
+    const content = this.contents.get(hash);
+    if (!content || !template) return content?.toString();
+    const isComplete = placeholdersIn(content).every((name) => Object.hasOwn(template.values, name));
+    return isComplete ? renderTemplate(path, content, template.values).toString() : undefined;
+  }
+
+  #findUnusable(files: readonly ManagedFile[]): string | undefined {
+    const unusable = files.find((file) => this.#textOf(file) === undefined);
+    return unusable && `simulated: the content or a value of ${unusable.path} is missing`;
+  }
+
+  #contain(files: readonly ManagedFile[], word: string): boolean {
+    return files.some((file) => this.#textOf(file)?.includes(word));
+  }
+
+  /** Each step returns an error, or nothing. */
+  #writeSteps({
+    preserve,
+    record,
+    files,
+    restore,
+  }: Extract<FileTask, { kind: "write" }>): (() => string | undefined)[] {
+    if (this.#contain(files, "invalid")) throw new Violation("installed a file that had failed validation", {});
+    const store = (path: string, file: StoredFile | undefined) => {
+      if (this.isReadOnly) return `simulated: ${path} is read-only`;
+      if (file) this.onDisk.set(path, file);
+      else this.onDisk.delete(path);
+      return undefined;
+    };
+    const prepare = () => {
+      for (const path of preserve) this.#preserved.set(path, this.onDisk.get(path));
+      this.#record = record;
+      return undefined;
+    };
+    const install = (file: ManagedFile) => () =>
+      store(file.path, { text: this.#textOf(file) ?? "", resources: file.resources, version: file.version });
+    const putBack = (path: string) => () =>
+      this.#preserved.has(path) ? store(path, this.#preserved.get(path)) : undefined;
+    return [prepare, ...files.map(install), ...restore.map(putBack)];
+  }
+}

@@ -1,0 +1,102 @@
+/**
+ * The lease gate of one machine: kernel rules that silence a leased address at a deadline. They outlive the daemon.
+ *
+ * - `works`: a renewal is applied after `delayMs`, with the deadline that it asked for.
+ * - `broken`: renewals fail. An address keeps its last deadline until the daemon next renews it, and is then not gated.
+ * - `flushed`: the rules have been removed, so every address answers.
+ */
+
+import { GATE_MARGIN_MS } from "../../src/core/lease/timing.js";
+import type { Millis } from "../../src/core/model/duration.js";
+import type { ResourceId } from "../../src/core/model/names.js";
+import type { Clock } from "./clock.js";
+
+export const GATE_CONDITIONS = ["works", "broken", "flushed"] as const;
+export type GateCondition = (typeof GATE_CONDITIONS)[number];
+
+export class LeaseGate {
+  delayMs: Millis = 0;
+  #condition: GateCondition = "works";
+  #appliedAt: Millis = 0;
+  /** The deadlines that the daemon has asked for, and those that are in the kernel. Both on the machine's clock. */
+  readonly #requested = new Map<ResourceId, Millis>();
+  readonly #closesAt = new Map<ResourceId, Millis>();
+  #inherited = new Set<ResourceId>();
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly onOpened: (resource: ResourceId) => void,
+    private readonly onClosed: (resource: ResourceId) => void,
+  ) {}
+
+  /** The gate status that the host reports to the core. */
+  get problem(): string | undefined {
+    return this.#condition === "works" ? undefined : `simulated: ${this.#condition}`;
+  }
+
+  passes(resource: ResourceId): boolean {
+    return this.closesAt(resource) > this.clock.now;
+  }
+
+  /** On the machine's clock; Infinity if the address is not gated. */
+  closesAt(resource: ResourceId): Millis {
+    return this.#closesAt.get(resource) ?? Number.POSITIVE_INFINITY;
+  }
+
+  setCondition(condition: GateCondition): void {
+    this.#condition = condition;
+    if (condition === "flushed") for (const resource of [...this.#closesAt.keys()]) this.#apply(resource, undefined);
+    if (condition === "works") for (const [resource, until] of this.#requested) this.#apply(resource, until);
+  }
+
+  /** Without `until`, the address is no longer gated. Only an extension is delayed: a start waits for its gate. */
+  set(resource: ResourceId, until: Millis | undefined): void {
+    const isExtension = until !== undefined && until > (this.#requested.get(resource) ?? Number.POSITIVE_INFINITY);
+    this.#inherited.delete(resource);
+    if (until === undefined) this.#requested.delete(resource);
+    else this.#requested.set(resource, until);
+    // A failed attempt to close the gate does not open it.
+    if (this.#condition === "broken" && until !== undefined && until <= this.clock.now) return;
+    if (this.#condition !== "works") this.#apply(resource, undefined);
+    else if (!isExtension || this.delayMs === 0) this.#apply(resource, until);
+    else this.#applyLate(resource, until);
+  }
+
+  /** A new daemon does not know the gates of its predecessor. */
+  forgetRequests(): void {
+    this.#inherited = new Set(this.#requested.keys());
+  }
+
+  /** The kernel releases an address soon after its lifetime has ended, unless a running daemon guards it. */
+  releaseInherited(resource: ResourceId): void {
+    if (this.#inherited.has(resource)) this.set(resource, undefined);
+  }
+
+  boot(): void {
+    this.#requested.clear();
+    this.#closesAt.clear();
+  }
+
+  #applyLate(resource: ResourceId, until: Millis): void {
+    this.#appliedAt = Math.max(this.#appliedAt, this.clock.now + this.delayMs);
+    this.clock.at(this.#appliedAt, () => {
+      const isCurrent = until <= (this.#requested.get(resource) ?? Number.NEGATIVE_INFINITY);
+      const isLater = until + GATE_MARGIN_MS > (this.#closesAt.get(resource) ?? Number.POSITIVE_INFINITY);
+      if (isCurrent && isLater && this.#condition === "works") this.#apply(resource, until);
+    });
+  }
+
+  #apply(resource: ResourceId, until: Millis | undefined): void {
+    const passed = this.passes(resource);
+    if (until === undefined) this.#closesAt.delete(resource);
+    else this.#closeAt(resource, until > this.clock.now ? until + GATE_MARGIN_MS : this.clock.now);
+    if (!passed && this.passes(resource)) this.onOpened(resource);
+  }
+
+  #closeAt(resource: ResourceId, closesAt: Millis): void {
+    this.#closesAt.set(resource, closesAt);
+    this.clock.at(closesAt, () => {
+      if (this.#closesAt.get(resource) === closesAt) this.onClosed(resource);
+    });
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * The network on which clients reach the service addresses, which is independent of the cluster's links. It has a
+ * gateway, and clients that send to whichever node announced an address last.
+ */
+import type { NodeName, ResourceId } from "../../src/core/model/names.js";
+import type { NetworkProbe, NetworkProbeResult } from "../../src/core/protocol/host-io.js";
+import type { Random } from "../random.js";
+import type { Machine } from "./machine.js";
+
+export class Segment {
+  /** The nodes that are cut off from the segment, although they have a carrier. */
+  readonly detached = new Set<NodeName>();
+  readonly withoutGateway = new Set<NodeName>();
+  /** The share of each node's packets that the segment loses in each direction, from 0 to 1. It affects only probes. */
+  readonly loss = new Map<NodeName, number>();
+  readonly #announcedBy = new Map<ResourceId, NodeName>();
+
+  constructor(private readonly machines: ReadonlyMap<NodeName, Machine<unknown>>) {}
+
+  reachesGateway(node: NodeName): boolean {
+    return !this.detached.has(node) && !this.withoutGateway.has(node);
+  }
+
+  /** The nodes that answer ARP requests for the address. */
+  responders(resource: ResourceId): readonly NodeName[] {
+    const holders = [...this.machines.values()].filter(({ resources }) => resources.answers(resource));
+    return holders.map(({ name }) => name).filter((node) => !this.detached.has(node));
+  }
+
+  announce(node: NodeName, resource: ResourceId): void {
+    if (this.responders(resource).includes(node)) this.#announcedBy.set(resource, node);
+  }
+
+  /** The node that clients reach at the address, if any. */
+  server(resource: ResourceId): NodeName | undefined {
+    return this.responders(resource).find((node) => node === this.#announcedBy.get(resource));
+  }
+
+  probe(node: NodeName, { kind, resource }: NetworkProbe, random: Random): NetworkProbeResult {
+    const passes = (each: NodeName) =>
+      !this.detached.has(each) && !random.chance(1 - (1 - (this.loss.get(each) ?? 0)) ** 2);
+    if (kind === "gateway") return { responded: this.reachesGateway(node) && passes(node) };
+    const isHeard = (other: NodeName) => other !== node && passes(node) && passes(other);
+    return {
+      responded: this.responders(resource).some(isHeard),
+      peerResponded: [...this.machines.values()].some(({ name, responds }) => responds && isHeard(name)),
+    };
+  }
+}

@@ -1,0 +1,150 @@
+/** The state that all parts of a world share: time, machines, network, trace and invariants. */
+
+import type { MembershipConfig } from "../../src/core/cib/membership-config.js";
+import type { JournalEntry } from "../../src/core/journal/entry.js";
+import type { Millis } from "../../src/core/model/duration.js";
+import { compareNames, type NodeName, type ResourceId } from "../../src/core/model/names.js";
+import type { Cause, TraceFields } from "../../src/core/model/trace.js";
+import type { ClusterState } from "../../src/core/protocol/client-api.js";
+import { type GroundTruth, Invariants } from "../checks/invariants.js";
+import type { EventQueue } from "../event-queue.js";
+import type { NodeCore } from "../node-core.js";
+import { Random } from "../random.js";
+import type { TraceLine } from "../trace-log.js";
+import { Environment } from "./environment.js";
+import type { Etcd } from "./etcd.js";
+import type { Daemon, Machine } from "./machine.js";
+import { Network } from "./network.js";
+import { membershipConfig, type WorldOptions } from "./options.js";
+import { Segment } from "./segment.js";
+import { Witness } from "./witness.js";
+
+export class WorldState<State> {
+  /** The name of the cluster. */
+  readonly name: string;
+  readonly queue: EventQueue;
+  readonly trace: TraceLine[];
+  readonly etcd: Etcd;
+  readonly random: Random;
+  readonly network: Network;
+  readonly witness: Witness;
+  readonly invariants: Invariants;
+  /** The membership configuration in the quorate.yaml of the initial nodes. */
+  readonly membership: MembershipConfig;
+  /** The number of running fence agents, and of scheduled boots and daemon restarts. */
+  pendingTasks = 0;
+  protected readonly machinesByName = new Map<NodeName, Machine<State>>();
+  readonly segment = new Segment(this.machinesByName);
+  readonly #allNodes: MembershipConfig;
+
+  constructor(
+    readonly core: NodeCore<State>,
+    readonly options: WorldOptions,
+    readonly environment = new Environment(options.seed),
+  ) {
+    const { seed, nodes } = options;
+    this.name = options.name ?? "sim";
+    this.queue = environment.queue;
+    this.trace = environment.trace;
+    this.etcd = environment.etcd;
+    this.random = new Random(seed, "world");
+    this.#allNodes = membershipConfig(options, nodes);
+    this.membership = membershipConfig(options, options.initialNodes ?? nodes);
+    this.network = new Network(this.queue, new Random(seed, "network"), nodes, options.links, options.tokenMs);
+    this.witness = new Witness(this.queue, nodes, (event) => this.record("witness", event));
+    const truth: GroundTruth = {
+      nodes,
+      active: (node) => this.machine(node).resources.active.keys(),
+      answers: (node, resource) => this.machine(node).resources.isExposed(resource),
+      migrationTarget: (node, resource) => this.machine(node).resources.migrationTarget(resource),
+      promoted: (node) => this.machine(node).resources.promoted,
+      isFrozen: (node) => this.#isPaused(node),
+      revisionsOnDisk: (node) => this.machine(node).disk.revisions,
+    };
+    this.invariants = new Invariants(truth);
+    environment.siteInvariant.add({ ...truth, name: this.name, configuration: () => this.invariants.configuration });
+  }
+
+  get now(): Millis {
+    return this.queue.now;
+  }
+
+  get machines(): readonly Machine<State>[] {
+    return [...this.machinesByName.values()];
+  }
+
+  /** Throws a RangeError for an unknown node. */
+  machine(node: NodeName): Machine<State> {
+    const machine = this.machinesByName.get(node);
+    if (!machine) throw new RangeError(`no node ${node}; the nodes are ${this.options.nodes.join(", ")}`);
+    return machine;
+  }
+
+  /** Throws a RangeError if no daemon runs on the node. */
+  daemon(node: NodeName): Daemon<State> {
+    const { daemon } = this.machine(node);
+    if (!daemon) throw new RangeError(`${node} has no running daemon`);
+    return daemon;
+  }
+
+  addressesOf(node: NodeName): readonly string[] {
+    return this.#allNodes.nodes[node]?.addresses ?? [];
+  }
+
+  /** The membership configuration in the node's own quorate.yaml. */
+  localMembership(node: NodeName): MembershipConfig {
+    return this.membership.nodes[node] ? this.membership : this.#allNodes;
+  }
+
+  /** The node's state with the replicated status; undefined if no daemon runs. */
+  stateOf(node: NodeName): ClusterState | undefined {
+    const { daemon } = this.machine(node);
+    return daemon && this.core.clusterState(daemon.state);
+  }
+
+  /** The state that the node reports to clients; undefined if no daemon runs. */
+  reportOf(node: NodeName): ClusterState | undefined {
+    const { daemon } = this.machine(node);
+    return (daemon && this.core.report?.(daemon.state)) ?? this.stateOf(node);
+  }
+
+  journalOf(node: NodeName): readonly JournalEntry[] {
+    const { daemon } = this.machine(node);
+    return daemon ? this.core.journal(daemon.state) : [];
+  }
+
+  /** The nodes on which the resource really is active, sorted. */
+  holders(resource: ResourceId): readonly NodeName[] {
+    return this.machines
+      .filter((machine) => machine.resources.active.has(resource))
+      .map((machine) => machine.name)
+      .sort(compareNames);
+  }
+
+  /** Restarts the quiet period after which the world counts as idle. */
+  markActivity(): void {
+    this.environment.lastActivity = this.queue.now;
+  }
+
+  /** Appends an event to the trace. Events above the debug level count as activity. */
+  record(node: NodeName, { name, level, fields, text }: Omit<TraceLine, "at" | "node">): void {
+    if (level !== "debug") this.markActivity();
+    this.trace.push({ at: this.queue.now, node, name, level, fields, text });
+  }
+
+  recordInfo(node: NodeName, name: TraceLine["name"], fields: TraceFields, text: string): void {
+    this.record(node, { name, level: "info", fields, text });
+  }
+
+  /** Tells the trace formatter the code of a text that the simulator passes to a core, and returns the text. */
+  recordCause(node: NodeName, cause: Cause): string {
+    this.record(node, { name: "world.cause", level: "debug", fields: { cause }, text: cause.text });
+    return cause.text;
+  }
+
+  /** A daemon with an overdue timer counts as paused too: it handles that timer before it can act. */
+  #isPaused(node: NodeName): boolean {
+    const { daemon } = this.machine(node);
+    return daemon !== undefined && (daemon.frozen || daemon.timerDue);
+  }
+}
