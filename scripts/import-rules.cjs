@@ -60,18 +60,16 @@ const SRC = {
 const forbid = (name, from, to) => ({ name, severity: "error", from, to });
 const anyOf = (names) => `(${names.join("|")})`;
 
-function layers(name, root, folders, exempt = []) {
+function layers(name, root, folders) {
   return folders.map((folder, index) =>
     forbid(
       name,
-      { path: `^${root}/${folder}/`, pathNot: exempt },
+      { path: `^${root}/${folder}/` },
       { path: `^${root}/`, pathNot: `^${root}/${anyOf(folders.slice(0, index + 1))}/` },
     ),
   );
 }
 
-/** Declares a read of the slice of a later subsystem. The file gives the reason. */
-const READS_AHEAD = "^src/core/node/quorum/context\\.ts$";
 const WRITER = ["^src/core/node/writer\\.ts$", "^src/core/node/[^/]+/writer\\.ts$"];
 
 /** A subsystem can write only its own slice of the node state. See src/core/node/context/writer.ts. */
@@ -117,11 +115,11 @@ module.exports = {
     // Hashes and the parsers of certificates and keys are pure functions.
     forbid("no-io-in-formats", { path: "^src/formats/" }, { dependencyTypes: ["core"], pathNot: "^crypto$" }),
     ...layers("core-layers", "src/core", CORE),
-    ...layers("node-layers", "src/core/node", NODE, [READS_AHEAD]),
+    ...layers("node-layers", "src/core/node", NODE),
     forbid(
-      "slices-stand-alone",
+      "state-imports-only-state",
       { path: "^src/core/node/[^/]+/state\\.ts$" },
-      { path: "^src/core/node/", pathNot: "^src/core/node/context/" },
+      { path: "^src/core/node/", pathNot: "^src/core/node/(context/|[^/]+/state\\.ts$)" },
     ),
     ...STATE_OWNERSHIP,
     forbid("node-is-private", { pathNot: "^(src/core/node|src/daemon|sim)/" }, { path: "^src/core/node/" }),

@@ -20,11 +20,10 @@ import { currentQuorum, isInMaintenance, newestRevision } from "../context/queri
 import type { Call } from "../executor/state.js";
 import { computePlan } from "../executor/takeover-plan.js";
 import { probeWaitMs, trackUse } from "./address-use.js";
-import type { NodeState, StepContext } from "./context.js";
 import { holding, peerStatus } from "./duplicate-addresses.js";
 import { answersReliably, GATEWAY_TIMEOUT_MS, trackGateway } from "./gateway.js";
 import { addressLifetimeMs, renewLifetimes } from "./lifetimes.js";
-import type { AddressWatch, TwoNodeState } from "./state.js";
+import type { AddressWatch, NodeState, StepContext, TwoNodeState } from "./state.js";
 import { setAvailabilityState } from "./writer.js";
 
 export function updateTwoNode(context: StepContext): void {

@@ -9,7 +9,7 @@ import type { NodeStatus, OperationRecord } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
-import type { NodeState } from "./context.js";
+import type { NodeState } from "./state.js";
 
 const STOP_DELAY_MS: Millis = 300;
 

@@ -14,8 +14,7 @@ import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { forgetResources } from "../executor/operations.js";
 import { longestRestartGraceMs } from "../fencer/restart-grace.js";
-import type { NodeState, StepContext } from "./context.js";
-import type { Lifetime } from "./state.js";
+import type { Lifetime, NodeState, StepContext } from "./state.js";
 import { setAvailabilityState } from "./writer.js";
 
 const RENEWAL_INTERVAL_MS: Millis = 1000;

@@ -6,6 +6,13 @@ import type { Revision } from "../../cib/revision.js";
 import type { AddressUse, GatewayState } from "../../cib/two-node.js";
 import type { ResourceId } from "../../model/names.js";
 import type { ProbeTarget } from "../../protocol/host-io.js";
+import type { Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Fencer } from "../fencer/state.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Fencer & Slice<"availability", AvailabilitySlice>;
+export type StepContext = Context<NodeState>;
 
 export interface AvailabilitySlice {
   /** Present while the mode applies. */

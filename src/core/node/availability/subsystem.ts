@@ -2,8 +2,8 @@
 
 import type { Subsystem } from "../context/subsystem.js";
 import { handleProbeResult, twoNodeDeadline, updateTwoNode } from "./addresses.js";
-import type { NodeState } from "./context.js";
 import { renewalDeadline, renewLifetimes } from "./lifetimes.js";
+import type { NodeState } from "./state.js";
 import { INITIAL_AVAILABILITY_STATE } from "./state.js";
 
 export const AVAILABILITY = {

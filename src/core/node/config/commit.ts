@@ -45,8 +45,8 @@ import { isWitnessUpToDate } from "../quorum/witness-client.js";
 import { changeStatus, replicate } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 import { setCommittedRevision } from "../replication/revision-store.js";
-import type { StepContext } from "./context.js";
 import { changesProtection } from "./protection-changes.js";
+import type { StepContext } from "./state.js";
 import { setConfigDcState } from "./writer.js";
 
 const PENDING_COMMENT = "prepare a change of protection";

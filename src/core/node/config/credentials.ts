@@ -16,9 +16,9 @@ import { cause, traceCause } from "../../model/trace.js";
 import type { CredentialChange, QueuedRequest, Request } from "../../protocol/client-api.js";
 import { currentMembershipConfig, newestRevision } from "../context/queries.js";
 import { findWriteObstacle, proposeRevision, type RevisionDraft } from "./commit.js";
-import type { StepContext } from "./context.js";
 import { advanceRotation, type CredentialUpdate, offlineParticipants } from "./key-rotation.js";
 import { changeMembership } from "./reconfiguration.js";
+import type { StepContext } from "./state.js";
 
 type CredentialChangeOf<Kind> = Extract<CredentialChange, { kind: Kind }>;
 

@@ -32,7 +32,7 @@ import type { ClusterState } from "../../protocol/client-api.js";
 import type { WitnessKeyUpdate } from "../../protocol/host-io.js";
 import { currentMembershipConfig, newestRevision } from "../context/queries.js";
 import { hasOnDisk } from "../replication/history-sync.js";
-import type { NodeState, StepContext } from "./context.js";
+import type { NodeState, StepContext } from "./state.js";
 import { setConfigState } from "./writer.js";
 
 const WITNESS_RETRY_MS = 1000;

@@ -18,8 +18,7 @@ import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { PREFLIGHT_TIMEOUT_MS, type PreflightLink } from "../../protocol/preflight.js";
 import { currentMembershipConfig } from "../context/queries.js";
 import { findEtcdObstacle } from "../etcd/connection.js";
-import type { StepContext } from "./context.js";
-import type { MembershipChange } from "./state.js";
+import type { MembershipChange, StepContext } from "./state.js";
 import { setConfigDcState, setConfigState } from "./writer.js";
 
 /** Refuses the address changes that no test can cover. */

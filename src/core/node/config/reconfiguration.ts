@@ -85,9 +85,8 @@ import {
   rollBackRevision,
   validateRevision,
 } from "./commit.js";
-import type { DcState, StepContext } from "./context.js";
 import { findAddressObstacle, nodesMissingAddressChange, startPreflight, takeFinishedPreflight } from "./preflight.js";
-import type { MembershipChange } from "./state.js";
+import type { DcState, MembershipChange, StepContext } from "./state.js";
 import { setConfigDcState, setConfigState, setSharedState } from "./writer.js";
 
 /** Backoff after a member failed to write a revision. */

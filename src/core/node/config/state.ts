@@ -10,6 +10,14 @@ import type { Timing } from "../../model/timing.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { NodeSettings, WitnessKeyUpdate } from "../../protocol/host-io.js";
+import type { DcSlice, Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Tickets } from "../tickets/state.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Tickets & Slice<"config", ConfigSlice> & DcSlice<"config", ConfigDcSlice>;
+export type StepContext = Context<NodeState>;
+export type DcState = StepContext["dc"];
 
 export interface ConfigSlice {
   /** The last revision whose membership configuration was examined. */

@@ -10,7 +10,6 @@ import {
   onChangeCompleted,
   onRollbackWritten,
 } from "./commit.js";
-import type { NodeState } from "./context.js";
 import { maintainCredentials } from "./credentials.js";
 import { onKeyGenerated, onWitnessKeyUpdated, updateKeyring } from "./key-rotation.js";
 import { recordPreflightResult, reportPreflight, runPreflight } from "./preflight.js";
@@ -24,6 +23,7 @@ import {
   onNoticedRevisionPersisted,
   reconfigurationDeadline,
 } from "./reconfiguration.js";
+import type { NodeState } from "./state.js";
 import { initialConfigDcState, initialConfigState } from "./state.js";
 import { applyTiming, maintainTiming, timingDeadline } from "./timing.js";
 

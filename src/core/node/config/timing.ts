@@ -25,7 +25,7 @@ import { findFeatureObstacle } from "../peers/compatibility.js";
 import { isWitnessUpToDate } from "../quorum/witness-client.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 import { findWriteObstacle, proposeRevision } from "./commit.js";
-import type { DcState, NodeState, StepContext } from "./context.js";
+import type { DcState, NodeState, StepContext } from "./state.js";
 import { setConfigDcState, setConfigState, setSharedState } from "./writer.js";
 
 /** Backoff after a member failed to write a revision. */

@@ -31,7 +31,7 @@ export interface Upcalls {
   resumeAfterWrite(context: Context): void;
 }
 
-/** `State` is the part of the state that may be read. Each subsystem's context.ts names its own as `StepContext`. */
+/** `State` is the part of the state that may be read. Each subsystem's state.ts names its own as `StepContext`. */
 export class Context<State extends SharedState = SharedState> {
   readonly effects: NodeEffect[] = [];
   readonly inbox: PeerMessage[] = [];

@@ -5,8 +5,8 @@ import type { NodeName } from "../../model/names.js";
 import { type Cause, cause, traceCause } from "../../model/trace.js";
 import { actionEnded, markAborted } from "../../transition/transition.js";
 import { journalTrigger } from "../journal/dc-events.js";
-import type { StepContext } from "./context.js";
 import { startAbortTimer } from "./in-flight-actions.js";
+import type { StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 /**

@@ -12,10 +12,10 @@ import { journalResult } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition, callKey, completeAction } from "./abort.js";
 import { recordFailureForBackoff } from "./backoff.js";
-import type { StepContext } from "./context.js";
 import { failureChanges } from "./fail-counts.js";
 import { completeInFlightAction } from "./in-flight-actions.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
+import type { StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 /** Records a result from `node`. An unexpected result aborts the transition. */

@@ -16,9 +16,8 @@ import { isValidDuration, MAX_DURATION_DAYS } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { DcState, StepContext } from "./context.js";
 import { requestRevalidation } from "./revalidation.js";
-import type { DampenedAttribute, DampenedValue } from "./state.js";
+import type { DampenedAttribute, DampenedValue, DcState, StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 export interface AttributeChange {

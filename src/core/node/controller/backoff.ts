@@ -17,7 +17,7 @@ import { cause } from "../../model/trace.js";
 import { type Action, describeAction } from "../../scheduler/graph.js";
 import type { Transition } from "../../transition/transition.js";
 import { abortTransition } from "./abort.js";
-import type { DcState, StepContext } from "./context.js";
+import type { DcState, StepContext } from "./state.js";
 import { NO_BACKOFF } from "./state.js";
 import { setControllerState } from "./writer.js";
 

@@ -18,12 +18,12 @@ import { journalDispatchedActions } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { callKey, completeAction } from "./abort.js";
 import { isDelayed } from "./backoff.js";
-import type { StepContext } from "./context.js";
 import { adoptInFlightAction, dropInFlightActions } from "./in-flight-actions.js";
 import { beginRetry } from "./retries.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import { lockChanges } from "./shutdown-locks.js";
 import { awaitStartDelay, endStartDelays } from "./start-delay.js";
+import type { StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 /** Bounds the duration of a step. A large transition has thousands of actions that are ready at once. */

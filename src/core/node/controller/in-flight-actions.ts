@@ -15,8 +15,7 @@ import type { Millis } from "../../model/duration.js";
 import { type Cause, traceCause } from "../../model/trace.js";
 import type { Action, ResourceAction } from "../../scheduler/graph.js";
 import { runningActions, type Transition } from "../../transition/transition.js";
-import type { DcState, StepContext } from "./context.js";
-import type { InFlightActions } from "./state.js";
+import type { DcState, InFlightActions, StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 /** How long an aborted transition waits for its running operations. */

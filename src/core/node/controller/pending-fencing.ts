@@ -19,8 +19,8 @@ import {
 } from "../../transition/transition.js";
 import { usesLeases } from "../leases/addresses.js";
 import { abortTransition } from "./abort.js";
-import type { StepContext } from "./context.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
+import type { StepContext } from "./state.js";
 
 /** Call it when no action can start. Returns true if it aborted the transition. */
 export function abortIfOnlyFencing(context: StepContext, transition: Transition): boolean {

@@ -17,7 +17,7 @@ import { cause } from "../../model/trace.js";
 import type { Action, ResourceAction, TransitionGraph } from "../../scheduler/graph.js";
 import { readyActions } from "../../transition/transition.js";
 import { abortTransition } from "./abort.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 /** Returns the promotion scores in `planned` of the instances that the graph restarts on `node` after a move. */
 export function scoresOfRestarts(graph: TransitionGraph, planned: ClusterStatus, node: NodeName): Values {

@@ -8,7 +8,7 @@ import type { ScheduledRetry } from "../../scheduler/schedule.js";
 import { appendEntry } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { clearBackoffOf } from "./backoff.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 /** Brings the status up to date with a scheduler result, and journals each retry that is new in it. */
 export function publishRetries(context: StepContext, retries: readonly ScheduledRetry[]): void {

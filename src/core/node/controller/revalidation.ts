@@ -16,9 +16,8 @@ import type { ScheduleInput } from "../../scheduler/input.js";
 import { setTransitionTrigger } from "../journal/dc-events.js";
 import { lastEntryId } from "../journal/replication.js";
 import { abortTransition } from "./abort.js";
-import type { StepContext } from "./context.js";
 import { scoresOfRestarts } from "./promotion-scores.js";
-import type { Revalidation } from "./state.js";
+import type { Revalidation, StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 /** Requests a revalidation after an attribute change, or an ordinary scheduler run if no transition is active. */

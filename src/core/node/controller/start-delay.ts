@@ -7,8 +7,8 @@
 import { startDelayMs } from "../../cib/options/first-run.js";
 import { formatDuration } from "../../model/duration.js";
 import { type Action, describeAction } from "../../scheduler/graph.js";
-import type { DcState, StepContext } from "./context.js";
 import { isInFlight } from "./in-flight-actions.js";
+import type { DcState, StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 /** These complete something that has already begun, so a delay from `op_defaults` must not hold them up. */

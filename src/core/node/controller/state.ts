@@ -8,6 +8,14 @@ import type { Cause } from "../../model/trace.js";
 import type { ResourceAction } from "../../scheduler/graph.js";
 import type { ScheduleInput } from "../../scheduler/input.js";
 import type { Transition } from "../../transition/transition.js";
+import type { DcSlice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Fencer } from "../fencer/state.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Fencer & DcSlice<"controller", ControllerDcSlice>;
+export type StepContext = Context<NodeState>;
+export type DcState = StepContext["dc"];
 
 export interface ControllerDcSlice {
   /** The transition in progress. */

@@ -4,8 +4,8 @@ import type { Subsystem } from "../context/subsystem.js";
 import { releaseCommittedMembers } from "../quorum/uncommitted-members.js";
 import { handleOperationResult } from "./action-results.js";
 import { applyDampenedChanges, dampeningDeadline } from "./attribute-dampening.js";
-import type { NodeState } from "./context.js";
 import { sendOperations } from "./dispatch.js";
+import type { NodeState } from "./state.js";
 import { initialControllerDcState } from "./state.js";
 import { advanceTransition, controllerDeadline, handleControllerTimers } from "./transition.js";
 

@@ -7,7 +7,7 @@ import { viewKey } from "../../model/view-id.js";
 import type { Continuation } from "../context/continuation.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition } from "./abort.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 /**
  * Replicates the new state of a ticket, or removes its record if `ticket` is undefined. A grant sets `lastGranted` and

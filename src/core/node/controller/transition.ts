@@ -40,7 +40,6 @@ import { recordUncommittedMembers } from "../quorum/uncommitted-members.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition } from "./abort.js";
 import { abortIfOnlyDelayed, backoffDeadline, retryDelayMs } from "./backoff.js";
-import type { DcState, StepContext } from "./context.js";
 import { dispatchReadyActions, isDispatchLimitReached } from "./dispatch.js";
 import { abortTimerDeadline, mustWaitFor, trackInFlightActions } from "./in-flight-actions.js";
 import { abortIfOnlyFencing, unfinishedRequests, waitsOnlyForFencing } from "./pending-fencing.js";
@@ -49,7 +48,7 @@ import { publishRetries } from "./retries.js";
 import { cancelRevalidation, handleRevalidationResult, startRevalidation } from "./revalidation.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import { pruneStartDelays, startDelayDeadline } from "./start-delay.js";
-import type { SchedulerRequest } from "./state.js";
+import type { DcState, SchedulerRequest, StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 /** A larger change of the offset between wall clock and monotonic clock means that the clock was set. */

@@ -19,7 +19,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { invariant } from "../../model/invariant.js";
 import { newestRevision } from "../context/queries.js";
-import type { NodeState, StepContext } from "./context.js";
+import type { NodeState, StepContext } from "./state.js";
 import { INITIAL_ETCD_STATE } from "./state.js";
 import { setEtcdState } from "./writer.js";
 

@@ -3,6 +3,13 @@
 import type { EtcdOptions } from "../../cib/membership-config.js";
 import type { EtcdHeader } from "../../etcd/messages.js";
 import { INITIAL_REGISTRATION, type Registration } from "../../etcd/registration.js";
+import type { Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Peers } from "../peers/state.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Peers & Slice<"etcd", EtcdSlice>;
+export type StepContext = Context<NodeState>;
 
 export interface EtcdSlice {
   /** The options in effect. Undefined if the cluster does not use etcd. */

@@ -3,7 +3,7 @@ import { otherOwner } from "../../etcd/registration.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import type { EtcdStatus } from "../../protocol/client-api.js";
-import type { NodeState } from "./context.js";
+import type { NodeState } from "./state.js";
 
 /** Undefined for a cluster without etcd. */
 export function etcdStatus({ etcd, settings, membership, peers: { peerInfo } }: NodeState): EtcdStatus | undefined {

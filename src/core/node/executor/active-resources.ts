@@ -11,7 +11,7 @@ import type { ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import type { OperationResult } from "../../protocol/host-io.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 const STARTS: readonly string[] = ["start", "migrate_from"];

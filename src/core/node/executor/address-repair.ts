@@ -22,9 +22,8 @@ import { type InstanceView, instanceViews } from "../../scheduler/current.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import { recordLocalEvent } from "../journal/replication.js";
 import { trackActiveResource } from "./active-resources.js";
-import type { StepContext } from "./context.js";
 import { startCall, triggerMonitor } from "./operations.js";
-import type { Call } from "./state.js";
+import type { Call, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 const MAX_REPAIRS = 5;

@@ -12,8 +12,8 @@ import { OcfRc } from "../../model/ocf.js";
 import { memoize } from "../../model/records.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
 import { setActive } from "./active-resources.js";
-import type { StepContext } from "./context.js";
 import { startCall } from "./operations.js";
+import type { StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 const primitiveIds = memoize(

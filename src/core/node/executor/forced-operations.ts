@@ -15,7 +15,7 @@ import type { Request } from "../../protocol/client-api.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
 import { journalLocalCommand, summariseCommand } from "../journal/dc-events.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 type ForceRequest = Extract<Request, { kind: "force-operation" }>;

@@ -6,7 +6,7 @@
  */
 import { memberNames } from "../../membership/view.js";
 import type { ResourceId } from "../../model/names.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 export function publishHandoverData(context: StepContext, resource: ResourceId, text: string): void {

@@ -5,7 +5,7 @@ import type { StatusChange } from "../../cib/status-changes.js";
 import { sortedNames } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 /** Like `reprobeMigrationTargets`, but also replicates the changes. */
 export function reprobeAndReplicate(context: StepContext, migrations: readonly UnconfirmedMigration[]): void {

@@ -23,9 +23,8 @@ import { newestRevision } from "../context/queries.js";
 import { alertOnOperation } from "../journal/alerts.js";
 import { recordOwnResult } from "../replication/status-replica.js";
 import { recordStart, setActive, trackActiveResource } from "./active-resources.js";
-import type { StepContext } from "./context.js";
 import { NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
-import type { Call, ExecutionState, RecurringOperation } from "./state.js";
+import type { Call, ExecutionState, RecurringOperation, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 /** Operations that change the resource's role or location, after which its monitors would get unexpected results. */

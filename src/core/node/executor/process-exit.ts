@@ -3,8 +3,8 @@
 import { formatAgent } from "../../cib/configuration.js";
 import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
-import type { StepContext } from "./context.js";
 import { restartMonitors } from "./operations.js";
+import type { StepContext } from "./state.js";
 
 /**
  * The agents that watch one process, which lives exactly as long as the resource. Any other exit needs a monitor to

@@ -3,6 +3,13 @@
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import type { Revision } from "../../cib/revision.js";
 import type { ResourceId } from "../../model/names.js";
+import type { Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Quorum } from "../quorum/state.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Quorum & Slice<"executor", ExecutorSlice>;
+export type StepContext = Context<NodeState>;
 
 export interface ExecutorSlice {
   readonly execution: ExecutionState;

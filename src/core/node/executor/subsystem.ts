@@ -2,12 +2,12 @@
 
 import type { Subsystem } from "../context/subsystem.js";
 import { handleRepairResult } from "./address-repair.js";
-import type { NodeState } from "./context.js";
 import { probeDeletedResources } from "./deleted-resources.js";
 import { handleForcedResult } from "./forced-operations.js";
 import { publishHandoverData, receiveHandoverData } from "./handover-data.js";
 import { cancelOperation, executionDeadline, runDueMonitors, triggerMonitor } from "./operations.js";
 import { handleProcessExit } from "./process-exit.js";
+import type { NodeState } from "./state.js";
 import { initialExecutorState } from "./state.js";
 
 export const EXECUTOR = {

@@ -5,7 +5,7 @@ import { NEW_NODE_STATUS } from "../../cib/status.js";
 import type { TakeoverPlan, TakeoverScope } from "../../scheduler/takeover.js";
 import { planTakeover } from "../../scheduler/takeover.js";
 import { newestRevision } from "../context/queries.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 export const NOTHING_TO_CHECK: TakeoverPlan = { targets: {}, expiresAt: Infinity };
 

@@ -12,8 +12,7 @@ import { actingView } from "../../membership/membership.js";
 import { HEARTBEATS_PER_TOKEN, sameMember, silenceMs } from "../../membership/state.js";
 import type { Member } from "../../membership/view.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
-import type { StepContext } from "./context.js";
-import type { FenceRun } from "./state.js";
+import type { FenceRun, StepContext } from "./state.js";
 import { setFencerState } from "./writer.js";
 
 /** Far more than the number of results that a DC can be waiting for. */

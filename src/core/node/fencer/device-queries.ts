@@ -8,7 +8,7 @@ import { buildAgentSpec, fenceDevices } from "../../fencing/device.js";
 import { devicePort, isValidAnswer } from "../../fencing/targets.js";
 import type { Request, Response } from "../../protocol/client-api.js";
 import { newestRevision } from "../context/queries.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setFencerState } from "./writer.js";
 
 type DeviceQueryRequest = Extract<Request, { kind: "query-device" }>;

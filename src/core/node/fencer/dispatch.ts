@@ -23,8 +23,8 @@ import { unfencedAttributes } from "../../transition/unfencing.js";
 import { reprobeMigrationTargets } from "../executor/interrupted-migrations.js";
 import { journalFencing } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { StepContext } from "./context.js";
 import { fenceDelays } from "./race-delay.js";
+import type { StepContext } from "./state.js";
 import { setFencerState } from "./writer.js";
 
 export function dispatchFenceAction(context: StepContext, action: FenceAction, schedulerInput: ScheduleInput): void {

@@ -30,8 +30,7 @@ import { hasNoRunningOperations, stopAllResources } from "../executor/operations
 import { journalFencing } from "../journal/dc-events.js";
 import { recordLocalEvent } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { NodeState, StepContext } from "./context.js";
-import type { PeerBoot } from "./state.js";
+import type { NodeState, PeerBoot, StepContext } from "./state.js";
 import { isWatchdogArmed } from "./watchdog.js";
 import { setFencerState, setSharedState } from "./writer.js";
 

@@ -13,7 +13,7 @@ import type { JournalEntry } from "../../journal/entry.js";
 import type { NodeName } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 /**
  * Merges the fencing records of the members' statuses (newest first) and of the journal. Returns them oldest first.

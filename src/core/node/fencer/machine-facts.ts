@@ -14,9 +14,8 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { currentQuorum, isQuorate, newestRevision } from "../context/queries.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { StepContext } from "./context.js";
 import { fenceSelf } from "./fence-reaction.js";
-import type { MachineReport } from "./state.js";
+import type { MachineReport, StepContext } from "./state.js";
 import { setFencerState } from "./writer.js";
 
 const WITHDRAWAL_TIMEOUT_MS: Millis = 3000;

@@ -8,8 +8,7 @@
 import { silenceMs } from "../../membership/state.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
-import type { StepContext } from "./context.js";
-import type { PeerExit } from "./state.js";
+import type { PeerExit, StepContext } from "./state.js";
 import { setFencerState } from "./writer.js";
 
 const PROBE_INTERVAL_TOKENS = 0.4;

@@ -18,7 +18,7 @@ import { nodePriority } from "../../scheduler/diff/fencing.js";
 import type { FenceAction } from "../../scheduler/graph.js";
 import type { ScheduleInput } from "../../scheduler/input.js";
 import type { ClusterView } from "../../scheduler/view.js";
-import type { NodeState, StepContext } from "./context.js";
+import type { NodeState, StepContext } from "./state.js";
 
 /** How many of the latest fencing actions are used to estimate the duration of the next. */
 const DURATION_SAMPLES = 10;

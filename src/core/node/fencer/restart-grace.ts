@@ -35,9 +35,8 @@ import { evaluateQuorum } from "../../quorum/quorum.js";
 import { currentMembershipConfig } from "../context/queries.js";
 import { appendEntry } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { DcState, NodeState, StepContext } from "./context.js";
 import { isMachineDown, probeMachine } from "./machine-probe.js";
-import type { PeerExit } from "./state.js";
+import type { DcState, NodeState, PeerExit, StepContext } from "./state.js";
 import { setFencerDcState, setFencerState } from "./writer.js";
 
 /** Measured time from a kill to a view with the new daemon: 0.6 s on an idle machine, 2.4 s on a loaded one. */

@@ -9,6 +9,14 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { seedFromText } from "../../model/prng.js";
 import type { NodeSettings } from "../../protocol/host-io.js";
+import type { DcSlice, Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Leases } from "../leases/state.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Leases & Slice<"fencer", FencerSlice> & DcSlice<"fencer", FencerDcSlice>;
+export type StepContext = Context<NodeState>;
+export type DcState = StepContext["dc"];
 
 export interface FencerSlice {
   /** Used only while this node is the DC. Not part of the DC's state, because an attempt outlives a view change. */

@@ -2,7 +2,6 @@
 
 import type { Subsystem } from "../context/subsystem.js";
 import { handleFenceAgentResult, runFenceAgent } from "./agent-runs.js";
-import type { NodeState } from "./context.js";
 import { handleDeviceQueryResult } from "./device-queries.js";
 import { driveFencer, sendFenceAgentRun } from "./dispatch.js";
 import { recordFalseSuccesses } from "./fence-reaction.js";
@@ -15,6 +14,7 @@ import {
 } from "./machine-facts.js";
 import { handleMachineResponse } from "./machine-probe.js";
 import { graceDeadline, handleConnectionClosed, updateGracePeriods } from "./restart-grace.js";
+import type { NodeState } from "./state.js";
 import { INITIAL_FENCER_DC_STATE, initialFencerState } from "./state.js";
 import { completeWatchdogRelease, handleWatchdogArmed, handleWatchdogOpened, updateWatchdog } from "./watchdog.js";
 

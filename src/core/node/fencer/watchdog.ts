@@ -24,8 +24,7 @@ import { hasNoRunningOperations } from "../executor/operations.js";
 import { isQuorumConfirmedByDc, membershipLeaseStart } from "../leases/membership-lease.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
-import type { NodeState, StepContext } from "./context.js";
-import type { WatchdogState } from "./state.js";
+import type { NodeState, StepContext, WatchdogState } from "./state.js";
 import { setFencerState } from "./writer.js";
 
 /** Fraction of the device timeout after which a node without a lease and without resources restarts its daemon. */

@@ -17,8 +17,7 @@ import { batchChunks, CHUNK_BYTES, isLastChunk } from "../../protocol/content-ch
 import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
-import type { NodeState, StepContext } from "./context.js";
-import type { ContentsState, Demand, Search } from "./state.js";
+import type { ContentsState, Demand, NodeState, Search, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
 
 const SWEEP_INTERVAL_MS: Millis = 60_000;

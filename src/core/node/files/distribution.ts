@@ -14,7 +14,7 @@ import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { findChangeObstacle, isWriting } from "../config/commit.js";
 import { replyToClient } from "../context/reply.js";
 import { hasOnDisk } from "../replication/history-sync.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setFilesDcState } from "./writer.js";
 
 export function needsDistribution(context: StepContext, { request, distributed = [] }: QueuedRequest): boolean {

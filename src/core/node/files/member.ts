@@ -25,11 +25,10 @@ import { currentQuorum, newestRevision } from "../context/queries.js";
 import { computePlan } from "../executor/takeover-plan.js";
 import { recheck } from "../readiness/checks.js";
 import { findUnstored, runTask, sweepSoon, updateContents } from "./contents.js";
-import type { StepContext } from "./context.js";
 import { type InstallationPlan, planInstallation } from "./record.js";
 import { activeInstances, advanceReloads, queueReload } from "./reload.js";
 import { buildReport, sendReport } from "./report.js";
-import type { Installation, Reload } from "./state.js";
+import type { Installation, Reload, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
 
 const INSPECTION_INTERVAL_MS: Millis = 15_000;

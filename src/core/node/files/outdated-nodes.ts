@@ -15,7 +15,7 @@ import { cause } from "../../model/trace.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { obsoleteProbes } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setFilesDcState } from "./writer.js";
 
 export function markOutdatedNodes(context: StepContext): void {

@@ -16,8 +16,7 @@ import { ACTIVE_CODES } from "../executor/active-resources.js";
 import { configuredTimeoutMs } from "../executor/forced-operations.js";
 import { CANCELS_MONITORS } from "../executor/operations.js";
 import { computePlan } from "../executor/takeover-plan.js";
-import type { NodeState, StepContext } from "./context.js";
-import type { Reload } from "./state.js";
+import type { NodeState, Reload, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
 
 export function queueReload(context: StepContext, resource: ResourceId, request?: Reload["request"]): void {

@@ -9,9 +9,9 @@ import { getOwn } from "../../model/records.js";
 import { sameViewId } from "../../model/view-id.js";
 import { currentQuorum } from "../context/queries.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { NodeState, StepContext } from "./context.js";
 import { installedVersions } from "./record.js";
 import { activeInstances } from "./reload.js";
+import type { NodeState, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
 
 /** `wanted` are the versions that the node should have. It is waiting for the content of `unstored`. */

@@ -10,8 +10,7 @@ import { findChangeObstacle, proposeRevision } from "../config/commit.js";
 import { replyToClient } from "../context/reply.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
-import type { StepContext } from "./context.js";
-import type { ReloadRequest } from "./state.js";
+import type { ReloadRequest, StepContext } from "./state.js";
 import { setFilesDcState } from "./writer.js";
 
 const MAX_RELOAD_REQUESTS = 16;

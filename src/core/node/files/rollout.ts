@@ -21,7 +21,7 @@ import { findChangeObstacle, proposeRevision } from "../config/commit.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { appendEntry } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setFilesDcState } from "./writer.js";
 
 /** For the validation, and for the installation on each node. */

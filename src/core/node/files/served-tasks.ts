@@ -10,8 +10,7 @@ import type { Request, RequestOrigin, Response } from "../../protocol/client-api
 import { batchChunks, type ChunkRef } from "../../protocol/content-chunks.js";
 import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
 import { reserveContents, runTask } from "./contents.js";
-import type { StepContext } from "./context.js";
-import type { Requester } from "./state.js";
+import type { Requester, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
 
 /** For clients. A member asks for one batch at a time, and would take a refusal for a lack of the content. */

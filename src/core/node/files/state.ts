@@ -10,6 +10,14 @@ import type { NodeName, ResourceId } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { QueuedRequest, RequestOrigin } from "../../protocol/client-api.js";
 import type { ChunkRef } from "../../protocol/content-chunks.js";
+import type { NodeState as Config } from "../config/state.js";
+import type { DcSlice, Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Readiness } from "../readiness/state.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Config & Readiness & Slice<"files", FilesSlice> & DcSlice<"files", FilesDcSlice>;
+export type StepContext = Context<NodeState>;
 
 export interface FilesSlice {
   readonly contents: ContentsState;

@@ -2,7 +2,6 @@
 
 import type { Subsystem } from "../context/subsystem.js";
 import { handleChunks, handleContentTaskResult, handleDemand, noteCommitted } from "./contents.js";
-import type { NodeState } from "./context.js";
 import { announceCommittedFiles } from "./distribution.js";
 import { handleFileTaskResult, inspectFilesNow, updateFiles } from "./member.js";
 import { markOutdatedNodes } from "./outdated-nodes.js";
@@ -11,6 +10,7 @@ import { handleFileReport } from "./report.js";
 import { handleReloaded } from "./requests.js";
 import { advanceRollout } from "./rollout.js";
 import { finishServedTask, serve } from "./served-tasks.js";
+import type { NodeState } from "./state.js";
 import { INITIAL_FILES_DC_STATE, INITIAL_FILES_STATE } from "./state.js";
 
 export const FILES = {

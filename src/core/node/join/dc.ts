@@ -45,10 +45,10 @@ import { hasOnDisk, syncHistory } from "../replication/history-sync.js";
 import { initMemberStore } from "../replication/member-stores.js";
 import { setCommittedRevision } from "../replication/revision-store.js";
 import { logMemberDamage } from "../replication/state-recovery.js";
-import type { StepContext } from "./context.js";
 import { advanceMerge, beginMerge, collectForMerge } from "./merge.js";
 import { shouldWaitForNewNodes } from "./new-node-wait.js";
 import { distrustStaleDownStates } from "./stale-down-state.js";
+import type { StepContext } from "./state.js";
 import { setJoinDcState, setSharedDcState } from "./writer.js";
 
 export function handleJoinReport(context: StepContext, from: NodeName, report: MemberReport): void {

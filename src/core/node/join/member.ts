@@ -19,7 +19,7 @@ import { lastSeenReports } from "../leases/takeover.js";
 import { versionsOnDisk } from "../replication/revision-store.js";
 import { setOwnStatus } from "../replication/status-replica.js";
 import { remainingTicketLeases } from "../tickets/leases.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 export function reportToDc(context: StepContext, view: View): void {
   const nodeStatus = ownStatus(context, view);

@@ -22,9 +22,8 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
 import { journalRevision } from "../journal/replication.js";
-import type { StepContext } from "./context.js";
 import { findServingSide, mergeCheck } from "./serving-side.js";
-import type { Head, MergePlan } from "./state.js";
+import type { Head, MergePlan, StepContext } from "./state.js";
 import { setJoinDcState } from "./writer.js";
 
 /** Each trial runs the scheduler on the main thread, so there are fewer in a large configuration. */

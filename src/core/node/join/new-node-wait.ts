@@ -12,7 +12,7 @@ import type { ClusterStatus } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
 import { sortedKeys } from "../../model/names.js";
 import { currentMembershipConfig, newestRevision } from "../context/queries.js";
-import type { DcState, NodeState, StepContext } from "./context.js";
+import type { DcState, NodeState, StepContext } from "./state.js";
 
 export function shouldWaitForNewNodes(
   { state, now }: StepContext,

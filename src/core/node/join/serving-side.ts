@@ -12,7 +12,7 @@ import type { ScheduleInput } from "../../scheduler/input.js";
 import { schedule } from "../../scheduler/schedule.js";
 import { holding } from "../availability/duplicate-addresses.js";
 import { EMPTY_STATUS } from "../context/state.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 type Content = Pick<Revision, "configuration" | "secrets">;
 

@@ -17,7 +17,7 @@ import type { NodeStatus } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
 import { newestRevision } from "../context/queries.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 type NodeStatuses = Readonly<Record<NodeName, NodeStatus>>;
 

@@ -3,6 +3,15 @@
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import type { ClusterStatus } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
+import type { NodeState as Availability } from "../availability/state.js";
+import type { DcSlice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Tickets } from "../tickets/state.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Tickets & Availability & DcSlice<"join", JoinDcSlice>;
+export type StepContext = Context<NodeState>;
+export type DcState = StepContext["dc"];
 
 export interface JoinDcSlice {
   /** By member name. For each earlier view, the DC fetches the most up-to-date replica of that view's status. */

@@ -1,9 +1,9 @@
 /** Brings the members of a new view to the same revision and status. */
 
 import type { Subsystem } from "../context/subsystem.js";
-import type { NodeState } from "./context.js";
 import { advanceJoin, handleFetchedRevision, handleJoinReport, handleStatusReplica } from "./dc.js";
 import { newNodeWaitDeadline } from "./new-node-wait.js";
+import type { NodeState } from "./state.js";
 import { INITIAL_JOIN_DC_STATE } from "./state.js";
 
 export const JOIN = {

@@ -16,7 +16,7 @@ import type { StatusChange } from "../../cib/status-changes.js";
 import type { JournalEntry } from "../../journal/entry.js";
 import type { TraceFields } from "../../model/trace.js";
 import { newestRevision } from "../context/queries.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setJournalState } from "./writer.js";
 
 /** Sends the node and fencing alerts for new journal entries of the current view. */

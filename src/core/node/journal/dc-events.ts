@@ -18,8 +18,8 @@ import { type QueuedRequest, REQUEST_CLASSES, type Request } from "../../protoco
 import type { NodeInput } from "../../protocol/host-io.js";
 import { type Action, MAX_EXPLAINED_LINES } from "../../scheduler/graph.js";
 import { isComplete, type Transition } from "../../transition/transition.js";
-import type { StepContext } from "./context.js";
 import { amendEntry, appendEntry, lastEntryId, recordLocalEvent, storeStepEntries } from "./replication.js";
+import type { StepContext } from "./state.js";
 import { setJournalDcState } from "./writer.js";
 
 /** Maximum number of actions in one entry. */

@@ -1,7 +1,7 @@
 /** Journal events for links that fail and recover. */
 import type { LinkStatus } from "../../links/links.js";
-import type { StepContext } from "./context.js";
 import { recordLocalEvent } from "./replication.js";
+import type { StepContext } from "./state.js";
 import { setJournalState } from "./writer.js";
 
 /**

@@ -28,7 +28,7 @@ import type { NodeName } from "../../model/names.js";
 import type { PublicText } from "../../model/public-text.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { alertOnEntries } from "./alerts.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setJournalDcState, setJournalState } from "./writer.js";
 
 /** Maximum number of entries in one message (about 50 KiB). */

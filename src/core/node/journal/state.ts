@@ -6,6 +6,12 @@ import { INITIAL_WRITER, type JournalState, type JournalWriter, newJournal } fro
 import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
 import type { DiskState } from "../../protocol/host-io.js";
+import type { DcSlice, SharedState, Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = SharedState & Slice<"journal", JournalSlice> & DcSlice<"journal", JournalDcSlice>;
+export type StepContext = Context<NodeState>;
 
 export interface JournalSlice extends JournalState {
   /** The number of alert agent runs that this node has started. */

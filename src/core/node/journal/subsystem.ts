@@ -1,7 +1,6 @@
 /** Stores journal entries and raises alerts. The DC numbers and distributes the entries. */
 
 import type { Subsystem } from "../context/subsystem.js";
-import type { NodeState } from "./context.js";
 import { journalLocalRefusal } from "./dc-events.js";
 import {
   handleJournalMessage,
@@ -10,6 +9,7 @@ import {
   sendJournalIfDue,
   writeJournalIfDue,
 } from "./replication.js";
+import type { NodeState } from "./state.js";
 import { INITIAL_JOURNAL_DC_STATE, initialJournalState } from "./state.js";
 
 export const JOURNAL = {

@@ -26,8 +26,8 @@ import { isInMaintenance, newestRevision } from "../context/queries.js";
 import { repairAddress } from "../executor/address-repair.js";
 import { forgetResources } from "../executor/operations.js";
 import { recordLocalEvent } from "../journal/replication.js";
-import type { NodeState, StepContext } from "./context.js";
 import { addsAddress, holderEnvironment } from "./environment.js";
+import type { NodeState, StepContext } from "./state.js";
 import { setLeasesState } from "./writer.js";
 
 /** The text travels in every heartbeat. */

@@ -11,9 +11,9 @@ import { getOwn } from "../../model/records.js";
 import { hasQuorum } from "../../quorum/quorum.js";
 import { currentMembershipConfig, isQuorate, newestRevision } from "../context/queries.js";
 import { isWitnessBeingReplaced } from "../quorum/witness-client.js";
-import type { StepContext } from "./context.js";
 import { mayExtendClaim } from "./extension.js";
 import { membershipLeaseStart, quorateUntil } from "./membership-lease.js";
+import type { StepContext } from "./state.js";
 
 export function holderEnvironment(context: StepContext): HolderEnvironment {
   const { state, self } = context;

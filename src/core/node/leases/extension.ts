@@ -7,7 +7,7 @@
 import { peerClaimEnd } from "../../lease/acks.js";
 import { heldLeases } from "../../lease/state.js";
 import { leaseExpiredAt } from "../../lease/timing.js";
-import type { NodeState, StepContext } from "./context.js";
+import type { NodeState, StepContext } from "./state.js";
 import { setLeasesState } from "./writer.js";
 
 /** Writes the record when a restart is announced, and clears it once all extended claims have ended. */

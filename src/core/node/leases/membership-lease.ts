@@ -24,7 +24,7 @@ import type { NodeName } from "../../model/names.js";
 import { sameViewId } from "../../model/view-id.js";
 import { isQuorate } from "../context/queries.js";
 import { witnessLeaseRemainingMs } from "../quorum/witness-client.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setLeasesState, setLeasesStateUntracked } from "./writer.js";
 
 /** Records the send time of the heartbeat with this number, and returns its acknowledgements and its claim. */

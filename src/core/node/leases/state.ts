@@ -5,6 +5,14 @@ import { type AckState, NO_ACKS } from "../../lease/acks.js";
 import { type HolderState, INITIAL_HOLDER } from "../../lease/state.js";
 import type { ClaimEnds } from "../../lease/takeover.js";
 import type { DiskState } from "../../protocol/host-io.js";
+import type { DcSlice, Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Executor } from "../executor/state.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Executor & Slice<"leases", LeasesSlice> & DcSlice<"leases", LeasesDcSlice>;
+export type StepContext = Context<NodeState>;
+export type DcState = StepContext["dc"];
 
 export interface LeasesSlice {
   readonly holder: HolderState;

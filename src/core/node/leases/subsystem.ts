@@ -3,9 +3,9 @@
 import { holderDeadline } from "../../lease/holder.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { handleAddressLost, handleGateReport, updateLeases } from "./addresses.js";
-import type { NodeState } from "./context.js";
 import { handleExtensionRecorded, updateExtensionRecord } from "./extension.js";
 import { trackAbsences } from "./membership-lease.js";
+import type { NodeState } from "./state.js";
 import { INITIAL_LEASES_DC_STATE, initialLeasesState } from "./state.js";
 import { leaseExpiryDeadline, updateLeaseStatus } from "./takeover.js";
 

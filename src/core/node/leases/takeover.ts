@@ -8,7 +8,7 @@ import { cause } from "../../model/trace.js";
 import { witnessClaimsEndAt } from "../quorum/witness-client.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { usesLeases } from "./addresses.js";
-import type { DcState, NodeState, StepContext } from "./context.js";
+import type { DcState, NodeState, StepContext } from "./state.js";
 import { setLeasesDcState } from "./writer.js";
 
 /** Returns the remaining time of each peer's claim, for the join report. */

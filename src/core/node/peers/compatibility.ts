@@ -15,7 +15,7 @@ import type { NodeName } from "../../model/names.js";
 import type { Request } from "../../protocol/client-api.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { newestRevision } from "../context/queries.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 /** Why the DC must refuse this draft of a revision, or undefined if every member can store it. */
 export function findFeatureObstacle(context: StepContext, draft: object): string | undefined {

@@ -11,7 +11,7 @@
  * Never: an epoch is used before it is reserved on disk.
  */
 import type { WritePurpose } from "../context/state.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
 
 /** The number of epochs that one write reserves. A restart skips at most this many. */

@@ -3,7 +3,7 @@ import { applyMembershipConfig, handleHeartbeatSent, handleLinkHeartbeat, type L
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import type { NodeName } from "../../model/names.js";
 import type { NodeInput } from "../../protocol/host-io.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setPeersState, setPeersStateUntracked } from "./writer.js";
 
 /** Returns false for a stale heartbeat, or a duplicate that arrived on another link. */

@@ -2,7 +2,7 @@
 
 import { stepMembership } from "../../membership/membership.js";
 import type { MembershipEffect, MembershipInput } from "../../membership/state.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setSharedState, untrackedSharedState } from "./writer.js";
 
 /** Steps the state machine and returns its effects, which the caller must carry out (node/view-changes.ts). */

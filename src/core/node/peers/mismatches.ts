@@ -19,7 +19,7 @@ import { type PublicText, publicText } from "../../model/public-text.js";
 import type { Mismatch } from "../../protocol/client-api.js";
 import type { HeartbeatHint } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
-import type { NodeState, StepContext } from "./context.js";
+import type { NodeState, StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
 
 /** Hosts repeat a hint about once a second while its cause lasts. */

@@ -13,8 +13,7 @@ import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { StallReport } from "../../protocol/client-api.js";
 import { recordLocalEvent } from "../journal/replication.js";
-import type { NodeState, StepContext } from "./context.js";
-import type { OwnStall } from "./state.js";
+import type { NodeState, OwnStall, StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
 
 /** Thresholds, as fractions of the token timeout. */

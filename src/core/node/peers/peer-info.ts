@@ -10,7 +10,7 @@ import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { PeerReport } from "../../protocol/client-api.js";
 import { newestRevision } from "../context/queries.js";
-import type { NodeState, StepContext } from "./context.js";
+import type { NodeState, StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
 
 /** With a larger offset, the logs of two nodes appear in the wrong order. */

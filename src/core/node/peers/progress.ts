@@ -34,8 +34,7 @@ import type { ConnectionSample, NodeInput } from "../../protocol/host-io.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
 import { newestRevision } from "../context/queries.js";
 import { recordLocalEvent } from "../journal/replication.js";
-import type { NodeState, StepContext } from "./context.js";
-import type { Connection, ProgressState } from "./state.js";
+import type { Connection, NodeState, ProgressState, StepContext } from "./state.js";
 import { setPeersState, setPeersStateUntracked } from "./writer.js";
 
 /**

@@ -5,7 +5,7 @@
  * here. The host therefore announces the addresses again.
  */
 import { memberNames } from "../../membership/view.js";
-import type { NodeState, StepContext } from "./context.js";
+import type { NodeState, StepContext } from "./state.js";
 
 export function detectReconnect(context: StepContext, before: NodeState): void {
   if (hasNewMember(before, context.state) || hasRecoveredLink(before, context.state))

@@ -8,7 +8,7 @@ import type { Member, View } from "../../membership/view.js";
 import { sameViewId } from "../../model/view-id.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { isQuorate } from "../context/queries.js";
-import type { NodeState } from "./context.js";
+import type { NodeState } from "./state.js";
 
 export function isPermittedSender(state: NodeState, sender: Member, message: PeerMessage): boolean {
   if (!Object.hasOwn(state.nodeIds, sender.node)) return false;

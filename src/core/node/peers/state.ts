@@ -8,6 +8,13 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
 import type { ConnectionSample, DiskState, HeartbeatHint, NodeSettings } from "../../protocol/host-io.js";
+import type { Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Journal } from "../journal/state.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Journal & Slice<"peers", PeersSlice>;
+export type StepContext = Context<NodeState>;
 
 export interface PeersSlice {
   readonly links: LinksState;

@@ -5,10 +5,10 @@ import type { MembershipMessage } from "../../membership/messages.js";
 import type { Member } from "../../membership/view.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { rejectRequest } from "./compatibility.js";
-import type { NodeState, StepContext } from "./context.js";
 import { onEpochsPersisted } from "./epoch-reservation.js";
 import { updateCarrier } from "./links.js";
 import { expireHints, recordHint } from "./mismatches.js";
+import type { NodeState, StepContext } from "./state.js";
 import { initialPeersState } from "./state.js";
 
 export const PEERS = {

@@ -3,7 +3,7 @@ import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { strandedMembers } from "../../quorum/stranded-members.js";
 import { currentMembershipConfig, isQuorate } from "../context/queries.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 /** The members with an armed watchdog that have quorum now, but not without `leaving`. */
 export function strandedBy(

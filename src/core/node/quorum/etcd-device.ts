@@ -6,7 +6,7 @@ import type { WitnessClientInput } from "../../witness/client.js";
 import { type EtcdDeviceInput, stepEtcdDevice } from "../../witness/etcd/device.js";
 import type { WitnessRequest } from "../../witness/messages.js";
 import { AWAITING_REGISTRATION, findEtcdObstacle, sendEtcdRequest } from "../etcd/connection.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setQuorumState } from "./writer.js";
 
 /** Returns the outcome if the request fails at once. */

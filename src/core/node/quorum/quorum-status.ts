@@ -17,8 +17,7 @@ import { markAllSeen } from "../peers/membership.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { nonVotingMembers } from "../replication/state-recovery.js";
 import { setReplicaPosition } from "../replication/status-replica.js";
-import type { StepContext } from "./context.js";
-import type { QuorumInputs } from "./state.js";
+import type { QuorumInputs, StepContext } from "./state.js";
 import { awaitsWitnessRenewal, grantedWitnessVotes, replacesWitness } from "./witness-client.js";
 import { setQuorumDcState } from "./writer.js";
 

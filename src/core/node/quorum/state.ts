@@ -1,10 +1,23 @@
 /** State of the quorum evaluation and the witness client. */
 
 import type { Revision } from "../../cib/revision.js";
+import type { AckState } from "../../lease/acks.js";
+import type { HolderState } from "../../lease/state.js";
 import type { NodeName } from "../../model/names.js";
 import { INITIAL_WITNESS_CLIENT, type WitnessClientState } from "../../witness/client.js";
 import { type EtcdChannel, type EtcdDeviceState, INITIAL_ETCD_DEVICE } from "../../witness/etcd/device.js";
 import type { WitnessRequest } from "../../witness/messages.js";
+import type { DcSlice, Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Etcd } from "../etcd/state.js";
+import type { NodeState as Replication } from "../replication/state.js";
+
+/** The one read of a later subsystem. Leases need quorum, and the witness must learn of this node's claim. */
+type Leases = Slice<"leases", { readonly holder: HolderState; readonly acks: AckState }>;
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Leases & Etcd & Replication & Slice<"quorum", QuorumSlice> & DcSlice<"quorum", QuorumDcSlice>;
+export type StepContext = Context<NodeState>;
 
 export interface QuorumSlice {
   readonly witness: WitnessClientState;

@@ -3,8 +3,8 @@
 import { isQuorate } from "../context/queries.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { restoreVotes } from "../replication/state-recovery.js";
-import type { NodeState } from "./context.js";
 import { updateQuorum } from "./quorum-status.js";
+import type { NodeState } from "./state.js";
 import { INITIAL_QUORUM_DC_STATE, INITIAL_QUORUM_STATE } from "./state.js";
 import {
   driveWitnessClient,

@@ -20,7 +20,7 @@ import { cause } from "../../model/trace.js";
 import { sumVotes } from "../../quorum/quorum.js";
 import { currentMembershipConfig, nodesToRemove } from "../context/queries.js";
 import { storedVersionsOf } from "../replication/history-sync.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setQuorumDcState } from "./writer.js";
 
 /** Records the members that the next scheduler run must treat as in standby. */

@@ -31,8 +31,8 @@ import {
   witnessClientDeadline,
 } from "../../witness/client.js";
 import { currentMembershipConfig, currentQuorum, newestRevision } from "../context/queries.js";
-import type { NodeState, StepContext } from "./context.js";
 import { askEtcdDevice, continueEtcdDevice } from "./etcd-device.js";
+import type { NodeState, StepContext } from "./state.js";
 import { INITIAL_QUORUM_STATE } from "./state.js";
 import { setQuorumState } from "./writer.js";
 

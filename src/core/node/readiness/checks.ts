@@ -10,8 +10,7 @@ import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { answersReliably } from "../availability/gateway.js";
-import type { StepContext } from "./context.js";
-import type { Check } from "./state.js";
+import type { Check, StepContext } from "./state.js";
 import { activeResources } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
 

@@ -19,7 +19,7 @@ import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setReadinessDcState } from "./writer.js";
 
 /** After this time a request is answered with the results that have arrived. */

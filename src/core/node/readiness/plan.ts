@@ -8,8 +8,7 @@ import type { ResourceId } from "../../model/names.js";
 import { newestRevision } from "../context/queries.js";
 import { computePlan, NOTHING_TO_CHECK } from "../executor/takeover-plan.js";
 import { getCheck, setChecks } from "./checks.js";
-import type { StepContext } from "./context.js";
-import type { Check, CheckPlan } from "./state.js";
+import type { Check, CheckPlan, StepContext } from "./state.js";
 import { setReadinessState } from "./writer.js";
 
 /** After a change, this many checks start at once. Further ones, like periodic ones, average one per second. */

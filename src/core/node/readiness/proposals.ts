@@ -7,7 +7,7 @@ import type { Refusal } from "../../model/refusal.js";
 import type { Request, RequestOrigin } from "../../protocol/client-api.js";
 import type { ReadinessResult } from "../../protocol/host-io.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setReadinessState } from "./writer.js";
 
 const MAX_RUNNING = 8;

@@ -5,7 +5,7 @@ import type { Millis } from "../../model/duration.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
 import { currentQuorum } from "../context/queries.js";
 import { recheck } from "./checks.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setReadinessState } from "./writer.js";
 
 const RESEND_MS: Millis = 10_000;

@@ -17,10 +17,9 @@ import { recordLostRace } from "../availability/addresses.js";
 import { handleOperationFinished } from "../executor/operations.js";
 import type { Call } from "../executor/state.js";
 import { getCheck, nextDue, recheck, startCheck, updateCheck } from "./checks.js";
-import type { StepContext } from "./context.js";
 import { finishResourceCheck } from "./proposals.js";
 import { reportReadiness } from "./report.js";
-import type { Check, HeldFailure } from "./state.js";
+import type { Check, HeldFailure, StepContext } from "./state.js";
 import { activeResources, interpretResult, isSelfContained } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
 

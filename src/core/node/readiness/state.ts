@@ -10,6 +10,17 @@ import type { ViewId } from "../../model/view-id.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { OperationResult, ReadinessResult } from "../../protocol/host-io.js";
 import type { TakeoverPlan } from "../../scheduler/takeover.js";
+import type { NodeState as Availability } from "../availability/state.js";
+import type { DcSlice, Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Controller } from "../controller/state.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Availability &
+  Controller &
+  Slice<"readiness", ReadinessSlice> &
+  DcSlice<"readiness", ReadinessDcSlice>;
+export type StepContext = Context<NodeState>;
 
 export interface ReadinessSlice {
   readonly plan: CheckPlan | undefined;

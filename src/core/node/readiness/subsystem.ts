@@ -2,12 +2,12 @@
 
 import type { Subsystem } from "../context/subsystem.js";
 import { handleNetworkChange, runDueChecks, trackImpairment } from "./checks.js";
-import type { NodeState } from "./context.js";
 import { answerReadinessRequests, handleReadinessReport } from "./dc.js";
 import { updatePlan } from "./plan.js";
 import { startResourceCheck } from "./proposals.js";
 import { handleCheckRequest, reportReadiness } from "./report.js";
 import { dropDiscardedFailures, finishOperation, handleCheckResult, releaseOverdueFailures } from "./results.js";
+import type { NodeState } from "./state.js";
 import { INITIAL_READINESS_DC_STATE, INITIAL_READINESS_STATE } from "./state.js";
 
 export const READINESS = {

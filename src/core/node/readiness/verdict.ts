@@ -11,7 +11,7 @@ import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import type { ReadinessResult } from "../../protocol/host-io.js";
-import type { NodeState } from "./context.js";
+import type { NodeState } from "./state.js";
 
 /** The resources that may be active on this node. Instances of a unique clone count as their primitive. */
 export function activeResources({ executor: { execution } }: NodeState): ReadonlySet<ResourceId> {

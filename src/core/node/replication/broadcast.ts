@@ -14,9 +14,8 @@ import type { NodeName } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import type { Continuation } from "../context/continuation.js";
-import type { DcState, StepContext } from "./context.js";
 import { addStoredVersion } from "./member-stores.js";
-import type { PendingBroadcast } from "./state.js";
+import type { DcState, PendingBroadcast, StepContext } from "./state.js";
 import { applyStatusChanges } from "./status-replica.js";
 import { setReplicationDcState } from "./writer.js";
 

@@ -12,9 +12,9 @@ import { compareVersions, formatVersion, includesVersion, type RevisionVersion }
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { replicate } from "./broadcast.js";
-import type { StepContext } from "./context.js";
 import { removeStoredVersion } from "./member-stores.js";
 import { isOnDisk, versionsOnDisk } from "./revision-store.js";
+import type { StepContext } from "./state.js";
 import { setReplicationDcState } from "./writer.js";
 
 const BACKOFF_MS = 10_000;

@@ -3,8 +3,7 @@
 import { compareVersions, type RevisionVersion } from "../../cib/revision.js";
 import type { NodeName } from "../../model/names.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
-import type { StepContext } from "./context.js";
-import type { MemberStore } from "./state.js";
+import type { MemberStore, StepContext } from "./state.js";
 import { setReplicationDcState } from "./writer.js";
 
 export function initMemberStore(context: StepContext, node: NodeName, report: MemberReport): void {

@@ -24,7 +24,7 @@ import { storedText } from "../../model/trace.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import type { WritePurpose } from "../context/state.js";
 import { acknowledge } from "./broadcast.js";
-import type { NodeState, StepContext } from "./context.js";
+import type { NodeState, StepContext } from "./state.js";
 import { setReplicationDcState, setReplicationState, setSharedState } from "./writer.js";
 
 type RevisionState = Pick<NodeState, "revisions" | "replication">;

@@ -32,9 +32,9 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { MemberReport, PeerMessage } from "../../protocol/peer-messages.js";
 import type { WritePurpose } from "../context/state.js";
 import { acknowledge, replicate } from "./broadcast.js";
-import type { StepContext } from "./context.js";
 import { hasOnDisk, isInBackoff, startBackoff } from "./history-sync.js";
 import { markStoreIntact } from "./member-stores.js";
+import type { StepContext } from "./state.js";
 import { setReplicationState } from "./writer.js";
 
 /** The members whose votes do not count under the given configuration. Requires the join reports of all members. */

@@ -7,6 +7,15 @@ import type { ViewId } from "../../model/view-id.js";
 import type { DiskState } from "../../protocol/host-io.js";
 import type { StorageHealth } from "../../protocol/peer-messages.js";
 import type { Continuation } from "../context/continuation.js";
+import type { DcSlice, SharedState, Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = SharedState &
+  Slice<"replication", ReplicationSlice> &
+  DcSlice<"replication", ReplicationDcSlice>;
+export type StepContext = Context<NodeState>;
+export type DcState = StepContext["dc"];
 
 export interface ReplicationSlice {
   /** The last quorate view whose DC the status replica followed, and the sequence number of the last broadcast applied. */

@@ -11,7 +11,7 @@ import {
 import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setReplicationState, setSharedState } from "./writer.js";
 
 /**

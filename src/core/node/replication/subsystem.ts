@@ -4,7 +4,6 @@ import { findRevision } from "../../cib/history.js";
 import { replyToClient } from "../context/reply.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { replicationDeadline } from "./broadcast.js";
-import type { NodeState } from "./context.js";
 import {
   handleHistorySyncTimer,
   historySyncDeadline,
@@ -12,6 +11,7 @@ import {
   onRevisionTransferred,
 } from "./history-sync.js";
 import { onRevisionPersisted, recordRevisionWrite, writeRevision } from "./revision-store.js";
+import type { NodeState } from "./state.js";
 import { initialReplicationDcState, initialReplicationState } from "./state.js";
 import { onRecoveryAcknowledged, onRecoveryPersisted, persistRecovery } from "./state-recovery.js";
 

@@ -10,8 +10,8 @@ import { cancelDampening, dampenChange } from "../controller/attribute-dampening
 import { requestRevalidation } from "../controller/revalidation.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { isNode, nodeNotFound } from "./common.js";
-import type { StepContext } from "./context.js";
 import { recordRequest } from "./deduplication.js";
+import type { StepContext } from "./state.js";
 
 /**
  * Returns true if the request needs neither a journal entry nor a scheduler run: it repeats the current values, as

@@ -5,7 +5,7 @@ import type { Refusal } from "../../model/refusal.js";
 import type { QueuedRequest, RequestOrigin } from "../../protocol/client-api.js";
 import { replyToClient } from "../context/reply.js";
 import { journalCommand, journalRefusal } from "../journal/dc-events.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 export function refuse(context: StepContext, client: RequestOrigin, refusal: Refusal | undefined): void {
   if (refusal) replyToClient(context, client, { kind: "refused", ...refusal });

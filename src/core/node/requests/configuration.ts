@@ -19,7 +19,7 @@ import { newLeaseError } from "../leases/new-leases.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
 import { prepareTicketsFor } from "../tickets/requests.js";
 import { requestClient } from "./common.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 export function replaceConfiguration(
   context: StepContext,

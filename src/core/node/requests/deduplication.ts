@@ -11,7 +11,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { Refusal } from "../../model/refusal.js";
 import { REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
 import { nodesToRemove } from "../context/queries.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 /**
  * Checks whether an earlier attempt of a retried request took effect. Returns `none`, `applied`, or an error if it was

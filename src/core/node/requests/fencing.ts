@@ -16,8 +16,8 @@ import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { clearFencingBackoff, driveFencer, markFenced } from "../fencer/dispatch.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { isNode, nodeNotFound, requestClient } from "./common.js";
-import type { StepContext } from "./context.js";
 import { addOneShotRequest } from "./one-shot.js";
+import type { StepContext } from "./state.js";
 
 /**
  * Fencing becomes a one-shot request, so that the scheduler orders the recovery around it. Unfencing disturbs no

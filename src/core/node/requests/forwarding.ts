@@ -4,7 +4,7 @@ import { actingView } from "../../membership/membership.js";
 import type { Response } from "../../protocol/client-api.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import { findRequestObstacle } from "../peers/compatibility.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setRequestsState } from "./writer.js";
 
 export function forwardToDc(

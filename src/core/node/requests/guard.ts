@@ -3,7 +3,7 @@ import { sizeError } from "../../cib/validation/limits.js";
 import { errorSummary } from "../../model/invariant.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { Request } from "../../protocol/client-api.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 /** Runs `handle` unless the request is too large. If it throws, its changes are undone and the request is refused. */
 export function guardRequest(context: StepContext, request: Request, handle: () => void): Refusal | undefined {

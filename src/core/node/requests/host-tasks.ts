@@ -3,7 +3,7 @@ import { memberNames } from "../../membership/view.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { Request, RequestOrigin, Response } from "../../protocol/client-api.js";
 import type { NodeInput } from "../../protocol/host-io.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 export function relayHostTask(
   context: StepContext,

@@ -6,7 +6,7 @@ import { cause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import { abortTransition } from "../controller/abort.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 
 /** Adds a request, replacing any of the same kind for the same target. Replies `message` once it is replicated. */
 export function addOneShotRequest(

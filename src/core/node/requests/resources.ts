@@ -23,9 +23,9 @@ import { releaseLocks } from "../controller/shutdown-locks.js";
 import { recheckUnreadyNodes } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { answerValidation, isNode, nodeNotFound, requestClient, resourceNotFound, runJournaled } from "./common.js";
-import type { StepContext } from "./context.js";
 import { recordRequest } from "./deduplication.js";
 import { addOneShotRequest } from "./one-shot.js";
+import type { StepContext } from "./state.js";
 import { setRequestsDcState } from "./writer.js";
 
 export type MoveRequest = Extract<Request, { kind: "move" }>;

@@ -2,6 +2,13 @@
 
 import type { OneShotMove } from "../../planner/scheduler-job.js";
 import type { QueuedRequest } from "../../protocol/client-api.js";
+import type { DcSlice, Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Files } from "../files/state.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Files & Slice<"requests", RequestsSlice> & DcSlice<"requests", RequestsDcSlice>;
+export type StepContext = Context<NodeState>;
 
 export interface RequestsSlice {
   /** The IDs of local clients' requests that the DC has not answered yet. */

@@ -3,10 +3,10 @@
 import { replyToClient } from "../context/reply.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { recordObtained } from "../files/distribution.js";
-import type { NodeState } from "./context.js";
 import { handleDcRequest } from "./dispatch.js";
 import { relayResponse } from "./forwarding.js";
 import { answerHostTask } from "./host-tasks.js";
+import type { NodeState } from "./state.js";
 import { INITIAL_REQUESTS_DC_STATE, INITIAL_REQUESTS_STATE } from "./state.js";
 import { answerTrafficQuery } from "./traffic.js";
 

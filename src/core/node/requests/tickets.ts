@@ -18,8 +18,8 @@ import type { Refusal } from "../../model/refusal.js";
 import type { Request, RequestOrigin } from "../../protocol/client-api.js";
 import { confirmCurrentRevision, findWriteObstacle } from "../config/commit.js";
 import { setTicket } from "../controller/tickets.js";
-import type { StepContext } from "./context.js";
 import { recordRequest } from "./deduplication.js";
+import type { StepContext } from "./state.js";
 
 export function changeTicket(
   context: StepContext,

@@ -21,8 +21,8 @@ import { resourcesNamed } from "../../scheduler/compile/context.js";
 import { primitivesIn } from "../../scheduler/resolve/settings.js";
 import { findServices, type Service, type ServicePart } from "../../scheduler/services.js";
 import { newestRevision } from "../context/queries.js";
-import type { StepContext } from "./context.js";
 import { scheduleReport } from "./report.js";
+import type { StepContext } from "./state.js";
 import { setServingState } from "./writer.js";
 
 /** A monitor that starts this soon after a signal from the host was triggered by it. */

@@ -5,7 +5,7 @@ import type { ServingPeriod } from "../../journal/event.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { recordLocalEvent } from "../journal/replication.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setServingState } from "./writer.js";
 
 /** The delay keeps the report out of a failover, and lets many addresses share one entry. */

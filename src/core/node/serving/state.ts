@@ -6,6 +6,13 @@ import type { JournalEntry } from "../../journal/entry.js";
 import type { ServingPeriod } from "../../journal/event.js";
 import type { ResourceId } from "../../model/names.js";
 import type { Service } from "../../scheduler/services.js";
+import type { Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Leases } from "../leases/state.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Leases & Slice<"serving", ServingSlice>;
+export type StepContext = Context<NodeState>;
 
 export interface ServingSlice {
   readonly services: readonly Service[];

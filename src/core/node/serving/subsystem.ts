@@ -1,9 +1,9 @@
 /** Journals when this node provides each service. status/outages.ts derives the time without service from that. */
 
 import type { Subsystem } from "../context/subsystem.js";
-import type { NodeState } from "./context.js";
 import { noteSignalledFault, updatePeriods } from "./periods.js";
 import { reportPeriods } from "./report.js";
+import type { NodeState } from "./state.js";
 import { INITIAL_SERVING_STATE } from "./state.js";
 
 export const SERVING = {

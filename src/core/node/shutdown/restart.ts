@@ -31,9 +31,8 @@ import { strandedBy } from "../quorum/departures.js";
 import { grantedWitnessVotes } from "../quorum/witness-client.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { prepareTicketsForRestart } from "../tickets/requests.js";
-import type { StepContext } from "./context.js";
 import { beginShutdown } from "./shutdown.js";
-import type { RestartRequest } from "./state.js";
+import type { RestartRequest, StepContext } from "./state.js";
 import { setShutdownDcState, setShutdownState } from "./writer.js";
 
 /** A cluster may never become idle, and a node that left may never return. After this time, neither is waited for. */

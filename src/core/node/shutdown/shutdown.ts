@@ -30,7 +30,7 @@ import { unextendedAddresses } from "../leases/addresses.js";
 import { leaveSilently } from "../peers/membership.js";
 import { membersShuttingDown, strandedByShutdowns } from "../quorum/departures.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { StepContext } from "./context.js";
+import type { StepContext } from "./state.js";
 import { setSharedState, setShutdownDcState, setShutdownState } from "./writer.js";
 
 export function beginShutdown(context: StepContext): void {

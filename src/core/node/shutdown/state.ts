@@ -2,6 +2,13 @@
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
+import type { NodeState as Config } from "../config/state.js";
+import type { DcSlice, Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Config & Slice<"shutdown", ShutdownSlice> & DcSlice<"shutdown", ShutdownDcSlice>;
+export type StepContext = Context<NodeState>;
 
 export interface ShutdownSlice {
   /** Why this node is too old for the cluster's configuration, if that is the reason for stopping. */

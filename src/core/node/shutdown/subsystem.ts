@@ -3,7 +3,6 @@
 import type { Subsystem } from "../context/subsystem.js";
 import { exitIfStopped, isNewFenceNotification } from "../fencer/fence-reaction.js";
 import { rejectRevision } from "../peers/compatibility.js";
-import type { NodeState } from "./context.js";
 import {
   advanceRestart,
   beginRestart,
@@ -12,6 +11,7 @@ import {
   handleRestartRequest,
 } from "./restart.js";
 import { beginShutdown, completeShutdown, exitIfOutdated, prepareShutdown, shutDownAfterFencing } from "./shutdown.js";
+import type { NodeState } from "./state.js";
 import { INITIAL_SHUTDOWN_DC_STATE, INITIAL_SHUTDOWN_STATE } from "./state.js";
 
 export const SHUTDOWN = {

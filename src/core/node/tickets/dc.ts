@@ -25,10 +25,10 @@ import { type Arbitration, type ArbitrationStep, INITIAL_ARBITRATION, type Tenur
 import { isQuorate } from "../context/queries.js";
 import { setTicket } from "../controller/tickets.js";
 import { findEtcdObstacle, sendEtcdRequest } from "../etcd/connection.js";
-import type { NodeState, StepContext } from "./context.js";
 import { leaseQueryDeadline, mergeLeases, queryLeases, recordLease } from "./leases.js";
 import { resetIfStopFailed, resetIfStopOverdue, stopCheckDeadline } from "./self-reset.js";
 import { currentSite, lastKnownSite } from "./site.js";
+import type { NodeState, StepContext } from "./state.js";
 import { INITIAL_TICKETS_STATE } from "./state.js";
 import { setTicketsState } from "./writer.js";
 

@@ -11,8 +11,7 @@ import type { NodeName } from "../../model/names.js";
 import { mapValues } from "../../model/records.js";
 import type { PeerMessage, RemainingTicketLeases } from "../../protocol/peer-messages.js";
 import { pollIntervalMs } from "../../tickets/timing.js";
-import type { NodeState, StepContext } from "./context.js";
-import type { TicketLease } from "./state.js";
+import type { NodeState, StepContext, TicketLease } from "./state.js";
 import { setTicketsState } from "./writer.js";
 
 /** A query can be lost, and a member that knows no lease resets itself after the stop time (self-reset.ts). */

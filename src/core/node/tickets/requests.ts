@@ -8,9 +8,9 @@ import type { Request, RequestOrigin } from "../../protocol/client-api.js";
 import { covers, type Guarantee } from "../../tickets/records.js";
 import { hasRecorded, requestSwitchover, reserveGuarantee } from "../../tickets/requests.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { StepContext } from "./context.js";
 import { arbitrationOf, automaticTickets, findOutage, maintainTickets, storeArbitration } from "./dc.js";
 import { currentExamination, currentSite, examine, guaranteeFor } from "./site.js";
+import type { StepContext } from "./state.js";
 
 /** Replies when the switchover has been requested. The ticket's status then shows the progress. */
 export function switchTicket(

@@ -6,9 +6,8 @@ import { MIN_TICKET_LEASE_MS } from "../../cib/membership-config.js";
 import { findTicket } from "../../cib/tickets.js";
 import type { Millis } from "../../model/duration.js";
 import { isWatchdogArmed } from "../fencer/watchdog.js";
-import type { NodeState, StepContext } from "./context.js";
 import { announcedRestartMs, currentExamination, examine } from "./site.js";
-import type { StopCheck } from "./state.js";
+import type { NodeState, StepContext, StopCheck } from "./state.js";
 import { setTicketsState } from "./writer.js";
 
 /** The time that the reboot command is given to take effect. */

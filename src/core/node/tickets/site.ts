@@ -15,8 +15,7 @@ import type { Dependents, Site } from "../../tickets/state.js";
 import { waitingTimeMs } from "../../tickets/timing.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
-import type { NodeState, StepContext } from "./context.js";
-import type { Examination } from "./state.js";
+import type { Examination, NodeState, StepContext } from "./state.js";
 import { setTicketsState } from "./writer.js";
 
 const SCHEDULER_FAILS: DependentsReport = {

@@ -4,6 +4,13 @@ import type { Millis } from "../../model/duration.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { DependentsReport } from "../../tickets/dependents.js";
 import type { Arbitration } from "../../tickets/state.js";
+import type { Slice } from "../context/state.js";
+import type { Context } from "../context/step-context.js";
+import type { NodeState as Controller } from "../controller/state.js";
+
+/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+export type NodeState = Controller & Slice<"tickets", TicketsSlice>;
+export type StepContext = Context<NodeState>;
 
 export interface TicketsSlice {
   /** On every node: the latest lease of each ticket that was granted here, from which the next DC continues. */

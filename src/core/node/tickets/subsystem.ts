@@ -1,9 +1,9 @@
 /** Tracks the leases of automatic tickets. The DC acquires, renews and releases them. */
 
 import type { Subsystem } from "../context/subsystem.js";
-import type { NodeState } from "./context.js";
 import { handleTicketResult, maintainTickets, ticketsDeadline } from "./dc.js";
 import { answerLeaseQuery, mergeLeases } from "./leases.js";
+import type { NodeState } from "./state.js";
 import { INITIAL_TICKETS_STATE } from "./state.js";
 
 export const TICKETS = {

@@ -1,9 +1,0 @@
-/** The state that this subsystem may read: its own, and that of the subsystems that it builds on. */
-
-import type { NodeState as Config } from "../config/context.js";
-import type { DcSlice, Slice } from "../context/state.js";
-import type { Context } from "../context/step-context.js";
-import type { ShutdownDcSlice, ShutdownSlice } from "./state.js";
-
-export type NodeState = Config & Slice<"shutdown", ShutdownSlice> & DcSlice<"shutdown", ShutdownDcSlice>;
-export type StepContext = Context<NodeState>;
