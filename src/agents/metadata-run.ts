@@ -11,7 +11,11 @@ import { formatMetadata } from "./builtin/description.js";
 import { builtInDescription } from "./builtin/descriptions.js";
 import { isGluePlugin } from "./glue-plugins.js";
 import { type AgentMetadata, type MetadataLookup, parseMetadata } from "./metadata.js";
-import { readUnitMetadata } from "./systemd/unit-metadata.js";
+import { BusFailure } from "./systemd/systemd-bus.js";
+import { isSystemdRunning, unitName } from "./systemd/unit-name.js";
+import { SystemdUnits } from "./systemd/units.js";
+
+const ACTIONS = ["start", "stop", "monitor"].map((name) => ({ name }));
 
 /** Generous, because a loaded machine can take seconds to start a process. */
 const TIME_LIMIT_MS = 15_000;
@@ -54,4 +58,22 @@ async function runMetadataAction(path: string, agent: AgentName, timeLimitMs: nu
   if (result.kind === "failed") return result;
   if (result.rc !== 0) return { kind: "failed", reason: `meta-data failed with exit status ${result.rc}` };
   return { kind: "output", output: result.output };
+}
+
+/** Synthesises agent metadata for a systemd unit: its description, and no parameters. */
+async function readUnitMetadata(type: string, timeLimitMs: number): Promise<MetadataLookup> {
+  const unit = unitName(type);
+  if (unit === undefined || !isSystemdRunning()) return { kind: "not-installed" };
+  const units = new SystemdUnits();
+  try {
+    const { load, description } = await units.state(unit, performance.now() + timeLimitMs);
+    if (load === "not-found") return { kind: "not-installed" };
+    const descriptions = { shortDescription: description, longDescription: "" };
+    return { kind: "metadata", metadata: { name: type, ...descriptions, parameters: [], actions: ACTIONS } };
+  } catch (error) {
+    if (!(error instanceof BusFailure)) throw error;
+    return { kind: "unreadable", reason: error.message };
+  } finally {
+    units.close();
+  }
 }

@@ -1,6 +1,7 @@
 /** The `quorated` program: reads the configuration and runs one node. Exit codes are in program.ts. */
 
 import { setTimeout as delay } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
 import { Command } from "commander";
 import { formatProblem } from "../formats/common/problem.js";
 import { DEFAULT_PATHS, type QuorateConfig } from "../formats/node-config/quorate-config.js";
@@ -23,10 +24,12 @@ import {
 import { StateFormatError } from "./store/state-format.js";
 import { findLockHolder, StateDirectoryInUse } from "./store/state-lock.js";
 import { StateDirectoryError } from "./store/state-owner.js";
-import { deferOptimization } from "./system/jit.js";
 import { lockProgram, setRealtimePriority } from "./system/priority.js";
 import { isRunning } from "./system/process-status.js";
 import { witnessKey } from "./witness/tls.js";
+
+/** The bytes of bytecode that a function runs before it is optimized. V8's default is 67,584. */
+const INTERRUPT_BUDGET = 2_000_000;
 
 const DEFAULT_CONFIG = DEFAULT_PATHS.configFile;
 interface Options {
@@ -165,4 +168,15 @@ function toStartupError(config: QuorateConfig, error: Error): StartupError {
         ? "; none of this node's configured addresses exists on this machine: check quorate.yaml and `ip address`"
         : "";
   return new StartupError(ExitCode.system, `quorated: cannot start: ${error.message}${hint}`);
+}
+
+/**
+ * Tunes V8's optimizing compiler for a process that is idle most of the time.
+ *
+ * By default the heartbeat code becomes hot within minutes, and optimizing it then takes a fifth of the idle daemon's
+ * CPU time. Loops over a large configuration still reach the higher threshold within milliseconds.
+ */
+function deferOptimization(): void {
+  // Later versions of V8 do not have this flag, and would print an error.
+  if (process.versions.node.startsWith("20.")) setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET}`);
 }

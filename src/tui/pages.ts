@@ -5,11 +5,30 @@ import type { FileRow, NodeRow, Overview, ResourceRow, ServerRow } from "../stat
 import { formatDate } from "../status/text/date.js";
 import { statusText } from "../status/text/status-text.js";
 import { problemSpan } from "./header.js";
-import { KEY_BINDINGS } from "./help.js";
 import { timelineLines } from "./incident-lines.js";
 import { type ClusterData, findItem, type LiveModel, type Page } from "./model.js";
 import { progressTexts } from "./progress.js";
 import { type Line, labelSpan, type Span, span, wrap } from "./text.js";
+
+/** The key bindings listed on the help screen. */
+const KEY_BINDINGS: readonly (readonly [key: string, description: string])[] = [
+  ["Up Down  j k", "select a row, or scroll (also PgUp, PgDn, Home, End)"],
+  ["Tab", "go to the next table"],
+  ["Enter", "show details: why a resource is here, an incident's timeline"],
+  ["a", "choose an action (asks for confirmation)"],
+  ["/", "filter the rows as you type"],
+  ["p", "show only rows with problems"],
+  ["w", "list all problems and warnings in full"],
+  ["J", "show or hide the incidents"],
+  ["Esc", "go back, or clear the filters"],
+  ["v", "switch between the tables and the text of crm_mon -1, where:"],
+  ["  n  r", "group by node, show inactive resources"],
+  ["  f  o  t", "show fail counts, operations, operation timing"],
+  ["  A  L  c  m", "show node attributes, bans, tickets, more fencing history"],
+  ["  D  R  b", "show the summary, more detail, counts per agent"],
+  ["q  Ctrl-C", "quit"],
+  ["Symbols", "● good  ▲ warning  ✗ bad  ○ inactive  lb1* promoted"],
+];
 
 const NAME_WIDTH = 14;
 const TAB_STOP = 8;

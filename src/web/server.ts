@@ -1,15 +1,26 @@
 /** The HTTP server of quorate-web: limits, authentication and security headers. The routes are in routes.ts. */
+
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { extname } from "node:path";
 import type { Server as TlsServer } from "node:tls";
 import Fastify, { type FastifyInstance, type FastifyRequest } from "fastify";
 import { Analyst } from "./analysis.js";
 import { isLoopback, limitConnections, limitPipelining } from "./connections.js";
 import { isAuthorized, readKeyPair, readToken, watchCredential } from "./credentials.js";
-import { addDashboard } from "./dashboard-files.js";
 import { Feed, type FeedOptions } from "./feed.js";
 import { HttpError } from "./http-error.js";
 import { addRoutes } from "./route.js";
 import { apiRoutes } from "./routes.js";
 import { Streams } from "./stream.js";
+
+const DIRECTORY = new URL("../../dashboard/", import.meta.url);
+
+const CONTENT_TYPES: Readonly<Record<string, string>> = {
+  ".html": "text/html; charset=utf-8",
+  ".css": "text/css; charset=utf-8",
+  ".js": "text/javascript; charset=utf-8",
+  ".svg": "image/svg+xml",
+};
 
 /** For the TLS handshake, and again for receiving a request. */
 const REQUEST_TIMEOUT_MS = 10_000;
@@ -118,4 +129,14 @@ function guardRequests(app: FastifyInstance, { tokenFile, log }: ServerOptions, 
 function checkHost({ headers: { host = "localhost" } }: FastifyRequest): void {
   if (!isLoopback(host.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1")))
     throw new HttpError(403, "without --token-file, the Host header must be localhost or a loopback address");
+}
+
+/** Serves dist/dashboard/NAME at /NAME, and index.html at /, from memory. No request ever names a path on disk. */
+function addDashboard(app: FastifyInstance): void {
+  for (const name of existsSync(DIRECTORY) ? readdirSync(DIRECTORY) : []) {
+    const type = CONTENT_TYPES[extname(name)];
+    if (type === undefined) continue;
+    const content = readFileSync(new URL(name, DIRECTORY));
+    app.get(name === "index.html" ? "/" : `/${name}`, (_, reply) => void reply.type(type).send(content));
+  }
 }

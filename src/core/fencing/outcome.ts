@@ -8,9 +8,12 @@
 import { clusterProperty } from "../cib/options/registry.js";
 import type { FencingRecord } from "../cib/status.js";
 import { formatDuration } from "../model/duration.js";
+import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Now } from "../model/step.js";
 import { type Cause, cause, joinCauses } from "../model/trace.js";
+import { fenceDevices } from "./device.js";
+import type { DeviceCommand } from "./fencer-state.js";
 import {
   type FenceRequest,
   type FencerEnvironment,
@@ -20,7 +23,6 @@ import {
   trace,
   withAttempt,
 } from "./fencer-state.js";
-import { progressText } from "./progress.js";
 import type { FencingDelay } from "./race.js";
 import { positiveAnswers } from "./targets.js";
 import { WATCHDOG } from "./watchdog.js";
@@ -223,4 +225,46 @@ function withoutAttempt(state: FencerState, target: NodeName): FencerState {
 export function interruptedAttempts(history: readonly FencingRecord[], target: NodeName): readonly FencingRecord[] {
   const records = history.filter((each) => each.target === target && each.action !== "on" && each.state !== "pending");
   return records.slice(records.findLastIndex(({ reason }) => reason !== VIEW_CHANGED.text) + 1);
+}
+
+/** Describes a pending fencing attempt for status output: earlier failures, the current step, and remaining levels. */
+function progressText(attempt: FencingAttempt, env: FencerEnvironment): string {
+  return [...attempt.failures.map(({ text }) => text), describePhase(attempt, env), describeRemainingLevels(attempt)]
+    .filter((text) => text !== "")
+    .join("; ");
+}
+
+function describePhase(
+  { request, phase, tries, levels = [] }: FencingAttempt,
+  { configuration }: FencerEnvironment,
+): string {
+  const device = levels[0]?.steps[0]?.device;
+  switch (phase.kind) {
+    case "deciding":
+      return fenceDevices(configuration).length === 0 ? "no fence device is configured" : "";
+    case "delayed":
+      return `waiting for the fencing delay of ${device ?? "the device"}`;
+    case "queued":
+      return `waiting for ${phase.command.device}, which is busy with another node`;
+    case "watchdog":
+      return `waiting for the watchdog of ${request.target} to reset it`;
+    case "running": {
+      if (phase.command.kind === "power-check") return `waiting for the fencing delay of ${phase.command.device}`;
+      const retry = tries > 0 ? `, try ${tries + 1}` : "";
+      return `${phase.node} ${commandText(phase.command)}${retry}, timeout ${formatDuration(phase.run.timeoutMs)}`;
+    }
+    default:
+      return assertNever(phase);
+  }
+}
+
+function commandText(command: DeviceCommand): string {
+  return command.kind === "action"
+    ? `runs ${command.device} (${command.action})`
+    : `asks ${command.device} ${command.kind === "power-check" ? "for the power state" : "for its targets"}`;
+}
+
+function describeRemainingLevels({ levels = [] }: FencingAttempt): string {
+  const later = levels.slice(1).map(({ steps }) => [...new Set(steps.map(({ device }) => device))].join(" and "));
+  return later.length === 0 ? "" : `then ${later.join(", then ")}`;
 }

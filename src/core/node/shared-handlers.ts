@@ -3,7 +3,9 @@
 import { withoutCredentials } from "../cib/revision.js";
 import { describeSchedulerError } from "../cib/status.js";
 import { newestEntries } from "../journal/state.js";
+import type { Heartbeat } from "../membership/heartbeat.js";
 import { membershipDeadline } from "../membership/membership.js";
+import type { NodeName } from "../model/names.js";
 import type { SchedulerResult } from "../planner/scheduler-job.js";
 import type { NodeInput } from "../protocol/host-io.js";
 import { withoutConflictCheck } from "./availability/addresses.js";
@@ -16,11 +18,19 @@ import { handleSchedulerFailure, handleTransitionPlan } from "./controller/trans
 import { handleClearedHistory } from "./executor/deleted-resources.js";
 import { runForcedOperation } from "./executor/forced-operations.js";
 import { executeOperation, stopClearedMonitors } from "./executor/operations.js";
-import { handleFencingEvidence } from "./fenced-daemons.js";
 import { queryDevice } from "./fencer/device-queries.js";
+import {
+  isFromFencedDaemon,
+  isNewFenceNotification,
+  markSelfFenced,
+  namesAsFenced,
+  observeBoot,
+  observeFencedDaemon,
+  resetIfWatchdogArmed,
+} from "./fencer/fence-reaction.js";
 import { checkHeartbeatAfterExit } from "./fencer/restart-grace.js";
 import { serveContentRequest } from "./files/served-tasks.js";
-import { needsHeartbeatAcks } from "./heartbeat.js";
+import { needsHeartbeatAcks, sendHeartbeat } from "./heartbeat.js";
 import { onJoinBroadcastAcknowledged } from "./join/dc.js";
 import { alertOnAttributes } from "./journal/alerts.js";
 import { prepareActivation } from "./leases/addresses.js";
@@ -31,6 +41,7 @@ import { receiveOnLink } from "./peers/links.js";
 import { recordPeerStall } from "./peers/pause-detection.js";
 import { recordPeerInfo } from "./peers/peer-info.js";
 import { observePeer } from "./peers/progress.js";
+import { isPermittedSender } from "./peers/senders.js";
 import { onQuorumStatusReceived } from "./quorum/quorum-status.js";
 import { acknowledge } from "./replication/broadcast.js";
 import { syncHistory } from "./replication/history-sync.js";
@@ -39,7 +50,7 @@ import { handleQueuedRequests } from "./requests/dispatch.js";
 import { forwardToDc } from "./requests/forwarding.js";
 import { guardRequest } from "./requests/guard.js";
 import { handleMoveChecked } from "./requests/resources.js";
-import { exitIfOutdated, grantNextShutdown } from "./shutdown/shutdown.js";
+import { exitIfOutdated, grantNextShutdown, shutDownAfterFencing } from "./shutdown/shutdown.js";
 import { clusterState } from "./snapshot.js";
 import type { NodeState, StepContext } from "./subsystems.js";
 import { driveMembership, resumeAfterJoin, updateExclusions } from "./view-changes.js";
@@ -156,4 +167,34 @@ export function resumeAfterWrite(context: StepContext): void {
   maintainCredentials(context);
   handleQueuedRequests(context);
   syncHistory(context);
+}
+
+/**
+ * Handles the heartbeats that show that a daemon has survived its fencing. See fencer/fence-reaction.ts.
+ *
+ * Returns true if the sender or this node was fenced. The heartbeat must then have no other effect.
+ */
+function handleFencingEvidence(context: StepContext, from: NodeName, heartbeat: Heartbeat): boolean {
+  if (isFromFencedDaemon(context.state, from, heartbeat)) {
+    observeFencedDaemon(context, from, heartbeat);
+    return true;
+  }
+  observeBoot(context, from, heartbeat);
+  if (!reportsOwnFencing(context, from, heartbeat)) return false;
+  markSelfFenced(context);
+  // This last heartbeat lets the others journal that the node has survived.
+  sendHeartbeat(context, context.state.membership.roster.others);
+  resetIfWatchdogArmed(context);
+  shutDownAfterFencing(context, from);
+  return true;
+}
+
+function reportsOwnFencing(context: StepContext, from: NodeName, heartbeat: Heartbeat): boolean {
+  const { state, self } = context;
+  const { incarnation } = state.settings;
+  // A daemon that has never had a view was not fenced. It has reused an incarnation after the loss of its disk.
+  if (!namesAsFenced(heartbeat, self, incarnation) || !state.membership.view) return false;
+  const sender = { node: from, incarnation: heartbeat.incarnation };
+  const notification = { kind: "notify-fenced", incarnation } as const;
+  return isNewFenceNotification(context, incarnation) && isPermittedSender(state, sender, notification);
 }

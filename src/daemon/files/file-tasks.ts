@@ -3,6 +3,7 @@ import { readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { FILE_LIMITS, type ManagedFile, withFiles } from "../../core/cib/managed-files.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import { OBSCURED } from "../../core/cib/passwords.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import type { ContentTask, FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
@@ -17,7 +18,10 @@ import { checkDestination } from "./destination.js";
 import { FileHashes } from "./file-hashes.js";
 import { FileStore } from "./file-store.js";
 import { installFiles, type LocalFile, removeLeftovers } from "./install.js";
-import { maskSecretContent } from "./secret-content.js";
+
+/** Shorter runs occur in ordinary text. */
+const MIN_MASKED_LENGTH = 8;
+const WORD = new RegExp(`[\\w+/=$.-]{${MIN_MASKED_LENGTH},}`, "g");
 
 /** A larger file at a managed path is probably a mistake in the path, and is not overwritten. */
 const MAX_REPLACED_BYTES = 2 * FILE_LIMITS.fileBytes;
@@ -240,4 +244,15 @@ async function resolveOwner({ path, owner, group }: ManagedFile): Promise<{ uid:
   if (uid === undefined) throw new Error(`the owner of ${path}, ${owner}, does not exist: create the user`);
   if (gid === undefined) throw new Error(`the group of ${path}, ${group}, does not exist: create the group`);
   return { uid, gid };
+}
+
+/**
+ * Removes quotations of secret files from a validator's message. A parser quotes the word at which it stopped, and may
+ * shorten it, so every long word that begins with a part of a secret file is masked. Managed paths are kept.
+ */
+function maskSecretContent(message: string, paths: readonly string[], secrets: readonly Buffer[]): string {
+  const isSecret = (word: string) =>
+    !paths.some((path) => word.startsWith(path)) &&
+    secrets.some((content) => content.includes(word.slice(0, MIN_MASKED_LENGTH)));
+  return message.replace(WORD, (word) => (isSecret(word) ? OBSCURED : word));
 }

@@ -4,9 +4,12 @@
  * The joining node connects to the message port, with the secret of a join token as the TLS pre-shared key, and sends
  * its name and addresses. The DC decides (core/node/config/credentials.ts). The joining node receives the cluster key
  * only after the use of the token is on every member's disk. Before that, it asks for a test of each link
- * (join-path-test.ts).
+ * (`testJoinPath`).
  */
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { connect, type Socket } from "node:net";
+import { setTimeout as delay } from "node:timers/promises";
 import type { TLSSocket } from "node:tls";
 import { type Credentials, type Keyring, knownKeys } from "../../core/cib/credentials.js";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
@@ -16,6 +19,7 @@ import type { NodeName } from "../../core/model/names.js";
 import { isNodeName } from "../../core/model/names.js";
 import type { Request, Response } from "../../core/protocol/client-api.js";
 import type { JoinFrame, JoinWelcome } from "../../wire/codecs/join.js";
+import { PATH_TEST_INTERVAL_MS, PATH_TEST_TIMEOUT_MS, type PathTestResult } from "../../wire/codecs/join.js";
 import { readFirstFrame } from "../../wire/first-frame.js";
 import { checkProtocolVersion, type ProtocolVersion } from "../../wire/frames.js";
 import { frame } from "../../wire/framing.js";
@@ -25,8 +29,10 @@ import { isProbe } from "../../wire/probe-datagram.js";
 import { keyId, type PskIdentity } from "../../wire/psk.js";
 import { type Logger, RateLimitedLog } from "../log.js";
 import { FailureBudget } from "./failure-budget.js";
-import { type ProbeLinks, testJoinPath } from "./join-path-test.js";
+import type { HeartbeatLinks } from "./heartbeat-links.js";
 import type { ListenerHost } from "./psk-listener.js";
+
+type ProbeLinks = Pick<HeartbeatLinks, "probeListeners" | "sendProbe">;
 
 const REQUEST_LIMITS = { maxBytes: 1024, timeoutMs: 10_000 };
 const MAX_CONNECTIONS_PER_TOKEN = 8;
@@ -166,4 +172,39 @@ function checkJoiningNode({ node, addresses }: JoiningNode, remoteAddress: strin
   if (!isNodeName(node)) return `${JSON.stringify(node)} is not a valid node name: change the host name`;
   if (addresses.includes(remoteAddress)) return undefined;
   return `${node} states the address ${addresses.join(", ")} but connects from ${remoteAddress}: nodes must reach each other directly`;
+}
+
+/**
+ * The member's half of the test with which `crm cluster join` begins (client/join-path-test.ts).
+ *
+ * Tests the path to the machine at the other end of `connection`, on the link that the connection uses. Probes are sent
+ * until the connection closes, because that machine may still be waiting for one.
+ */
+async function testJoinPath(
+  links: ProbeLinks,
+  connection: Socket,
+  { link, port, probe }: { readonly link: number; readonly port: number; readonly probe: Uint8Array },
+): Promise<PathTestResult> {
+  const { remoteAddress: host = "", localAddress } = connection;
+  const send = () => links.sendProbe(link, host, probe);
+  const sender = setInterval(
+    () => (connection.destroyed ? clearInterval(sender) : send()),
+    PATH_TEST_INTERVAL_MS,
+  ).unref();
+  send();
+
+  const arrival = new AbortController();
+  const listener = (datagram: Buffer) => datagram.equals(probe) && arrival.abort();
+  links.probeListeners.add(listener);
+  const socket = connect({ host, port, localAddress }).on("error", () => undefined);
+  const [, isTcpOpen] = await Promise.all([
+    delay(PATH_TEST_TIMEOUT_MS, undefined, { signal: arrival.signal }).catch(() => undefined),
+    once(socket, "connect", { signal: AbortSignal.timeout(PATH_TEST_TIMEOUT_MS) }).then(
+      () => true,
+      () => false,
+    ),
+  ]);
+  socket.destroy();
+  links.probeListeners.delete(listener);
+  return { isUdpOpen: arrival.signal.aborted, isTcpOpen };
 }

@@ -4,6 +4,7 @@
  * Resources, constraints and options keep their order. Nodes are sorted.
  */
 
+import type { Alert, AlertRecipient } from "../../core/cib/configuration.js";
 import {
   type Configuration,
   type FencingLevel,
@@ -20,7 +21,6 @@ import { assertNever } from "../../core/model/invariant.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { spell } from "../common/spelling.js";
 import { mappingTree, printYaml, type YamlTree } from "../common/yaml-printer.js";
-import { alertTree } from "./print-alerts.js";
 import { constraintTree } from "./print-constraints.js";
 import { optionsTree, setTree, valuesTree } from "./print-options.js";
 
@@ -138,4 +138,35 @@ function topologyTree(levels: readonly FencingLevel[]): YamlTree {
 function levelTree({ id, index, devices }: FencingLevel, defaultIndex: number): YamlTree {
   if (id === undefined && index === defaultIndex) return devices;
   return mappingTree({ id, index: index === defaultIndex ? undefined : String(index), devices });
+}
+
+/**
+ * Converts alerts to YAML trees for printing.
+ *
+ *     alerts:
+ *       log: { path: /srv/alert.sh, recipients: [/var/log/cluster-alerts.log] }
+ *       mail:
+ *         path: /srv/mail.sh
+ *         select: [nodes, fencing]
+ *         meta: { timeout: 10s }
+ *         recipients:
+ *           - { value: ops@example.com, attributes: { lang: en } }
+ */
+function alertTree({ path, select, selectAttributes, recipients, ...options }: Alert): YamlTree {
+  return mappingTree({
+    path,
+    ...optionTrees(options),
+    select,
+    "select-attributes": selectAttributes,
+    recipients: recipients.length > 0 ? recipients.map(recipientTree) : undefined,
+  });
+}
+
+function recipientTree({ id, value, ...options }: AlertRecipient): YamlTree {
+  const optionalFields = mappingTree({ id, ...optionTrees(options) });
+  return optionalFields.size === 0 ? value : new Map([["value", value], ...optionalFields]);
+}
+
+function optionTrees({ description, attributes, meta }: Pick<Alert, "description" | "attributes" | "meta">) {
+  return { description, attributes: valuesTree(attributes), meta: valuesTree(meta) };
 }

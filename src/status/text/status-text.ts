@@ -1,20 +1,25 @@
 /** Assembles the sections of the text status in the order that `crm_mon` prints them. */
 
+import type { LocationConstraint } from "../../core/cib/configuration.js";
+import { expiryTime } from "../../core/cib/constraint-expiry.js";
+import { listPaths } from "../../core/cib/managed-files.js";
+import { groupBy } from "../../core/model/collections.js";
+import { summarizeProtection } from "../../core/scheduler/protection-summary.js";
+import { activeCliConstraints, filterBans } from "../constraints.js";
 import type { DisplayOptions } from "../display-options.js";
-import { filterNodes } from "../filter.js";
+import { describeDrain, listDrains } from "../drains.js";
+import { describeRolloutStep, fileProblems } from "../files.js";
+import { filterNodes, isHistoryShown, isNodeShown } from "../filter.js";
 import type { StatusModel } from "../model.js";
+import { describeTakeoverProblem, takeoverProblems } from "../readiness.js";
 import { attributeLines } from "./attribute-lines.js";
 import { backendLines } from "./backend-lines.js";
-import { banLines, cliConstraintLines } from "./constraint-lines.js";
-import { drainLines } from "./drain-lines.js";
+import { formatDate } from "./date.js";
 import { failedFencingLines, fencingLines } from "./fencing-lines.js";
-import { fileLines } from "./file-lines.js";
 import { failureBanLines, failureLines, historyLines } from "./history-lines.js";
-import { heading, item, joinSections, type Line } from "./lines.js";
+import { heading, item, joinSections, type Line, styled } from "./lines.js";
 import { failedLinkLines } from "./link-lines.js";
 import { nodeLines, nodeNameSpans, nodeStateSpan, uncleanNodeLines } from "./node-lines.js";
-import { protectionLines } from "./protection-lines.js";
-import { readinessLines } from "./readiness-lines.js";
 import { requestLines } from "./request-lines.js";
 import { inactiveLines, nodeResourceLines, resourceLines } from "./resource-lines.js";
 import { maintenanceLines, summaryLines } from "./summary-lines.js";
@@ -62,4 +67,92 @@ function nodesWithResources(model: StatusModel, options: DisplayOptions): Line[]
     ...nodeResourceLines(node.name, model, options),
   ]);
   return [heading("Node List:"), ...nodeItems];
+}
+
+/** The section for the connections that continue on an address's previous node. */
+function drainLines(model: StatusModel, options: DisplayOptions): Line[] {
+  const drains = listDrains(model.state).filter(({ node }) => isNodeShown(node, model, options));
+  if (!options.sections.has("resources") || drains.length === 0) return [];
+  return [heading("Draining Connections:"), ...drains.map((drain) => item(1, describeDrain(drain)))];
+}
+
+/** The "Managed Files" section of the text status. It appears only during a rollout or if there is a problem. */
+function fileLines(model: StatusModel, options: DisplayOptions): Line[] {
+  if (!options.sections.has("failures")) return [];
+  const problems = fileProblems(model.state, model.now)
+    .filter(({ node }) => node === undefined || isNodeShown(node, model, options))
+    .map(({ kind, text }) => item(1, styled(text, kind === "expired" ? "bad" : "warning")));
+  const items = [...rolloutLines(model), ...problems];
+  return items.length === 0 ? [] : [heading("Managed Files:"), ...items];
+}
+
+function rolloutLines({ state }: StatusModel): Line[] {
+  const rollout = state.revision.files?.rollout;
+  if (!rollout) return [];
+  const paths = listPaths(rollout.files.map(({ path }) => path));
+  return [item(1, `rollout of ${paths}: ${describeRolloutStep(state, rollout.id)}`)];
+}
+
+/**
+ * The "Protection" section of the text status: what keeps each resource from running twice when a node is lost.
+ *
+ * Resources with the same protection share a line.
+ */
+function protectionLines(model: StatusModel, options: DisplayOptions): Line[] {
+  const { view } = model;
+  if (!options.sections.has("protection")) return [];
+  const summaries = view.settings.primitives
+    .filter(({ id, isFenceDevice }) => !isFenceDevice && isHistoryShown(id, model, options))
+    .map((resource) => ({ id: resource.id, ...summarizeProtection(view, resource) }));
+  const items = [...groupBy(summaries, ({ text }) => text)].map(([text, group]) => {
+    const style = group.some(({ hasGap }) => hasGap) ? "warning" : "good";
+    return item(1, `${group.map(({ id }) => id).join(" ")}: `, styled(text, style));
+  });
+  return items.length > 0 ? [heading("Protection:"), ...items] : [];
+}
+
+/** The "Readiness Problems" section of the text status. */
+function readinessLines(model: StatusModel, options: DisplayOptions): Line[] {
+  if (!options.sections.has("failures")) return [];
+  const problems = takeoverProblems(model.view).filter(
+    ({ node, resource }) =>
+      isNodeShown(node, model, options) && (!resource || isHistoryShown(resource, model, options)),
+  );
+  if (problems.length === 0) return [];
+  const items = problems.map((problem) => {
+    const text = styled(describeTakeoverProblem(problem), problem.state === "warning" ? "warning" : "bad");
+    return item(1, text, `, since ${formatDate(problem.since * 1000)}`);
+  });
+  return [heading("Readiness Problems:"), ...items];
+}
+
+/** The sections for negative location constraints and for constraints created by `move` and `ban`. */
+function banLines(model: StatusModel, options: DisplayOptions): Line[] {
+  const bans = options.sections.has("bans") ? filterBans(model, options) : [];
+  return bans.length > 0
+    ? [heading("Negative Location Constraints:"), ...bans.map((ban) => item(1, banText(ban)))]
+    : [];
+}
+
+function banText({ id, resource, node, role }: LocationConstraint): string {
+  return `${id}\tprevents ${resource} from ${role === "Promoted" ? "becoming Promoted" : "running"} on ${node}`;
+}
+
+/** Shown by default, because a forgotten `move` or `ban` looks like a cluster that does not fail over. */
+function cliConstraintLines(model: StatusModel, options: DisplayOptions): Line[] {
+  if (!options.sections.has("resources")) return [];
+  const constraints = activeCliConstraints(model);
+  if (constraints.length === 0) return [];
+  return [
+    heading("Move and Ban Constraints:"),
+    ...constraints.map((constraint) => item(1, styled(cliConstraintText(constraint), "warning"))),
+  ];
+}
+
+function cliConstraintText(constraint: LocationConstraint): string {
+  const { resource, node, score } = constraint;
+  const until = expiryTime(constraint);
+  const untilText = until === undefined ? "" : ` until ${formatDate(until)}`;
+  const hint = `to remove: crm resource clear ${resource}`;
+  return `${resource} is ${score < 0 ? "banned from" : "pinned to"} ${node}${untilText} (${hint})`;
 }

@@ -1,13 +1,22 @@
 /** `crm cluster`: sets up a cluster, controls the daemon, and changes membership and quorum options at run time. */
 
+import { clusterProperty } from "../../../core/cib/options/registry.js";
+import { watchdogTimeout } from "../../../core/fencing/watchdog.js";
+import { claimExpiredAt, gatedClaimMs, leaseExpiredAt } from "../../../core/lease/timing.js";
+import { HEARTBEATS_PER_TOKEN } from "../../../core/membership/state.js";
+import { formatDuration } from "../../../core/model/duration.js";
+import { TIMING_PROFILES } from "../../../core/model/timing.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { quorumLines } from "../../../status/text/quorum-lines.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { waitForRotation } from "../../operations/key-rotation.js";
 import { removeNodes } from "../../operations/node-removal.js";
 import { reportDeclined } from "../../operations/session.js";
+import { currentTiming, describeTimingChange, setTiming } from "../../operations/timing.js";
 import { BACKUP } from "../backup/backup.js";
 import { RESTORE } from "../backup/restore.js";
-import type { Commands, Invocation } from "../command.js";
+import type { Command, Commands, Invocation } from "../command.js";
 import { CRASH_TEST } from "./crash-test.js";
 import { DAEMON_COMMANDS } from "./daemon-commands.js";
 import { DRILL } from "./drill.js";
@@ -17,10 +26,35 @@ import { JOIN } from "./join.js";
 import { addNodeEdit, checkQuorumOption, membershipChangeRequest, parseQuorumSettings } from "./membership-requests.js";
 import { REMOTE_COMMANDS } from "./remote-commands.js";
 import { RENAME } from "./rename.js";
-import { ROTATE_KEY } from "./rotate-key.js";
-import { TIMING } from "./timing.js";
 import { TOKEN } from "./token.js";
 import { removeWitness } from "./witness.js";
+
+const PROFILES = Object.entries(TIMING_PROFILES);
+
+/** `crm cluster timing`: shows or changes the token, the failure detection timeout. */
+const TIMING: Command = {
+  arguments: "[profile|duration]",
+  summary: `Show or change the token timeout, after which a silent node is lost: ${PROFILES.map(([name, ms]) => `${name} (${formatDuration(ms)})`).join(", ")}, or a duration.`,
+  run: async (call) => {
+    const { args, session } = call;
+    if (args[0] !== undefined) await setTiming(call, args[0]);
+    session.print(timingLines(await session.state()));
+    return ExitCode.ok;
+  },
+};
+
+/** `crm cluster rotate-key`. The DC performs the rotation (core/node/config/key-rotation.ts); the command waits. */
+const ROTATE_KEY: Command = {
+  arguments: "",
+  summary: "Replace the cluster key on all nodes and the witness without downtime, and revoke all join tokens.",
+  options: [
+    {
+      flags: "--exclude-offline",
+      summary: "Skip offline nodes and an offline witness. Copy the new key to them manually.",
+    },
+  ],
+  run: rotateKey,
+};
 
 export const CLUSTER: Commands = {
   init: INIT,
@@ -100,4 +134,35 @@ async function addNode({ args, session, line }: Invocation): Promise<number> {
     `added ${args[0]} to the cluster; give it the current key file and a quorate.yaml that lists all nodes, then run \`crm cluster start\` there`,
   );
   return ExitCode.ok;
+}
+
+async function rotateKey({ options, session, line }: Invocation): Promise<number> {
+  const excludeOffline = options.excludeOffline === true;
+  await session.request({ kind: "change-credentials", change: { kind: "rotate-key", excludeOffline }, comment: line });
+  if (!(await waitForRotation(session))) return ExitCode.timeout;
+  if (excludeOffline) {
+    session.warn(
+      "copy the key file to each offline node before you start it; for an offline witness, copy the output of: quorated --witness-key",
+    );
+  }
+  return ExitCode.ok;
+}
+
+function timingLines(state: ClusterState): readonly string[] {
+  const { minMs, tokenMs, maxMs } = currentTiming(state);
+  const { configuration } = state.revision;
+  const settingMs = clusterProperty(configuration, "timing");
+  const name = PROFILES.find(([, ms]) => ms === (settingMs ?? tokenMs))?.[0] ?? formatDuration(settingMs ?? tokenMs);
+  const origin = settingMs === undefined && tokenMs !== TIMING_PROFILES.default ? " (from quorate.yaml)" : "";
+  const change = describeTimingChange(state);
+  const deviceMs = Math.max(0, ...Object.values(state.status.nodes).map(({ watchdogMs = 0 }) => watchdogMs));
+  const watchdogMs = deviceMs && watchdogTimeout(configuration, deviceMs, maxMs);
+  const ms = (value: number) => formatDuration(Math.round(value));
+  return [
+    `Timing:     ${name}${origin}${change ? `; ${change}` : ""}`,
+    `Timeout:    a node is lost after ${ms(tokenMs)} without a heartbeat (the token timeout)`,
+    `Heartbeats: every ${ms(minMs / HEARTBEATS_PER_TOKEN)}`,
+    `Leases:     a lost node's address is free after ${ms(claimExpiredAt(0, gatedClaimMs(tokenMs)))}, or ${ms(leaseExpiredAt(0, tokenMs))} without nftables`,
+    ...(watchdogMs > 0 ? [`Watchdog:   a lost node counts as fenced after another ${ms(watchdogMs)}`] : []),
+  ];
 }

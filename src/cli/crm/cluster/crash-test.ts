@@ -16,8 +16,10 @@ import type { Session } from "../../operations/session.js";
 import type { Command, Invocation } from "../command.js";
 import { FENCE } from "../fence.js";
 import { crashDaemon } from "./service.js";
-import { isolateFrom } from "./split-brain.js";
+import { runProcess } from "./ssh.js";
 import { waitUntilMember } from "./startup.js";
+
+const NFT_TABLE = "quorate_crash_test";
 
 /** Time allowed for the node to be fenced or its daemon to restart. */
 const TIMEOUT_MS: Millis = 120_000;
@@ -154,4 +156,40 @@ function timeoutError(message: string): CommandError {
 
 function secondsSince(startMs: number): string {
   return ((performance.now() - startMs) / 1000).toFixed(1);
+}
+
+/**
+ * Isolates this node with nftables rules, to test fencing. The rules expire on their own, because they may also cut the
+ * administrator's connection.
+ *
+ * Drops all traffic to and from `addresses` for `durationMs`. Returns a function that removes the rules early.
+ */
+async function isolateFrom(addresses: readonly string[], durationMs: Millis): Promise<() => Promise<void>> {
+  await runNft(buildDropRules(addresses, durationMs));
+  return () => runNft(`delete table inet ${NFT_TABLE}`);
+}
+
+function buildDropRules(addresses: readonly string[], durationMs: Millis): string {
+  const families = [
+    { type: "ipv4_addr", match: "ip", members: addresses.filter((address) => !address.includes(":")) },
+    { type: "ipv6_addr", match: "ip6", members: addresses.filter((address) => address.includes(":")) },
+  ].filter(({ members }) => members.length > 0);
+  const sets = families.map(({ type, match, members }) => {
+    const elements = members.map((address) => `${address} timeout ${Math.ceil(durationMs / 1000)}s`);
+    return `set ${match}_peers { type ${type}; flags timeout; elements = { ${elements.join(", ")} }; }`;
+  });
+  const chain = (hook: "input" | "output", addressField: "saddr" | "daddr") => {
+    const drops = families.map(({ match }) => `${match} ${addressField} @${match}_peers drop;`);
+    return `chain ${hook} { type filter hook ${hook} priority -300; ${drops.join(" ")} }`;
+  };
+  // Recreate the table, so that addresses from an earlier test do not stay in the sets.
+  const reset = `table inet ${NFT_TABLE}\ndelete table inet ${NFT_TABLE}`;
+  return [reset, `table inet ${NFT_TABLE} {`, ...sets, chain("input", "saddr"), chain("output", "daddr"), "}\n"].join(
+    "\n",
+  );
+}
+
+async function runNft(script: string): Promise<void> {
+  const { code, stderr } = await runProcess("nft", ["-f", "-"], Buffer.from(script));
+  if (code !== 0) throw new CommandError(ExitCode.error, `nft: ${stderr.trim()}`);
 }

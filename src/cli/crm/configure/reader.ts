@@ -3,6 +3,7 @@
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import type { Path } from "../../../core/cib/path.js";
+import { haproxyResources, SERVER_STATES, serverStatesOf, withServerStates } from "../../../core/cib/server-states.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { ConfigurationContext, ConfigurationResult } from "../../../formats/common/configuration-result.js";
 import { formatProblem, type Problem, problemText, sortedProblems } from "../../../formats/common/problem.js";
@@ -10,7 +11,6 @@ import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { changedResources, findAgentIssues } from "../../operations/configuration-issues.js";
 import { detectFormat, type TextFormat } from "../../operations/configuration-text.js";
-import { preserveServerStates } from "../backend/preserve.js";
 import { mergeConfiguration } from "./merge.js";
 
 /**
@@ -109,4 +109,28 @@ function problemsError(
 ): CommandError {
   const lines = sortedProblems(problems).map(formatter);
   return new CommandError(exitCode, lines.join("\n"));
+}
+
+/**
+ * Keeps a loaded file from silently undoing `crm backend`, whose settings are rarely in the file.
+ *
+ * A resource keeps its `server_states` unless `loaded` sets it. Returns a warning for each difference.
+ */
+function preserveServerStates(base: Configuration, loaded: Configuration) {
+  let configuration = loaded;
+  const warnings: string[] = [];
+  for (const resource of haproxyResources(base)) {
+    const successor = haproxyResources(loaded).find(({ id }) => id === resource.id);
+    const current = serverStatesOf(resource, base) ?? "";
+    const replacement = successor && serverStatesOf(successor, loaded);
+    if (current === (replacement ?? "")) continue;
+    const setting = `${SERVER_STATES}="${current}"`;
+    if (!successor) warnings.push(`${resource.id} is removed, and with it ${setting}`);
+    else if (replacement !== undefined) warnings.push(`${resource.id}: ${setting} is replaced with "${replacement}"`);
+    else {
+      configuration = withServerStates(configuration, resource.id, current);
+      warnings.push(`${resource.id} keeps ${setting}; change it with \`crm backend\``);
+    }
+  }
+  return { configuration, warnings };
 }

@@ -4,7 +4,12 @@
  * Like Pacemaker, a write checks structure and references, but not agents, membership or fencing: a file may be
  * incomplete, or meant for another cluster. The exit codes are those of Pacemaker's cibadmin.
  */
+
+import { createHash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
+import { realpath } from "node:fs/promises";
+import { createServer, type Server } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { applyEdit } from "../../../core/cib/editing/edits.js";
 import { isSameVersion } from "../../../core/cib/revision.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
@@ -20,9 +25,12 @@ import { decodeXml } from "../configuration-text.js";
 import { type CibBackend, type CibXml, needsLiveCluster } from "./backend.js";
 import { parseChange, parseElement, parseText, versionOf } from "./conversion.js";
 import { withConfiguration, withNextVersion, withTicket, withTransientAttributes } from "./file-edits.js";
-import { withFileLock } from "./file-lock.js";
 import { documentState } from "./file-state.js";
 import { rewriteFile } from "./rewrite-file.js";
+
+const RETRY_MS = 20;
+/** Any user can take the socket's name, so a writer eventually proceeds and relies on comparing the content. */
+const MAX_WAIT_MS = 30_000;
 
 /** XML is passed through, so it may hold bundles, which the model cannot. */
 const STRUCTURE_ONLY = { notes: false, reportBundle: () => undefined };
@@ -156,4 +164,32 @@ function rootOf(text: string, comments = false): XmlElement {
   const result = readXml(text, { comments });
   if (result.kind === "error") throw new CommandError(ExitCode.invalidConfiguration, result.message);
   return result.root;
+}
+
+/**
+ * Serializes the writers of a file on this machine. Node.js has no flock(2), so the lock is an abstract Unix socket,
+ * which needs no writable directory and which the kernel releases when its holder exits.
+ */
+async function withFileLock(path: string, action: () => Promise<void>): Promise<void> {
+  const target = await realpath(path).catch(() => path);
+  const lock = await acquire(`\0quorate-file-${createHash("sha256").update(target).digest("hex")}`);
+  try {
+    await action();
+  } finally {
+    lock?.close();
+  }
+}
+
+async function acquire(name: string): Promise<Server | undefined> {
+  const deadline = performance.now() + MAX_WAIT_MS;
+  while (performance.now() < deadline) {
+    const server = createServer((connection) => connection.destroy());
+    const error = await new Promise<NodeJS.ErrnoException | undefined>((resolve) =>
+      server.on("error", resolve).listen(name, () => resolve(undefined)),
+    );
+    if (!error) return server;
+    if (error.code !== "EADDRINUSE") return undefined;
+    await sleep(RETRY_MS);
+  }
+  return undefined;
 }

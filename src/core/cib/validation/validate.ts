@@ -7,7 +7,8 @@
  */
 
 import type { NodeName } from "../../model/names.js";
-import type { Configuration } from "../configuration.js";
+import { type Permission, parsePermission } from "../acl/permission.js";
+import type { Alert, Configuration, Values } from "../configuration.js";
 import { translateOption } from "../legacy/options.js";
 import { mentionedNodes } from "../mentioned-nodes.js";
 import { configurationObjects } from "../objects.js";
@@ -15,25 +16,26 @@ import { isAgentPropertySet } from "../options/agent-properties.js";
 import { isPlain } from "../options/attribute-sets.js";
 import { findOption } from "../options/option.js";
 import {
+  ALERT_META,
   CLUSTER_PROPERTIES,
   IGNORED_PROPERTIES,
   INFORMATIONAL_PROPERTIES,
   NODE_ATTRIBUTES,
   OPERATION_OPTIONS,
+  RESOURCE_META,
 } from "../options/registry.js";
 import type { Path } from "../path.js";
-import { checkAcls } from "./acls.js";
-import { checkAlert } from "./alerts.js";
 import { checkConstraint, checkTags, checkTopology, knownNames } from "./constraints.js";
 import { checkCycles } from "./cycles.js";
 import { checkRequirements } from "./fencing.js";
-import { type Issue, Issues, reportUnknownName } from "./issue.js";
+import { type Issue, Issues, quoteInput, reportUnknownName } from "./issue.js";
 import { limitIssues } from "./limits.js";
 import { checkMeta } from "./meta.js";
 import {
   checkAllText,
   checkCustomOption,
   checkId,
+  checkName,
   checkOption,
   checkOptions,
   checkOptionValue,
@@ -171,5 +173,75 @@ function checkDuplicateIds(issues: Issues, configuration: Configuration): void {
   for (const [id, path] of idsWithPaths) {
     if (seen.has(id)) issues.keyError(path, `the id ${id} is used twice`);
     seen.add(id);
+  }
+}
+
+/** Validates ACL roles and targets. Users need not exist, because accounts can differ between nodes. */
+function checkAcls(issues: Issues, { aclRoles = [], aclTargets = [] }: Configuration): void {
+  const roles = aclRoles.map(({ id }) => id);
+  for (const { id, permissions } of aclRoles) {
+    checkId(issues, ["acl_roles", id], "role", id);
+    for (const [index, text] of permissions.entries()) {
+      const itemPath = ["acl_roles", id, String(index)];
+      const parsed = parsePermission(text);
+      if (checkText(issues, itemPath, "a permission", text) && "problem" in parsed)
+        issues.error(itemPath, `${quoteInput(text)} ${parsed.problem}`);
+      else if ("kind" in parsed && namesPrivilegedOption(parsed))
+        issues.warning(itemPath, `${quoteInput(text)} has no effect: only \`write cib\` allows changing this option`);
+    }
+  }
+  for (const target of aclTargets) {
+    const path = ["acl_targets", target.id];
+    if (!/^[a-z_][a-z0-9_.-]*\$?$/i.test(target.id))
+      issues.keyError(path, `${quoteInput(target.id)} is not a valid user name`);
+    for (const [index, role] of target.roles.entries())
+      if (!roles.includes(role)) reportUnknownName(issues, [...path, String(index)], "value", "role", role, roles);
+  }
+}
+
+function namesPrivilegedOption({ kind, xpath }: Permission): boolean {
+  const [parent, last] = xpath.slice(-2);
+  const option = last?.conditions.find(({ name }) => name === "name")?.value;
+  const table = parent?.tag === "crm_config" ? CLUSTER_PROPERTIES : RESOURCE_META;
+  const isOption = parent?.tag === "crm_config" || (parent?.tag === "meta_attributes" && xpath[0]?.tag === "*");
+  return kind === "write" && isOption && option !== undefined && !findOption(table, option)?.delegable;
+}
+
+/** Validates alerts. The alert agent need not exist yet, because it may be installed later. */
+function checkAlert(issues: Issues, alert: Alert): void {
+  const path = ["alerts", alert.id];
+  const { path: program, select, selectAttributes = [], recipients } = alert;
+  checkId(issues, path, "alert", alert.id);
+  const isValidText = checkText(issues, [...path, "path"], "path", program);
+  if (isValidText && !program.startsWith("/"))
+    issues.error(
+      [...path, "path"],
+      `path is ${quoteInput(program)}, but must be an absolute path, such as /srv/alert.sh`,
+    );
+  if (selectAttributes.length > 0 && !select?.includes("attributes"))
+    issues.error([...path, "select"], "attribute names are listed, but the alert does not select attributes");
+  for (const name of selectAttributes) checkName(issues, [...path, "select"], name);
+  checkAlertOptions(issues, path, alert);
+  for (const [index, recipient] of recipients.entries()) {
+    const itemPath = [...path, "recipients", String(index)];
+    checkText(issues, itemPath, "a recipient", recipient.value);
+    checkAlertOptions(issues, itemPath, recipient);
+  }
+}
+
+function checkAlertOptions(
+  issues: Issues,
+  path: Path,
+  { attributes, meta }: { attributes: Values; meta: Values },
+): void {
+  checkUserDefinedValues(issues, [...path, "attributes"], attributes);
+  for (const [name, value] of Object.entries(meta)) {
+    const itemPath = [...path, "meta", name];
+    const spec = findOption(ALERT_META, name);
+    if (spec) checkOptionValue(issues, itemPath, name, spec.value, value);
+    else {
+      const known = ALERT_META.map((option) => option.name);
+      reportUnknownName(issues, itemPath, "key", "meta attribute of an alert", name, known);
+    }
   }
 }

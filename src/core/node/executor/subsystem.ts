@@ -1,14 +1,30 @@
 /** Runs the operations and monitors of resources on this node. */
 
+import { formatAgent } from "../../cib/configuration.js";
+import type { ResourceId } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { handleRepairResult } from "./address-repair.js";
 import { probeDeletedResources } from "./deleted-resources.js";
 import { handleForcedResult } from "./forced-operations.js";
 import { publishHandoverData, receiveHandoverData } from "./handover-data.js";
-import { cancelOperation, executionDeadline, runDueMonitors, triggerMonitor } from "./operations.js";
-import { handleProcessExit } from "./process-exit.js";
-import type { NodeState } from "./state.js";
+import { cancelOperation, executionDeadline, restartMonitors, runDueMonitors, triggerMonitor } from "./operations.js";
+import type { NodeState, StepContext } from "./state.js";
 import { initialExecutorState } from "./state.js";
+
+/**
+ * The agents that watch one process, which lives exactly as long as the resource. Any other exit needs a monitor to
+ * interpret it. For example, nginx replaces its main process during an upgrade of its binary.
+ */
+const WATCH_MAIN_PROCESS: readonly string[] = ["ocf:quorate:haproxy", "ocf:quorate:httpd", "ocf:quorate:lvs"];
+
+const NOT_RUNNING = {
+  kind: "exited",
+  rc: OcfRc.notRunning,
+  exitReason: "the main process has exited",
+  execMs: 0,
+  queueMs: 0,
+} as const;
 
 export const EXECUTOR = {
   name: "executor",
@@ -34,3 +50,11 @@ export const EXECUTOR = {
   finish: probeDeletedResources,
   deadline: (state) => executionDeadline(state.executor.execution),
 } as const satisfies Subsystem<NodeState>;
+
+/** Reacts to the exit of a process that the agent of a running resource asked to have watched. */
+function handleProcessExit(context: StepContext, resource: ResourceId): void {
+  context.trace("warn", "operation.process-exited", { resource }, `a process of ${resource} has exited`);
+  const agent = context.state.executor.execution.active[resource]?.agent;
+  const isConclusive = agent !== undefined && WATCH_MAIN_PROCESS.includes(formatAgent(agent));
+  restartMonitors(context, resource, isConclusive ? NOT_RUNNING : undefined);
+}

@@ -1,11 +1,13 @@
 /** Problems of a scheduler run that the operator should fix, although the resulting transition is safe. */
-import { at } from "../../model/collections.js";
-import type { Model } from "../compile/model.js";
+import { at, groupBy } from "../../model/collections.js";
+import type { Model, Source } from "../compile/model.js";
 import type { Plan } from "../diff/plan.js";
 import type { Solution } from "../solve/problem.js";
+import { type Colocation, MANDATORY_SCORE, type Problem, type Selector } from "../solve/problem.js";
 import { formatList } from "./context.js";
-import { contradictions } from "./contradictions.js";
 import { describeSource } from "./sources.js";
+
+type Chain = readonly Colocation<Source>[];
 
 export function collectWarnings(model: Model, solution: Solution, plans: readonly Plan[]): string[] {
   return [
@@ -45,4 +47,41 @@ function immovableWarnings({ instances, observation }: Model): string[] {
     const { id } = at(observation.instances, index).resource;
     return `${id} stays where it is, because ${describeSource(fixed.order)} blocks its stop: see crm why ${id}`;
   });
+}
+
+/**
+ * Finds mandatory colocations that contradict each other on any set of nodes.
+ *
+ * Returns each anti-colocation whose two sides some resource must be with, followed by the shortest chains that require it.
+ */
+function contradictions({ relations }: Problem<Source>): Chain[] {
+  const colocations = relations
+    .filter((each) => each.kind === "colocation")
+    .filter(({ classes, dependent, primary }) => !classes && dependent.variables.length * primary.variables.length > 0);
+  const together = colocations.filter(({ score }) => score >= MANDATORY_SCORE);
+  const byPrimary = groupBy(together, ({ primary }) => selectorKey(primary));
+  return colocations.flatMap((apart) => {
+    if (apart.score > -MANDATORY_SCORE) return [];
+    const toPrimary = chainsTo(apart.primary, byPrimary);
+    const conflicts = [...chainsTo(apart.dependent, byPrimary)].flatMap(([key, chain]) => {
+      const other = toPrimary.get(key);
+      return other ? [[apart, ...chain, ...other]] : [];
+    });
+    return conflicts.sort((a, b) => a.length - b.length).slice(0, 1);
+  });
+}
+
+/** The shortest chain of colocations from each direct or indirect dependent to `target`. */
+function chainsTo(target: Selector, byPrimary: ReadonlyMap<string, Chain>): Map<string, Chain> {
+  const chains = new Map<string, Chain>([[selectorKey(target), []]]);
+  for (const [key, chain] of chains) {
+    for (const link of byPrimary.get(key) ?? []) {
+      if (!chains.has(selectorKey(link.dependent))) chains.set(selectorKey(link.dependent), [link, ...chain]);
+    }
+  }
+  return chains;
+}
+
+function selectorKey({ variables, role }: Selector): string {
+  return `${variables.join()} ${role ?? ""}`;
 }

@@ -5,14 +5,17 @@
  * its own (history.ts, local-status.ts). This file combines the results across nodes and across resources.
  */
 
+import type { Values } from "../../cib/configuration.js";
 import type { ResourceId } from "../../model/names.js";
 import { hasGlobalCallIds, hasLeftCleanly, type ScheduleInput } from "../input.js";
 import { nodeReports } from "../node-reports.js";
-import type { Settings } from "../resolve/settings.js";
+import { computeDigest } from "../resolve/digest.js";
+import type { NodeSettings, PrimitiveSettings, Settings } from "../resolve/settings.js";
+import { publicDigest } from "./drift.js";
 import { type ReportedInstance, reportedInstances } from "./instances.js";
 import { computeLocalStatus, type LocalStatus, retryableFailure } from "./local-status.js";
 import { locateInstance } from "./migration.js";
-import { canFence, joinDeadline, observeNode } from "./nodes.js";
+import { canFence, isAttributeSet, joinDeadline, observeNode } from "./nodes.js";
 import type {
   Cleanup,
   FailureBan,
@@ -22,9 +25,14 @@ import type {
   ObservedInstance,
   ObservedNode,
   UncleanCause,
+  Unfencing,
 } from "./observation.js";
-import { findShutdownLock } from "./shutdown-lock.js";
-import { observeUnfencing } from "./unfencing.js";
+
+interface ShutdownLock {
+  readonly node: ObservedNode;
+  /** Milliseconds since the epoch, possibly in the past. Infinity without a `shutdown-lock-limit`. */
+  readonly expiresAt: number;
+}
 
 export function observe(input: ScheduleInput, settings: Settings): Observation {
   const states = nodeReports(input);
@@ -227,4 +235,46 @@ function nextTimeout({ input, settings }: ObserveContext, instances: readonly Re
     for (const { penalties } of instance.statuses) if (penalties) consider(penalties.expiresAt);
   }
   return earliest < Infinity ? earliest : undefined;
+}
+
+/**
+ * Ties resources to a node that was shut down cleanly (Pacemaker Explained, "Cluster Options", `shutdown-lock`).
+ *
+ * An active resource is locked while its node shuts down. A stopped one is locked if its history says so.
+ */
+function findShutdownLock({ options }: Settings, instance: ReportedInstance): ShutdownLock | undefined {
+  if (!options["shutdown-lock"] || instance.kind !== "primitive" || instance.resource.isFenceDevice) return undefined;
+  const active = instance.statuses.filter(({ activity }) => activity);
+  const holder = (active.length > 0 ? active : instance.statuses).find((status) => lockedSinceSeconds(status) > 0);
+  if (!holder || active.length > 1) return undefined;
+  const limitMs = options["shutdown-lock-limit"];
+  return { node: holder.report.node, expiresAt: limitMs > 0 ? lockedSinceSeconds(holder) * 1000 + limitMs : Infinity };
+}
+
+/** Seconds since the epoch; 0 if this node holds no lock. */
+function lockedSinceSeconds({ activity, report: { node, nodeSettings, history } }: LocalStatus): number {
+  if (!activity) return history?.shutdownLock ?? 0;
+  return node.presence === "online" ? Number(nodeSettings.attributes.shutdown) || 0 : 0;
+}
+
+/**
+ * Which nodes must be unfenced (Pacemaker Explained, "Unfencing" and "Special node attributes").
+ *
+ * `instances`: those of the fence devices that provide unfencing.
+ */
+function observeUnfencing(node: NodeSettings, instances: readonly ObservedInstance[]): Unfencing | undefined {
+  const devices = [...new Set(instances.map(({ resource }) => resource))];
+  const all = digestEntries(devices, node, computeDigest);
+  const digests = { all: all.join(""), secure: digestEntries(devices, node, publicDigest).join("") };
+  if (!isAttributeSet(node.attributes["#node-unfenced"])) return { cause: "never-unfenced", digests };
+  // Entries of cloned devices may carry an instance number.
+  const recorded = node.attributes["#digests-all"]?.replace(/:\d+:/g, ":");
+  const changed = recorded
+    ? all.some((entry) => !`,${recorded}`.includes(`,${entry}`))
+    : instances.some(({ active }) => active.some((activity) => activity.node === node.index && activity.drift));
+  return changed ? { cause: "device-changed", digests } : undefined;
+}
+
+function digestEntries(devices: readonly PrimitiveSettings[], node: NodeSettings, digest: (values: Values) => string) {
+  return devices.map((device) => `${device.id}:${device.agent.type}:${digest(device.parametersOn(node))},`);
 }

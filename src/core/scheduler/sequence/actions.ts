@@ -1,16 +1,19 @@
 /** Turns the entries of a plan into the actions that the DC sends to nodes. */
 import type { Values } from "../../cib/configuration.js";
+import { DEFAULT_DRAIN_TIMEOUT_MS, waitsForDrain } from "../../handover/settings.js";
 import { at } from "../../model/collections.js";
 import type { Millis } from "../../model/duration.js";
+import { parseDuration } from "../../model/duration.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import type { Model } from "../compile/model.js";
+import { dependentsOf } from "../compile/tickets.js";
 import { activityOn, instanceAt, isActivation } from "../diff/lookup.js";
 import { instanceLabel } from "../diff/numbers.js";
 import type { Fencing, LifeCycleStep, MonitorChange, Plan, Probe } from "../diff/plan.js";
 import type { FenceAction, ResourceAction } from "../graph.js";
+import type { ObservedInstance } from "../observe/observation.js";
 import { operationDigest } from "../resolve/digest.js";
 import { type AgentCall, agentEnvironment } from "./agent-environment.js";
-import { drainTimeMs } from "./drain-time.js";
 import type { ActionDraft } from "./graph-builder.js";
 
 interface InstanceCall extends Pick<AgentCall, "expectedRc" | "migration" | "notification"> {
@@ -108,4 +111,29 @@ export function fenceAction(model: Model, fencing: Fencing): ActionDraft<FenceAc
   const { name, unfence } = at(model.observation.nodes, fencing.node);
   const digests = fencing.action === "on" && unfence ? { digests: unfence.digests } : {};
   return { kind: "fence", ...fencing, node: name, ...digests };
+}
+
+/**
+ * Quorate rule: the stop of a server waits for the connections that its node still drains after an address has moved
+ * away (docs/internals/handover.md). The address's `drain_timeout` is the only deadline, so the stop gets that much
+ * time in addition to its own timeout.
+ *
+ * Returns the time to add to the step's timeout. It is 0 for a recovery, and where another node may be waiting for the stop.
+ */
+function drainTimeMs(model: Model, step: LifeCycleStep): Millis {
+  const instance = instanceAt(model, step.instance);
+  if (step.operation !== "stop" || !waitsForDrain(instance.resource.agent)) return 0;
+  if (activityOn(instance, step.node)?.failure || !model.input.quorate || needsTicket(model, instance)) return 0;
+  const node = at(model.settings.nodes, step.node);
+  const timeouts = model.settings.primitives
+    .filter(({ agent }) => agent.provider === "quorate" && agent.type === "vip")
+    .map((address) => parseDuration(address.parametersOn(node).drain_timeout ?? "") ?? DEFAULT_DRAIN_TIMEOUT_MS);
+  return Math.max(0, ...timeouts);
+}
+
+/** A site must have stopped such a resource before its ticket expires. */
+function needsTicket(model: Model, instance: ObservedInstance): boolean {
+  return model.input.configuration.constraints.some(
+    (each) => each.kind === "ticket" && dependentsOf(model, each).some(({ instances }) => instances.includes(instance)),
+  );
 }

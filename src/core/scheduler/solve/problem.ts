@@ -56,7 +56,7 @@ export interface Variable {
   readonly fixed: boolean;
   /**
    * Infinite stickiness: it leaves its node only for an earlier priority or depth, never for a score. Ignored if a
-   * variable that must share its node can only run elsewhere (see anchors.ts).
+   * variable that must share its node can only run elsewhere (see solve.ts).
    */
   readonly anchored?: boolean;
   /**

@@ -4,7 +4,6 @@ import { append, at } from "../../model/collections.js";
 import { Bound, descending } from "./bound.js";
 import type { Domain, Domains } from "./domains.js";
 import { type Constraint, type DomainOption, STOPPED, type Vertex } from "./network.js";
-import { compareNodes } from "./ties.js";
 
 export interface SearchRequest {
   /** The variables to decide, primaries first. */
@@ -225,4 +224,37 @@ interface Choice {
   readonly vertex: Vertex;
   readonly option: DomainOption;
   readonly estimate: bigint;
+}
+
+/**
+ * The choice between nodes that are equally good by the objective (Pacemaker Explained, "Placement Strategy").
+ *
+ * Negative if `vertex` should rather be on node `a` than on node `b`, given the variables decided so far.
+ */
+function compareNodes(domains: Domains, vertex: Vertex, a: number, b: number): number {
+  const { strategy } = domains.network.problem;
+  if (strategy === "minimal") return a - b;
+  return (
+    compareSiblings(domains, vertex, a, b) ||
+    (strategy === "balanced" ? compareFreeCapacity(domains, a, b) : 0) ||
+    at(domains.load, a) - at(domains.load, b) ||
+    a - b
+  );
+}
+
+/** Quorate rule: spread the instances of a clone, so that losing a node takes out as few of them as possible. */
+function compareSiblings(domains: Domains, vertex: Vertex, a: number, b: number): number {
+  let difference = 0;
+  for (const limit of vertex.mandatory) {
+    if (limit.relation.kind === "limit") difference += domains.count(limit, a) - domains.count(limit, b);
+  }
+  return difference;
+}
+
+/** Each utilization attribute has one vote (Pacemaker Explained, "How Multiple Capacities Combine"). */
+function compareFreeCapacity(domains: Domains, a: number, b: number): number {
+  return domains.network.capacities.reduce(
+    (votes, capacity) => votes + Math.sign(domains.remaining(capacity, b) - domains.remaining(capacity, a)),
+    0,
+  );
 }

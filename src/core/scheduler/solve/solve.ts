@@ -7,12 +7,13 @@
  * 3. Resolve the remaining conflicts exactly, within a step budget per component (regions.ts).
  * 4. If the budget runs out, apply heuristics (fallback.ts).
  */
-import { releaseAnchors } from "./anchors.js";
 import type { Block } from "./blocks.js";
-import type { StepCounter } from "./domains.js";
+import type { Domains, StepCounter } from "./domains.js";
 import { applyHeuristics } from "./fallback.js";
+import { connectedComponents } from "./graphs.js";
 import { countOptions, Incumbent } from "./incumbent.js";
 import { holdPrimaries } from "./influence.js";
+import type { Vertex } from "./network.js";
 import { buildNetwork, sameValue } from "./network.js";
 import { MANDATORY_SCORE, type NodeAndRole, type Problem, type Solution, type Variable } from "./problem.js";
 import { optimize } from "./regions.js";
@@ -97,4 +98,32 @@ function solveComponent(incumbent: Incumbent, component: readonly Block[], optio
   const unproven = optimize(incumbent, component, budget);
   if (unproven.length > 0) applyHeuristics(incumbent, component, budget * HEURISTIC_SHARE);
   return unproven;
+}
+
+/**
+ * The exception to infinite stickiness. Quorate rule: resources that must share a node leave it together when one of
+ * them cannot run there. Otherwise a group with infinite stickiness would not fail over when its last member fails.
+ *
+ * Returns the problem without the anchors that the exception applies to, or undefined if there are none.
+ */
+function releaseAnchors(possible: Domains): Problem<unknown> | undefined {
+  const { problem, vertices, constraints } = possible.network;
+  if (!problem.variables.some(({ anchored }) => anchored)) return undefined;
+  const links = constraints.flatMap(({ kind, partner, subjects }) =>
+    kind === "need" && partner ? [[partner, ...subjects]] : [],
+  );
+  const released = new Set<Vertex>();
+  for (const members of connectedComponents(vertices, links)) {
+    const domains = members.map((vertex) => possible.of(vertex)).filter((domain) => domain.length > 1);
+    for (const node of new Set(members.map(({ variable }) => variable.current?.node))) {
+      if (node === undefined || domains.every((domain) => domain.some((option) => option.node === node))) continue;
+      for (const vertex of members) {
+        const mayStay = vertex.variable.current?.node === node && possible.of(vertex).some((o) => o.node === node);
+        if (vertex.variable.anchored && mayStay) released.add(vertex);
+      }
+    }
+  }
+  if (released.size === 0) return undefined;
+  const variables = vertices.map((v) => (released.has(v) ? { ...v.variable, anchored: false } : v.variable));
+  return { ...problem, variables };
 }
