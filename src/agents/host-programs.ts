@@ -1,7 +1,7 @@
 /** Finds keepalived and proxies that run outside the cluster, and reads their command lines. */
-import { readlinkSync } from "node:fs";
 import type { HostProgram } from "../core/protocol/host-tasks.js";
-import { listPids, readProcess, readProcessFile } from "./builtin/servers/processes.js";
+import { findProcesses, isOnHost } from "../linux/programs.js";
+import { readProcess, readProcessFile } from "./builtin/servers/processes.js";
 
 export const DEFAULT_CONFIGURATIONS: Readonly<Record<HostProgram, string>> = {
   keepalived: "/etc/keepalived/keepalived.conf",
@@ -17,18 +17,14 @@ const CONFIGURATION_OPTIONS: Readonly<Record<HostProgram, readonly string[]>> = 
 
 const NGINX_TITLE = "nginx: master process ";
 
-/** The program's processes, except those in containers. keepalived can rename them (`process_names`). */
-export function findProcesses(program: HostProgram): number[] {
-  const isHere = (pid: number) => ["ns/pid", "ns/net"].every((link) => readLink(pid, link) === readLink("self", link));
-  const names = (pid: number) => [readProcess(pid)?.name, /([^/]*?)( \(deleted\))?$/.exec(readLink(pid, "exe"))?.[1]];
-  return listPids().filter((pid) => names(pid).includes(program) && isHere(pid));
+/** Root's processes of the program, except those in containers. Another user's could choose a command that root runs. */
+export function findHostProcesses(program: HostProgram | "sbd"): number[] {
+  return findProcesses(program).filter(isOnHost);
 }
 
-/** Leaves out the processes of other users, who could otherwise choose a command that root runs later. */
 export function findMainProcesses(program: HostProgram): number[] {
-  const all = findProcesses(program);
-  const userOf = (pid: number) => Number(/^Uid:\s+(\d+)/m.exec(readProcessFile(pid, "status"))?.[1]);
-  return all.filter((pid) => !all.includes(readProcess(pid)?.parent ?? 0) && userOf(pid) === process.geteuid?.());
+  const all = findHostProcesses(program);
+  return all.filter((pid) => !all.includes(readProcess(pid)?.parent ?? 0));
 }
 
 /** nginx replaces its command line with a title, in which the argument of `-g` has lost its quotes. */
@@ -55,13 +51,4 @@ export function optionValues(command: readonly string[], names: readonly string[
 export function configurationPaths(program: HostProgram, command: readonly string[]): string[] {
   const paths = optionValues(command, CONFIGURATION_OPTIONS[program]);
   return paths.length > 0 ? paths : [DEFAULT_CONFIGURATIONS[program]];
-}
-
-/** Empty if the process has exited, or belongs to another user. */
-function readLink(pid: number | "self", name: string): string {
-  try {
-    return readlinkSync(`/proc/${pid}/${name}`);
-  } catch {
-    return "";
-  }
 }

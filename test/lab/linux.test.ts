@@ -1,17 +1,28 @@
 /** Tests src/linux against the real kernel, in the lab's own network namespace. `ip` and `nft` make the changes. */
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { before, describe, type TestContext, test } from "node:test";
 import { runOrFail } from "../../lab/common/command.js";
+import { isRealRoot } from "../../lab/common/debian-package.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
-import { listListeners, listSockets, listTranslated } from "../../src/agents/builtin/vip/handover/sockets.js";
+import {
+  listBusyListeners,
+  listListeners,
+  listSockets,
+  listTranslated,
+} from "../../src/agents/builtin/vip/handover/sockets.js";
 import { Network } from "../../src/agents/builtin/vip/network.js";
 import { NetworkProber } from "../../src/daemon/executor/network-probe.js";
+import { AF_INET, AF_INET6 } from "../../src/linux/inet.js";
 import { type NetworkChange, NetworkMonitor } from "../../src/linux/netlink/network-monitor.js";
+import { NETLINK_SOCK_DIAG, sharedSocket } from "../../src/linux/netlink/socket.js";
+import { type SocketQuery, tcpSockets } from "../../src/linux/netlink/tcp-sockets.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
+
+const NEEDS_ROOT = { skip: !isRealRoot() && "needs root" };
 
 /** Blocks, so that no event is handled before all commands have run. */
 const ip = (...commands: readonly string[]) => execFileSync("ip", ["-batch", "-"], { input: commands.join("\n") });
@@ -114,6 +125,47 @@ await inLab(import.meta.url, () => {
       assert.deepEqual(await probe(), {});
     });
 
+    test("the kernel filters sockets by port and address", async (context) => {
+      const endpoints = ["198.18.0.2 7001", "198.18.0.2 7003", "2001:2::2 7001", "::ffff:198.18.0.2 7005", ":: 7007"];
+      const servers = endpoints.map((each) => createServer().listen(Number(each.split(" ")[1]), each.split(" ")[0]));
+      context.after(() => servers.map((server) => server.close()));
+      await Promise.all(servers.map((server) => once(server, "listening")));
+      // The decoder applies no filter, so that it cannot make up for the kernel's.
+      const list = (filter: Omit<SocketQuery, "states">) =>
+        ([AF_INET, AF_INET6] as const)
+          .flatMap((family) => {
+            const { request } = tcpSockets(family, { states: ["listening"], ...filter });
+            return sharedSocket(NETLINK_SOCK_DIAG).dump({ ...tcpSockets(family, { states: [] }), request });
+          })
+          .map(({ local }) => endpoints.findIndex((each) => each.endsWith(`${local.address} ${local.port}`)))
+          .toSorted();
+      assert.deepEqual(list({ ports: [7001, [7004, 7007]] }), [0, 2, 3, 4]);
+      assert.deepEqual(list({ addresses: ["198.18.0.2"] }), [0, 1, 3]);
+      assert.deepEqual(list({ addresses: ["2001:2::2", "::"], ports: [[7000, 7003], 7007] }), [2, 4]);
+      const many = Array.from({ length: 700 }, (_, index) => index + 1);
+      const addresses = many.map((each) => `2001:2::${each.toString(16)}`);
+      const exceptPeers = addresses.map((address) => ({ address, prefix: 128 }));
+      assert.deepEqual(list({ addresses, ports: many.map((each) => 7000 + each), exceptPeers }), [2]);
+    });
+
+    test("a user's many listeners neither hide the others nor count as busy", NEEDS_ROOT, async (context) => {
+      const listen = async (uid: number, first: number, count: number) => {
+        const script = `const all = Array.from({ length: ${count} }, (_, n) => net.createServer().listen(${first} + n, "198.18.0.2"));
+          all.at(-1).on("listening", () => net.connect(${first}, "198.18.0.2", () => console.log()))`;
+        const child = spawn(process.execPath, ["-e", `process.setuid(${uid}); ${script}`]);
+        context.after(() => child.kill());
+        await once(child.stdout, "data");
+      };
+      await Promise.all([listen(65534, 10_000, 500), listen(1000, 20_000, 1), listen(0, 30_000, 100)]);
+      const listeners = listListeners(["198.18.0.2"]);
+      const count = (prefix: string) => listeners.filter((each) => each.startsWith(`198.18.0.2 ${prefix}`)).length;
+      assert.deepEqual(["10", "20", "30"].map(count), [32, 1, 100]);
+      assert.deepEqual(
+        listBusyListeners(["198.18.0.2"]).filter((each) => / [12]0...$/.test(each)),
+        [],
+      );
+    });
+
     test("listeners and connections are listed by address, also for a dual-stack server and through NAT", async (context) => {
       const accepted: Socket[] = [];
       const servers = [8001, 8002].map((port) =>
@@ -122,20 +174,24 @@ await inLab(import.meta.url, () => {
       await Promise.all(servers.map((server) => once(server, "listening")));
       const rule = "ip daddr 198.18.0.2 tcp dport 80 dnat to :8001";
       await runOrFail(["nft", `table ip nat { chain out { type nat hook output priority 0; ${rule}; }; }`]);
-      const options = { host: "198.18.0.2", localAddress: "127.0.0.2" };
+      // Stands for another host, because it is not an address of any interface.
+      ip("route add local 198.19.9.2 dev lo");
+      const options = { host: "198.18.0.2", localAddress: "198.19.9.2" };
       const clients = [8001, 80].map((port, index) => connect({ ...options, port, localPort: 4001 + index }));
+      for (const localAddress of ["198.18.0.2", "127.0.0.2"])
+        clients.push(connect({ ...options, port: 8001, localAddress }));
       context.after(() => {
         for (const socket of [...clients, ...accepted]) socket.on("error", () => undefined).destroy();
         for (const server of servers) server.close();
       });
-      await eventually("both are connected", () => accepted.length === 2);
+      await eventually("all are connected", () => accepted.length === 4);
       const listeners = listListeners(["198.18.0.2", "2001:2::2"]).filter((each) => / 800.$/.test(each));
       assert.deepEqual(listeners.toSorted(), ["198.18.0.2 8001", "2001:2::2 8001", "2001:2::2 8002"]);
       assert.deepEqual(listSockets(["198.18.0.2"]).connections.toSorted(), [
-        "198.18.0.2 8001 127.0.0.2 4001",
-        "198.18.0.2 8001 127.0.0.2 4002",
+        "198.18.0.2 8001 198.19.9.2 4001",
+        "198.18.0.2 8001 198.19.9.2 4002",
       ]);
-      assert.deepEqual(listTranslated(["198.18.0.2"]), ["198.18.0.2 80 127.0.0.2 4002"]);
+      assert.deepEqual(listTranslated(["198.18.0.2"]), ["198.18.0.2 80 198.19.9.2 4002"]);
     });
   });
 });

@@ -5,13 +5,14 @@
  * tracking and the host's firewall see only the configured port. Killing the holder would not do: it may be innocent,
  * it can come back, and a socket in TIME_WAIT blocks a port without any process.
  */
-import { execFile } from "node:child_process";
 import type { EventEmitter } from "node:events";
 import { isIPv6 } from "node:net";
 import { canonicalAddress } from "../../core/model/ip-address.js";
 import type { Message } from "../../linux/netlink/message.js";
 import { addTable, setFilterChain } from "../../linux/netlink/nftables.js";
 import { hasAddress, hasLocalDestination, rewritePort } from "../../linux/netlink/nftables-rules.js";
+import { listTcpSockets, type TcpSocket } from "../../linux/netlink/tcp-sockets.js";
+import { isRoot } from "../../linux/programs.js";
 import type { Logger } from "../log.js";
 import { NftablesSession } from "../system/nftables-session.js";
 
@@ -40,7 +41,7 @@ export async function takePort<Socket extends EventEmitter & { close(): unknown 
   try {
     return await bind(endpoint.port);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE" || (await hasTrustedHolder(endpoint))) throw error;
+    if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE" || hasTrustedHolder(endpoint)) throw error;
     const taken = `another user has bound ${endpoint.protocol.toUpperCase()} port ${endpoint.port}`;
     for (const spare of SPARE_PORTS) {
       const socket = await bind(spare).catch(() => undefined);
@@ -59,22 +60,25 @@ export async function takePort<Socket extends EventEmitter & { close(): unknown 
   }
 }
 
-/** Whether root or this user listens there, as corosync or a second daemon would. Also true if ss(8) cannot tell. */
-function hasTrustedHolder({ protocol, address, port }: Endpoint): Promise<boolean> {
-  const isTrusted = (line: string) => {
-    // The columns are state, two queue lengths, local address and peer address. Root's uid is not printed.
-    const [, bound, uid = 0] = /^\S+ +\d+ +\d+ +\[?([^\s%\]]+)\S*:\d+ +\S+ +(?:uid:(\d+))?/.exec(line) ?? [];
-    if (bound === undefined || ![0, process.geteuid?.()].includes(Number(uid))) return false;
-    if (address === undefined || bound === "*" || bound === (isIPv6(address) ? "::" : "0.0.0.0")) return true;
-    return canonicalAddress(bound) === canonicalAddress(withoutZone(address));
-  };
-  const args = ["--no-header", "--listening", "--numeric", "--extended", `--${protocol}`, `sport = :${port}`];
-  return new Promise((resolve) => {
-    // Only an attack fills the output buffer or takes this long, so the output counts as far as it goes.
-    execFile("ss", args, { timeout: TIMEOUT_MS }, (error, output) =>
-      resolve(error?.code === "ENOENT" || output.split("\n").some(isTrusted)),
-    );
-  });
+/** Whether root or this user listens there, as corosync or a second daemon would. Also true if the kernel cannot tell. */
+function hasTrustedHolder({ protocol, address, port }: Endpoint): boolean {
+  const own = address && canonicalAddress(withoutZone(address));
+  const overlaps = ({ local, isIpv6Only }: TcpSocket) =>
+    !own ||
+    local.address === own ||
+    local.address === (isIPv6(own) ? "::" : "0.0.0.0") ||
+    (local.address === "::" && !isIpv6Only);
+  try {
+    const query = {
+      states: ["listening", "closed"],
+      ports: [port],
+      isUdp: protocol === "udp",
+      maxPerUser: 16,
+    } as const;
+    return listTcpSockets(query).some((socket) => isRoot(socket.uid) && overlaps(socket));
+  } catch {
+    return true;
+  }
 }
 
 /** Resolves with the error, or undefined on success. */

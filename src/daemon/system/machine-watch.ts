@@ -1,8 +1,9 @@
 /**
  * Finds the facts about this machine on which fencing depends: whether it is virtual, and whether sbd runs.
  *
- * sbd has no interface for queries. Its processes are recognized by the titles that ps(1) shows: "sbd: inquisitor" holds
- * the watchdog, and has one child "sbd: watcher: PATH - ..." per disk. Only root's processes count.
+ * sbd has no interface for queries. Its processes are identified by their executable and user, and only then told apart
+ * by the titles that ps(1) shows: "sbd: inquisitor" holds the watchdog, and has one child "sbd: watcher: PATH - ..." per
+ * disk. The search does not block, because the main process runs it and other users decide how many processes there are.
  */
 import { existsSync } from "node:fs";
 import { readdir, readFile, readlink, realpath } from "node:fs/promises";
@@ -11,8 +12,10 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { MachineFacts, SbdDaemon } from "../../core/cib/conditions.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Millis } from "../../core/model/duration.js";
+import { runsProgram } from "../../linux/programs.js";
 
 const POLL_MS: Millis = 1000;
+const PROCESSES_PER_TURN = 50;
 /** On machines without a processor flag for it, the firmware names the hypervisor. */
 const HYPERVISOR_NAMES = /QEMU|KVM|VMware|VirtualBox|Xen|Virtual Machine|OpenStack|Google Compute Engine/i;
 
@@ -32,7 +35,8 @@ export async function watchMachine(
   const virtual = await isVirtualMachine();
   let last: MachineFacts = {};
   while (!signal.aborted) {
-    const sbd = existsSync("/usr/sbin/sbd") ? await finder.find() : undefined;
+    // The search fails if this process has run out of descriptors, which says nothing about sbd.
+    const sbd = existsSync("/usr/sbin/sbd") ? await finder.find().catch(() => last.sbd) : undefined;
     const facts = { ...(virtual && { virtual }), ...(sbd && { sbd }) };
     if (!signal.aborted && !deepEqual(facts, last)) onChange(facts);
     last = facts;
@@ -52,12 +56,15 @@ export async function isVirtualMachine(root = ""): Promise<boolean> {
 export class SbdFinder {
   /** sbd has held a device that the kernel lists as a watchdog, which shows that it is meant to reset this kernel. */
   mayResetMachine = false;
-  /** By pid, whether the command is sbd. sbd forks its processes, so they have that name from the start. */
-  private isSbd = new Map<string, boolean>();
+  /** Processes that are not sbd. sbd forks its inquisitor and its watchers, so they are sbd from the start. */
+  private others: ReadonlySet<string> = new Set();
   private last: RunningSbd | undefined;
 
   /** `root` is prefixed to the paths below /proc, /sys and /dev. */
-  constructor(private readonly root = "") {}
+  constructor(
+    private readonly root = "",
+    private readonly isSbd = (pid: number) => runsProgram(pid, "sbd"),
+  ) {}
 
   async find(): Promise<SbdDaemon | undefined> {
     const running = await this.inspect();
@@ -90,17 +97,27 @@ export class SbdFinder {
 
   private async listProcesses(): Promise<readonly { pid: string; parent: string; title: string }[]> {
     const proc = `${this.root}/proc`;
-    const isSbd = new Map<string, boolean>();
+    const others = new Set<string>();
     const processes = [];
-    for (const pid of (await list(proc)).filter((entry) => /^\d+$/.test(entry))) {
-      isSbd.set(pid, this.isSbd.get(pid) ?? (await read(join(proc, pid, "comm"))) === "sbd\n");
-      if (!isSbd.get(pid)) continue;
-      const status = await read(join(proc, pid, "status"));
-      const parent = /^PPid:\s(\d+)/m.exec(status)?.[1] ?? "";
-      if (/^Uid:\s0\s/m.test(status)) processes.push({ pid, parent, title: await read(join(proc, pid, "cmdline")) });
+    let inspected = 0;
+    for (const pid of await this.listCandidates()) {
+      const isNew = !this.others.has(pid);
+      if (isNew && ++inspected % PROCESSES_PER_TURN === 0) await delay(1);
+      if (isNew && this.isSbd(Number(pid))) {
+        const parent = /\nPPid:\t(\d+)/.exec(await read(join(proc, pid, "status")))?.[1] ?? "";
+        processes.push({ pid, parent, title: await read(join(proc, pid, "cmdline")) });
+      } else others.add(pid);
     }
-    this.isSbd = isSbd;
+    this.others = others;
     return processes;
+  }
+
+  /** The known inquisitor and its children, or else all processes. Not every kernel lists children. */
+  private async listCandidates(): Promise<readonly string[]> {
+    const pid = this.last?.pid;
+    const children = pid && (await read(`${this.root}/proc/${pid}/task/${pid}/children`)).match(/\d+/g);
+    if (pid && children && this.isSbd(Number(pid))) return [pid, ...children];
+    return (await list(`${this.root}/proc`)).filter((entry) => /^\d+$/.test(entry));
   }
 
   private async findWatchdog(pid: string): Promise<string | undefined> {

@@ -1,8 +1,8 @@
 /** Runs the tasks of core/protocol/host-tasks.ts on this machine. */
-import { readdirSync, readlinkSync, statSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { Network } from "../../agents/builtin/vip/network.js";
 import { parseAddresses } from "../../agents/builtin/vip/settings.js";
-import { configurationPaths, findProcesses, readCommand } from "../../agents/host-programs.js";
+import { configurationPaths, findHostProcesses, readCommand } from "../../agents/host-programs.js";
 import { readMatchingFiles, readScript } from "../../agents/keepalived-files.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
@@ -16,11 +16,14 @@ import {
 } from "../../core/protocol/host-tasks.js";
 import { announceAddresses, probeNeighbours } from "../../linux/neighbour.js";
 import { listTcpSockets } from "../../linux/netlink/tcp-sockets.js";
+import { socketsOf } from "../../linux/programs.js";
 import { type Directories, findUnmanaged, isUnitEnabled, readRecord, restore, retire } from "./retirement.js";
 
 /** A result must fit into one peer message. */
 const MAX_RESULT_LENGTH = 1024 * 1024;
 const PROBE_MS: Millis = 300;
+/** A proxy that root starts creates its listeners as root, and those are never left out. */
+const MAX_LISTENERS_PER_USER = 256;
 
 /** Never rejects. */
 export async function runHostTask(task: HostTask, directories: Directories): Promise<HostTaskResult> {
@@ -64,10 +67,10 @@ function parseProgram(name: string): HostProgram {
 }
 
 function report(directories: Directories): HostReport {
-  const sockets = listTcpSockets(["listening"], () => true);
+  const sockets = listTcpSockets({ states: ["listening"], maxPerUser: MAX_LISTENERS_PER_USER });
   const describe = (program: HostProgram): ProgramReport => {
-    const descriptors = new Set(findProcesses(program).flatMap(listDescriptors));
-    const listeners = sockets.filter(({ inode }) => descriptors.has(`socket:[${inode}]`));
+    const inodes = new Set(findHostProcesses(program).flatMap((pid) => [...socketsOf(pid)]));
+    const listeners = sockets.filter(({ inode }) => inodes.has(inode));
     const commands = findUnmanaged(program, directories).map(readCommand);
     return {
       commands,
@@ -88,21 +91,4 @@ function report(directories: Directories): HostReport {
 /** Some distributions start HAProxy with a second `-f`, for a directory that is empty at first. */
 function isEmptyDirectory(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true && readdirSync(path).length === 0;
-}
-
-/** A busy proxy has many thousands of descriptors, but it opens its listeners first. */
-const MAX_DESCRIPTORS = 4096;
-
-function listDescriptors(pid: number): string[] {
-  const unlessClosed = (read: () => string[]) => {
-    try {
-      return read();
-    } catch {
-      return [];
-    }
-  };
-  return unlessClosed(() => readdirSync(`/proc/${pid}/fd`))
-    .sort((a, b) => Number(a) - Number(b))
-    .slice(0, MAX_DESCRIPTORS)
-    .flatMap((name) => unlessClosed(() => [readlinkSync(`/proc/${pid}/fd/${name}`)]));
 }

@@ -15,7 +15,7 @@ import { promisify } from "node:util";
 import { readIfPresent } from "../../agents/builtin/agent.js";
 import { isWantedUnit } from "../../agents/builtin/servers/competitors.js";
 import { readProcess, readProcessFile, sendSignal } from "../../agents/builtin/servers/processes.js";
-import { findMainProcesses, findProcesses, readCommand } from "../../agents/host-programs.js";
+import { findHostProcesses, findMainProcesses, readCommand } from "../../agents/host-programs.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { HostProgram } from "../../core/protocol/host-tasks.js";
 import type { AgentDirectories } from "../executor/ocf-environment.js";
@@ -63,7 +63,7 @@ export async function retire(program: HostProgram, directories: Directories): Pr
   const record = readRecord(program, directories);
   if (!record) throw new Error("it is not running");
   const { unit } = record;
-  const processes = findProcesses(program).filter((pid) => pid === main || readProcess(pid)?.parent === main);
+  const processes = findHostProcesses(program).filter((pid) => pid === main || readProcess(pid)?.parent === main);
   if (program === "keepalived") await kill(processes, unit);
   else if (unit) await systemctl("stop", unit);
   else if (main !== undefined) sendSignal(main, "SIGTERM");

@@ -1,6 +1,6 @@
 /** Reads connection tracking (linux/netfilter/nfnetlink_conntrack.h). */
 import { addressText } from "../inet.js";
-import { Attributes, message, NLM_F_DUMP } from "./message.js";
+import { Attributes, attribute, bigEndian, message, NLM_F_DUMP } from "./message.js";
 import type { Dump } from "./socket.js";
 import type { Endpoint } from "./tcp-sockets.js";
 
@@ -11,6 +11,7 @@ const HEADER_BYTES = 4;
 const CTA_TUPLE_ORIG = 1;
 const CTA_STATUS = 3;
 const CTA_PROTOINFO = 4;
+const CTA_STATUS_MASK = 26;
 const CTA_PROTOINFO_TCP = 1;
 const CTA_PROTOINFO_TCP_STATE = 1;
 const CTA_TUPLE_IP = 1;
@@ -19,12 +20,14 @@ const SOURCE = { ipv4: 1, ipv6: 3, port: 2 };
 const DESTINATION = { ipv4: 2, ipv6: 4, port: 3 };
 
 const IPS_DST_NAT = 1 << 5;
+/** Has the kernel leave out all other connections. Older kernels ignore it. */
+const STATUS_FILTER = [CTA_STATUS, CTA_STATUS_MASK].map((type) => attribute(type, bigEndian(IPS_DST_NAT)));
 /** TCP_CONNTRACK_TIME_WAIT and TCP_CONNTRACK_CLOSE. */
 const ENDED_STATES = [7, 8];
 
 /** The open TCP connections whose destination NAT has changed, with the endpoints that the client sees. */
 export const TRANSLATED_CONNECTIONS: Dump<{ readonly client: Endpoint; readonly server: Endpoint }> = {
-  request: message(GET_CONNECTIONS, NLM_F_DUMP, Buffer.alloc(HEADER_BYTES)),
+  request: message(GET_CONNECTIONS, NLM_F_DUMP, Buffer.alloc(HEADER_BYTES), ...STATUS_FILTER),
   decode: (payload) => {
     const attributes = new Attributes(payload, HEADER_BYTES);
     if ((attributes.require(CTA_STATUS).readUInt32BE() & IPS_DST_NAT) === 0 || !attributes.has(CTA_PROTOINFO))

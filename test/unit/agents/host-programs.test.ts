@@ -5,7 +5,7 @@ import { copyFileSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { configurationPaths, findProcesses, readCommand } from "../../../src/agents/host-programs.js";
+import { configurationPaths, findHostProcesses, readCommand } from "../../../src/agents/host-programs.js";
 
 test("the configuration is found in every spelling of its option", () => {
   for (const words of ["-f /a", "-f/a", "--use-file /a", "--use-file=/a"])
@@ -29,5 +29,5 @@ test("a process with another name is found by its program, even after an upgrade
   context.after(() => child.kill());
   await once(child, "spawn");
   rmSync(folder, { recursive: true });
-  assert.ok(findProcesses("keepalived").includes(child.pid ?? 0));
+  assert.ok(findHostProcesses("keepalived").includes(child.pid ?? 0));
 });

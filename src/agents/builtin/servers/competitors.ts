@@ -21,7 +21,7 @@ export class PortWatch {
 
 function overlappingListeners(): number[] {
   const byPort = new Map<number, TcpSocket[]>();
-  for (const socket of listTcpSockets(["listening"], () => true)) {
+  for (const socket of listTcpSockets({ states: ["listening"], maxPerUser: 64 })) {
     const others = byPort.get(socket.local.port);
     if (others) others.push(socket);
     else byPort.set(socket.local.port, [socket]);

@@ -68,7 +68,7 @@ function findPresent({ addresses }: VipSettings): readonly Assignment[] {
 }
 
 function haveListeners(ports: readonly number[]): boolean {
-  const listening = ports.length > 0 ? listTcpSockets(["listening"], () => true) : [];
+  const listening = listTcpSockets({ states: ["listening"], ports, maxPerUser: 256 });
   return ports.every((port) => listening.some(({ local }) => local.port === port));
 }
 

@@ -4,8 +4,8 @@
  * The test may fence the node that it runs on, so the prompt says beforehand where to find the outcome. The options are
  * crmsh's; --kill-corosync and --kill-pacemakerd both kill quorated.
  */
-import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
+import { findHostProcesses } from "../../../agents/host-programs.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -87,7 +87,7 @@ async function isMember(session: Session): Promise<boolean> {
 }
 
 async function killSbdDaemon({ session }: Invocation, { self }: ClusterState): Promise<number> {
-  const pids = findProcesses("sbd");
+  const pids = findHostProcesses("sbd");
   if (pids.length === 0) {
     throw new CommandError(
       ExitCode.error,
@@ -133,20 +133,6 @@ async function testSplitBrain({ session }: Invocation, state: ClusterState): Pro
   } finally {
     await reconnect();
     session.info(`unblocked traffic between ${self} and the other nodes`);
-  }
-}
-
-/** The pids of all processes with this command name. */
-function findProcesses(name: string): readonly number[] {
-  const pids = readdirSync("/proc").filter((entry) => /^\d+$/.test(entry));
-  return pids.filter((pid) => commandName(pid) === name).map(Number);
-}
-
-function commandName(pid: string): string | undefined {
-  try {
-    return readFileSync(`/proc/${pid}/comm`, "utf8").trim();
-  } catch {
-    return undefined; // the process has exited
   }
 }
 

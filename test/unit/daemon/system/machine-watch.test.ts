@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { isVirtualMachine, SbdFinder } from "../../../../src/daemon/system/machine-watch.js";
 
 /** A directory with the parts of /proc, /sys and /dev that a running sbd has. */
-function machineWithSbd(context: TestContext, uid = 0) {
+function machineWithSbd(context: TestContext) {
   const root = mkdtempSync(join(tmpdir(), "quorate-machine-"));
   context.after(() => rmSync(root, { recursive: true }));
   const create = (path: string) => {
@@ -19,17 +21,17 @@ function machineWithSbd(context: TestContext, uid = 0) {
     [21, 20, "sbd: watcher: /dev/sdb - slot: 0 - uuid: 1\0"],
     [22, 20, "sbd: watcher: Pacemaker\0"],
   ] as const) {
-    write(`/proc/${pid}/comm`, "sbd\n");
-    write(`/proc/${pid}/status`, `PPid:\t${parent}\nUid:\t${uid}\t${uid}\n`);
+    write(`/proc/${pid}/status`, `Name:\tsbd\nPPid:\t${parent}\n`);
     write(`/proc/${pid}/cmdline`, title);
   }
+  write("/proc/20/task/20/children", "21 22 ");
   write("/dev/sdb", "");
   symlinkSync("../../sdb", create("/dev/disk/by-id/poison"));
   symlinkSync("/dev/watchdog", create("/proc/20/fd/4"));
   write("/sys/class/watchdog/watchdog0/state", "active\n");
   write("/sys/class/watchdog/watchdog0/timeout", "3600\n");
   const remove = (path: string) => rmSync(root + path, { recursive: true });
-  return { root, write, remove, finder: new SbdFinder(root) };
+  return { root, write, remove, finder: new SbdFinder(root, (pid) => existsSync(`${root}/proc/${pid}`)) };
 }
 
 const RUNNING = { disks: [{ paths: ["/dev/sdb", "/dev/disk/by-id/poison"] }], hasWatchdog: true };
@@ -47,8 +49,13 @@ test("sbd without a watchdog is reported as such", async (context) => {
   assert.deepEqual(await finder.find(), { ...RUNNING, hasWatchdog: false });
 });
 
-test("another user cannot imitate sbd", async (context) => {
-  assert.equal(await machineWithSbd(context, 1000).finder.find(), undefined);
+test("a process with the name and title of sbd is not sbd, even if it is root's", async (context) => {
+  const link = `${machineWithSbd(context).root}/sbd`;
+  symlinkSync("/bin/sh", link);
+  const impostor = spawn(link, [], { argv0: "sbd: inquisitor" });
+  context.after(() => impostor.kill());
+  await once(impostor, "spawn");
+  assert.equal(await new SbdFinder().find(), undefined);
 });
 
 test("an sbd that has ended counts only while its watchdog is running", async (context) => {

@@ -1,7 +1,7 @@
 /** Lists the TCP connections and listeners of virtual addresses, and resets connections. */
 import { isIP } from "node:net";
 import type { Address, Connection, Listener } from "../../../../core/handover/state.js";
-import { AF_INET, familyOf } from "../../../../linux/inet.js";
+import { AF_INET, familyOf, hostPrefix } from "../../../../linux/inet.js";
 import { TRANSLATED_CONNECTIONS } from "../../../../linux/netlink/conntrack.js";
 import { NETLINK_NETFILTER, NETLINK_SOCK_DIAG, sharedSocket } from "../../../../linux/netlink/socket.js";
 import {
@@ -11,8 +11,14 @@ import {
   type TcpSocket,
   type TcpState,
 } from "../../../../linux/netlink/tcp-sockets.js";
+import { isSystemUser } from "../../../../linux/programs.js";
 import { readSetting } from "../../../../linux/sysctl.js";
 import { tickle } from "../../../../linux/tickle.js";
+import { Network } from "../network.js";
+
+/** Any user can listen on thousands of ports, and each listener becomes part of an offer and of a rule. */
+const MAX_LISTENERS_PER_USER = 32;
+const MAX_LOCAL_RESETS_PER_USER = 1000;
 
 export interface Sockets {
   /** Includes half-open and closing connections. */
@@ -26,18 +32,20 @@ export function listSockets(addresses: readonly Address[], states: readonly TcpS
   const connecting: Address[] = [];
   for (const { state, local, peer } of socketsOn(addresses, states)) {
     if (state !== "syn-sent") connections.push(`${format(local)} ${format(peer)}`);
-    else if (local.address !== peer.address) connecting.push(local.address);
+    else connecting.push(local.address);
   }
   return { connections, connecting };
 }
 
 /** Best effort: a kernel without CONFIG_INET_DIAG_DESTROY refuses. */
 export function resetConnections(addresses: readonly Address[]): void {
-  sharedSocket(NETLINK_SOCK_DIAG).request(socketsOn(addresses, OPEN_STATES).map(({ abort }) => abort));
+  const reset = (sockets: TcpSocket[]) => sharedSocket(NETLINK_SOCK_DIAG).request(sockets.map(({ abort }) => abort));
+  reset(socketsOn(addresses, OPEN_STATES));
+  reset(listTcpSockets({ states: OPEN_STATES, addresses, maxPerUser: MAX_LOCAL_RESETS_PER_USER }));
 }
 
 export function listListeners(addresses: readonly Address[]): readonly Listener[] {
-  const listeners = listTcpSockets(["listening"], () => true).flatMap(({ local, isIpv6Only }) => {
+  const listeners = listenersOn([...addresses, "0.0.0.0", "::"]).flatMap(({ local, isIpv6Only }) => {
     const ipv4Wildcards = isIpv6Only ? ["0.0.0.0"] : ["0.0.0.0", "::"];
     return addresses
       .filter((address) =>
@@ -48,10 +56,14 @@ export function listListeners(addresses: readonly Address[]): readonly Listener[
   return [...new Set(listeners)];
 }
 
-/** The ports that are bound to one of the addresses, or have open or recently closed connections on it. */
+/**
+ * The ports that a system account has bound to one of the addresses, or that have open or recently closed connections
+ * from other hosts. The next holder waits for them, so nothing counts that a local user can do alone.
+ */
 export function listBusyListeners(addresses: readonly Address[]): readonly Listener[] {
-  const sockets = socketsOn(addresses, [...OPEN_STATES, "time-wait", "listening"]);
-  return [...new Set(sockets.map(({ local }) => format(local)))];
+  const bound = listenersOn(addresses).filter(({ uid }) => isSystemUser(uid));
+  const used = socketsOn(addresses, [...OPEN_STATES, "time-wait"]);
+  return [...new Set([...bound, ...used].map(({ local }) => format(local)))];
 }
 
 /** Connections that destination NAT passes to a container or another port. No socket shows their original address. */
@@ -90,9 +102,16 @@ function tickleClient(line: string): void {
   }
 }
 
+/** Leaves out connections within this host. They need no forwarding, and any user can open them by the thousand. */
 function socketsOn(addresses: readonly Address[], states: readonly TcpState[]): TcpSocket[] {
-  const wanted = new Set(addresses);
-  return wanted.size > 0 ? listTcpSockets(states, (local) => wanted.has(local)) : [];
+  if (addresses.length === 0) return [];
+  const own = new Set([...addresses, ...new Network().addresses.map(({ address }) => address)]);
+  const exceptPeers = [...own].map((address) => ({ address, prefix: hostPrefix(address) }));
+  return listTcpSockets({ states, addresses, exceptPeers: [{ address: "127.0.0.0", prefix: 8 }, ...exceptPeers] });
+}
+
+function listenersOn(addresses: readonly Address[]): TcpSocket[] {
+  return listTcpSockets({ states: ["listening"], addresses, maxPerUser: MAX_LISTENERS_PER_USER });
 }
 
 const format = ({ address, port }: Endpoint) => `${address} ${port}`;

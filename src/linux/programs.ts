@@ -1,0 +1,125 @@
+/**
+ * Identifies the processes of a program on a host that has other users (proc(5)).
+ *
+ * A process chooses its own name and arguments, and any user can leave sudo blocked with root's user ids. Only the
+ * executable and the real user id together prove what a process is. Neither read can be made to wait, whereas
+ * /proc/PID/cmdline can: read that only after `runsProgram`.
+ */
+import { readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
+import { basename } from "node:path";
+
+const SET_USER_ID = 0o4000;
+/** A busy proxy has many thousands of descriptors, but it opens its listeners first. */
+const MAX_DESCRIPTORS = 4096;
+const SEARCH_MS = 50;
+
+/** Root, or the user of this process, who can do anything that this process can. */
+export function isRoot(uid: number): boolean {
+  return uid === 0 || uid === process.geteuid?.();
+}
+
+/** Root and the accounts of services: below UID_MIN of login.defs(5), or in the range of systemd's DynamicUser=. */
+export function isSystemUser(uid: number): boolean {
+  return isRoot(uid) || uid < 1000 || (uid >= 61184 && uid <= 65519);
+}
+
+/**
+ * Whether the process runs `program`, which is the real path or the file name of an executable, for a real user who
+ * passes `isUser`. A set-user-ID executable never counts, because any user can start it through a link of any name.
+ */
+export function runsProgram(pid: number, program: string, isUser: (uid: number) => boolean = isRoot): boolean {
+  const path = executableOf(pid);
+  if (path === undefined || (program.includes("/") ? path : basename(path)) !== program) return false;
+  // The user comes first: another user's executable may be on a file system that never answers.
+  const uid = userOf(pid);
+  if (uid === undefined || !isUser(uid)) return false;
+  return unlessGone(() => (statSync(`/proc/${pid}/exe`).mode & SET_USER_ID) === 0) ?? false;
+}
+
+/** All processes that pass `runsProgram`, including those in containers. Costs one system call per other process. */
+export function findProcesses(program: string, isUser: (uid: number) => boolean = isRoot): number[] {
+  return listPids().filter((pid) => runsProgram(pid, program, isUser));
+}
+
+/** The path from which the process was started, even if an upgrade has replaced the file. Undefined if it is gone. */
+export function executableOf(pid: number): string | undefined {
+  return readLink(pid, "exe")?.replace(/ \(deleted\)$/, "");
+}
+
+/** The real user id. Undefined if the process is gone. */
+export function userOf(pid: number): number | undefined {
+  // The kernel escapes a line feed in the name, which comes first, but not the other characters that end a line for `^`.
+  const uid = /\nUid:\t(\d+)/.exec(readFile(pid, "status"))?.[1];
+  return uid === undefined ? undefined : Number(uid);
+}
+
+/** The system service that contains the process. Cgroups below a service or a user's manager have arbitrary names. */
+export function unitOf(pid: number): string | undefined {
+  const cgroup = (each: number) => /(?:^|\n)\d+:(?:name=systemd)?:([^\n]*)/.exec(readFile(each, "cgroup"))?.[1] ?? "";
+  // In a container without a cgroup namespace, systemd's tree is not at the top.
+  const top = cgroup(1).replace(/\/(init\.scope)?$/, "");
+  const path = cgroup(pid);
+  if (!path.startsWith(`${top}/`)) return undefined;
+  const names = path.slice(top.length + 1).split("/");
+  const unit = names.find((name) => !name.endsWith(".slice"));
+  return unit?.endsWith(".service") && !unit.startsWith("user@") ? unit : undefined;
+}
+
+/** Whether the process has the same pid and network namespaces as this one, as opposed to being in a container. */
+export function isOnHost(pid: number): boolean {
+  return ["ns/pid", "ns/net"].every((link) => readLink(pid, link) === readLink("self", link));
+}
+
+/** The inodes of the sockets among the first 4,096 descriptors of a process. */
+export function socketsOf(pid: number): Set<number> {
+  const descriptors = (unlessGone(() => readdirSync(`/proc/${pid}/fd`)) ?? []).map(Number).sort((a, b) => a - b);
+  const inodes = descriptors
+    .slice(0, MAX_DESCRIPTORS)
+    .map((descriptor) => /^socket:\[(\d+)\]$/.exec(readLink(pid, `fd/${descriptor}`) ?? "")?.[1]);
+  return new Set(inodes.filter((inode) => inode !== undefined).map(Number));
+}
+
+/**
+ * A process that has the socket open, for use in messages. Gives up after 50 ms of processor time. Processes that
+ * belong to the socket's user are tried first, and among those the newest.
+ */
+export function findSocketOwner({ inode, uid }: { readonly inode: number; readonly uid: number }): number | undefined {
+  const start = process.cpuUsage();
+  const isLate = () => {
+    const { user, system } = process.cpuUsage(start);
+    return user + system > 1000 * SEARCH_MS;
+  };
+  const others: number[] = [];
+  for (const pid of listPids().reverse()) {
+    if (isLate()) return undefined;
+    if (statSync(`/proc/${pid}`, { throwIfNoEntry: false })?.uid !== uid) others.push(pid);
+    else if (socketsOf(pid).has(inode)) return pid;
+  }
+  // A server may have changed its user after it created the socket.
+  return others.find((pid) => !isLate() && socketsOf(pid).has(inode));
+}
+
+function listPids(): number[] {
+  return readdirSync("/proc")
+    .map(Number)
+    .filter(Number.isInteger)
+    .sort((a, b) => a - b);
+}
+
+function readLink(pid: number | "self", name: string): string | undefined {
+  return unlessGone(() => readlinkSync(`/proc/${pid}/${name}`));
+}
+
+function readFile(pid: number, name: string): string {
+  return unlessGone(() => readFileSync(`/proc/${pid}/${name}`, "latin1")) ?? "";
+}
+
+/** A user can cause many errors, such as ENAMETOOLONG. Only our own lack of resources must not hide a process. */
+function unlessGone<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (["EMFILE", "ENFILE", "ENOMEM"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
+    return undefined;
+  }
+}
