@@ -45,7 +45,7 @@ const SRC = {
   formats: { folders: ["core"], packages: ["@xmldom/xmldom", "xpath", "yaml", "zod"] },
   wire: { folders: ["core"], packages: ["protobufjs"] },
   linux: { folders: [], packages: ["koffi"] },
-  agents: { folders: ["core", "formats", "linux"], packages: ["dbus-native"] },
+  agents: { folders: ["core", "formats", "linux", "wire"], packages: ["dbus-native"] },
   client: { folders: ["core", "formats", "wire"], packages: ["zod"] },
   daemon: { folders: ["core", "formats", "linux", "agents", "wire"], packages: ["commander", "pino", "zod"] },
   status: { folders: ["core", "formats"], packages: ["zod"] },

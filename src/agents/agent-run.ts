@@ -1,6 +1,6 @@
 /**
  * Runs an agent to get its metadata or to validate parameters, with limits on time and output. On hitting a limit, the
- * whole process group is killed. Cluster operations use daemon/executor instead.
+ * whole process group is killed. Cluster operations use agent-process.ts instead.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { timerDelay } from "../core/model/timer-delay.js";

@@ -1,7 +1,7 @@
 /** Finds keepalived and proxies that run outside the cluster, and reads their command lines. */
 import type { HostProgram } from "../core/protocol/host-tasks.js";
 import { findProcesses, isOnHost } from "../linux/programs.js";
-import { readProcess, readProcessFile } from "./builtin/servers/processes.js";
+import { readProcess, readProcessFile } from "./builtin/processes.js";
 
 export const DEFAULT_CONFIGURATIONS: Readonly<Record<HostProgram, string>> = {
   keepalived: "/etc/keepalived/keepalived.conf",

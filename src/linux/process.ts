@@ -1,4 +1,4 @@
-/** The exit of other processes, the parent-death signal and locked memory. */
+/** The exit and the group of other processes, the parent-death signal and locked memory. */
 import { readFileSync } from "node:fs";
 import { close, systemCall, watchReadable } from "./libc.js";
 
@@ -11,6 +11,7 @@ const MLOCK_ONFAULT = 1;
 // The first two are variadic. On x86-64 and arm64 Linux, integer arguments are passed as to any other function.
 const syscall = systemCall<[number: number, first: number, second: number]>("long syscall(long, long, long)");
 const prctl = systemCall<[option: number, value: number, 0, 0, 0]>("int prctl(int, ulong, ulong, ulong, ulong)");
+const getpgid = systemCall<[pid: number]>("int getpgid(int)");
 const mlock2 = systemCall<[address: bigint, length: bigint, flags: number]>("int mlock2(uintptr_t, size_t, uint)");
 
 /**
@@ -31,6 +32,15 @@ export function watchExit(pid: number, onExit: () => void): () => void {
     onExit();
   });
   return cancel;
+}
+
+/** Undefined if there is no such process. */
+export function processGroupOf(pid: number): number | undefined {
+  try {
+    return getpgid(pid);
+  } catch {
+    return undefined;
+  }
 }
 
 /**

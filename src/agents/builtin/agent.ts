@@ -2,13 +2,19 @@
  * The interface of built-in agents. Such an agent gets the same environment and files as any OCF agent, and returns the same
  * exit codes, but it runs within the caller's process: the executor, or the launcher in main.ts.
  */
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import type { Values } from "../../core/cib/configuration.js";
+import type { Millis } from "../../core/model/duration.js";
 import { errorSummary, invariant } from "../../core/model/invariant.js";
 import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import { PACKAGE_ROOT } from "../agent-files.js";
+
+const MAX_POLL_MS: Millis = 20;
+/** The part of an operation's timeout that is kept for the steps after a wait, such as SIGKILL. */
+const RESERVE_MS: Millis = 3000;
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -42,6 +48,10 @@ export class AgentFailure extends Error {
   }
 }
 
+export function failure(reason: string): AgentFailure {
+  return new AgentFailure(OcfRc.error, reason);
+}
+
 /** The parameters are invalid on every node. */
 export function notConfigured(reason: string): AgentFailure {
   return new AgentFailure(OcfRc.notConfigured, reason);
@@ -60,6 +70,8 @@ export class AgentCall {
     /** Aborts when the action has timed out. */
     readonly signal: AbortSignal,
     private readonly host?: AgentHost,
+    /** When the action times out, on the clock `performance.now`. */
+    private readonly deadline: Millis = Number.POSITIVE_INFINITY,
   ) {
     this.instance = environment.OCF_RESOURCE_INSTANCE || "default";
     this.stateDirectory = environment.HA_RSCTMP || "/run/quorate/agents";
@@ -77,12 +89,43 @@ export class AgentCall {
     return this.action === "monitor" && (interval === "0" || (interval === "" && isInCluster));
   }
 
+  get remainingMs(): Millis {
+    return Math.max(0, this.deadline - performance.now());
+  }
+
+  /** Caps a wait, so that the action can still finish within the operation's timeout. */
+  limitToTimeout(waitMs: Millis): Millis {
+    const timeout = this.parameter("CRM_meta_timeout");
+    return /^\d+$/.test(timeout) ? Math.min(waitMs, Math.max(0, Number(timeout) - RESERVE_MS)) : waitMs;
+  }
+
+  makeStateDirectory(): void {
+    try {
+      mkdirSync(this.stateDirectory, { recursive: true, mode: 0o755 });
+    } catch (error) {
+      throw this.unwritable("create", error);
+    }
+  }
+
   /** The path of a file that is kept between actions, until the next boot. */
   stateFile(key: string): string {
     return join(this.stateDirectory, `${this.type}-${this.instance}.${key}`);
   }
 
-  /** A value that the script has stored with `save_state`, or undefined. */
+  /** Keeps one line for later actions. Only root can read it. Throws an AgentFailure if it cannot be written. */
+  saveState(key: string, value: string): void {
+    try {
+      replaceRunFile(this.stateFile(key), `${value}\n`);
+    } catch (error) {
+      throw isShortage(error) ? error : this.unwritable("write to", error);
+    }
+  }
+
+  clearState(key: string): void {
+    if (existsSync(this.stateFile(key))) rmSync(this.stateFile(key));
+  }
+
+  /** Undefined if nothing is saved. */
   loadState(key: string): string | undefined {
     const file = this.stateFile(key);
     return existsSync(file) ? readIfPresent(file).split("\n", 1)[0]?.trim() : undefined;
@@ -133,6 +176,26 @@ export class AgentCall {
       this.log(`cannot write the watch file ${file}: ${errorSummary(error)}`);
     }
   }
+
+  private unwritable(verb: string, error: unknown): AgentFailure {
+    const advice = "run as root, or set HA_RSCTMP to a writable directory";
+    const reason = `cannot ${verb} ${this.stateDirectory} (HA_RSCTMP): ${errorSummary(error)}: ${advice}`;
+    return new AgentFailure(OcfRc.insufficientPrivileges, reason);
+  }
+}
+
+/** Resolves with false on timeout. The condition is tested at once, and then at growing intervals. */
+export async function waitUntil(
+  { signal }: AgentCall,
+  timeoutMs: Millis,
+  condition: () => boolean | Promise<boolean>,
+): Promise<boolean> {
+  const deadline = performance.now() + timeoutMs;
+  for (let pollMs = 2; !(await condition()); pollMs = Math.min(2 * pollMs, MAX_POLL_MS)) {
+    if (performance.now() >= deadline) return false;
+    await delay(pollMs, undefined, { signal });
+  }
+  return true;
 }
 
 export function scriptPath(type: string): string {

@@ -78,7 +78,7 @@ export class BuiltInAgents {
     const timeout = new AbortController();
     // Deferred, so that a process that was paused first sees what has finished in the meantime.
     const timer = setTimeout(() => setImmediate(() => timeout.abort()), timerDelay(timeoutMs));
-    const call = new AgentCall(type, action, environment, timeout.signal, host);
+    const call = new AgentCall(type, action, environment, timeout.signal, host, performance.now() + timeoutMs);
     try {
       await this.runWithRetries(call);
       return { kind: "exited", rc: OcfRc.ok, stdout: "", stderr: call.stderr };

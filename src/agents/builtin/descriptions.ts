@@ -4,7 +4,14 @@ import { OWN_PROVIDER } from "../agent-files.js";
 import type { AgentDescription } from "./description.js";
 import { VIP_DESCRIPTION } from "./vip/description.js";
 
+const DESCRIPTIONS: readonly AgentDescription[] = [
+  // In alphabetical order.
+  VIP_DESCRIPTION,
+];
+
 /** Undefined unless the whole agent is built in. */
 export function builtInDescription({ class: agentClass, provider, type }: AgentName): AgentDescription | undefined {
-  return agentClass === "ocf" && provider === OWN_PROVIDER && type === "vip" ? VIP_DESCRIPTION : undefined;
+  return agentClass === "ocf" && provider === OWN_PROVIDER
+    ? DESCRIPTIONS.find((each) => each.type === type)
+    : undefined;
 }

@@ -7,7 +7,7 @@ import { BuiltInAgents } from "./built-in-agents.js";
 import { actionsOf, formatMetadata } from "./description.js";
 import { builtInDescription } from "./descriptions.js";
 
-/** These actions leave work in the background, so they run in a process that can outlive this one. */
+/** These actions of `vip` leave work in the background, so they run in a process that can outlive this one. */
 const LINGERING_ACTIONS = ["start", "announce", "migrate_from"];
 const IN_BACKGROUND = "--in-background";
 
@@ -27,9 +27,10 @@ export async function builtInAgent([type = "", action = "", mode]: readonly stri
     process.stderr.write(`usage: ${type} ${actions.join("|")}\n`);
     return OcfRc.unimplemented;
   }
+  process.umask(process.umask(0o022) | 0o022);
   if (mode === IN_BACKGROUND) return serveParent(type, action);
   const agents = new BuiltInAgents();
-  const { rc, stderr } = await (LINGERING_ACTIONS.includes(action)
+  const { rc, stderr } = await (type === "vip" && LINGERING_ACTIONS.includes(action)
     ? runInChild(type, action)
     : run(agents, type, action));
   agents.close();

@@ -6,10 +6,10 @@
  * provided that the user exists and the daemon is root.
  */
 import { SEARCH_PATH } from "../../agents/agent-files.js";
+import { type AgentResult, runAgent } from "../../agents/agent-process.js";
 import { type AlertRun, alertVariables } from "../../core/alerts/alert-runs.js";
 import type { WorkerLogger } from "../log.js";
 import { CLUSTER_USER, userIds } from "../system/accounts.js";
-import { type AgentResult, runAgent } from "./agent-process.js";
 import { exitReason } from "./exit-reason.js";
 
 const MAX_CONCURRENT = 8;

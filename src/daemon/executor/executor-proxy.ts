@@ -5,6 +5,7 @@
  * Interrupted monitors and stops are repeated once; other operations fail. The next monitors restore the watches.
  */
 
+import { isRepeatable } from "../../agents/agent-process.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import { errorSummary } from "../../core/model/invariant.js";
@@ -23,7 +24,6 @@ import type { Traffic } from "../../core/protocol/traffic.js";
 import type { Logger } from "../log.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";
 import type { WorkerProcess } from "../workers/worker-process.js";
-import { isRepeatable } from "./agent-process.js";
 import type { ExecutorPaths } from "./executor.js";
 import type { ExecutorEvents, ExecutorService } from "./executor-worker.js";
 

@@ -21,6 +21,8 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { agentPath, isInstalled, ocfAgentPath, PACKAGE_ROOT } from "../../agents/agent-files.js";
+import { setLauncherLockFile } from "../../agents/agent-launcher.js";
+import { type AgentResult, type AgentRun, runAgent, terminateRunningAgents } from "../../agents/agent-process.js";
 import type { AgentHost } from "../../agents/builtin/agent.js";
 import { replaceRunFile } from "../../agents/builtin/agent.js";
 import { BuiltInAgents, hasFollowUp, isBuiltIn } from "../../agents/builtin/built-in-agents.js";
@@ -45,8 +47,6 @@ import { runHostTask } from "../takeover/host-tasks.js";
 import { writeActiveResource } from "./active-resources.js";
 import { AddressWatch, type WatchedAddress } from "./address-watch.js";
 import { AgentAttributes, type AttributeWriter } from "./agent-attributes.js";
-import { setLauncherLockFile } from "./agent-launcher.js";
-import { type AgentResult, type AgentRun, runAgent, terminateRunningAgents } from "./agent-process.js";
 import { AgentSbin } from "./agent-sbin.js";
 import { exitReason } from "./exit-reason.js";
 import { invokeFenceAgent, runFenceAgent } from "./fence-agent.js";

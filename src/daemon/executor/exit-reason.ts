@@ -4,8 +4,9 @@
  * In order of preference: the last `ocf-exit-reason:TEXT` or `ocf_exit_reason:TEXT` line on standard error, the last
  * logged error (`Nov 22 00:50:41 ERROR: TEXT`), or the last line.
  */
+
+import type { AgentResult } from "../../agents/agent-process.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { AgentResult } from "./agent-process.js";
 
 const MAX_LENGTH = 300;
 /** Exit codes for which ordinary output is not an exit reason. */

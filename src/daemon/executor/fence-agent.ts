@@ -4,10 +4,10 @@
  */
 
 import { fenceAgentPath, SEARCH_PATH } from "../../agents/agent-files.js";
+import { type AgentResult, runAgent } from "../../agents/agent-process.js";
 import { GLUE_PROGRAM, glueCall, isGluePlugin } from "../../agents/glue-plugins.js";
 import type { Values } from "../../core/cib/configuration.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
-import { type AgentResult, runAgent } from "./agent-process.js";
 import { exitReason } from "./exit-reason.js";
 import { toOutcome } from "./outcome.js";
 

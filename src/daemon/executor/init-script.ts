@@ -5,9 +5,9 @@
  * error. Other actions share codes 0 to 7 with OCF. Init scripts take no parameters and cannot be promoted or migrated.
  */
 import { initScriptPath, SEARCH_PATH } from "../../agents/agent-files.js";
+import type { AgentResult, AgentRun } from "../../agents/agent-process.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { AgentResult, AgentRun } from "./agent-process.js";
 
 const ENVIRONMENT = { PATH: SEARCH_PATH, LC_ALL: "C" };
 

@@ -1,7 +1,8 @@
 /** Converts an agent's result to the core's operation outcome. */
+
+import type { AgentResult } from "../../agents/agent-process.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { OperationResult } from "../../core/protocol/host-io.js";
-import type { AgentResult } from "./agent-process.js";
 
 export function toOutcome(result: AgentResult): Pick<OperationResult, "kind" | "rc"> {
   switch (result.kind) {

@@ -12,12 +12,12 @@
 import { closeSync, openSync } from "node:fs";
 import { readdir, unlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { type AgentResult, type AgentRun, runAgent } from "../../agents/agent-process.js";
 import { withPinnedPath } from "../../agents/safe-path.js";
 import { isSecretName, OBSCURED } from "../../core/cib/passwords.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { OperationRun } from "../../core/protocol/host-io.js";
-import { type AgentResult, type AgentRun, runAgent } from "./agent-process.js";
 
 /** The number of trace files kept per resource and operation. */
 export const MAX_TRACES = 100;

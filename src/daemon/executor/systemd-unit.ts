@@ -9,6 +9,7 @@
  * must therefore be idempotent.
  */
 import { setTimeout as delay } from "node:timers/promises";
+import type { AgentResult } from "../../agents/agent-process.js";
 import { BusFailure } from "../../agents/systemd/systemd-bus.js";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import { isIdle, isSteady, type JobOutcome, SystemdUnits, type UnitState } from "../../agents/systemd/units.js";
@@ -17,7 +18,6 @@ import { errorSummary } from "../../core/model/invariant.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { getOwn } from "../../core/model/records.js";
 import { processStartTime } from "../../linux/process-start-time.js";
-import type { AgentResult } from "./agent-process.js";
 import { addDropIn, hasDropIn, NO_RESTART, removeDropIns, SHUTDOWN_ORDER } from "./unit-drop-in.js";
 
 /** With thousands of units, `systemctl daemon-reexec` takes seconds. */

@@ -10,7 +10,7 @@
  */
 import { chmod, chown, lstat, mkdir, mkdtemp, readdir, readlink, rm, symlink, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
-import type { AgentRun } from "../executor/agent-process.js";
+import type { AgentRun } from "../../agents/agent-process.js";
 import { checkDestination } from "./destination.js";
 import { createDirectories, createFile, type LocalFile } from "./install.js";
 

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { type Mail, receiveMail } from "../../../lab/services/mail-server.js";
+import { runAgent } from "../../../src/agents/agent-process.js";
 import { alertVariables } from "../../../src/core/alerts/alert-runs.js";
 import type { Values } from "../../../src/core/cib/configuration.js";
-import { runAgent } from "../../../src/daemon/executor/agent-process.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 
 const AGENT = join(fileURLToPath(new URL("../../../../", import.meta.url)), "alert-agents", "mail");

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { runAgent } from "../../../src/agents/agent-process.js";
 import { alertVariables } from "../../../src/core/alerts/alert-runs.js";
 import type { Values } from "../../../src/core/cib/configuration.js";
-import { runAgent } from "../../../src/daemon/executor/agent-process.js";
 
 const AGENT = join(fileURLToPath(new URL("../../../../", import.meta.url)), "alert-agents", "notify");
 const COMMANDS = { service: "vip", master: "echo up 'a b'", backup: "echo down", fault: "exit 3", any: "echo any" };

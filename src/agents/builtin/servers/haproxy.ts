@@ -4,6 +4,8 @@ import { serverChangeAttribute } from "../../../core/cib/backend-attributes.js";
 import { parseServerStates } from "../../../core/cib/server-states.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { AgentCall } from "../agent.js";
+import { failure, waitUntil } from "../agent.js";
+import type { ServerProcess } from "../processes.js";
 import { readOrEmpty } from "./configuration.js";
 import { ServerOutageWatch } from "./haproxy-outages.js";
 import {
@@ -16,9 +18,8 @@ import {
   parseStatistics,
   type ServerStatistics,
 } from "./haproxy-replies.js";
-import type { ServerProcess } from "./processes.js";
 import { type NoReply, querySocket } from "./requests.js";
-import { failure, type Inspection, type ServerHealth, type ServerKind, waitUntil } from "./server-agent.js";
+import type { Inspection, ServerHealth, ServerKind } from "./server-agent.js";
 import { countAttributes, resourceOf, stateAttributes } from "./server-attributes.js";
 import type { Settings } from "./settings.js";
 import { TrafficLog } from "./traffic-log.js";

@@ -3,11 +3,12 @@ import type { Millis } from "../../../core/model/duration.js";
 import { readStatements } from "../../../formats/keepalived/statements.js";
 import { readVirtualServers, type VirtualServer } from "../../../formats/keepalived/virtual-servers.js";
 import type { AgentCall } from "../agent.js";
+import { failure, waitUntil } from "../agent.js";
 import { timeToMs } from "../parameters.js";
+import { listChildren, readProcess } from "../processes.js";
 import { readOrEmpty } from "./configuration.js";
 import { compareWithTable, parseIpvsTable, type TableComparison } from "./ipvs-table.js";
-import { listChildren, readProcess } from "./processes.js";
-import { failure, type Inspection, type ServerHealth, type ServerKind, waitUntil } from "./server-agent.js";
+import type { Inspection, ServerHealth, ServerKind } from "./server-agent.js";
 import { countAttributes, resourceOf, type ServerState, stateAttributes } from "./server-attributes.js";
 import type { Settings } from "./settings.js";
 

@@ -5,19 +5,18 @@
  * It starts a process only to have the script deal with a change, or with a problem that it has yet to solve.
  */
 import { basename } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
-import { type AgentCall, AgentFailure, type BuiltInAgent, notConfigured } from "../agent.js";
+import { type AgentCall, AgentFailure, type BuiltInAgent, failure, notConfigured, waitUntil } from "../agent.js";
 import { timeToMs } from "../parameters.js";
+import { ProcessGroup } from "../process-group.js";
+import { listChildren, readPidFile, readProcess, type ServerProcess, sendSignal } from "../processes.js";
 import { checkUnit, PortWatch } from "./competitors.js";
 import { ServerConfiguration } from "./configuration.js";
-import { isGroupAlive, listChildren, readPidFile, readProcess, type ServerProcess, sendSignal } from "./processes.js";
 import { type NoReply, requestUrl } from "./requests.js";
 import { readSettings, type Settings } from "./settings.js";
 import type { TrafficLog } from "./traffic-log.js";
 
-const POLL_MS: Millis = 20;
 /** Some workers exit by themselves shortly after their main process. */
 const WORKER_EXIT_MS: Millis = 100;
 const MAX_PROCESS_NAME = 15;
@@ -73,8 +72,6 @@ export interface ServerKind {
 export class ServerAgent implements BuiltInAgent {
   private readonly configuration = new ServerConfiguration();
   private readonly ports = new PortWatch();
-  /** The processes that the last action saw. */
-  private known: { readonly pid: number; readonly workers: readonly number[] } | undefined;
 
   constructor(private readonly kind: ServerKind) {}
 
@@ -107,9 +104,7 @@ export class ServerAgent implements BuiltInAgent {
     return this.kind.traffic?.read(since);
   }
 
-  close(): void {
-    this.known = undefined;
-  }
+  close(): void {}
 
   private async monitor(inspection: Inspection): Promise<void> {
     const { call, settings, main, warnings } = inspection;
@@ -139,21 +134,18 @@ export class ServerAgent implements BuiltInAgent {
     if (main.isSuspended)
       throw failure(`${name} (pid ${pid}) is suspended by a signal: resume it with 'kill -CONT ${pid}'`);
     const workers = listChildren(pid);
-    this.known = { pid, workers };
     const oldWorkers = this.kind.selectOldWorkers?.(oldestFirst(workers), main).map((worker) => worker.pid) ?? [];
     const configuration = await this.configuration.activeText(call);
     return { call, settings, main, level, configuration, oldWorkers, warnings: [] };
   }
 
   /**
-   * Either result of a recurring monitor leads to a recovery, which must not wait. So it reads only the workers that it
-   * knows, and gives them no time to exit.
+   * Either result of a recurring monitor leads to a recovery, which must not wait. So it gives the workers no time to
+   * exit.
    */
   private async describeExit(call: AgentCall, pid: number, name: string): Promise<AgentFailure> {
-    const candidates = this.known?.pid === pid && !call.isProbe ? this.known.workers : undefined;
-    this.known = undefined;
-    const isGone = () => !isGroupAlive(pid, name, candidates);
-    if (await waitUntil(call, call.isProbe ? WORKER_EXIT_MS : 0, isGone)) return new AgentFailure(OcfRc.notRunning);
+    const group = new ProcessGroup(pid, (member) => member.name === name);
+    if (await group.waitUntilGone(call, call.isProbe ? WORKER_EXIT_MS : 0)) return new AgentFailure(OcfRc.notRunning);
     return failure(
       `the main process ${pid} of ${name} has exited, but its workers are still running: stop the resource to kill them`,
     );
@@ -200,24 +192,6 @@ export class ServerAgent implements BuiltInAgent {
     const rejection = await requestUrl(settings.url ?? "", call.signal, { "Content-Length": "invalid" });
     return rejection !== "timeout" && rejection !== "refused";
   }
-}
-
-export function failure(reason: string): AgentFailure {
-  return new AgentFailure(OcfRc.error, reason);
-}
-
-/** Resolves with false on timeout. The condition is tested at least once. */
-export async function waitUntil(
-  { signal }: AgentCall,
-  timeoutMs: Millis,
-  condition: () => boolean | Promise<boolean>,
-): Promise<boolean> {
-  const deadline = performance.now() + timeoutMs;
-  while (!(await condition())) {
-    if (performance.now() >= deadline) return false;
-    await delay(POLL_MS, undefined, { signal });
-  }
-  return true;
 }
 
 function readCheckLevel({ environment }: AgentCall): number {

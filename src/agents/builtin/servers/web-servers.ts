@@ -3,8 +3,8 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { SEARCH_PATH } from "../../agent-files.js";
 import type { AgentCall } from "../agent.js";
+import { readProcessFile } from "../processes.js";
 import { readOrEmpty } from "./configuration.js";
-import { readProcessFile } from "./processes.js";
 import type { ServerKind } from "./server-agent.js";
 
 export const NGINX: ServerKind = {

@@ -9,10 +9,9 @@
  * Active addresses are listed in the watch file. quorated runs `start` when one disappears, and `announce` when the
  * network recovers. For planned moves and the reset of a failed node's connections, see docs/internals/handover.md.
  */
-import { mkdirSync, readdirSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { errorSummary } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { AF_INET, familyOf, isInNetwork } from "../../../linux/inet.js";
 import { readSetting } from "../../../linux/sysctl.js";
@@ -73,7 +72,7 @@ export class VipAgent implements BuiltInAgent {
   }
 
   private async withoutDrainProcess(call: AgentCall, action: () => Promise<void>): Promise<void> {
-    createStateDirectory(call);
+    call.makeStateDirectory();
     await this.drain.whilePaused(call, action);
   }
 
@@ -236,14 +235,4 @@ function checkConntrackTable(): void {
     OcfRc.degraded,
     `the conntrack table is nearly full (${count} of ${limit}), so new connections may be dropped: raise net.netfilter.nf_conntrack_max`,
   );
-}
-
-function createStateDirectory({ stateDirectory }: AgentCall): void {
-  try {
-    mkdirSync(stateDirectory, { recursive: true, mode: 0o755 });
-  } catch (error) {
-    const advice = "run as root, or set HA_RSCTMP to a writable directory";
-    const reason = `cannot create ${stateDirectory} (HA_RSCTMP): ${errorSummary(error)}: ${advice}`;
-    throw new AgentFailure(OcfRc.insufficientPrivileges, reason);
-  }
 }

@@ -5,7 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
-import { runAgent } from "../../../../src/daemon/executor/agent-process.js";
+import { runAgent } from "../../../../src/agents/agent-process.js";
 import { processStartTime } from "../../../../src/linux/process-start-time.js";
 import { eventually } from "../../../lab/support/eventually.js";
 import { temporaryDirectory } from "../temporary-directory.js";
@@ -50,7 +50,7 @@ test("killing the daemon kills running agents, but not the servers that agents s
 
 /** A minimal daemon. Its first agent starts a server, and its second agent hangs. */
 const DAEMON = `
-import { runAgent } from ${JSON.stringify(new URL("../../../../src/daemon/executor/agent-process.js", import.meta.url))};
+import { runAgent } from ${JSON.stringify(new URL("../../../../src/agents/agent-process.js", import.meta.url))};
 const shell = (script, file) => runAgent({ path: "/bin/sh", args: ["-c", script, file], ...${JSON.stringify(defaults)} });
 async function run(agent, server) {
   await shell('sleep 1000 >/dev/null 2>&1 & echo $! >"$0"', server);
@@ -73,7 +73,7 @@ test("a new daemon's agents wait until the killed daemon's agents have cleaned u
 /** Spawns a process that runs one agent and prints its output. */
 function spawnWithAgent(lock = "", script = "") {
   const modules = ["agent-launcher", "agent-process"].map((name) => {
-    return JSON.stringify(new URL(`../../../../src/daemon/executor/${name}.js`, import.meta.url));
+    return JSON.stringify(new URL(`../../../../src/agents/${name}.js`, import.meta.url));
   });
   const run = JSON.stringify({ path: "/bin/sh", args: ["-c", script], ...defaults });
   const program = `import { setLauncherLockFile } from ${modules[0]};

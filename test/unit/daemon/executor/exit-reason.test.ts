@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { AgentResult } from "../../../../src/daemon/executor/agent-process.js";
+import type { AgentResult } from "../../../../src/agents/agent-process.js";
 import { exitReason } from "../../../../src/daemon/executor/exit-reason.js";
 
 const LOGGED = "Nov 22 00:50:41 ERROR: no disk sda\nNov  2 00:50:42 WARNING: this agent is deprecated\n";

@@ -10,10 +10,10 @@ import { constants } from "node:os";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { getSystemErrorName } from "node:util";
-import { PACKAGE_ROOT } from "../../agents/agent-files.js";
-import { trySpawn } from "../../agents/try-spawn.js";
-import type { Millis } from "../../core/model/duration.js";
-import { FrameReader, frame } from "../../wire/framing.js";
+import type { Millis } from "../core/model/duration.js";
+import { FrameReader, frame } from "../wire/framing.js";
+import { PACKAGE_ROOT } from "./agent-files.js";
+import { trySpawn } from "./try-spawn.js";
 
 const PROGRAM = join(PACKAGE_ROOT, "bin", "agent-launcher");
 /** A launcher that does not confirm a start within this time is considered hung. */

@@ -6,7 +6,7 @@
  * may inherit the pipes, so the result does not wait for the pipes to close; later output is read and discarded.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { timerDelay } from "../../core/model/timer-delay.js";
+import { timerDelay } from "../core/model/timer-delay.js";
 import { type ExitStatus, type LaunchEvents, launch, signalGroup } from "./agent-launcher.js";
 import { BoundedOutput } from "./bounded-output.js";
 

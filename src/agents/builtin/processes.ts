@@ -1,5 +1,7 @@
-/** Finds a server's processes in /proc (proc(5)). resource-agents/lib/server.sh describes the states of a server. */
+/** Reads single processes in /proc (proc(5)). Their owners choose their names, which may contain any character. */
 import { closeSync, constants, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
+import { constants as osConstants } from "node:os";
+import { executableOf, runsProgram } from "../../linux/programs.js";
 
 export interface ServerProcess {
   readonly pid: number;
@@ -58,13 +60,19 @@ export function listChildren(pid: number): number[] {
   return threads.flatMap((thread) => readProcessFile(pid, `task/${thread}/children`).match(/\d+/g) ?? []).map(Number);
 }
 
-/** Whether the group has a live process of that name. Without `candidates`, all processes are read. */
-export function isGroupAlive(group: number, name: string, candidates?: readonly number[]): boolean {
-  if (!sendSignal(-group, 0)) return false;
-  return (candidates ?? listPids()).some((pid) => {
-    const member = readProcess(pid);
-    return member?.group === group && member.name === name;
-  });
+/**
+ * Whether no other user can have started the process, and so chosen its name. The user ID alone does not prove that: any
+ * user can leave a setuid program such as sudo blocked.
+ */
+export function isOwnProcess(pid: number): boolean {
+  const executable = executableOf(pid);
+  return executable !== undefined && runsProgram(pid, executable);
+}
+
+/** Whether the process catches or blocks the signal, and so would survive it. */
+export function handlesSignal(pid: number, signal: NodeJS.Signals): boolean {
+  const masks = [...readProcessFile(pid, "status").matchAll(/\nSig(?:Blk|Cgt):\t(\w+)/g)];
+  return masks.some(([, mask]) => (BigInt(`0x${mask}`) >> BigInt(osConstants.signals[signal] - 1)) & 1n);
 }
 
 /** Returns false if there is no such process, or it may not be signalled. */
