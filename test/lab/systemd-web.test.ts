@@ -14,10 +14,23 @@ function documentedCommands(heading: string): string {
   return /```sh\n(.*?)```/s.exec(section)?.[1] ?? "false";
 }
 
+const HAPROXY_CONFIG = `global
+  stats socket /run/haproxy.sock
+frontend page
+  mode http
+  timeout client 10s
+  bind :80
+  http-request return status 200
+`;
+const CONFIGURATION = `property stonith-enabled=false enable-acl=true
+primitive job ocf:quorate:Dummy
+primitive proxy ocf:quorate:haproxy params conf=/etc/haproxy/page.cfg op monitor interval=1s
+`;
+
 await inSystemdLab(import.meta.url, () => {
   const lab = openLabForFile();
 
-  test("quorate-web works with TLS, a token and ACLs", async () => {
+  test("quorate-web answers every route with TLS, a token and ACLs, and is never refused", async () => {
     const cluster = await SystemdCluster.boot(lab(), 1);
     const node = cluster.node("lb1");
     const expectOutput = (script: string, pattern: RegExp) =>
@@ -30,7 +43,8 @@ await inSystemdLab(import.meta.url, () => {
     await node.sh("test -s /usr/share/quorate/quorate-alerts.yml");
 
     await node.sh("crm cluster init --yes --name lab --interface eth0");
-    await cluster.configure("property stonith-enabled=false enable-acl=true\nprimitive job ocf:quorate:Dummy\n");
+    await node.sh(`systemctl disable --now haproxy; printf '${HAPROXY_CONFIG}' >/etc/haproxy/page.cfg`);
+    await cluster.configure(CONFIGURATION);
     await expectOutput("curl -s localhost:9665/api/v1/status", /permission denied/);
 
     await node.sh(documentedCommands("Run it with ACLs"));
@@ -41,5 +55,13 @@ await inSystemdLab(import.meta.url, () => {
     const token = '-H "Authorization: Bearer $(cat /etc/quorate-web/token)"';
     await expectOutput(`${curl}/api/v1/resources/job/explanation ${token}`, /job is running on lb1/);
     await expectOutput(`${curl}/api/v1/events ${token}`, /start.*job/);
+
+    await expectOutput(`curl -s localhost; ${curl}/api/v1/traffic ${token}`, /"rate":(?!0[,}])/);
+    const { paths } = JSON.parse(await node.sh(`${curl}/api/v1/openapi.json ${token}`));
+    for (const template of Object.keys(paths)) {
+      const path = template.replace("{id}", "job").replace("{name}", "lb1");
+      await expectOutput(`${curl}${path} ${token} --head`, /^HTTP\S+ 200/);
+    }
+    assert.doesNotMatch(await node.sh("crm history events"), /refused/);
   });
 });

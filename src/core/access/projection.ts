@@ -14,6 +14,7 @@ import type { MembershipConfig } from "../cib/membership-config.js";
 import { OBSCURED } from "../cib/passwords.js";
 import type { ReadinessProblem } from "../cib/readiness.js";
 import type { Revision } from "../cib/revision.js";
+import { isServerName } from "../cib/server-states.js";
 import type { ClusterStatus, FencingRecord, NodeStatus, OperationRecord } from "../cib/status.js";
 import type { TicketStatus } from "../cib/tickets.js";
 import type { JournalEntry } from "../journal/entry.js";
@@ -24,6 +25,7 @@ import { assumePublic, type Public, type PublicText, publicText } from "../model
 import { mapValues, pick } from "../model/records.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { ClusterState, Response } from "../protocol/client-api.js";
+import type { Traffic } from "../protocol/traffic.js";
 import type { SummaryLine } from "../scheduler/graph.js";
 import { projectFileReport, projectFiles } from "./file-projection.js";
 import { publicAttributes, publicConfiguration } from "./public-configuration.js";
@@ -67,7 +69,7 @@ export function projectResponse(response: Response, projection: Projection): Res
     case "journal":
       return { kind: "journal", entries: projectJournal(response.entries, projection) };
     case "traffic":
-      return response;
+      return { kind: "traffic", traffic: projectTraffic(response.traffic) };
     case "join-tokens":
       return { kind: "join-tokens", tokens: [] };
     case "contents":
@@ -84,6 +86,11 @@ export function projectResponse(response: Response, projection: Projection): Res
     case "done":
       return response;
   }
+}
+
+/** The same names of servers are public in their states. */
+function projectTraffic({ current, history, servers }: Traffic): Public<Traffic> {
+  return { current, history, servers: servers.filter(({ name }) => isServerName(name)) };
 }
 
 export function projectJournal(

@@ -1,6 +1,6 @@
 /** The traffic through one instance of a proxy. Its monitor keeps the figures in memory until a screen asks for them. */
 import type { Millis } from "../model/duration.js";
-import type { NodeName, ResourceId } from "../model/names.js";
+import type { Name, NodeName, ResourceId } from "../model/names.js";
 
 /** The history has one sample for each step, whose time is a multiple of the step on all nodes. */
 export const TRAFFIC_STEP_MS: Millis = 10_000;
@@ -14,7 +14,7 @@ export interface Traffic {
   /** Oldest first. */
   readonly history: readonly TrafficSample[];
   /** The open and queued sessions of each `BACKEND/SERVER`. */
-  readonly servers: readonly { readonly name: string; readonly sessions: number }[];
+  readonly servers: readonly { readonly name: Name; readonly sessions: number }[];
 }
 
 export interface TrafficSample {

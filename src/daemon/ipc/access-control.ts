@@ -86,6 +86,7 @@ export class AccessControl {
       return denied(name, "see the status", "read status");
     const tooLarge = sizeError("the request", request);
     if (tooLarge) return refused(tooLarge, "invalid");
+    if (request.kind === "get-traffic") return this.authorizeTrafficQuery(name, permissions, request);
     const fileRefusal = checkFileRequest(caller, request);
     if (fileRefusal) return fileRefusal;
     if (
@@ -97,6 +98,18 @@ export class AccessControl {
         `the configuration contains a hidden value (${OBSCURED}): replace it with the real value`,
         "invalid",
       );
+    return permissions ? this.checkRestricted(name, permissions, request) : { kind: "allowed", request };
+  }
+
+  /** Any user may send this request to other nodes, so only two names and a number are passed on. */
+  private authorizeTrafficQuery(
+    name: string,
+    permissions: readonly Permission[] | undefined,
+    { kind, resource, node, since }: Extract<Request, { kind: "get-traffic" }>,
+  ): AccessDecision {
+    if (Math.max(resource.length, node.length) > LIMITS.nameLength)
+      return refused(`a name is longer than ${LIMITS.nameLength} characters`, "invalid");
+    const request = { kind, resource, node, since };
     return permissions ? this.checkRestricted(name, permissions, request) : { kind: "allowed", request };
   }
 

@@ -17,7 +17,10 @@ import { limitsFor } from "./quota.js";
 const HELLO_TIMEOUT_MS = 5000;
 const MAX_OPEN_REQUESTS = 64;
 const MAX_WATCHES = 8;
+/** The requests that the replica answers. */
 export const QUERY_KINDS: ReadonlySet<Request["kind"]> = new Set(["get-state", "get-history", "get-journal"] as const);
+/** Everything that the screens ask for, because they run as any user. */
+const READ_ONLY_KINDS: ReadonlySet<Request["kind"]> = new Set([...QUERY_KINDS, "get-traffic"] as const);
 /** Time for the client to read the goodbye frame before the socket is destroyed. */
 const GOODBYE_TIMEOUT_MS = 1000;
 
@@ -226,7 +229,7 @@ export class IpcClient {
         message: `too many pending requests on this connection (limit ${MAX_OPEN_REQUESTS})`,
       };
     }
-    if (!this.readOnly || QUERY_KINDS.has(request.kind)) return undefined;
+    if (!this.readOnly || READ_ONLY_KINDS.has(request.kind)) return undefined;
     const rejection = readOnlyError(request.kind);
     this.events.onRefused(caller, request, rejection.message);
     return rejection;

@@ -163,9 +163,9 @@ export class IpcServer {
   private handleRequest(client: IpcClient, id: number, caller: Caller, request: Request): void {
     const quota = this.clients.get(client);
     if (!quota) return;
-    if (quota.openRequests >= quota.limits.openRequests) {
-      const message = `too many pending requests from this user (${quota.openRequests})`;
-      client.answer(id, { kind: "refused", code: "try-again", message });
+    const excess = findExcess(quota, request);
+    if (excess) {
+      client.answer(id, { kind: "refused", code: "try-again", message: excess });
       return;
     }
     const decision = this.authorize(caller, request);
@@ -232,4 +232,13 @@ export class IpcServer {
     if (filtered.kind === "refused") client.disconnect(filtered.message);
     return filtered.kind === "state" ? filtered.state : undefined;
   }
+}
+
+/** Describes the limit that the request exceeds, if any. */
+function findExcess(quota: Quota, request: Request): string | undefined {
+  const { openRequests, limits } = quota;
+  if (openRequests >= limits.openRequests) return `too many pending requests from this user (${openRequests})`;
+  if (request.kind === "get-traffic" && !quota.admitTrafficQuery(performance.now()))
+    return `more than ${limits.trafficQueriesPerSecond} traffic queries per second from this user`;
+  return undefined;
 }

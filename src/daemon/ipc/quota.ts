@@ -12,12 +12,26 @@ export interface Limits {
   readonly bufferedBytes: number;
   /** Requests that the node has not answered yet, including those of closed connections. */
   readonly openRequests: number;
+  /** Each passes through the real-time threads of up to three nodes. */
+  readonly trafficQueriesPerSecond: number;
 }
 
-const READER: Limits = { connections: 64, frameBytes: 64 * 1024, bufferedBytes: 32 * MIB, openRequests: 128 };
+const READER: Limits = {
+  connections: 64,
+  frameBytes: 64 * 1024,
+  bufferedBytes: 32 * MIB,
+  openRequests: 128,
+  trafficQueriesPerSecond: 64,
+};
 const BEFORE_HELLO: Limits = { ...READER, connections: 128 };
 const ADMINISTRATOR: Limits = { ...READER, frameBytes: 8 * MIB };
-const ROOT: Limits = { connections: 256, frameBytes: MAX_FRAME_BYTES, bufferedBytes: 256 * MIB, openRequests: 1024 };
+const ROOT: Limits = {
+  connections: 256,
+  frameBytes: MAX_FRAME_BYTES,
+  bufferedBytes: 256 * MIB,
+  openRequests: 1024,
+  trafficQueriesPerSecond: 1024,
+};
 
 /** `caller` is undefined before the hello. */
 export function limitsFor(readOnly: boolean, caller: Caller | undefined): Limits {
@@ -43,6 +57,7 @@ export class Quota {
   private readonly buffering = new Set<Connection>();
   /** A queue of long jobs, of which only the first is running. */
   private bulkJobs: { readonly owner: Connection; readonly steps: Iterator<void> }[] = [];
+  private trafficWindow = { start: Number.NEGATIVE_INFINITY, queries: 0 };
 
   constructor(
     readonly limits: Limits,
@@ -58,6 +73,12 @@ export class Quota {
     const limit = this.limits.connections;
     const victim = this.connections.size > limit ? [...this.connections][limit / 2] : undefined;
     if (victim) this.evict(victim, `this user has more than ${limit} connections`);
+  }
+
+  /** Counts a `get-traffic` request, and returns whether it is within the limit. `now` is monotonic time in ms. */
+  admitTrafficQuery(now: number): boolean {
+    if (now - this.trafficWindow.start >= 1000) this.trafficWindow = { start: now, queries: 0 };
+    return ++this.trafficWindow.queries <= this.limits.trafficQueriesPerSecond;
   }
 
   release(connection: Connection): void {

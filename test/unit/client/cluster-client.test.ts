@@ -218,6 +218,27 @@ test("the read-only socket masks passwords and refuses changes", async (context)
   assert.equal(statSync(socket).mode & 0o777, 0o660);
 });
 
+test("the read-only socket passes on only the names in a traffic query, and limits their rate", async (context) => {
+  const { server, readOnly, received, refused } = await daemon(context);
+  const reader = await client(context, readOnly);
+  context.mock.method(performance, "now", () => 0);
+  const query = { kind: "get-traffic", resource: "proxy", node: "lb2", since: 0 } as const;
+  const current = { time: 1, rate: 2, sessions: 3 };
+  const traffic = { current, history: [current], servers: [{ name: "web/web1", sessions: 3 }] };
+  for (let count = 0; count < 63; count++) {
+    const response = reader.request({ ...query, attempt: { id: "attempt" } });
+    const { id, request } = await received.take();
+    assert.deepEqual(request, query);
+    const servers = [...traffic.servers, { name: "not a name", sessions: 0 }];
+    server.reply(id, { kind: "traffic", traffic: { ...traffic, servers } });
+    assert.deepEqual(await response, { kind: "traffic", traffic });
+  }
+  assert.equal(refused.size, 0);
+  assert.match(JSON.stringify(await reader.request({ ...query, node: "x".repeat(256) })), /longer than 255/);
+  assert.match(JSON.stringify(await reader.request(query)), /try-again.*64 traffic queries per second/);
+  assert.equal(received.size, 0);
+});
+
 test("a user who may not open the main socket falls back to the read-only one", async (context) => {
   const { run, socket, stateReads } = await daemon(context);
   chmodSync(run, 0o755);
