@@ -59,6 +59,8 @@
  *   op-lie RSC OP rc=0 | op-slow RSC OP takes=5s | op-conflict RSC OP
  *   kill-resource RSC on NODE [silent|address]
  *   precondition RSC missing|misjudged|met NODE... [event=none]     misjudged: only the readiness check fails
+ *   health CHECK passes|fails|hangs NODE...   the service that a check tests; hangs: until the resource is stopped
+ *   checks                                    the results in the DC's status
  *   attribute NODE NAME [VALUE] [delay=5s]    set or delete a transient attribute, as an agent would
  *   fence-device NAME [takes=5s] [works|fails|hangs|lies|late=30s]
  *
@@ -121,6 +123,7 @@ import { parseFaultStep } from "../faults/fault-step.js";
 import { directedPairs } from "../faults/injector.js";
 import { MAX_SLEW } from "../world/clock.js";
 import { HANGING_COMPONENTS, type Hangable } from "../world/hanging-component.js";
+import { HEALTH_STATES } from "../world/health-checks.js";
 import { GATE_CONDITIONS } from "../world/lease-gate.js";
 import { type Link, LOSS_SCOPES, TCP_CONDITIONS } from "../world/network.js";
 import { type AgentFault, PRECONDITIONS } from "../world/resources.js";
@@ -304,6 +307,16 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     const silent = named.get("event") === "none";
     return forEachNode(positional.slice(2), (node) => scenario.world.setPrecondition(node, resource, state, silent));
   },
+  health: ({ world }, { positional }) => {
+    const [check, health] = [requireArgument(positional, 0), oneOf(HEALTH_STATES, requireArgument(positional, 1))];
+    return forEachNode(positional.slice(2), (node) => world.machine(node).resources.checks.setHealth(check, health));
+  },
+  checks: ({ world }) =>
+    Object.entries(dcStates(world)[0]?.status.nodes ?? {}).flatMap(([node, { conditions, attributes }]) =>
+      Object.entries(conditions?.checks ?? {}).map(([id, { state, attribute }]) => {
+        return `${node}: ${id} ${state}${attribute ? `, ${attribute.name}=${attributes[attribute.name]}` : ""}`;
+      }),
+    ),
   etcd: (scenario, { positional }) => controlEtcd(scenario, positional),
   site: (scenario, { positional }) => withoutOutput(() => scenario.selectWorld(requireArgument(positional, 0))),
   sites: ({ world }, { positional }) => {

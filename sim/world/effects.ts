@@ -3,6 +3,7 @@
  * its daemon has exited.
  */
 
+import type { CheckResult } from "../../src/core/cib/check-results.js";
 import type { OperationSpec } from "../../src/core/cib/operation-spec.js";
 import type { FenceAgentSpec } from "../../src/core/fencing/agent-call.js";
 import type { Heartbeat } from "../../src/core/membership/heartbeat.js";
@@ -78,6 +79,9 @@ export class Effects<State> {
             this.loop.deliver(daemon, { kind: "readiness-checked", correlationId: effect.correlationId, result }),
           ),
         );
+        return;
+      case "set-check":
+        this.#setCheck(machine, daemon, effect);
         return;
       case "read-traffic":
         this.loop.deliver(daemon, { kind: "traffic-read", query: effect.query, traffic: undefined });
@@ -201,6 +205,18 @@ export class Effects<State> {
         this.lifecycle.exit(machine, daemon, effect);
         return;
     }
+  }
+
+  #setCheck(machine: Machine<State>, daemon: Daemon<State>, effect: Extract<NodeEffect, { kind: "set-check" }>): void {
+    const { resource, run, resumes } = effect;
+    const report = (result: CheckResult) => {
+      this.world.markActivity();
+      daemon.components.executor.runWhenReleased(() =>
+        this.loop.deliver(daemon, { kind: "check-changed", resource, result }),
+      );
+    };
+    if (run) machine.resources.checks.start(run, resumes, { wall: () => machine.wall, report });
+    else machine.resources.checks.end(resource);
   }
 
   #sendHeartbeat(daemon: Daemon<State>, to: NodeName, heartbeat: Heartbeat): void {

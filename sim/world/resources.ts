@@ -24,6 +24,7 @@ import { describeExitCode, type ExitCode, OcfRc } from "../../src/core/model/ocf
 import type { OperationResult, ReadinessResult } from "../../src/core/protocol/host-io.js";
 import type { Clock } from "./clock.js";
 import { Files } from "./files.js";
+import { HealthChecks } from "./health-checks.js";
 import { LeaseGate } from "./lease-gate.js";
 
 export type Activity = "starting" | "started" | "stopping";
@@ -94,6 +95,7 @@ export interface AgentHooks {
 export class Resources {
   readonly gate: LeaseGate;
   readonly files: Files;
+  readonly checks: HealthChecks;
   /** The daemon's record of the active resources, which lasts until the power is cut. */
   readonly recorded = new Map<ResourceId, OperationSpec>();
   readonly #active = new Map<ResourceId, Activity>();
@@ -119,6 +121,7 @@ export class Resources {
     };
     this.gate = new LeaseGate(clock, onOpened, hooks.gateClosed);
     this.files = new Files(clock);
+    this.checks = new HealthChecks(clock);
   }
 
   /** Whether a client can count on an answer: the instance has finished starting, and the gate is open. */
@@ -156,7 +159,7 @@ export class Resources {
   /** Whether a non-recurring operation is running or queued. */
   get busy(): boolean {
     for (const jobs of this.#jobs.values()) if (jobs.some((job) => job.spec.interval === 0)) return true;
-    return false;
+    return this.checks.busy;
   }
 
   run(spec: OperationSpec, done: (result: OperationResult) => void): void {
@@ -237,10 +240,12 @@ export class Resources {
       else this.#applyFailure(job.spec, false);
     }
     this.#jobs.clear();
+    this.checks.daemonExited();
   }
 
   powerCut(): void {
     this.recorded.clear();
+    this.checks.daemonExited();
     this.#addDeadlines.clear();
     this.#jobs.clear();
     this.#active.clear();
@@ -323,6 +328,7 @@ export class Resources {
     if (activatesResource(spec)) return this.#completeStart(spec);
     switch (operation) {
       case "stop":
+        this.checks.stopped(resource);
         this.kill(resource);
         return OcfRc.ok;
       case "monitor":

@@ -307,6 +307,8 @@ export class Loop {
       case "use-lease-gate":
         host.useLeaseGate(effect.enabled);
         break;
+      case "set-check":
+        break;
       case "record-active":
         host.recordActive(effect.resource, effect.spec);
         break;

@@ -188,6 +188,10 @@ function projectConditions(conditions: NodeConditions, { output }: Projection): 
   });
   return {
     ...pick(conditions, "addresses", "installing"),
+    checks: mapValues(conditions.checks, (result) => {
+      const shown = output(result.output ?? "", EMPTY);
+      return { ...pick(result, "state", "since", "reason", "attribute"), ...(shown && { output: shown }) };
+    }),
     readiness: mapValues(conditions.readiness, projectProblem),
     outdated: mapValues(conditions.outdated, projectProblem),
     // The paths of sbd's disks are public, as in the configuration.

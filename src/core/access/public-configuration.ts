@@ -5,6 +5,7 @@
  */
 
 import { ADDRESS_AGENTS } from "../cib/address-agents.js";
+import { checkAgentType } from "../cib/check-settings.js";
 import type {
   Configuration,
   Group,
@@ -50,6 +51,11 @@ function obscureUnless(isPublic: (name: string, value: string) => boolean): Valu
 
 const properties = keepOnly(propertyNames());
 const meta = keepOnly([...RESOURCE_META, ...GROUP_META, ...CLONE_META].map(({ name }) => name));
+/** Every reader may know that a resource has a check, but its target can contain a password. */
+const resourceMeta: ValueFilter = (values) => ({
+  ...meta(values),
+  ...(values.check && { check: assumePublic(OBSCURED) }),
+});
 const operationOptions = keepOnly(OPERATION_OPTIONS.map(({ name }) => name).filter((name) => name !== "description"));
 
 /** Node attributes that the scheduler or the status display interprets. */
@@ -149,18 +155,24 @@ function publicParamNames({ agent }: Primitive | Template): readonly string[] {
     const disks = SBD_DISKS_PARAMETER.get(agent.type);
     return [...FENCE_DEVICE_PARAMS.map(({ name }) => name), ...(disks ? [disks] : [])];
   }
+  if (checkAgentType(agent)) return ["name", "passes_on", "init_fail"];
   if (isHaproxy({ agent })) return [SERVER_STATES];
   return ADDRESS_AGENTS.includes(agent.type) ? ADDRESS_PARAMS : [];
+}
+
+/** See `ConfiguredCheck.isTimer`. */
+function isTimerCommand(name: string, value: string): boolean {
+  return name === "command" && value === "true";
 }
 
 type ResourceOptions = Pick<Group, "id" | "params" | "meta">;
 
 function publicOptions(owner: ResourceOptions, paramNames: readonly string[]): Public<ResourceOptions> {
-  const params = obscureUnless((name) => paramNames.includes(name));
+  const params = obscureUnless((name, value) => paramNames.includes(name) || isTimerCommand(name, value));
   return {
     id: owner.id,
     ...(owner.params && { params: filterSets(owner.params, params) }),
-    meta: filterSets(owner.meta, meta),
+    meta: filterSets(owner.meta, resourceMeta),
   };
 }
 

@@ -32,6 +32,12 @@ function visibleNode(node: NodeStatus, hidden: ReadonlySet<ResourceId>): NodeSta
 function visibleConditions(conditions: NodeConditions, hidden: ReadonlySet<ResourceId>): NodeConditions {
   const visible = <T>(byResource: Readonly<Record<ResourceId, T>>) =>
     Object.fromEntries(Object.entries(byResource).filter(([resource]) => !hidden.has(resource)));
-  const { readiness, outdated, addresses } = conditions;
-  return { ...conditions, readiness: visible(readiness), outdated: visible(outdated), addresses: visible(addresses) };
+  const { readiness, outdated, addresses, checks } = conditions;
+  return {
+    ...conditions,
+    readiness: visible(readiness),
+    outdated: visible(outdated),
+    addresses: visible(addresses),
+    checks: visible(checks),
+  };
 }

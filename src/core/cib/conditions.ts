@@ -4,6 +4,7 @@
  */
 
 import type { Name, ResourceId } from "../model/names.js";
+import type { CheckResults } from "./check-results.js";
 import type { Values } from "./configuration.js";
 import type { ReadinessProblems } from "./readiness.js";
 import type { AddressFindings } from "./two-node.js";
@@ -15,6 +16,8 @@ export interface NodeConditions {
   readonly outdated: ReadinessProblems;
   /** In `two-node-mode=availability`: what the node has found on the network of each leased address. */
   readonly addresses: Readonly<Record<ResourceId, AddressFindings>>;
+  /** The results of the health checks that run on the node. */
+  readonly checks: CheckResults;
   /** Absent until the node has examined its managed files. */
   readonly files?: FileReport;
   /** Set by the DC: the id of the rollout whose files the node is to install. */
@@ -36,7 +39,7 @@ export interface SbdDaemon {
   readonly hasWatchdog: boolean;
 }
 
-export const NO_CONDITIONS: NodeConditions = { readiness: {}, outdated: {}, addresses: {} };
+export const NO_CONDITIONS: NodeConditions = { readiness: {}, outdated: {}, addresses: {}, checks: {} };
 
 export interface FileReport {
   /** By path, the `rollout` of the version that the node has installed and loaded. */

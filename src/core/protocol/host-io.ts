@@ -10,7 +10,10 @@
 
 import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AddressRepair } from "../cib/address-repair.js";
+import type { CheckResult } from "../cib/check-results.js";
+import type { CheckSettings } from "../cib/check-settings.js";
 import type { MachineFacts } from "../cib/conditions.js";
+import type { Values } from "../cib/configuration.js";
 import type { ClusterKey, Keyring } from "../cib/credentials.js";
 import type { Feature } from "../cib/feature-level.js";
 import type { EtcdOptions, MembershipConfig, WitnessOptions } from "../cib/membership-config.js";
@@ -74,6 +77,8 @@ export type NodeInput =
   /** Completes the `query-witness` effect whose request has this `number`. */
   | { readonly kind: "witness-query-finished"; readonly number: number; readonly outcome: WitnessQueryOutcome }
   | { readonly kind: "etcd-finished"; readonly correlationId: number; readonly result: EtcdResult }
+  /** The first result of a health check since `set-check`, or a changed one. */
+  | { readonly kind: "check-changed"; readonly resource: ResourceId; readonly result: CheckResult }
   /** A watched process of a running resource has exited. */
   | { readonly kind: "process-exited"; readonly resource: ResourceId }
   /** An IP address of a running resource was removed from its interface. `description` is for display. */
@@ -124,6 +129,16 @@ export type NodeEffect =
    * resource's operations or delay them. Completed by `readiness-checked`.
    */
   | { readonly kind: "check-readiness"; readonly correlationId: number; readonly operation?: OperationSpec }
+  /**
+   * Starts or changes a health check, or without `run` ends it and forgets its result. A changed check keeps its result.
+   * With `resumes`, it continues from the result that an earlier daemon had. The host responds with `check-changed`.
+   */
+  | {
+      readonly kind: "set-check";
+      readonly resource: ResourceId;
+      readonly run: CheckRun | undefined;
+      readonly resumes: boolean;
+    }
   /** Completed by `file-task-finished`. */
   | { readonly kind: "run-file-task"; readonly correlationId: number; readonly task: FileTask }
   /** Completed by `network-probed`. */
@@ -295,6 +310,17 @@ export interface DiskState {
 export interface OperationRun extends OperationSpec {
   /** Present if the agent's execution is to be traced. */
   readonly trace?: TraceSettings;
+}
+
+export interface CheckRun {
+  readonly resource: ResourceId;
+  readonly settings: CheckSettings;
+  /** The resource's parameters, for the environment of a command. */
+  readonly params: Values;
+  /** The values that must not appear in the result. */
+  readonly secrets: readonly string[];
+  /** The check keeps its result, and makes no attempts. */
+  readonly isPaused: boolean;
 }
 
 export interface OperationResult {

@@ -48,6 +48,7 @@ export type PeerMessage =
       readonly view: ViewId;
       readonly problems: NodeConditions["readiness"];
       readonly addresses: NodeConditions["addresses"];
+      readonly checks: NodeConditions["checks"];
       readonly round: number;
     }
   | { readonly kind: "check-readiness"; readonly view: ViewId; readonly round: number }

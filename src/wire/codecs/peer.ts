@@ -41,6 +41,7 @@ import { fenceAgentResult, fenceAgentSpec, operationSpec } from "./operations.js
 import { revision } from "./revision.js";
 import {
   addressFindings,
+  checkResults,
   clusterStatus,
   fencingRecord,
   fileReport,
@@ -121,7 +122,13 @@ const sentMessage = union<SentMessage>({
   "notify-revision": { revision },
   "notify-fenced": { incarnation: count },
   "handover-data": { resource: name, text },
-  readiness: { view: viewId, problems: readinessProblems, addresses: addressFindings, round: count },
+  readiness: {
+    view: viewId,
+    problems: readinessProblems,
+    addresses: addressFindings,
+    checks: checkResults,
+    round: count,
+  },
   "check-readiness": { view: viewId, round: count },
   "check-resource": { view: viewId, node: name, id: count, operation: operationSpec },
   "read-file": { view: viewId, node: name, id: count, path: text },

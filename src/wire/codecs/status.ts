@@ -1,6 +1,7 @@
 /** Codecs for the status section of the CIB (proto/status.proto). */
 
 import * as enums from "#enums";
+import type { CheckResult } from "../../core/cib/check-results.js";
 import type { FileReport, MachineFacts, NodeConditions, RolloutVerdict, SbdDaemon } from "../../core/cib/conditions.js";
 import type { ReadinessProblem } from "../../core/cib/readiness.js";
 import type {
@@ -74,6 +75,16 @@ export const addressFindings = dictionary(
   }),
 );
 
+export const checkResults = dictionary(
+  record<CheckResult>({
+    state: enumeration(enums.CheckState, ["passing", "failing"]),
+    since: number,
+    reason: publicText,
+    output: optional(text),
+    attribute: optional(record<NonNullable<CheckResult["attribute"]>>({ name: text, value: number })),
+  }),
+);
+
 export const fileReport = record<FileReport>({
   installed: stringMap,
   drift: stringMap,
@@ -98,6 +109,7 @@ export const nodeConditions = record<NodeConditions>({
   readiness: readinessProblems,
   outdated: readinessProblems,
   addresses: addressFindings,
+  checks: checkResults,
   files: optional(fileReport),
   installing: optional(text),
   machine: optional(machineFacts),

@@ -377,8 +377,15 @@ const machineFacts = withOptional(
   },
 );
 
+const checks: fc.Arbitrary<NodeConditions["checks"]> = dictionary(
+  withOptional(
+    { state: fc.constantFrom("passing", "failing"), since: count, reason: text.map(assumePublic) },
+    { output: text, attribute: fc.record({ name: text, value: count }) },
+  ),
+);
+
 const conditions: fc.Arbitrary<NodeConditions> = withOptional(
-  { readiness: readinessProblems, outdated: readinessProblems, addresses: addressFindings },
+  { readiness: readinessProblems, outdated: readinessProblems, addresses: addressFindings, checks },
   { files: fileReport, installing: text, machine: machineFacts },
 );
 
@@ -794,7 +801,7 @@ export const peerMessage = oneOf<SentMessage>({
   "notify-revision": fc.record({ revision }),
   "notify-fenced": fc.record({ incarnation: count }),
   "handover-data": fc.record({ resource: name, text }),
-  readiness: fc.record({ view: viewId, problems: readinessProblems, addresses: addressFindings, round: count }),
+  readiness: fc.record({ view: viewId, problems: readinessProblems, addresses: addressFindings, checks, round: count }),
   "check-readiness": fc.record({ view: viewId, round: count }),
   "check-resource": fc.record({ view: viewId, node: name, id: count, operation: operationSpec }),
   "read-file": fc.record({ view: viewId, node: name, id: count, path: text }),

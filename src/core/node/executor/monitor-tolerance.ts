@@ -10,10 +10,12 @@
 import type { Values } from "../../cib/configuration.js";
 import { readOption } from "../../cib/options/option.js";
 import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
+import { primitiveId, type ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
+import { getOwn } from "../../model/records.js";
 import { type Cause, cause } from "../../model/trace.js";
 import type { OperationResult } from "../../protocol/host-io.js";
-import type { MonitorFailures } from "./state.js";
+import type { HealthChecks, MonitorFailures } from "./state.js";
 
 export const NO_MONITOR_FAILURES: MonitorFailures = { fails: 0, timeouts: 0 };
 
@@ -43,6 +45,15 @@ export function withTolerance(
   const exitReason = `tolerated ${noun} ${failures[kind]} (limit ${limit}): ${detail}`;
   const tolerated = cause("tolerated", [kind, `${failures[kind]}/${limit}`], exitReason);
   return { result: { ...result, kind: "exited", rc, exitReason }, failures, tolerated };
+}
+
+/** The result of the resource's monitors while its health check fails. `fall` has been the tolerance for that. */
+export function checkFailure({ runs, results }: HealthChecks, resource: ResourceId): OperationResult | undefined {
+  const id = primitiveId(resource);
+  const result = getOwn(results, id);
+  if (result?.state !== "failing" || !getOwn(runs, id)?.settings.failsMonitor) return undefined;
+  const exitReason = `the health check failed: ${result.reason}${result.output ? `: ${result.output}` : ""}`;
+  return { kind: "exited", rc: OcfRc.error, exitReason, execMs: 0, queueMs: 0 };
 }
 
 function classifyFailure({ kind, rc }: OperationResult): keyof MonitorFailures | undefined {

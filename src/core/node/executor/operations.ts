@@ -22,8 +22,8 @@ import { computeNamedDigest } from "../../scheduler/resolve/digest.js";
 import { newestRevision } from "../context/queries.js";
 import { alertOnOperation } from "../journal/alerts.js";
 import { recordOwnResult } from "../replication/status-replica.js";
-import { recordStart, setActive, trackActiveResource } from "./active-resources.js";
-import { NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
+import { ACTIVE_CODES, recordStart, setActive, trackActiveResource } from "./active-resources.js";
+import { checkFailure, NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
 import type { Call, ExecutionState, RecurringOperation, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
@@ -189,7 +189,9 @@ export function handleOperationFinished(context: StepContext, correlationId: num
     call.expectedRc,
   );
   if (recurring && evaluated.tolerated) traceCause(context, evaluated.tolerated);
-  const record = buildRecord(context, call, recurring ? evaluated.result : result, previousRecord);
+  const seemsActive = recurring && ACTIVE_CODES.includes(evaluated.result.rc);
+  const failedCheck = seemsActive ? checkFailure(context.state.executor.checks, call.spec.resource) : undefined;
+  const record = buildRecord(context, call, failedCheck ?? (recurring ? evaluated.result : result), previousRecord);
   if (!call.isRepeat || !(restoring || sameResult(previousRecord, record)))
     reportResult(context, key, record, !call.isRepeat);
   if (recurring && isCurrentMonitor) scheduleNextRun(context, key, { ...recurring, failures: evaluated.failures });

@@ -1,8 +1,10 @@
 /** State of the resource operations that run on this node. */
 
+import type { CheckResults } from "../../cib/check-results.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import type { Revision } from "../../cib/revision.js";
 import type { ResourceId } from "../../model/names.js";
+import type { CheckRun } from "../../protocol/host-io.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Quorum } from "../quorum/state.js";
@@ -21,6 +23,15 @@ export interface ExecutorSlice {
   /** The client request ID of each running forced operation, by correlation ID. */
   readonly forcedOperations: Readonly<Record<number, number>>;
   readonly handoverData: HandoverData;
+  readonly checks: HealthChecks;
+}
+
+export interface HealthChecks {
+  /** The objects from which `runs` was computed. Empty before the first step. */
+  readonly inputs: readonly object[];
+  /** The checks that the host runs, by the id of the primitive. */
+  readonly runs: Readonly<Record<ResourceId, CheckRun>>;
+  readonly results: CheckResults;
 }
 
 export interface ExecutionState {
@@ -73,5 +84,6 @@ export function initialExecutorState(inherited: readonly OperationSpec[] = []): 
     unreported: { specs: Object.fromEntries(inherited.map((spec) => [spec.resource, spec])) },
     forcedOperations: {},
     handoverData: {},
+    checks: { inputs: [], runs: {}, results: {} },
   };
 }

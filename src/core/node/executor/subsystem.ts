@@ -5,6 +5,7 @@ import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { handleRepairResult } from "./address-repair.js";
+import { handleCheckChanged, updateChecks } from "./checks.js";
 import { probeDeletedResources } from "./deleted-resources.js";
 import { handleForcedResult } from "./forced-operations.js";
 import { publishHandoverData, receiveHandoverData } from "./handover-data.js";
@@ -37,6 +38,7 @@ export const EXECUTOR = {
       handleForcedResult(context, correlationId, result);
       handleRepairResult(context, correlationId, result);
     },
+    "check-changed": (context, { resource, result }) => handleCheckChanged(context, resource, result),
     "process-exited": (context, { resource }) => handleProcessExit(context, resource),
     // The token is how long the administrator wants an interruption of the network to be tolerated.
     "address-lost-carrier": (context, { resource }) =>
@@ -47,7 +49,10 @@ export const EXECUTOR = {
   messagesFromDc: {
     cancel: (context, { resource, operation, interval }) => cancelOperation(context, resource, operation, interval),
   },
-  finish: probeDeletedResources,
+  finish(context) {
+    probeDeletedResources(context);
+    updateChecks(context);
+  },
   deadline: (state) => executionDeadline(state.executor.execution),
 } as const satisfies Subsystem<NodeState>;
 

@@ -19,6 +19,7 @@ import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { changeStatus } from "../replication/broadcast.js";
+import { storeCheckResults } from "./check-results.js";
 import type { StepContext } from "./state.js";
 import { setReadinessDcState } from "./writer.js";
 
@@ -28,11 +29,12 @@ const REQUEST_TIMEOUT_MS: Millis = 5000;
 export function handleReadinessReport(
   context: StepContext,
   node: NodeName,
-  { problems, addresses, round }: Extract<PeerMessage, { kind: "readiness" }>,
+  { problems, addresses, checks, round }: Extract<PeerMessage, { kind: "readiness" }>,
 ): void {
   const status = context.state.status.nodes[node];
   if (context.dc.phase === "gathering" || !status) return;
   storeReport(context, node, status, { readiness: problems, addresses });
+  storeCheckResults(context, node, checks);
   const requests = context.dc.readiness.requests.map((request) =>
     request.round <= round ? { ...request, waitingFor: request.waitingFor.filter((each) => each !== node) } : request,
   );

@@ -4,6 +4,8 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
 import { currentQuorum } from "../context/queries.js";
+import { ownCheckResults } from "../executor/checks.js";
+import { showsCheckResults } from "./check-results.js";
 import { recheck } from "./checks.js";
 import type { StepContext } from "./state.js";
 import { setReadinessState } from "./writer.js";
@@ -15,7 +17,7 @@ const MAX_REQUESTED_CHECKS = 50;
 const FIRST_RESULT_MS: Millis = 4500;
 
 /**
- * Sends this node's problems and the findings of availability/ if the status shows others, or if the DC waits for
+ * Sends this node's problems, check results and the findings of availability/ if the status shows others, or if the DC waits for
  * checks that have now finished.
  */
 export function reportReadiness(context: StepContext): void {
@@ -26,20 +28,23 @@ export function reportReadiness(context: StepContext): void {
   const { problems, sent } = state.readiness;
   const { findings: addresses } = state.availability;
   const round = takeFinishedRound(context, view);
-  const isSame = sent?.problems === problems && sent.addresses === addresses;
+  const status = state.status.nodes[self];
+  const stored = status?.conditions ?? NO_CONDITIONS;
+  const checks = ownCheckResults(state, stored.checks);
+  const isSame = sent?.problems === problems && sent.addresses === addresses && deepEqual(sent.checks, checks);
   const isSent = isSame && sameViewId(sent.view, view) && now.mono < sent.at + RESEND_MS;
   if (round === undefined) {
     // While a different report is in flight, the status is about to change.
     const isSuperseding = sent !== undefined && !isSame;
-    const stored = state.status.nodes[self]?.conditions ?? NO_CONDITIONS;
-    if (!isSuperseding && deepEqual(stored.readiness, problems) && deepEqual(stored.addresses, addresses)) {
+    const isStored = deepEqual(stored.readiness, problems) && deepEqual(stored.addresses, addresses);
+    if (!isSuperseding && isStored && showsCheckResults(status, checks)) {
       if (sent) setReadinessState(context, { sent: undefined });
       return;
     }
     if (isSent) return;
   }
-  setReadinessState(context, { sent: { problems, addresses, view, at: now.mono } });
-  context.send([view.node], { kind: "readiness", view, problems, addresses, round: round ?? 0 });
+  setReadinessState(context, { sent: { problems, addresses, checks, view, at: now.mono } });
+  context.send([view.node], { kind: "readiness", view, problems, addresses, checks, round: round ?? 0 });
 }
 
 export function handleCheckRequest(context: StepContext, view: ViewId, number: number): void {

@@ -39,6 +39,7 @@ export interface ReadinessSlice {
     | {
         readonly problems: ReadinessProblems;
         readonly addresses: NodeConditions["addresses"];
+        readonly checks: NodeConditions["checks"];
         readonly view: ViewId;
         readonly at: number;
       }

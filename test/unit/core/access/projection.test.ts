@@ -65,6 +65,7 @@ const baseState = clusterState({
         readiness: { db: { state: "unready", since: 1, reason: "LEAK" } },
         outdated: { db: { state: "blocked", since: 1, reason: "LEAK" } },
         addresses: {},
+        checks: { db: { state: "failing", since: 1, reason: publicText`exit code 1`, output: "LEAK" } },
         files: {
           installed: {},
           drift: { "/etc/db.conf": "LEAK" },

@@ -3,11 +3,13 @@ import { test } from "node:test";
 import { visibleStatus } from "../../../../src/core/access/visible-status.js";
 import type { NodeConditions } from "../../../../src/core/cib/conditions.js";
 import { NEW_NODE_STATUS } from "../../../../src/core/cib/status.js";
+import { publicText } from "../../../../src/core/model/public-text.js";
 
 function conditionsAbout(...resources: readonly string[]): NodeConditions {
   const each = <T>(value: T) => Object.fromEntries(resources.map((resource) => [resource, value]));
   const problems = each({ state: "blocked", since: 1, reason: "no carrier" } as const);
-  return { readiness: problems, outdated: problems, addresses: each({ use: "free" } as const) };
+  const checks = each({ state: "failing", since: 1, reason: publicText`exit code 1` } as const);
+  return { checks, readiness: problems, outdated: problems, addresses: each({ use: "free" } as const) };
 }
 
 test("the conditions of a node do not name hidden resources", () => {

@@ -1,0 +1,128 @@
+/** The health checks of a configuration, and the resources that depend on them. Works on the public view too. */
+import { parseBoolean } from "../model/boolean.js";
+import { type Millis, parseDuration } from "../model/duration.js";
+import type { Name, ResourceId } from "../model/names.js";
+import { compilePattern } from "../model/pattern.js";
+import { memoize } from "../model/records.js";
+import type { Role } from "../model/role.js";
+import { INFINITY } from "../model/score.js";
+import { type CheckOwner, checkAgentType, checkParameters } from "./check-settings.js";
+import type { Condition, Configuration, LocationSubject, Primitive, Resource, Values } from "./configuration.js";
+import { allResources, descendantsOf, primitivesOf } from "./configuration.js";
+import { effectiveValues, primitiveValues } from "./options/attribute-sets.js";
+import { OBSCURED } from "./passwords.js";
+import { SECRET_PLACEHOLDER } from "./secret-values.js";
+
+export interface ConfiguredCheck {
+  /** The id of the primitive, which is the key of its results in `NodeConditions.checks`. */
+  readonly id: ResourceId;
+  readonly owner: CheckOwner;
+  /** Undefined for the check of a managed resource. */
+  readonly attribute: Name | undefined;
+  /** For example "http://127.0.0.1:8080/health" or "ping 198.18.0.1". Private, unless the configuration is the public view. */
+  readonly description: string;
+  /** `one`: it passes on one node by design, as with a database primary. */
+  readonly passesOn: "all" | "one";
+  /** It tests nothing, and only counts the time since it has started (keepalived's `preempt_delay`). It is no health check. */
+  readonly isTimer: boolean;
+  /** It keeps its last result, because it is in maintenance itself or its monitors are disabled. */
+  readonly isPaused: boolean;
+  readonly dependents: readonly CheckDependent[];
+  /** The parameters for `parseCheck`, without those that depend on a rule. */
+  readonly params: Values;
+  /** The shortest interval of the resource's monitors. */
+  readonly monitorMs: Millis | undefined;
+  /** How long the DC delays a change of the attribute. */
+  readonly dampenMs: Millis;
+}
+
+/** A primitive with a location rule that reads the check's attribute. The rule may name its group, clone or tag. */
+export interface CheckDependent {
+  readonly resource: ResourceId;
+  /** `required`: the rule can ban the resource. Otherwise it is a weight. */
+  readonly kind: "required" | "preference";
+  readonly constraint: Name;
+  readonly role: Role | undefined;
+}
+
+/** In configuration order. */
+export const listChecks = memoize((configuration: Configuration): readonly ConfiguredCheck[] =>
+  configuration.resources.flatMap((top) =>
+    primitivesOf(top).flatMap((primitive) => configuredCheck(configuration, top, primitive) ?? []),
+  ),
+);
+
+export function findCheck(configuration: Configuration, id: ResourceId): ConfiguredCheck | undefined {
+  return listChecks(configuration).find((check) => check.id === id);
+}
+
+function configuredCheck(configuration: Configuration, top: Resource, primitive: Primitive) {
+  const { id } = primitive;
+  const own = primitiveValues(primitive, configuration);
+  const owner = checkAgentType(primitive.agent) ?? (own.meta.check ? "resource" : undefined);
+  if (!owner) return undefined;
+  const parents = [top, ...descendantsOf(top)].filter(
+    (each) => each !== primitive && primitivesOf(each).includes(primitive),
+  );
+  const inherited = effectiveValues(parents.flatMap(({ params = [] }) => params));
+  const params = owner === "resource" ? checkParameters(own.meta) : { ...inherited, ...own.params };
+  const attribute = owner === "resource" ? undefined : params.name || (owner === "ping" ? "pingd" : id);
+  const template = configuration.templates?.find((each) => each.id === primitive.template);
+  const [monitors = []] = [primitive.operations, template?.operations ?? []]
+    .map((operations) => operations.filter(({ name, interval }) => name === "monitor" && interval > 0))
+    .filter((each) => each.length > 0);
+  const isDisabled =
+    monitors.length > 0 && monitors.every(({ options }) => parseBoolean(options.enabled ?? "") === false);
+  const metas = [own.meta, ...parents.map(({ meta }) => effectiveValues(meta))];
+  return {
+    id,
+    owner,
+    attribute,
+    description: describe(owner, params),
+    passesOn: params.passes_on === "one" ? "one" : "all",
+    isTimer: params.command === "true" && parseBoolean(params.init_fail ?? "") === true,
+    isPaused: owner !== "resource" && (isDisabled || metas.some((meta) => parseBoolean(meta.maintenance ?? ""))),
+    dependents: attribute === undefined ? [] : dependentsOf(configuration, attribute),
+    params,
+    monitorMs: monitors.length > 0 ? Math.min(...monitors.map(({ interval }) => interval)) : undefined,
+    dampenMs: owner === "ping" ? (parseDuration(params.dampen || "5") ?? 0) : 0,
+  } satisfies ConfiguredCheck;
+}
+
+const MAX_DESCRIPTION = 60;
+
+function describe(owner: CheckOwner, { target, command, host_list: hosts }: Values): string {
+  const shown = (text: string | undefined) => (text === OBSCURED || text === SECRET_PLACEHOLDER ? "" : (text ?? ""));
+  const withoutPassword = shown(target).replace(/\/\/[^/]*@/, "//");
+  const text = owner === "ping" ? `ping ${shown(hosts)}` : command ? `command ${shown(command)}` : withoutPassword;
+  const line = text.replace(/\s+/g, " ").trim() || "health check";
+  return line.length > MAX_DESCRIPTION ? `${line.slice(0, MAX_DESCRIPTION - 1)}…` : line;
+}
+
+function dependentsOf(configuration: Configuration, attribute: Name): CheckDependent[] {
+  const reads = (condition: Condition): boolean =>
+    condition.kind === "rule"
+      ? condition.scoreAttribute === attribute || condition.conditions.some(reads)
+      : condition.kind === "attribute" && condition.attribute === attribute;
+  return configuration.constraints.flatMap((constraint) => {
+    if (constraint.kind !== "location-rule") return [];
+    return constraint.rules.filter(reads).flatMap(({ score = 0, role = constraint.role }) => {
+      const kind = score <= -INFINITY ? "required" : "preference";
+      const primitives = subjectsOf(configuration, constraint.of).flatMap(primitivesOf);
+      return primitives.map(({ id }): CheckDependent => ({ resource: id, kind, constraint: constraint.id, role }));
+    });
+  });
+}
+
+function subjectsOf(configuration: Configuration, subject: LocationSubject): readonly Resource[] {
+  if (subject.kind === "pattern") {
+    const isNegated = subject.pattern.startsWith("!");
+    const pattern = compilePattern(subject.pattern.slice(Number(isNegated)));
+    return configuration.resources.filter(({ id }) => pattern && !pattern.exec(id) === isNegated);
+  }
+  const named = subject.kind === "resource" ? [subject.id] : subject.sets.flatMap(({ members }) => members);
+  const ids = named.flatMap((id) => configuration.tags?.find((tag) => tag.id === id)?.members ?? [id]);
+  return allResources(configuration).filter(
+    (each) => ids.includes(each.id) || (each.kind === "primitive" && ids.includes(each.template ?? "")),
+  );
+}

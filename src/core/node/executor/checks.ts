@@ -1,0 +1,90 @@
+/**
+ * Decides which health checks run on this node, and keeps their results. The host repeats the attempts by itself and
+ * reports only changes. See docs/internals/checks.md.
+ *
+ * Never: a result outlives its check; a restart of the daemon removes a result that the status has.
+ */
+
+import type { CheckResult, CheckResults } from "../../cib/check-results.js";
+import { checkAgentType, parseCheck } from "../../cib/check-settings.js";
+import { type ConfiguredCheck, listChecks } from "../../cib/checks.js";
+import type { Values } from "../../cib/configuration.js";
+import type { OperationSpec } from "../../cib/operation-spec.js";
+import { isSecretName } from "../../cib/passwords.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import { primitiveId, type ResourceId } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
+import type { CheckRun } from "../../protocol/host-io.js";
+import { newestRevision } from "../context/queries.js";
+import { checkFailure } from "./monitor-tolerance.js";
+import { restartMonitors } from "./operations.js";
+import type { NodeState, StepContext } from "./state.js";
+import { setExecutorState } from "./writer.js";
+
+const ENDS_SERVICE: readonly string[] = ["stop", "migrate_to"];
+
+/** Starts, changes and ends the host's checks. Called after every step. */
+export function updateChecks(context: StepContext): void {
+  const { execution, unreported, checks } = context.state.executor;
+  const revision = newestRevision(context.state);
+  const inputs = [revision, execution.active, execution.calls, unreported.specs];
+  if (inputs.every((input, index) => input === checks.inputs[index])) return;
+  const runs: Record<ResourceId, CheckRun> = {};
+  for (const check of listChecks(revision.configuration)) {
+    const spec = runningSpec(context.state, check);
+    const run = spec && checkRun(context.state, check, spec.params);
+    if (run) runs[check.id] = run;
+  }
+  for (const resource of Object.keys({ ...checks.runs, ...runs })) {
+    const run = getOwn(runs, resource);
+    if (deepEqual(run, getOwn(checks.runs, resource))) continue;
+    context.emit({ kind: "set-check", resource, run, resumes: checks.inputs.length === 0 });
+  }
+  const kept = Object.entries(checks.results).filter(([resource]) => Object.hasOwn(runs, resource));
+  const results = kept.length === Object.keys(checks.results).length ? checks.results : Object.fromEntries(kept);
+  setExecutorState(context, { checks: { inputs, runs, results } });
+}
+
+/**
+ * The operation with whose parameters the check's resource runs here. A check agent counts from the beginning of its
+ * start, which waits for the first result. Any other resource counts from the end of its start until a stop begins.
+ */
+function runningSpec({ executor }: NodeState, { id, owner }: ConfiguredCheck): OperationSpec | undefined {
+  const isOwn = ({ resource, agent }: OperationSpec) =>
+    primitiveId(resource) === id && (checkAgentType(agent) ?? "resource") === owner;
+  const running = Object.values(executor.execution.calls).flatMap(({ spec }) => (isOwn(spec) ? [spec] : []));
+  const active = Object.values({ ...executor.unreported.specs, ...executor.execution.active }).find(isOwn);
+  const start = running.find(({ operation }) => operation === "start");
+  if (owner !== "resource") return start ?? active;
+  const isEnding = [...running, active].some((spec) => spec && ENDS_SERVICE.includes(spec.operation));
+  return start || isEnding ? undefined : active;
+}
+
+/** Undefined if the settings are invalid. `params` are those of the resource, with the values of its secrets. */
+export function checkRun(state: NodeState, check: ConfiguredCheck, params: Values): CheckRun | undefined {
+  const { id: resource, owner, isPaused } = check;
+  const parsed = parseCheck(owner, resource, owner === "resource" ? check.params : params, check.monitorMs);
+  if (!parsed.ok) return undefined;
+  const stored = getOwn(newestRevision(state).secrets, resource) ?? {};
+  const own = Object.entries(params).filter(([name]) => !name.startsWith("CRM_meta_"));
+  const secrets = own.flatMap(([name, value]) => (isSecretName(name) || Object.hasOwn(stored, name) ? value : []));
+  return { resource, settings: parsed.settings, params: Object.fromEntries(own), secrets, isPaused };
+}
+
+export function handleCheckChanged(context: StepContext, resource: ResourceId, result: CheckResult): void {
+  const { checks, execution } = context.state.executor;
+  if (!Object.hasOwn(checks.runs, resource)) return;
+  const wasFailing = checkFailure(checks, resource) !== undefined;
+  const changed = { ...checks, results: { ...checks.results, [resource]: result } };
+  setExecutorState(context, { checks: changed });
+  const failure = checkFailure(changed, resource);
+  if (wasFailing === (failure !== undefined)) return;
+  for (const instance of Object.keys(execution.active))
+    if (primitiveId(instance) === resource) restartMonitors(context, instance, failure);
+}
+
+/** The results to report. A check that an earlier daemon started keeps its `stored` result until it has a new one. */
+export function ownCheckResults({ executor: { checks } }: NodeState, stored: CheckResults): CheckResults {
+  const inherited = Object.entries(stored).filter(([id]) => getOwn(checks.runs, id) && !getOwn(checks.results, id));
+  return inherited.length === 0 ? checks.results : { ...checks.results, ...Object.fromEntries(inherited) };
+}

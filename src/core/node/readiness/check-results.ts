@@ -1,0 +1,57 @@
+/** The DC's side of health checks: stores a member's results, together with the node attributes that follow from them. */
+
+import { type CheckResults, checkAttributes } from "../../cib/check-results.js";
+import { listChecks } from "../../cib/checks.js";
+import type { NodeStatus } from "../../cib/status.js";
+import { conditionsChange } from "../../cib/status-changes.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import type { NodeName } from "../../model/names.js";
+import { getOwn, pick } from "../../model/records.js";
+import { cause } from "../../model/trace.js";
+import { newestRevision } from "../context/queries.js";
+import { cancelDampening, dampenChange } from "../controller/attribute-dampening.js";
+import { requestRevalidation } from "../controller/revalidation.js";
+import { changeStatus } from "../replication/broadcast.js";
+import type { StepContext } from "./state.js";
+
+/** Whether the node's status has these results and their attributes. */
+export function showsCheckResults(status: NodeStatus | undefined, checks: CheckResults): boolean {
+  return (
+    deepEqual(status?.conditions?.checks ?? {}, checks) &&
+    Object.entries(checkAttributes(checks)).every(([name, value]) => getOwn(status?.attributes, name) === value)
+  );
+}
+
+export function storeCheckResults(context: StepContext, node: NodeName, checks: CheckResults): void {
+  const status = context.state.status.nodes[node];
+  if (!status) return;
+  const stored = status.conditions?.checks ?? {};
+  const { set, remove } = dampenAttributes(context, node, status, checks);
+  const hasNewAttributes = Object.keys(set).length + remove.length > 0;
+  if (!hasNewAttributes && deepEqual(stored, checks)) return;
+  const attributes = hasNewAttributes ? [{ kind: "attributes" as const, node, set, remove }] : [];
+  changeStatus(context, [conditionsChange(context.state.status, node, { checks }), ...attributes], { kind: "nothing" });
+  const changed = Object.keys({ ...stored, ...checks }).filter(
+    (id) => getOwn(stored, id)?.state !== getOwn(checks, id)?.state,
+  );
+  if (context.dc.phase !== "ready" || (changed.length === 0 && !hasNewAttributes)) return;
+  const names = (changed.length > 0 ? changed : Object.keys(set)).join(", ");
+  requestRevalidation(context, cause("check", [node], `the result of ${names} on ${node} changed`));
+}
+
+/** Passes the changes of a ping's attribute to dampening, except its first value. Returns the changes to apply now. */
+function dampenAttributes(context: StepContext, node: NodeName, status: NodeStatus, checks: CheckResults) {
+  const wanted = checkAttributes(checks);
+  const before = checkAttributes(status.conditions?.checks ?? {});
+  const remove = Object.keys(before).filter((name) => !Object.hasOwn(wanted, name));
+  cancelDampening(context, { node, set: {}, remove });
+  const configured = listChecks(newestRevision(context.state).configuration);
+  const immediate = Object.entries(wanted).flatMap(([name, value]) => {
+    const current = getOwn(status.attributes, name);
+    const delayMs = configured.find(({ attribute }) => attribute === name)?.dampenMs ?? 0;
+    if (delayMs === 0 || current === undefined) return current === value ? [] : name;
+    dampenChange(context, { node, set: { [name]: value }, remove: [] }, delayMs);
+    return [];
+  });
+  return { set: pick(wanted, ...immediate), remove };
+}
