@@ -16,6 +16,7 @@ import { type NodeState, newestRevision } from "../../src/core/node/node.js";
 import type { Response } from "../../src/core/protocol/client-api.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../src/core/protocol/host-io.js";
 import type { Tenure } from "../../src/core/tickets/state.js";
+import { productionCoreFor } from "../checks/skipped-hooks.js";
 import { type NodeCore, productionCore } from "../node-core.js";
 
 export interface Mutant {
@@ -157,8 +158,9 @@ export const MUTANTS: readonly Mutant[] = [
 ];
 
 /** `name` is `production` or the name of a mutant. */
-export function findCore(name: string): NodeCore<NodeState> {
-  const core = name === "production" ? productionCore : MUTANTS.find((mutant) => mutant.name === name)?.core;
+export function findCore(name: string, seed?: number): NodeCore<NodeState> {
+  const production = seed === undefined ? productionCore : productionCoreFor(seed);
+  const core = name === "production" ? production : MUTANTS.find((mutant) => mutant.name === name)?.core;
   if (!core)
     throw new RangeError(`unknown core ${name}; the mutants are ${MUTANTS.map((mutant) => mutant.name).join(", ")}`);
   return core;

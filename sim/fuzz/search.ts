@@ -3,8 +3,9 @@
  * its trace.
  */
 import { createHash } from "node:crypto";
+import { productionCoreFor } from "../checks/skipped-hooks.js";
 import { describeFault } from "../faults/plan.js";
-import { type NodeCore, productionCore } from "../node-core.js";
+import type { NodeCore } from "../node-core.js";
 import { type FuzzResult, fuzz, fuzzSitePlan, runTestCase } from "./fuzz.js";
 import { type FuzzOptions, siteOptions } from "./options.js";
 import { Progress } from "./progress.js";
@@ -53,7 +54,7 @@ function summarise(outcomes: readonly SeedOutcome[], seconds: number): void {
  * code: 1 for a violation, otherwise 0.
  */
 export function replay(options: FuzzOptions, trace: boolean): number {
-  const original = fuzz(options, productionCore);
+  const original = fuzz(options, productionCoreFor(options.seed));
   const { violation } = original;
   // Shrinking can take minutes, and a run that is interrupted meanwhile must not lose the seed.
   console.log(
@@ -80,8 +81,9 @@ interface Reduced {
 function reduceTestCase(options: FuzzOptions, original: FuzzResult): Reduced {
   const drawn = drawTestCase(options);
   if (!original.violation) return { description: formatTestCase(drawn), result: original };
-  const smallest = shrinkFailure(drawn, original.violation.rule, productionCore);
-  return { description: formatTestCase(smallest), result: runTestCase(smallest, productionCore) };
+  const core = productionCoreFor(options.seed);
+  const smallest = shrinkFailure(drawn, original.violation.rule, core);
+  return { description: formatTestCase(smallest), result: runTestCase(smallest, core) };
 }
 
 /** Returns a smaller case that violates the same rule. */
@@ -100,10 +102,11 @@ function shrinkFailure<State>(testCase: TestCase, rule: string, core: NodeCore<S
 
 /** The faults of sites follow the ticket's holder, which a scenario cannot express. Only their list is shrunk. */
 function reduceSites(options: FuzzOptions, { violation }: FuzzResult): Reduced {
+  const core = productionCoreFor(options.seed);
   const drawn = planSiteFaults(siteOptions(options));
   const plan = violation
-    ? shrinkList(drawn, (faults) => fuzzSitePlan(options, productionCore, faults).violation?.rule === violation.rule)
+    ? shrinkList(drawn, (faults) => fuzzSitePlan(options, core, faults).violation?.rule === violation.rule)
     : drawn;
   const description = [fuzzSites(siteOptions(options)).description, ...plan.map(describeFault)].join("\n");
-  return { description, result: fuzzSitePlan(options, productionCore, plan) };
+  return { description, result: fuzzSitePlan(options, core, plan) };
 }

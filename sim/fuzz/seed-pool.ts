@@ -67,7 +67,7 @@ function runInMainThread(
   onOutcome: (outcome: SeedOutcome) => void,
 ): void {
   for (let seed = queue.next(); seed !== undefined; seed = queue.next()) {
-    onOutcome(runSeed({ ...cluster, seed }, findCore(core)));
+    onOutcome(runSeed({ ...cluster, seed }, findCore(core, seed)));
   }
 }
 

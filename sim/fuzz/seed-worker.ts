@@ -6,5 +6,5 @@ import { runSeed } from "./seed-outcome.js";
 
 const { core } = workerData as { readonly core: string };
 parentPort?.on("message", (options: FuzzOptions) => {
-  parentPort?.postMessage(runSeed(options, findCore(core)));
+  parentPort?.postMessage(runSeed(options, findCore(core, options.seed)));
 });

@@ -1,5 +1,6 @@
 /** Runs scenario files for the command line: compares or rewrites their output, or adds random faults. */
 import { readFileSync, writeFileSync } from "node:fs";
+import { checkingSkippedHooks } from "../checks/skipped-hooks.js";
 import { describeFault } from "../faults/plan.js";
 import type { SeedRange } from "../fuzz/seed-pool.js";
 import { productionCore } from "../node-core.js";
@@ -9,6 +10,8 @@ import { runScenario } from "./run.js";
 import { ScenarioError } from "./syntax.js";
 
 const LAST_LINES = 40;
+/** With this check, a scenario that the fuzzer has printed fails as its seed did. */
+const CORE = checkingSkippedHooks(productionCore);
 
 /** Returns the exit code: 0 if every file has the expected output, otherwise 1. */
 export function runScenarioFiles(files: readonly string[], rewrite: boolean, trace: boolean): number {
@@ -18,7 +21,7 @@ export function runScenarioFiles(files: readonly string[], rewrite: boolean, tra
 function runFile(file: string, rewrite: boolean, trace: boolean): boolean {
   try {
     const text = readFileSync(file, "utf8");
-    const { text: actual, differing } = runScenario(text, productionCore, readConfiguration, trace);
+    const { text: actual, differing } = runScenario(text, CORE, readConfiguration, trace);
     if (trace) console.log(actual);
     else if (rewrite) writeFileSync(file, actual);
     else
@@ -38,7 +41,7 @@ export function runFilesWithExtraFaults(files: readonly string[], seeds: SeedRan
 }
 
 function runFileWithExtraFaults(file: string, { from, count }: SeedRange, printTrace: boolean): boolean {
-  const run = withExtraFaults(readFileSync(file, "utf8"), productionCore);
+  const run = withExtraFaults(readFileSync(file, "utf8"), CORE);
   for (let seed = from; seed < from + count; seed++) {
     const { violation, faults, trace } = run(seed);
     if (printTrace) console.log(trace().join("\n"));

@@ -104,3 +104,16 @@ export function lifetimeEnd(address: AddressState | undefined): Millis | undefin
 export function gateProblem({ gate }: HolderState): string | undefined {
   return gate.kind === "failed" ? gate.problem : undefined;
 }
+
+/** Whether the same addresses answer in both states, and nothing but the length of their leases differs. */
+export function onlyRenewed(before: HolderState, after: HolderState, now: Millis): boolean {
+  if (before === after) return true;
+  const isRunning = (address: AddressState | undefined) => address?.kind === "held" && address.endsAt > now;
+  return (
+    before.gate === after.gate &&
+    Object.keys({ ...before.addresses, ...after.addresses }).every((resource) => {
+      const [was, is] = [addressState(before, resource), addressState(after, resource)];
+      return was === is || (isRunning(was) && isRunning(is));
+    })
+  );
+}

@@ -224,6 +224,23 @@ export function onlyTimestampsChanged(before: MembershipState, after: Membership
   return before.peers === after.peers && before.reviewedAt === after.reviewedAt && before.reviewAt === after.reviewAt;
 }
 
+/** True if the inputs between the two states have changed nothing but timers and the statistics of paths. */
+export function onlyTimersChanged(before: MembershipState, after: MembershipState): boolean {
+  return (
+    before.peers === after.peers &&
+    before.reachable === after.reachable &&
+    before.view === after.view &&
+    before.acting === after.acting &&
+    before.attempt === after.attempt &&
+    before.promised === after.promised &&
+    before.candidate === after.candidate &&
+    before.eligible === after.eligible &&
+    before.exclusions === after.exclusions &&
+    before.allSeen === after.allSeen &&
+    before.packetLoss === after.packetLoss
+  );
+}
+
 const NO_EFFECTS: readonly MembershipEffect[] = [];
 
 function handleHeartbeat(state: MembershipState, from: NodeName, heartbeat: Heartbeat, now: number): MembershipStep {

@@ -33,7 +33,7 @@ export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): vo
       ...(state.etcd.problem ? { etcdProblem: state.etcd.problem } : {}),
     },
   });
-  context.emit({ kind: "heartbeat", to, heartbeat });
+  context.emitUntracked({ kind: "heartbeat", to, heartbeat });
 }
 
 /** Heartbeats are acknowledged only in clusters where a watchdog or an address lease depends on it. */

@@ -7,7 +7,7 @@
  * Every step first checks whether the process was stalled, so that its own pause is not mistaken for a peer's silence.
  */
 
-import { onlyTimestampsChanged } from "../membership/membership.js";
+import { membershipDeadline, onlyTimestampsChanged } from "../membership/membership.js";
 import type { Now, Step } from "../model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../protocol/host-io.js";
 import { runningActions } from "../transition/transition.js";
@@ -27,6 +27,7 @@ import { detectReconnect } from "./peers/reconnect.js";
 import { updateQuorum } from "./quorum/quorum-status.js";
 import { driveWitnessClient } from "./quorum/witness-client.js";
 import { reconcile } from "./reconcile.js";
+import { endRest, isSkipped, mayGoOnResting, planRest } from "./rest.js";
 import { handleInput } from "./routing.js";
 import { resumeAfterWrite } from "./shared-handlers.js";
 import type { NodeState, StepContext } from "./subsystems.js";
@@ -46,7 +47,6 @@ const UPCALLS: Upcalls = {
   leaveView,
   resumeAfterWrite,
 };
-const DEADLINES = hooks("deadline");
 const VISIBLE_CHANGES = hooks("hasVisibleChange");
 
 /** Creates the context of one step. `state` itself is never modified. */
@@ -98,8 +98,9 @@ function canSkipReconcile(context: StepContext, before: NodeState): boolean {
 /** Lets every subsystem react to the new state, and computes the next deadline. */
 function finishStep(context: StepContext, before: NodeState): void {
   if (isCheckDue(context)) updateExclusions(context);
+  if (!mayGoOnResting(context, before)) endRest(context);
   reconcile(context);
-  if (VISIBLE_CHANGES.some((hasChanged) => hasChanged(before, context.state))) {
+  if (VISIBLE_CHANGES.some(({ bit, run }) => !isSkipped(context.state, bit) && run(before, context.state))) {
     context.emit({ kind: "changed" });
     const quorum = currentQuorum(context.state);
     if (quorum) journalQuorumChange(context, quorum.quorate, quorum.note);
@@ -108,19 +109,14 @@ function finishStep(context: StepContext, before: NodeState): void {
   if (!mayHoldDuplicate(context.state)) detectReconnect(context, before);
   flushJournal(context);
   const { state, now } = context;
+  const deadline = Math.min(membershipDeadline(state.membership), planRest(context));
   // A deadline that is already past is moved to now, so that the next step does not count as a stall.
-  untrackedLoopState(context).wakeAt = isDispatchLimitReached(context)
-    ? now.mono
-    : Math.max(computeDeadline(state, now.mono), now.mono);
+  untrackedLoopState(context).wakeAt = isDispatchLimitReached(context) ? now.mono : Math.max(deadline, now.mono);
 }
 
 /** Monotonic time at which the host must deliver a `time` input; Infinity if no timer is pending. */
 export function nextDeadline(state: NodeState): number {
   return state.wakeAt;
-}
-
-function computeDeadline(state: NodeState, now: number): number {
-  return DEADLINES.reduce((earliest, deadline) => Math.min(earliest, deadline(state, now)), Infinity);
 }
 
 /** Tells membership of a stall before the input is handled, because membership may deactivate the view. */

@@ -1,5 +1,6 @@
 /** Runs the subsystems' reactions to the current state until none has more to do. */
 
+import { endRest, isSkipped } from "./rest.js";
 import { handleMessage } from "./routing.js";
 import type { StepContext } from "./subsystems.js";
 import { hooks } from "./subsystems.js";
@@ -12,8 +13,17 @@ const FINISH = hooks("finish");
 export function reconcile(context: StepContext): void {
   do {
     runPasses(context);
-    for (const finish of FINISH) finish(context);
+    runHooks(context, FINISH);
   } while (context.inbox.length > 0);
+}
+
+/** A node at rest skips most hooks, until one of the others changes something. */
+function runHooks(context: StepContext, list: typeof FINISH): void {
+  for (const { bit, run } of list) {
+    if (isSkipped(context.state, bit)) continue;
+    run(context);
+    if (context.hasChanged) endRest(context);
+  }
 }
 
 /** Handles the messages that this node sent to itself and runs a pass, until no queued work remains. */
@@ -35,7 +45,7 @@ function runPasses(context: StepContext): void {
       continue;
     }
     context.hasChanged = false;
-    for (const hook of PASS) hook(context);
+    runHooks(context, PASS);
     if (context.inbox.length + context.persistedEpochs.length + context.evictions.length > 0) continue;
     untrackedLoopState(context).settled = !context.hasChanged;
     return;

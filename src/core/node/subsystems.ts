@@ -72,11 +72,11 @@ export type StepContext = Context<NodeState>;
 /** This does not compile if a subsystem reads a slice that none creates. */
 export const subsystems: readonly Subsystem<NodeState>[] = SUBSYSTEMS;
 
-/** The implementations of a hook, in order. */
+/** The implementations of a hook, in order. `bit` stands for the subsystem in `Rest.skipped`. */
 export function hooks<Hook extends keyof Subsystem<NodeState>>(
   hook: Hook,
-): readonly NonNullable<Subsystem<NodeState>[Hook]>[] {
-  return subsystems.map((subsystem) => subsystem[hook]).filter((each) => each !== undefined);
+): readonly { readonly bit: number; readonly run: NonNullable<Subsystem<NodeState>[Hook]> }[] {
+  return subsystems.flatMap(({ [hook]: run }, index) => (run ? [{ bit: 1 << index, run }] : []));
 }
 
 export function initialNodeState(settings: NodeSettings, disk: DiskState, now: Now): NodeState {

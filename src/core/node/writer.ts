@@ -2,5 +2,5 @@
 
 import { sharedWriter, untrackedSharedWriter } from "./context/writer.js";
 
-export const untrackedLoopState = untrackedSharedWriter<"settled" | "wakeAt" | "steppedAt">();
+export const untrackedLoopState = untrackedSharedWriter<"settled" | "rest" | "wakeAt" | "steppedAt">();
 export const setSharedState = sharedWriter<"dc">();

@@ -13,5 +13,6 @@ export const AVAILABILITY = {
   // Before the shutdown subsystem, so that an announced restart extends the lifetimes before the daemon exits.
   reconcile: renewLifetimes,
   finish: updateTwoNode,
+  polls: ({ availability }) => availability.twoNode !== undefined || Object.keys(availability.lifetimes).length > 0,
   deadline: (state, now) => Math.min(twoNodeDeadline(state), renewalDeadline(state, now)),
 } as const satisfies Subsystem<NodeState>;

@@ -1,5 +1,7 @@
 /** Applies the membership configuration, the timing and the keys. The DC commits revisions. */
 
+import { isRotating } from "../../cib/credentials.js";
+import type { Revision } from "../../cib/revision.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { recordKeyFile } from "../peers/mismatches.js";
 import { syncHistory } from "../replication/history-sync.js";
@@ -77,7 +79,15 @@ export const CONFIG = {
     maintainCredentials(context);
     maintainTiming(context);
   },
+  polls: ({ dc }) => dc !== undefined && isChangeUnfinished(dc.replication.revision),
   deadline: ({ dc, membershipConfig }, now) =>
     dc ? Math.min(reconfigurationDeadline(dc, membershipConfig, now), timingDeadline(dc, now)) : Infinity,
   hasVisibleChange: (a, b) => a.membershipConfig !== b.membershipConfig,
 } as const satisfies Subsystem<NodeState>;
+
+/** Whether the DC has to write another revision. It may be waiting for a backoff, a lease or the witness. */
+function isChangeUnfinished({ pending, previousMembership, credentials }: Revision): boolean {
+  return (
+    pending !== undefined || previousMembership !== undefined || (credentials !== undefined && isRotating(credentials))
+  );
+}

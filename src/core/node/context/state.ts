@@ -38,6 +38,8 @@ export interface SharedState {
   // Written by the step loop.
   /** True if the last reconciliation pass changed nothing. */
   readonly settled: boolean;
+  /** Present while the subsystems have nothing to react to. */
+  readonly rest: Rest | undefined;
   /** When the next step is due. A step that comes much later means that the daemon has stalled. */
   readonly wakeAt: number;
   readonly steppedAt: number;
@@ -72,6 +74,18 @@ export interface SharedState {
   // Written by shutdown/.
   /** True once a clean shutdown has begun. */
   readonly stopping: boolean;
+}
+
+/** What a node at rest need not compute again. See rest.ts. */
+export interface Rest {
+  /** The subsystems whose hooks are skipped. Bit N stands for the subsystem at index N of subsystems.ts. */
+  readonly skipped: number;
+  /** The earliest deadline of the skipped subsystems. */
+  readonly skippedDueAt: number;
+  /** The earliest deadline of all subsystems. */
+  readonly dueAt: number;
+  /** From this time on, the next step runs every hook. */
+  readonly endsAt: number;
 }
 
 /** The fields of the DC's state that every subsystem reads. join/ writes them. */
@@ -115,6 +129,7 @@ export function initialSharedState(settings: NodeSettings, disk: DiskState, now:
     nextCorrelationId: 1,
     writes: {},
     settled: false,
+    rest: undefined,
     wakeAt: now.mono,
     steppedAt: now.mono,
     startedAt: now.mono,

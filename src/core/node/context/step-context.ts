@@ -114,6 +114,11 @@ export class Context<State extends SharedState = SharedState> {
     this.effects.push(effect);
   }
 
+  /** For an effect that recurs while the node is at rest, such as a heartbeat. It does not set `hasChanged`. */
+  emitUntracked(effect: NodeEffect): void {
+    this.effects.push(effect);
+  }
+
   /** Drops a message of a view in which this node may no longer act, such as the result of a slow task. */
   send(to: readonly NodeName[], message: PeerMessage): void {
     const view = "view" in message && message.kind !== "refuse" ? message.view : undefined;

@@ -27,6 +27,11 @@ export interface Subsystem<State extends SharedState> extends Handlers<State> {
   /** After the last pass: brings the machine in line with the resulting state. Sending to self starts another pass. */
   readonly finish?: (context: Context<State>) => void;
 
+  /**
+   * Whether the hooks above need to run with every heartbeat that the node sends: they look at a time that `deadline`
+   * does not announce, or at what heartbeats record. Otherwise they run only after a change or at a deadline (rest.ts).
+   */
+  readonly polls?: (state: State) => boolean;
   /** Monotonic time at which the subsystem needs a `time` input, or Infinity. `now` is the time of this step. */
   readonly deadline?: (state: State, now: number) => number;
   /** Whether the subsystem's part of what clients see (snapshot.ts) may differ. Compares references. */

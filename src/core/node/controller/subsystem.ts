@@ -26,6 +26,7 @@ export const CONTROLLER = {
     if (context.state.dc?.phase === "ready") releaseCommittedMembers(context);
     if (context.state.dc) advanceTransition(context);
   },
+  polls: ({ dc }) => dc?.controller.transition !== undefined,
   deadline: ({ dc, fencer }, now) =>
     dc ? Math.min(controllerDeadline(dc, fencer.coordinator, now), dampeningDeadline(dc)) : Infinity,
   hasVisibleChange: ({ dc: a }, { dc: b }) =>

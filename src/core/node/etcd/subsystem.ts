@@ -14,6 +14,7 @@ export const ETCD = {
     "etcd-finished": (context, { correlationId, result }) => observeEtcdResult(context, correlationId, result),
   },
   reconcile: maintainEtcd,
+  polls: ({ etcd }) => etcd.rollback !== undefined,
   deadline: etcdDeadline,
   hasVisibleChange: (a, b) => !sameEtcdStatus(a, b),
 } as const satisfies Subsystem<NodeState>;

@@ -5,6 +5,7 @@
  * report before they can count it as fenced. If every partition that could fence it does not confirm that in time, it
  * fences itself. sbd's `msgwait` covers that time: see docs/internals/safety.md.
  */
+
 import type { MachineFacts } from "../../cib/conditions.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { fenceDevices } from "../../fencing/device.js";
@@ -15,7 +16,7 @@ import type { NodeName } from "../../model/names.js";
 import { currentQuorum, isQuorate, newestRevision } from "../context/queries.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { fenceSelf } from "./fence-reaction.js";
-import type { MachineReport, StepContext } from "./state.js";
+import type { MachineReport, NodeState, StepContext } from "./state.js";
 import { setFencerState } from "./writer.js";
 
 const WITHDRAWAL_TIMEOUT_MS: Millis = 3000;
@@ -44,7 +45,7 @@ export function reportMachineFacts(context: StepContext): void {
   // The quorum result arrives with the join's snapshot, which would overwrite an earlier report.
   const view = currentQuorum(state)?.view;
   if (!view || now.mono < sentAt + RESEND_MS) return;
-  if (withdrawBy === NEVER && deepEqual(state.status.nodes[context.self]?.conditions?.machine ?? {}, facts)) return;
+  if (!hasUnstoredFacts(state)) return;
   setReport(context, { sentAt: now.mono });
   context.send([view.node], { kind: "machine-facts", view, facts });
 }
@@ -77,4 +78,10 @@ export function storeMachineFacts(context: StepContext, node: NodeName, facts: M
   if (context.dc.phase === "gathering" || context.state.status.nodes[node]?.state !== "member") return;
   const change = conditionsChange(context.state.status, node, { machine: facts });
   changeStatus(context, [change], { kind: "machine-facts-stored", node, facts });
+}
+
+/** Whether the DC has yet to store the facts about this machine. */
+export function hasUnstoredFacts({ fencer, status, settings }: NodeState): boolean {
+  const { facts, withdrawBy } = fencer.machine;
+  return withdrawBy !== NEVER || !deepEqual(status.nodes[settings.self]?.conditions?.machine ?? {}, facts);
 }

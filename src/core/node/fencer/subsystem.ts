@@ -8,12 +8,13 @@ import { recordFalseSuccesses } from "./fence-reaction.js";
 import { restoreFencingHistory } from "./history.js";
 import {
   handleMachineFactsStored,
+  hasUnstoredFacts,
   observeMachineFacts,
   reportMachineFacts,
   storeMachineFacts,
 } from "./machine-facts.js";
 import { handleMachineResponse } from "./machine-probe.js";
-import { graceDeadline, handleConnectionClosed, updateGracePeriods } from "./restart-grace.js";
+import { graceDeadline, handleConnectionClosed, hasPeerExits, updateGracePeriods } from "./restart-grace.js";
 import type { NodeState } from "./state.js";
 import { INITIAL_FENCER_DC_STATE, initialFencerState } from "./state.js";
 import { completeWatchdogRelease, handleWatchdogArmed, handleWatchdogOpened, updateWatchdog } from "./watchdog.js";
@@ -62,5 +63,6 @@ export const FENCER = {
     reportMachineFacts(context);
     updateWatchdog(context);
   },
+  polls: (state) => state.settings.watchdog !== undefined || hasPeerExits(state) || hasUnstoredFacts(state),
   deadline: ({ dc, fencer }) => Math.min(dc ? graceDeadline(dc) : Infinity, fencer.machine.withdrawBy),
 } as const satisfies Subsystem<NodeState>;

@@ -25,7 +25,7 @@ import { isQuorumConfirmedByDc, membershipLeaseStart } from "../leases/membershi
 import { changeStatus } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 import type { NodeState, StepContext, WatchdogState } from "./state.js";
-import { setFencerState } from "./writer.js";
+import { setFencerState, setFencerStateUntracked } from "./writer.js";
 
 /** Fraction of the device timeout after which a node without a lease and without resources restarts its daemon. */
 const RESTART_FRACTION = 0.5;
@@ -135,13 +135,13 @@ function feedIfAllowed(context: StepContext, timeoutMs: Millis): void {
     if (mono - watchdog.leaseHeldAt >= RESTART_FRACTION * timeoutMs) handleLeaseLost(context);
     return;
   }
-  setWatchdogState(context, { leaseHeldAt: mono, lastError: "" });
+  recordFeeding(context, { leaseHeldAt: mono, lastError: "" });
   if (watchdog.isFeeding) {
     // The write may have been delayed, but it has happened before the next step.
-    if (mono > watchdog.fedAt) setWatchdogState(context, { fedAt: mono, isFeeding: false });
+    if (mono > watchdog.fedAt) recordFeeding(context, { fedAt: mono, isFeeding: false });
   } else if (mono - watchdog.fedAt >= FEED_GAP_FRACTION * timeoutMs) {
-    setWatchdogState(context, { fedAt: mono, isFeeding: true });
-    context.emit({ kind: "watchdog", action: "feed" });
+    recordFeeding(context, { fedAt: mono, isFeeding: true });
+    context.emitUntracked({ kind: "watchdog", action: "feed" });
   }
   reportArmed(context, timeoutMs);
 }
@@ -283,4 +283,9 @@ export function watchdogConfigError(
 
 function setWatchdogState(context: StepContext, changes: Partial<WatchdogState>): void {
   setFencerState(context, { watchdog: { ...context.state.fencer.watchdog, ...changes } });
+}
+
+/** Feeding goes on while the node is at rest, and no other subsystem reacts to it. */
+function recordFeeding(context: StepContext, changes: Partial<WatchdogState>): void {
+  setFencerStateUntracked(context, { watchdog: { ...context.state.fencer.watchdog, ...changes } });
 }

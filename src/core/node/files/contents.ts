@@ -6,6 +6,7 @@
  *
  * Never: a content is erased while a revision that may still come into effect names it.
  */
+
 import { findRevision } from "../../cib/history.js";
 import { allVersions, type ContentRef, findFile, type ManagedFile, NO_FILES } from "../../cib/managed-files.js";
 import { compareVersions, type Revision } from "../../cib/revision.js";
@@ -238,4 +239,9 @@ export function runTask(context: StepContext, task: FileTask): number {
 
 function update(context: StepContext, change: Partial<ContentsState>): void {
   setFilesState(context, { contents: { ...context.state.files.contents, ...change } });
+}
+
+/** Whether `updateContents` is waiting for a time. */
+export function hasContentWork({ files: { contents } }: NodeState): boolean {
+  return contents.demands.length > 0 || contents.search !== undefined || contents.sweepAt !== Infinity;
 }

@@ -1,7 +1,8 @@
 /** Installs managed files and reloads resources. The DC drives rollouts, and keeps resources off outdated nodes. */
 
+import { newestRevision } from "../context/queries.js";
 import type { Subsystem } from "../context/subsystem.js";
-import { handleChunks, handleContentTaskResult, handleDemand, noteCommitted } from "./contents.js";
+import { handleChunks, handleContentTaskResult, handleDemand, hasContentWork, noteCommitted } from "./contents.js";
 import { announceCommittedFiles } from "./distribution.js";
 import { handleFileTaskResult, inspectFilesNow, updateFiles } from "./member.js";
 import { markOutdatedNodes } from "./outdated-nodes.js";
@@ -50,4 +51,6 @@ export const FILES = {
     announceCommittedFiles(context);
   },
   finish: updateFiles,
+  polls: (state) =>
+    newestRevision(state).files !== undefined || state.files.record !== undefined || hasContentWork(state),
 } as const satisfies Subsystem<NodeState>;

@@ -18,6 +18,7 @@ export const JOIN = {
   reconcile(context) {
     if (context.state.dc?.phase === "gathering") advanceJoin(context);
   },
+  polls: ({ dc }) => dc?.phase === "gathering",
   deadline: (state, now) => (state.dc ? newNodeWaitDeadline(state, state.dc, now) : Infinity),
   hasVisibleChange: (a, b) => a.dc?.phase !== b.dc?.phase,
 } as const satisfies Subsystem<NodeState>;

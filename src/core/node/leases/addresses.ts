@@ -12,7 +12,15 @@ import { isSameVersion, type Revision } from "../../cib/revision.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { assumeFirstLeases } from "../../lease/acks.js";
 import { type HolderEffect, type HolderInput, stepHolder } from "../../lease/holder.js";
-import { addressState, expiredAddresses, gateProblem, type HolderState, heldLeases } from "../../lease/state.js";
+import {
+  addressState,
+  expiredAddresses,
+  gateProblem,
+  type HolderState,
+  heldLeases,
+  type LeaseEffect,
+  onlyRenewed,
+} from "../../lease/state.js";
 import { EXTENDED_LEASE_MS, leaseMs } from "../../lease/timing.js";
 import type { FaultReport } from "../../membership/faults.js";
 import { memberNames } from "../../membership/view.js";
@@ -28,7 +36,7 @@ import { forgetResources } from "../executor/operations.js";
 import { recordLocalEvent } from "../journal/replication.js";
 import { addsAddress, holderEnvironment } from "./environment.js";
 import type { NodeState, StepContext } from "./state.js";
-import { setLeasesState } from "./writer.js";
+import { setLeasesState, setLeasesStateUntracked } from "./writer.js";
 
 /** The text travels in every heartbeat. */
 const MAX_PROBLEM_LENGTH = 200;
@@ -151,8 +159,17 @@ function findLeasedResources(
 function driveHolder(context: StepContext, input: HolderInput): void {
   const before = context.state.leases.holder;
   const { state: holder, effects } = stepHolder(before, input, holderEnvironment(context));
+  if (input.kind === "tick" && onlyRenewed(before, holder, context.now.mono) && effects.every(isLeaseEffect)) {
+    if (holder !== before) setLeasesStateUntracked(context, { holder });
+    for (const effect of effects) context.emitUntracked(effect);
+    return;
+  }
   if (holder !== before) setLeasesState(context, { holder });
   for (const effect of effects) carryOut(context, effect);
+}
+
+function isLeaseEffect(effect: HolderEffect): effect is LeaseEffect {
+  return effect.kind === "lease";
 }
 
 function carryOut(context: StepContext, effect: HolderEffect): void {

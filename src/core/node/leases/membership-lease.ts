@@ -31,7 +31,7 @@ import { setLeasesState, setLeasesStateUntracked } from "./writer.js";
 export function buildHeartbeatAcks(context: StepContext, number: number, watchdogArmed: boolean): HeartbeatAcks {
   const { state, now } = context;
   const { acks, holder } = state.leases;
-  setLeasesState(context, { acks: recordSent(acks, number, state.settings.tokenMs, now.mono) });
+  setLeasesStateUntracked(context, { acks: recordSent(acks, number, state.settings.tokenMs, now.mono) });
   const numbers = state.membership.reachable.map(({ node, incarnation }) => {
     const peer = acks.peers[node];
     return peer?.incarnation === incarnation ? peer.number : 0;

@@ -2,7 +2,7 @@
 
 import { holderDeadline } from "../../lease/holder.js";
 import type { Subsystem } from "../context/subsystem.js";
-import { handleAddressLost, handleGateReport, updateLeases } from "./addresses.js";
+import { handleAddressLost, handleGateReport, updateLeases, usesLeases } from "./addresses.js";
 import { handleExtensionRecorded, updateExtensionRecord } from "./extension.js";
 import { trackAbsences } from "./membership-lease.js";
 import type { NodeState } from "./state.js";
@@ -28,6 +28,7 @@ export const LEASES = {
     if (context.state.dc?.phase === "ready") updateLeaseStatus(context);
   },
   finish: updateLeases,
+  polls: (state) => usesLeases(state) || state.leases.extensionRecord !== "absent",
   deadline: (state, now) =>
     Math.min(holderDeadline(state.leases.holder, now), state.dc ? leaseExpiryDeadline(state, state.dc) : Infinity),
   hasVisibleChange: (a, b) => a.leases.holder.gate !== b.leases.holder.gate,

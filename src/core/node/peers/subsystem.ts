@@ -1,6 +1,5 @@
 /** Tracks the other nodes: membership, links, epochs, stalls and faults. */
 
-import { membershipDeadline } from "../../membership/membership.js";
 import type { MembershipMessage } from "../../membership/messages.js";
 import type { Member } from "../../membership/view.js";
 import type { Subsystem } from "../context/subsystem.js";
@@ -35,7 +34,8 @@ export const PEERS = {
     },
     incarnation: (context, _, error) => context.driveMembership({ kind: "incarnation-persisted", error }),
   },
-  deadline: (state) => membershipDeadline(state.membership),
+  // Heartbeats change what clients see of the peers. node.ts adds the deadline of membership itself.
+  polls: () => true,
   hasVisibleChange: (a, b) =>
     a.membership.view !== b.membership.view ||
     a.membership.acting !== b.membership.acting ||

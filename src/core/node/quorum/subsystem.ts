@@ -2,7 +2,7 @@
 
 import { isQuorate } from "../context/queries.js";
 import type { Subsystem } from "../context/subsystem.js";
-import { restoreVotes } from "../replication/state-recovery.js";
+import { hasDamagedStore, restoreVotes } from "../replication/state-recovery.js";
 import { updateQuorum } from "./quorum-status.js";
 import type { NodeState } from "./state.js";
 import { INITIAL_QUORUM_DC_STATE, INITIAL_QUORUM_STATE } from "./state.js";
@@ -11,6 +11,7 @@ import {
   handleEtcdDeviceResult,
   handleWitnessOutcome,
   sameWitnessStatus,
+  usesWitness,
   witnessDeadline,
 } from "./witness-client.js";
 
@@ -29,6 +30,7 @@ export const QUORUM = {
     updateQuorum(context);
     if (isQuorate(context.state)) restoreVotes(context);
   },
+  polls: (state) => usesWitness(state) || hasDamagedStore(state),
   deadline: witnessDeadline,
   hasVisibleChange: (a, b) => !sameWitnessStatus(a, b),
 } as const satisfies Subsystem<NodeState>;

@@ -38,7 +38,7 @@ import { setQuorumState } from "./writer.js";
 
 export function driveWitnessClient(context: StepContext, input: WitnessClientInput = { kind: "tick" }): void {
   const { witness: before } = context.state.quorum;
-  if (!witnessToQuery(context.state) && before === INITIAL_WITNESS_CLIENT) return;
+  if (!usesWitness(context.state)) return;
   const environment = buildEnvironment(context.state);
   const { state, effects } = stepWitnessClient(before, input, environment, context.now.mono);
   if (state !== before) setQuorumState(context, { witness: state });
@@ -52,6 +52,11 @@ export function driveWitnessClient(context: StepContext, input: WitnessClientInp
       if (failure) driveWitnessClient(context, failure);
     }
   }
+}
+
+/** Whether this node has a witness, or has had one. */
+export function usesWitness(state: NodeState): boolean {
+  return witnessToQuery(state) !== undefined || state.quorum.witness !== INITIAL_WITNESS_CLIENT;
 }
 
 export function handleEtcdDeviceResult(context: StepContext, correlationId: number, result: EtcdResult): void {

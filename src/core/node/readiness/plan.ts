@@ -8,7 +8,7 @@ import type { ResourceId } from "../../model/names.js";
 import { newestRevision } from "../context/queries.js";
 import { computePlan, NOTHING_TO_CHECK } from "../executor/takeover-plan.js";
 import { getCheck, setChecks } from "./checks.js";
-import type { Check, CheckPlan, StepContext } from "./state.js";
+import type { Check, CheckPlan, NodeState, StepContext } from "./state.js";
 import { setReadinessState } from "./writer.js";
 
 /** After a change, this many checks start at once. Further ones, like periodic ones, average one per second. */
@@ -61,4 +61,11 @@ function carryOver(
 ): Check {
   if (!check || !deepEqual(previous?.targets[id]?.spec, plan.targets[id]?.spec)) return { due };
   return previous?.revision === plan.revision ? check : { ...check, due: Math.min(check.due, due) };
+}
+
+/** Whether the passing of time will make `updatePlan` plan again: it has postponed a change, or a rule has a date. */
+export function isPlanPending(state: NodeState): boolean {
+  const { plan } = state.readiness;
+  const attributes = state.status.nodes[state.settings.self]?.attributes;
+  return plan?.revision !== newestRevision(state) || plan.attributes !== attributes || plan.expiresAt !== Infinity;
 }

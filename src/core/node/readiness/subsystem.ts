@@ -3,7 +3,7 @@
 import type { Subsystem } from "../context/subsystem.js";
 import { handleNetworkChange, runDueChecks, trackImpairment } from "./checks.js";
 import { answerReadinessRequests, handleReadinessReport } from "./dc.js";
-import { updatePlan } from "./plan.js";
+import { isPlanPending, updatePlan } from "./plan.js";
 import { startResourceCheck } from "./proposals.js";
 import { handleCheckRequest, reportReadiness } from "./report.js";
 import { dropDiscardedFailures, finishOperation, handleCheckResult, releaseOverdueFailures } from "./results.js";
@@ -36,6 +36,7 @@ export const READINESS = {
     reportReadiness(context);
     if (context.state.dc) answerReadinessRequests(context);
   },
+  polls: (state) => state.readiness.sent !== undefined || isPlanPending(state),
   // Replanning and resending are not urgent, and wait for the next heartbeat.
   deadline: (state, now) =>
     Math.min(

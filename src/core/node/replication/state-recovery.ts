@@ -25,6 +25,7 @@
  * then votes with stale state. Delete the state directory of a single node instead of restoring it. Peers could see
  * that its epoch has gone back, but that would not help: a view with such a peer already has what the node lost.
  */
+
 import { isEmptyVersion } from "../../cib/history.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
 import { memberNames } from "../../membership/view.js";
@@ -34,7 +35,7 @@ import type { WritePurpose } from "../context/state.js";
 import { acknowledge, replicate } from "./broadcast.js";
 import { hasOnDisk, isInBackoff, startBackoff } from "./history-sync.js";
 import { markStoreIntact } from "./member-stores.js";
-import type { StepContext } from "./state.js";
+import type { NodeState, StepContext } from "./state.js";
 import { setReplicationState } from "./writer.js";
 
 /** The members whose votes do not count under the given configuration. Requires the join reports of all members. */
@@ -96,4 +97,11 @@ export function onRecoveryPersisted(
 ): void {
   if (error === undefined) markStorageRecovered(context);
   acknowledge(context, purpose, error ?? "");
+}
+
+/** Whether this node is the DC, and `restoreVotes` has yet to repair the state directory of a member. */
+export function hasDamagedStore({ dc }: NodeState): boolean {
+  return (
+    dc !== undefined && memberNames(dc.view).some((node) => dc.replication.memberStores[node]?.health !== "intact")
+  );
 }

@@ -50,4 +50,5 @@ export const SHUTDOWN = {
     if (context.state.dc?.phase === "ready") grantNextRestart(context);
     advanceRestart(context);
   },
+  polls: ({ shutdown, dc }) => shutdown.restart !== undefined || (dc?.shutdown.restartRequests.length ?? 0) > 0,
 } as const satisfies Subsystem<NodeState>;

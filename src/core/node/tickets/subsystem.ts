@@ -18,5 +18,6 @@ export const TICKETS = {
     "ticket-leases": (context, { leases, sentAt }) => mergeLeases(context, leases, sentAt),
   },
   reconcile: maintainTickets,
+  polls: ({ membershipConfig, status }) => membershipConfig.tickets !== undefined || status.tickets !== undefined,
   deadline: ticketsDeadline,
 } as const satisfies Subsystem<NodeState>;
