@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { promisify } from "node:util";
 import { eventually } from "../lab/support/eventually.js";
+import { ROOT } from "./support/commands.js";
 import { runTool } from "./support/run-tool.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 
@@ -28,8 +31,10 @@ test("a daemonized crm_mon writes an HTML page and notifies an external agent", 
   );
   chmodSync(agent, 0o755);
   const options = ["-d", "-p", pidFile, "-h", page, "-E", agent, "-e", "bob"];
-  const started = await runTool("crm_mon", options, cluster.socket);
-  assert.deepEqual(started, { stdout: "", stderr: "", exitCode: 0 });
+  const started = await promisify(execFile)(process.execPath, [join(ROOT, "bin/crm_mon.js"), ...options], {
+    env: { ...process.env, QUORATE_SOCKET: cluster.socket },
+  });
+  assert.deepEqual(started, { stdout: "", stderr: "" });
   const pid = Number(readFileSync(pidFile, "utf8"));
   try {
     await eventually("the page exists", () => existsSync(page));

@@ -1,9 +1,13 @@
-/** The child process of command-runner.ts. It runs commands one after another, without restarting Node.js. */
-import { join } from "node:path";
-import { COMMANDS, ROOT } from "./commands.js";
-
-/** Marks the end of a command's output on a stream. */
-export const END_OF_OUTPUT = "\u001e";
+/**
+ * The child process of command-runner.ts. It runs commands one after another, without restarting Node.js. A command's
+ * bundle is evaluated again for each run, so nothing that one command keeps in a module reaches the next.
+ */
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import { Readable } from "node:stream";
+import { compileFunction } from "node:vm";
+import { COMMANDS, currentBundle, END_OF_OUTPUT, ROOT } from "./commands.js";
 
 /** The shell's exit code for an unknown command. */
 const NOT_FOUND = 127;
@@ -11,13 +15,27 @@ const NOT_FOUND = 127;
 export interface CommandRequest {
   readonly tool: string;
   readonly argv: readonly string[];
+  /** Standard input. It is empty by default. */
+  readonly input?: string | undefined;
+  /** The working directory and the whole environment, for this command and the later ones. */
+  readonly context?: { readonly cwd: string; readonly env: NodeJS.ProcessEnv } | undefined;
 }
 
-// Each command adds a listener for EPIPE.
-process.stdout.setMaxListeners(0);
+type Module = Record<string, (argv: readonly string[]) => Promise<number>>;
 
-process.on("message", async ({ tool, argv }: CommandRequest) => {
+const loaders = new Map<string, () => Module | Promise<Module>>();
+
+process.on("message", async ({ tool, argv, input = "", context }: CommandRequest) => {
+  if (context) {
+    process.chdir(context.cwd);
+    for (const name of Object.keys(process.env)) delete process.env[name];
+    Object.assign(process.env, context.env);
+  }
+  const stdin = Readable.from([Buffer.from(input)], { objectMode: false });
+  Object.defineProperty(process, "stdin", { value: stdin, configurable: true });
   const exitCode = await run(tool, argv);
+  // Each command adds a listener for EPIPE.
+  process.stdout.removeAllListeners("error");
   for (const stream of [process.stdout, process.stderr]) stream.write(END_OF_OUTPUT);
   process.send?.(exitCode);
 });
@@ -26,7 +44,23 @@ async function run(tool: string, argv: readonly string[]): Promise<number> {
   const [, name, value] = /^(\w+)=(.*)$/.exec(tool) ?? [];
   if (name !== undefined) return runWithVariable(name, value, argv);
   const entryPoint = COMMANDS[tool];
-  return entryPoint ? (await import(join(ROOT, entryPoint.module)))[entryPoint.name](argv) : NOT_FOUND;
+  if (!entryPoint) return NOT_FOUND;
+  const load = loaders.get(tool) ?? createLoader(tool, entryPoint.module);
+  loaders.set(tool, load);
+  return (await load())[entryPoint.name]?.(argv) ?? NOT_FOUND;
+}
+
+/** After a compilation without a build there is no current bundle. The commands then share their modules. */
+function createLoader(tool: string, modulePath: string): () => Module | Promise<Module> {
+  const bundle = currentBundle(tool);
+  if (!bundle) return () => import(join(ROOT, modulePath));
+  const parameters = ["exports", "module", "require", "__dirname"];
+  const evaluate = compileFunction(readFileSync(bundle, "utf8"), parameters, { filename: bundle });
+  return () => {
+    const module = { exports: {} };
+    evaluate(module.exports, module, createRequire(bundle), dirname(bundle));
+    return module.exports;
+  };
 }
 
 /** Runs a command with a variable set, as `NAME=VALUE command` does in a shell. */

@@ -1,17 +1,16 @@
-/** Runs a program in a child process without a terminal. */
-import { spawn } from "node:child_process";
-import { join } from "node:path";
-import { COMMANDS, ROOT } from "./commands.js";
+/** Runs a program without a terminal. */
+import { CommandProcess, type ToolResult } from "./command-process.js";
+import { COMMANDS, currentBundle } from "./commands.js";
 
-export interface ToolResult {
-  readonly stdout: string;
-  readonly stderr: string;
-  readonly exitCode: number | null;
-}
+export type { ToolResult };
 
-/** The same code as in the launchers in bin/. */
-const LAUNCHER_SCRIPT = `require(${JSON.stringify(join(ROOT, "bin/command.js"))}).runCommand(process.argv[1])`;
+const idleProcesses: CommandProcess[] = [];
+process.on("beforeExit", () => Promise.all(idleProcesses.splice(0).map((each) => each.close())));
 
+/** Whether commands can share a process and still start with new modules. */
+const hasBundles = currentBundle("crm") !== undefined;
+
+/** The process runs later commands too. Start a launcher in bin/ to test how a program starts, forks or exits. */
 export async function runTool(
   tool: string,
   argv: readonly string[],
@@ -22,18 +21,9 @@ export async function runTool(
 ): Promise<ToolResult> {
   if (!(tool in COMMANDS)) throw new Error(`there is no command ${tool}`);
   const env = { ...process.env, QUORATE_SOCKET: socket, TZ: "UTC", NO_COLOR: "1", ...environment };
-  const child = spawn(process.execPath, ["-e", LAUNCHER_SCRIPT, "--", tool, ...argv], { env, cwd });
-  child.stdin.end(input);
-  const [stdout, stderr, exitCode] = await Promise.all([
-    readAll(child.stdout),
-    readAll(child.stderr),
-    new Promise<number | null>((resolve) => child.once("close", resolve)),
-  ]);
-  return { stdout, stderr, exitCode };
-}
-
-async function readAll(stream: NodeJS.ReadableStream): Promise<string> {
-  let text = "";
-  for await (const chunk of stream) text += String(chunk);
-  return text;
+  const child = idleProcesses.pop() ?? new CommandProcess(cwd, env);
+  const result = await child.run({ tool, argv, input, context: { cwd, env } });
+  if (hasBundles && result.exitCode !== null) idleProcesses.push(child);
+  else await child.close();
+  return result;
 }

@@ -1,0 +1,38 @@
+/** Starts each program as a user does. The other command tests run many commands in one process. */
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import { test } from "node:test";
+import { promisify } from "node:util";
+import { clusterState } from "../unit/status/cluster-states.js";
+import { cannedDaemon } from "./support/canned-daemon.js";
+import { ROOT } from "./support/commands.js";
+
+const LAUNCHERS: Record<string, string> = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).bin;
+
+function start(program: string, argv: readonly string[], socket = "/nonexistent.sock", input = "") {
+  const PATH = `${dirname(process.execPath)}${delimiter}${process.env.PATH}`;
+  const env = { ...process.env, PATH, QUORATE_SOCKET: socket };
+  const result = promisify(execFile)(join(ROOT, LAUNCHERS[program] ?? ""), argv, { env });
+  result.child.stdin?.end(input);
+  return result;
+}
+
+for (const program of Object.keys(LAUNCHERS)) {
+  test(`${program} starts and prints its help`, async () => {
+    assert.match((await start(program, ["--help"])).stdout, /usage:/i);
+  });
+}
+
+test("programs exit after they have talked to the daemon", async (context) => {
+  const daemon = await cannedDaemon(clusterState());
+  context.after(() => daemon.close());
+  assert.match((await start("crm", ["-f", "-"], daemon.socket, "node server\n")).stdout, /^lb1\nlb2\nlb3\n$/);
+  assert.match((await start("crm_mon", ["-1"], daemon.socket)).stdout, /Online: \[ lb1 lb2 lb3 \]/);
+  assert.equal((await start("crm_node", ["--name"], daemon.socket)).stdout, "lb1\n");
+});
+
+test("a failure reaches the shell as an exit code", async () => {
+  await assert.rejects(start("crm", ["status"]), { code: 102, stderr: /cannot connect to quorated/ });
+});
