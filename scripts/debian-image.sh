@@ -7,6 +7,7 @@
 #   debian-image.sh minimal-12  Debian 12 with only enough to boot and configure the network. apt has its package
 #                               lists, and has downloaded the packages that a load balancer needs
 #   debian-image.sh minimal-13  the same for Debian 13
+#   debian-image.sh bare        Debian 12 with only git and what Node.js needs, for minimal-root.sh
 #
 # The image is shared by all checkouts. It is kept in $QUORATE_LAB_CACHE (default /var/cache/quorate-lab) under a name
 # that depends on its contents. Delete that directory to get newer packages.
@@ -26,13 +27,14 @@ case "$*" in
     packages+=,linux-image-amd64,psmisc,python3-minimal,resource-agents,sbd,tcpdump,udev,xz-utils
     ;;
   minimal) suite=bookworm packages=iproute2,nftables,openssl,procps ;;
+  bare) suite=bookworm packages=ca-certificates,git,libatomic1 ;;
   minimal-12 | minimal-13)
     if [ "$1" = minimal-12 ]; then suite=bookworm; else suite=trixie; fi
     packages=ifupdown,systemd,systemd-sysv
     downloads=haproxy,iproute2,iputils-ping,libatomic1,nftables,passwd,procps
     ;;
   *)
-    echo "usage: debian-image.sh systemd|vm|minimal|minimal-12|minimal-13" >&2
+    echo "usage: debian-image.sh systemd|vm|minimal|minimal-12|minimal-13|bare" >&2
     exit 64
     ;;
 esac
@@ -89,9 +91,11 @@ run_apt() {
   }
 }
 
-mkdir -p "$cache"
-exec 9<"$cache"
-flock 9
+if [ ! -d "$image" ]; then
+  mkdir -p "$cache"
+  exec 9>"$image.lock"
+  flock 9
+fi
 if [ ! -d "$image" ]; then
   if [ -n "$base" ]; then extend_image; else create_image; fi
 fi

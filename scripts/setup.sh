@@ -8,6 +8,7 @@
 #   setup.sh --vm      those, plus QEMU, for `npm run test:vm`
 #   setup.sh --release those of --systemd, plus the packages for `npm run release` and `npm run test:release`
 #   setup.sh --check   only shellcheck
+#   setup.sh --image   only debootstrap, for debian-image.sh
 #   setup.sh --build   only the npm packages
 #   setup.sh --peer    only Pacemaker, corosync and keepalived, for comparisons
 #   setup.sh --import  only keepalived, whose sample configurations test the importer
@@ -124,14 +125,15 @@ case "$*" in
   --vm) packages=("${demo_packages[@]}" "${systemd_packages[@]}" "${vm_packages[@]}") ;;
   --release) packages=("${demo_packages[@]}" "${systemd_packages[@]}" "${release_packages[@]}") ;;
   --check) packages=("shellcheck shellcheck") ;;
+  --image) packages=("debootstrap debootstrap") ;;
   --build) packages=() ;;
   --peer) packages=("${peer_packages[@]}") ;;
   --import) packages=("${import_packages[@]}") ;;
   *)
-    echo "usage: setup.sh [--test | --systemd | --vm | --release | --check | --build | --peer | --import]" >&2
+    echo "usage: setup.sh [--test | --systemd | --vm | --release | --check | --image | --build | --peer | --import]" >&2
     exit 64
     ;;
 esac
 
 [ ${#packages[@]} -eq 0 ] || install_packages "${packages[@]}"
-install_npm_packages
+[ "$*" = --image ] || install_npm_packages
