@@ -10,7 +10,7 @@ import type { AgentClass, AgentName } from "../core/cib/configuration.js";
 import { isInitScriptPath } from "../core/cib/configuration.js";
 import { assertNever } from "../core/model/invariant.js";
 import { sortedNames } from "../core/model/names.js";
-import { GLUE_DIRECTORIES, GLUE_PROGRAM, isGluePlugin } from "./glue-plugins.js";
+import { GLUE_PROGRAM, glueDirectories, isGluePlugin } from "./glue-plugins.js";
 
 export const SEARCH_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -72,15 +72,14 @@ export function ocfAgentPath({ provider = "heartbeat", type }: AgentName): strin
 export function fenceAgentPath(type: string): string | undefined {
   if (isGluePlugin(type)) return GLUE_PROGRAM;
   if (!SAFE_NAME.test(type)) return undefined;
-  return (
-    fenceDirectories()
-      .map((directory) => join(directory, type))
-      .find(isExecutable) ?? join("/usr/sbin", type)
-  );
+  const paths = fenceDirectories().map((directory) => join(directory, type));
+  // If the agent is missing, errors name the place where a package would install it.
+  return paths.find(isExecutable) ?? join(process.env.QUORATE_FENCE_DIR || "/usr/sbin", type);
 }
 
+/** Tests override the system path with `QUORATE_FENCE_DIR`. */
 function fenceDirectories(): string[] {
-  return [OWN_AGENTS, ...SEARCH_PATH.split(":")];
+  return [OWN_AGENTS, ...(process.env.QUORATE_FENCE_DIR || SEARCH_PATH).split(":")];
 }
 
 export function isInstalled(agent: AgentName): boolean {
@@ -143,7 +142,7 @@ function fenceAgents(): string[] {
   const executables = fenceDirectories().flatMap((directory) => listExecutables(directory));
   // fence_ack_manual is an administration tool, not an agent.
   const agents = executables.filter((type) => type.startsWith("fence_") && type !== "fence_ack_manual");
-  return sortedNames(new Set([...agents, ...GLUE_DIRECTORIES.flatMap(gluePlugins)]));
+  return sortedNames(new Set([...agents, ...glueDirectories().flatMap(gluePlugins)]));
 }
 
 function gluePlugins(directory: string): string[] {

@@ -4,8 +4,11 @@ import type { Values } from "../core/cib/configuration.js";
 
 export const GLUE_PROGRAM = "/usr/sbin/stonith";
 
-/** The second directory is that of RPM-based distributions. */
-export const GLUE_DIRECTORIES = ["/usr/lib/stonith/plugins", "/usr/lib64/stonith/plugins"];
+/** The second directory is that of RPM-based distributions. Tests override both with `QUORATE_FENCE_DIR`. */
+export function glueDirectories(): string[] {
+  const override = process.env.QUORATE_FENCE_DIR;
+  return override ? [override] : ["/usr/lib/stonith/plugins", "/usr/lib64/stonith/plugins"];
+}
 
 const PLUGIN_NAME = /^(external\/)?\w[\w.+-]*$/;
 
@@ -13,7 +16,7 @@ const PLUGIN_NAME = /^(external\/)?\w[\w.+-]*$/;
 export function isGluePlugin(type: string): boolean {
   if (type.startsWith("fence_") || !PLUGIN_NAME.test(type)) return false;
   const file = type.includes("/") ? type : `stonith2/${type}.so`;
-  return GLUE_DIRECTORIES.some((directory) => existsSync(`${directory}/${file}`));
+  return glueDirectories().some((directory) => existsSync(`${directory}/${file}`));
 }
 
 const POWER_ACTIONS = new Map([

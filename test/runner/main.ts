@@ -1,21 +1,37 @@
 /** The test runner behind scripts/test.sh: `main.js SUITE [FILE...]`. Exits with 1 unless the run succeeded. */
 import { setMaxListeners } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
-import { join, relative, resolve } from "node:path";
+import { join, relative } from "node:path";
 import { run } from "node:test";
+import { fileURLToPath } from "node:url";
 import { Argument } from "commander";
 import { createCommand, parseOrExit } from "../../lab/common/command-line.js";
 import { prepareVmLab } from "../../lab/vm/image.js";
 import { prepareReleases } from "../release/support/releases.js";
 import { Report } from "./report.js";
-import { isComputation, isLabTest, SUITES, type Suite, suiteFiles, suiteOf } from "./suites.js";
+import {
+  canShareProcess,
+  compiledPath,
+  isComputation,
+  isLabTest,
+  QUEUE,
+  QUEUE_LIST,
+  SUITES,
+  type Suite,
+  suiteFiles,
+  suiteOf,
+} from "./suites.js";
+import { readUsage, USAGE_LOG, usedCpuMs } from "./usage.js";
 
 /** Only detects hangs. It starts with the file's process, so time spent in the queue does not count. */
 const FILE_TIMEOUT_MS = 900_000;
 /** A computation gets almost no CPU time while other tests use all cores. */
 const COMPUTATION_TIMEOUT_MS = 3_600_000;
-const CONCURRENT_LABS = 2;
+const CORES = availableParallelism();
+/** A lab uses about half a core. */
+const CONCURRENT_LABS = Number(process.env.TEST_LABS) || Math.min(CORES + 1, 4);
+const SHARED_PROCESS = fileURLToPath(new URL("./shared-process.js", import.meta.url));
 
 const command = createCommand("scripts/test.sh", "Run a test suite, or only the given test files.")
   .addArgument(new Argument("<suite>", "the suite to run").choices(SUITES))
@@ -25,9 +41,13 @@ const [suite, named] = command.processedArgs as [Suite, string[]];
 const files = named.length > 0 ? named.map((file) => relative(".", file)) : suiteFiles(suite);
 const report = new Report(console.log, !["", "0", "false"].includes(process.env.CI ?? ""));
 
+const directory = mkdtempSync(join(tmpdir(), "quorate-test-run-"));
+const usageLog = join(directory, "usage.jsonl");
+process.env[USAGE_LOG] = usageLog;
+process.env[QUEUE] = directory;
+
 // Collects the warnings of every Node.js process that inherits the environment, including daemons and commands.
-const warningsDirectory = mkdtempSync(join(tmpdir(), "quorate-warnings-"));
-const warningsFile = join(warningsDirectory, "warnings.log");
+const warningsFile = join(directory, "warnings.log");
 process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ""} --trace-warnings --redirect-warnings="${warningsFile}"`;
 
 // Node.js reads this bundle of certificates at every start, which triples the cost of a short command. Only the release
@@ -38,46 +58,62 @@ const interruption = new AbortController();
 setMaxListeners(Number.POSITIVE_INFINITY, interruption.signal);
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => interruption.abort());
 
-async function runFiles(
-  title: string,
-  sources: readonly string[],
-  concurrency: number,
-  timeout = FILE_TIMEOUT_MS,
-): Promise<void> {
+async function runProcesses(paths: readonly string[], concurrency: number, timeout: number): Promise<void> {
   const { signal } = interruption;
-  if (sources.length === 0 || signal.aborted) return;
-  console.log(`Running ${sources.length} ${title}, ${concurrency} at a time`);
-  const compiled = sources.map((file) => resolve("dist", file.replace(/\.ts$/, ".js")));
-  for await (const event of run({ files: compiled, concurrency, timeout, signal })) {
+  if (paths.length === 0 || signal.aborted) return;
+  for await (const event of run({ files: paths, concurrency, timeout, signal })) {
     if (!signal.aborted) report.add(event);
   }
 }
 
-/** Labs run real daemons with real token timeouts, so they do not compete with other tests of the same priority. */
-async function runTestsThatWait(sources: readonly string[]): Promise<void> {
-  await runFiles(
-    "test files",
-    sources.filter((file) => !isLabTest(file)),
-    Math.min(2 * availableParallelism(), 8),
-  );
-  await runFiles("lab test files", sources.filter(isLabTest), CONCURRENT_LABS);
+function runFiles(sources: readonly string[], concurrency: number, timeout = FILE_TIMEOUT_MS): Promise<void> {
+  return runProcesses(sources.map(compiledPath), concurrency, timeout);
 }
 
+/** These run at a low priority (environment.ts), and so use the time in which the other tests wait. */
+async function runComputations(sources: readonly string[]): Promise<void> {
+  const sharing = sources.filter(canShareProcess);
+  const separate = sources.filter((file) => !sharing.includes(file));
+  await runFiles(separate, CORES, COMPUTATION_TIMEOUT_MS);
+  writeFileSync(join(directory, QUEUE_LIST), JSON.stringify(sharing));
+  const processes = sharing.slice(0, CORES);
+  await Promise.all(processes.map(() => runProcesses([SHARED_PROCESS], 1, COMPUTATION_TIMEOUT_MS)));
+}
+
+/**
+ * Labs run real daemons with real token timeouts, so they do not compete with other tests of the same priority. They
+ * come first, while there are computations to fill their idle time.
+ */
+async function runTestsThatWait(sources: readonly string[]): Promise<void> {
+  await runFiles(sources.filter(isLabTest), CONCURRENT_LABS);
+  await runFiles(
+    sources.filter((file) => !isLabTest(file)),
+    Math.min(2 * CORES, 8),
+  );
+}
+
+console.log(`Running ${files.length} test files on ${CORES} cores`);
+const progress = setInterval(
+  () => report.printProgress(readUsage(usageLog).length, files.length, performance.now()),
+  suite === "fast" ? 10_000 : 60_000,
+).unref();
 const vmFiles = files.filter((file) => suiteOf(file) === "vm");
 const releaseFiles = files.filter((file) => suiteOf(file) === "release");
 const others = files.filter((file) => !vmFiles.includes(file) && !releaseFiles.includes(file));
 await Promise.all([
-  // These run at the lowest priority (every-file.ts), and so use the time in which the other tests wait.
-  runFiles("computations", others.filter(isComputation), availableParallelism(), COMPUTATION_TIMEOUT_MS),
+  runComputations(others.filter(isComputation)),
   runTestsThatWait(others.filter((file) => !isComputation(file))),
 ]);
 // The files share one image. They run one at a time, because each emulated node takes a whole core.
 if (vmFiles.length > 0) await prepareVmLab();
-await runFiles("VM test files", vmFiles, 1);
+await runFiles(vmFiles, 1);
 if (releaseFiles.length > 0) prepareReleases();
-await runFiles("release test files", releaseFiles, 1);
+await runFiles(releaseFiles, 1);
+clearInterval(progress);
 if (interruption.signal.aborted) console.log("Interrupted: the counts are incomplete");
 report.addWarnings(readFileSync(warningsFile, { encoding: "utf8", flag: "a+" }));
-rmSync(warningsDirectory, { recursive: true });
-report.printSummary(performance.now());
+// scripts/test.sh replaces itself with this process, so the CPU time includes the build.
+report.printSummary(readUsage(usageLog), usedCpuMs(), performance.now());
+if (process.env.TEST_USAGE) copyFileSync(usageLog, process.env.TEST_USAGE);
+rmSync(directory, { recursive: true });
 process.exitCode = report.succeeded && !interruption.signal.aborted ? 0 : 1;

@@ -1,6 +1,7 @@
 /** Turns node:test events into a short report: details of failures, reasons for skips, and the counts. */
-import { relative } from "node:path";
 import type { TestEvent } from "node:test/reporters";
+import { isLabTest, sourcePath } from "./suites.js";
+import type { FileUsage } from "./usage.js";
 
 /** Skips that installing the suite's packages cannot avoid. Under CI any other skip is a failure. */
 const EXPECTED_SKIPS = [
@@ -17,7 +18,10 @@ const EXPECTED_SKIPS = [
 /** Only tests use mock timers. */
 const EXPECTED_WARNING = /^ExperimentalWarning: The MockTimers API/;
 
-const SLOWEST_FILES = 5;
+/** The name of the test with which shared-process.ts waits for a file. It is not counted. */
+export const END_OF_FILE = "end of file";
+
+const SLOWEST_FILES = 10;
 const MAX_DETAIL_LINES = 60;
 const MAX_OUTPUT_CHARS = 3000;
 
@@ -27,7 +31,6 @@ export class Report {
   private passed = 0;
   private readonly failures: string[] = [];
   private readonly skipReasons: string[] = [];
-  private readonly durationsMs = new Map<string, number>();
   /** The end of each file's output, which is the only explanation when its process crashes. */
   private readonly outputs = new Map<string, string>();
 
@@ -44,11 +47,9 @@ export class Report {
     if (type === "test:stdout" || type === "test:stderr") this.addOutput(sourceOf(data), data.message);
     if (type === "test:diagnostic") this.addOutput(sourceOf(data), `${data.message}\n`);
     if (type !== "test:pass" && type !== "test:fail") return;
-    const file = sourceOf(data);
-    if (data.nesting === 0) this.durationsMs.set(file, (this.durationsMs.get(file) ?? 0) + data.details.duration_ms);
     if (type === "test:fail") this.addError(data, data.details.error);
     else if (data.skip !== undefined) this.addSkip(data);
-    else if (data.details.type !== "suite") this.passed++;
+    else if (data.details.type !== "suite" && data.name !== END_OF_FILE) this.passed++;
   }
 
   /** Fails the run if Node.js has warned. `log` is the content of the file given to `--redirect-warnings`. */
@@ -61,14 +62,25 @@ export class Report {
     }
   }
 
-  printSummary(elapsedMs: number): void {
+  printProgress(endedFiles: number, allFiles: number, elapsedMs: number): void {
+    const failed = this.failures.length > 0 ? `, ${this.failures.length} tests failed` : "";
+    this.print(`${Math.round(elapsedMs / 1000)} s: ${endedFiles} of ${allFiles} files done${failed}`);
+  }
+
+  /** `cpuMs` is the CPU time of the whole run. */
+  printSummary(files: readonly FileUsage[], cpuMs: number, elapsedMs: number): void {
     const { passed, failures, skipReasons, print } = this;
-    const slowest = [...this.durationsMs].sort(([, a], [, b]) => b - a).slice(0, SLOWEST_FILES);
-    for (const [file, ms] of slowest) print(`slowest: ${(ms / 1000).toFixed(1)} s ${file}`);
+    for (const { file, cpuMs } of files.toSorted((a, b) => b.cpuMs - a.cpuMs).slice(0, SLOWEST_FILES))
+      print(`slowest: ${formatSeconds(cpuMs)} CPU ${file}`);
+    // A lab mostly waits, so its cost is the time for which it keeps the next lab from starting.
+    const labs = files.filter(({ file }) => isLabTest(file));
+    for (const { file, elapsedMs } of labs.sort((a, b) => b.elapsedMs - a.elapsedMs).slice(0, SLOWEST_FILES))
+      print(`longest lab: ${formatSeconds(elapsedMs)} elapsed ${file}`);
     for (const reason of new Set(skipReasons)) {
       print(`skipped (${skipReasons.filter((each) => each === reason).length}): ${reason}`);
     }
     for (const failure of failures) print(`failed: ${failure}`);
+    print(`# cpu_ms ${cpuMs}`);
     print(`# duration_ms ${Math.round(elapsedMs)}`);
     print(`# tests ${passed + failures.length + skipReasons.length}`);
     print(`# pass ${passed}`);
@@ -111,5 +123,9 @@ function formatError(error: unknown): string {
 }
 
 function sourceOf({ file }: { readonly file?: string | undefined }): string {
-  return file ? relative(".", file.replace(/^file:\/\//, "")).replace(/^dist\/(.*)\.js$/, "$1.ts") : "unknown file";
+  return file ? sourcePath(file.replace(/^file:\/\//, "")) : "unknown file";
+}
+
+function formatSeconds(ms: number): string {
+  return `${(ms / 1000).toFixed(1).padStart(5)} s`;
 }

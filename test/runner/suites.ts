@@ -1,5 +1,6 @@
 /** Assigns every test file to exactly one suite. Paths are those of the sources, relative to the repository root. */
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
+import { relative, resolve } from "node:path";
 
 const FAST = ["test/unit/", "test/cli/", "test/lab/cluster.test.ts", "test/lab/two-node.test.ts"];
 
@@ -11,10 +12,20 @@ const LONGEST =
 const COMPUTATIONS = [
   "test/unit/core/",
   "test/unit/formats/",
+  "test/unit/sim/",
   "test/unit/status/",
+  "test/unit/tui/",
+  "test/unit/wire/",
   "test/integration/core/",
   "test/integration/sim/",
 ];
+
+/** A hook outside a `describe`, or a change to the environment, would affect the other files of a process. */
+const GLOBAL_EFFECT = /^(before|after)(Each)?\(|delete process\.env|process\.env\.\w+ = /m;
+
+/** The environment variable with the directory of the queue of shared-process.ts, and the list of files in it. */
+export const QUEUE = "QUORATE_TEST_QUEUE";
+export const QUEUE_LIST = "files.json";
 
 export const SUITES = ["fast", "full", "vm", "release"] as const;
 export type Suite = (typeof SUITES)[number];
@@ -39,4 +50,18 @@ export function isLabTest(file: string): boolean {
 
 export function isComputation(file: string): boolean {
   return COMPUTATIONS.some((prefix) => file.startsWith(prefix));
+}
+
+/** Most unit tests take less time than loading the modules that they test. */
+export function canShareProcess(file: string): boolean {
+  return file.startsWith("test/unit/") && isComputation(file) && !GLOBAL_EFFECT.test(readFileSync(file, "utf8"));
+}
+
+/** The absolute path of a source's compiled file. */
+export function compiledPath(source: string): string {
+  return resolve("dist", source.replace(/\.ts$/, ".js"));
+}
+
+export function sourcePath(compiled: string): string {
+  return relative(".", compiled).replace(/^dist\/(.*)\.js$/, "$1.ts");
 }

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { CLUSTER_USER, userIds } from "../../../../src/daemon/system/accounts.js";
 import { WorkerProcess, watchWorkerFailures } from "../../../../src/daemon/workers/worker-process.js";
 import { eventually } from "../../../lab/support/eventually.js";
+import { listChildProcesses } from "../child-processes.js";
 import { logLines } from "../log-lines.js";
 
 interface Pingable {
@@ -33,7 +33,7 @@ test("a worker has a heap limit, its own OOM score, and no root if it needs none
   const worker = new WorkerProcess<Pingable>("etcd-worker", {}, logLines().logger, () => undefined);
   t.after(() => worker.terminate());
   await worker.call("ping");
-  const pid = execFileSync("pgrep", ["-P", `${process.pid}`, "-f", "etcd-worker"], { encoding: "utf8" }).trim();
+  const pid = listChildProcesses(process.pid).find(({ commandLine }) => commandLine.includes("etcd-worker"))?.pid;
   const read = (file: string) => readFileSync(`/proc/${pid}/${file}`, "utf8");
   assert.match(read("cmdline"), /--max-old-space-size=\d+/);
   assert.equal(read("oom_score_adj"), "0\n");

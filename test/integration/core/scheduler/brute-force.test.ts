@@ -7,7 +7,13 @@ import { test } from "node:test";
 import { Random } from "../../../../sim/random.js";
 import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
-import { type Cluster, cluster, toSnapshot, withOperation, withStatusAttributes } from "./small-cluster.js";
+import {
+  type Cluster,
+  cluster,
+  toSnapshot,
+  withOperation,
+  withStatusAttributes,
+} from "../../../unit/core/scheduler/small-cluster.js";
 
 const NODES = ["n1", "n2"];
 const CONDITIONS = ["sound", "sound", "sound", "disabled", "unmanaged", "unmanaged", "blocked", "failed"] as const;

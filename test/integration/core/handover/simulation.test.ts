@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { DRAIN_TIMEOUT_MS, type Interruption, Network } from "./network.js";
+import { DRAIN_TIMEOUT_MS, type Interruption, Network } from "../../../unit/core/handover/network.js";
 
 type Event = (network: Network) => void;
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
-import { AgentUnderTest } from "./agent-under-test.js";
+import { AgentUnderTest } from "../../unit/resource-agents/agent-under-test.js";
 
 let stateful: AgentUnderTest;
 beforeEach(() => {

@@ -12,8 +12,8 @@ import { compareVersions, type Revision } from "../../../../src/core/cib/revisio
 import type { DiskState } from "../../../../src/core/protocol/host-io.js";
 import { StateDirectoryError } from "../../../../src/daemon/store/state-owner.js";
 import { Store } from "../../../../src/daemon/store/store.js";
-import { logLines } from "../log-lines.js";
-import { temporaryDirectory } from "../temporary-directory.js";
+import { logLines } from "../../../unit/daemon/log-lines.js";
+import { temporaryDirectory } from "../../../unit/daemon/temporary-directory.js";
 
 const OWNER = { cluster: "web", node: "lb1" };
 const FILES = ["epoch", "history", "incarnation"] as const;

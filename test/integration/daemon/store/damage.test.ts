@@ -19,8 +19,8 @@ import { formatVersion, type Revision, type RevisionVersion } from "../../../../
 import { formatLine } from "../../../../src/daemon/store/checksummed-line.js";
 import { Store } from "../../../../src/daemon/store/store.js";
 import { revision as revisionCodec } from "../../../../src/wire/codecs/revision.js";
-import { logLines } from "../log-lines.js";
-import { temporaryDirectory } from "../temporary-directory.js";
+import { logLines } from "../../../unit/daemon/log-lines.js";
+import { temporaryDirectory } from "../../../unit/daemon/temporary-directory.js";
 
 const WALL = 1_795_000_000_000;
 const OWNER = { cluster: "web", node: "lb1" };

@@ -5,7 +5,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, utimesSync, 
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { temporaryDirectory } from "../daemon/temporary-directory.js";
+import { temporaryDirectory } from "../../unit/daemon/temporary-directory.js";
 
 const root = process.env.QUORATE_ROOT ?? process.cwd();
 

@@ -1,8 +1,8 @@
 /** Agents reject invalid parameters before acting, and name the parameter in the exit reason. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { AgentUnderTest } from "./agent-under-test.js";
-import { type Case, testInvalidParameters } from "./invalid-parameters.js";
+import { AgentUnderTest } from "../../unit/resource-agents/agent-under-test.js";
+import { type Case, testInvalidParameters } from "../../unit/resource-agents/invalid-parameters.js";
 
 const ip = "198.18.0.100";
 const cases: readonly Case[] = [

@@ -3,7 +3,7 @@ import { chmodSync, existsSync, linkSync, mkdirSync, readFileSync, rmSync, symli
 import { join } from "node:path";
 import { test } from "node:test";
 import { eventually } from "../../lab/support/eventually.js";
-import { AgentUnderTest, alive, listChildPids, type Params } from "./agent-under-test.js";
+import { AgentUnderTest, alive, listChildPids, type Params } from "../../unit/resource-agents/agent-under-test.js";
 
 /** Runs `body` with a fresh resource, and stops and removes the resource afterwards. */
 async function withProcess(params: Params, body: (subject: AgentUnderTest) => Promise<void>): Promise<void> {

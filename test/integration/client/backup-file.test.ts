@@ -5,8 +5,8 @@ import { type Backup, formatBackup, InvalidBackup, parseBackup } from "../../../
 import { supportedLevel } from "../../../src/core/cib/feature-level.js";
 import { NO_FILES } from "../../../src/core/cib/managed-files.js";
 import { toFileData } from "../../../src/formats/managed-files/content.js";
-import { clusterState } from "../status/cluster-states.js";
-import { SITE_PEM } from "../status/file-states.js";
+import { clusterState } from "../../unit/status/cluster-states.js";
+import { SITE_PEM } from "../../unit/status/file-states.js";
 
 const { revision, membership } = clusterState({});
 const BACKUP: Backup = {

@@ -16,10 +16,10 @@ import { PROTOCOL } from "../../../../src/wire/frames.js";
 import { frame } from "../../../../src/wire/framing.js";
 import { witnessFrameCodec } from "../../../../src/wire/message-codecs.js";
 import { holdTimeout } from "../../../hold-timeout.js";
-import * as any from "../../wire/arbitraries.js";
-import { logLines } from "../log-lines.js";
-import { freePort } from "../loopback.js";
-import { temporaryDirectory } from "../temporary-directory.js";
+import { logLines } from "../../../unit/daemon/log-lines.js";
+import { freePort } from "../../../unit/daemon/loopback.js";
+import { temporaryDirectory } from "../../../unit/daemon/temporary-directory.js";
+import * as any from "../../../unit/wire/arbitraries.js";
 
 const KEY = witnessKey("web", randomBytes(32));
 let lastQueryNumber = 0;

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { XMLValidator } from "fast-xml-parser";
 import { type Outlet, PowerSwitch } from "../../../lab/devices/power-switch.js";
-import { AGENTS, runAgent } from "./agent-under-test.js";
+import { AGENTS, runAgent } from "../../unit/resource-agents/agent-under-test.js";
 
 const env = { PATH: process.env.PATH ?? "" };
 const agent = join(AGENTS, "fence_lab");

@@ -13,8 +13,9 @@ import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import type { ClusterState, Request } from "../../../src/core/protocol/client-api.js";
 import { processStartTime } from "../../../src/linux/process-start-time.js";
-import { freePort } from "./loopback.js";
-import { temporaryDirectory } from "./temporary-directory.js";
+import { listChildProcesses } from "../../unit/daemon/child-processes.js";
+import { freePort } from "../../unit/daemon/loopback.js";
+import { temporaryDirectory } from "../../unit/daemon/temporary-directory.js";
 
 /** Relative to the compiled file in dist/test/unit/daemon. */
 const PROGRAM = fileURLToPath(new URL("../../../../bin/quorated.js", import.meta.url));
@@ -351,12 +352,12 @@ test("only a daemon whose cluster uses etcd starts etcd-worker and loads the etc
     const answer = await client.request(request);
     assert.equal(answer.kind, "done", JSON.stringify(answer));
     await waitForState(client, isReady);
-    const children = execFileSync("ps", ["-ww", "-o", "args=", "--ppid", `${child.pid}`], { encoding: "utf8" });
+    const children = listChildProcesses(child.pid ?? 0);
     child.kill("SIGTERM");
     const { output } = await exited;
     const files = [...new Set(output.match(/(?<="|file:\/\/)\/[^"'\n]*?\.c?js\b/g))].filter(existsSync);
     return {
-      startsWorker: / etcd-worker$/m.test(children),
+      startsWorker: children.some(({ commandLine }) => commandLine.endsWith(" etcd-worker")),
       loadsClient: files.some((file) => /\bEtcdClient\b/.test(readFileSync(file, "utf8"))),
     };
   };

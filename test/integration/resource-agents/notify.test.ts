@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
-import { AgentUnderTest, type Params } from "./agent-under-test.js";
+import { AgentUnderTest, type Params } from "../../unit/resource-agents/agent-under-test.js";
 
 const skip = process.getuid?.() === 0 ? false : "needs root";
 let agent: AgentUnderTest;

@@ -1,0 +1,36 @@
+/** Prepares a process for a test file: its priority, and an environment that does not depend on the host. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { constants, getPriority, setPriority, tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { isComputation, isLabTest, suiteOf } from "./suites.js";
+
+/** Leaves a computation a quarter of a busy core. At the lowest priority, any other load would stall `npm test`. */
+const FAST_COMPUTATION_NICENESS = 5;
+
+/** The variables with which a user configures Quorate's programs. */
+const USER_SETTINGS = /^(CIB_|OCF_|HA_|PCMK_|(VISUAL|EDITOR|PAGER|NO_COLOR|FORCE_COLOR|NOTIFY_SOCKET|JOURNAL_STREAM)$)/;
+
+export function prepareTestFile(file: string): void {
+  const isFast = suiteOf(file) === "fast";
+  // The runner overlaps computations with all other files, which must not be delayed by them.
+  if (isComputation(file))
+    setPriority(Math.max(getPriority(), isFast ? FAST_COMPUTATION_NICENESS : constants.priority.PRIORITY_LOW));
+  if (isFast && !isLabTest(file)) hideHost();
+}
+
+/** Points every search path at the fixtures or at nothing, so that it makes no difference what the host has installed. */
+function hideHost(): void {
+  const directory = mkdtempSync(join(tmpdir(), "quorate-host-"));
+  process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
+  for (const name of Object.keys(process.env)) if (USER_SETTINGS.test(name)) delete process.env[name];
+  Object.assign(process.env, {
+    OCF_ROOT: resolve("test/fixtures/ocf"),
+    QUORATE_FENCE_DIR: join(directory, "fence-agents"),
+    QUORATE_INIT_D: join(directory, "init.d"),
+    QUORATE_SYSTEMD_RUN: join(directory, "systemd"),
+    QUORATE_SOCKET: join(directory, "quorated.sock"),
+    DBUS_SYSTEM_BUS_ADDRESS: `unix:path=${join(directory, "bus")}`,
+    XDG_CONFIG_HOME: join(directory, "config"),
+    XDG_STATE_HOME: join(directory, "state"),
+  });
+}

@@ -1,0 +1,33 @@
+/** Divides the scenarios in test/scenario between `npm test` and `npm run test:full`. */
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { productionCore } from "../../../sim/node-core.js";
+import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
+import { runScenario } from "../../../sim/scenario/run.js";
+import { requireDuration } from "../../../sim/scenario/scenario.js";
+import { parseScenario, type ScenarioStep } from "../../../sim/scenario/syntax.js";
+
+const FOLDER = join(process.env.QUORATE_ROOT ?? process.cwd(), "test", "scenario");
+
+/** Most of the simulator's work is heartbeats, so a scenario's cost follows the time that it simulates. */
+const MAX_SHORT_MS = 60_000;
+
+/** Defines a test for each scenario of this length: it must produce the output recorded in its file. */
+export function testScenarios(length: "short" | "long"): void {
+  const files = readdirSync(FOLDER, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".scn"));
+  for (const file of files) {
+    const text = readFileSync(join(FOLDER, file), "utf8");
+    const simulatedMs = parseScenario(text).reduce((sum, step) => sum + minimumDurationMs(step), 0);
+    if (length !== (simulatedMs <= MAX_SHORT_MS ? "short" : "long")) continue;
+    test(file, () => assert.equal(runScenario(text, productionCore, readConfiguration).text, text));
+  }
+}
+
+/** The duration of `run for=DURATION`, or else the time of the step's last recorded event. */
+function minimumDurationMs({ verb, words, expected }: ScenarioStep): number {
+  const duration = verb === "run" && words.find((word) => word.startsWith("for="))?.slice("for=".length);
+  if (duration) return requireDuration(duration);
+  return Math.max(0, ...expected.map((line) => 1000 * Number(/^\+([\d.]+)s /.exec(line)?.[1] ?? 0)));
+}
