@@ -2,8 +2,7 @@
  * The deadline for adding a leased address, which quorated passes to a running agent in a file. A start can outlast the
  * node's lease, and the other nodes take the address over without waiting for it (docs/internals/safety.md).
  *
- * The file holds a time since boot in centiseconds, so that a shell agent can compare it with /proc/uptime
- * (resource-agents/lib/address.sh). Without the file there is no deadline.
+ * The file holds a time since boot in centiseconds, a clock that all processes share. Without the file there is no deadline.
  */
 import { uptime } from "node:os";
 import { join } from "node:path";

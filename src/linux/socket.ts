@@ -1,4 +1,5 @@
 /** The features of Unix sockets (unix(7)) that Node.js lacks: the credentials of a peer, and datagrams. */
+import type { Socket } from "node:net";
 import { close, MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_DGRAM, SOL_SOCKET, sendto, socket, systemCall } from "./libc.js";
 
 const AF_UNIX = 1;
@@ -8,7 +9,12 @@ const getsockopt = systemCall<[fd: number, level: number, name: number, value: U
   "int getsockopt(int, int, int, void *, void *)",
 );
 
-/** The process that connected to the socket or created the pair, and its effective user at that time. */
+/** Node.js has no public way to get the descriptor of a socket. A destroyed socket has none. */
+export function descriptorOf(socket: Socket): number | undefined {
+  return (socket as Socket & { _handle: { fd: number } | null })._handle?.fd;
+}
+
+/** The process that connected, listened or created the pair at the other end, and its effective user at that time. */
 export function peerCredentials(fd: number): { readonly pid: number; readonly uid: number } {
   const ucred = new Uint32Array(3);
   getsockopt(fd, SOL_SOCKET, SO_PEERCRED, ucred, Uint32Array.of(ucred.byteLength));

@@ -156,6 +156,15 @@ export class AgentCall {
     this.stderr += `${this.instance}: ${text}\n`;
   }
 
+  /** Runs a step that the resource can do without, and logs its failure. */
+  tryTo(description: string, step: () => void): void {
+    try {
+      step();
+    } catch (error) {
+      this.log(`cannot ${description}: ${errorSummary(error)}`);
+    }
+  }
+
   /** Logs a step, if the action is traced. */
   trace(text: string): void {
     if (this.environment.OCF_TRACE_RA === "1") this.log(text);
@@ -170,11 +179,9 @@ export class AgentCall {
   writeWatchFile(lines: readonly string[]): void {
     const file = this.environment.QUORATE_WATCH;
     const text = lines.map((line) => `${line}\n`).join("");
-    try {
+    this.tryTo(`write the watch file ${file}`, () => {
       if (file && readIfPresent(file) !== text) replaceRunFile(file, text);
-    } catch (error) {
-      this.log(`cannot write the watch file ${file}: ${errorSummary(error)}`);
-    }
+    });
   }
 
   private unwritable(verb: string, error: unknown): AgentFailure {

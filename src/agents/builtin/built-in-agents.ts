@@ -16,6 +16,8 @@ import {
   isShortage,
   notConfigured,
 } from "./agent.js";
+import { PROCESS_AGENT } from "./process/process-agent.js";
+import { ROUTED_VIP_AGENT } from "./routed-vip/routed-vip-agent.js";
 import { Haproxy } from "./servers/haproxy.js";
 import { Lvs } from "./servers/lvs.js";
 import { ServerAgent } from "./servers/server-agent.js";
@@ -33,6 +35,8 @@ interface Registration {
 const SERVER_ACTIONS = { actions: ["monitor"], followUps: ["stop", "reload", "reload-agent"] };
 
 const AGENTS: ReadonlyMap<string, Registration> = new Map<string, Registration>([
+  ["process", { create: () => PROCESS_AGENT }],
+  ["routed-vip", { create: () => ROUTED_VIP_AGENT }],
   ["vip", { create: () => new VipAgent() }],
   ["haproxy", { create: () => new ServerAgent(new Haproxy()), ...SERVER_ACTIONS }],
   ["lvs", { create: () => new ServerAgent(new Lvs()), ...SERVER_ACTIONS }],

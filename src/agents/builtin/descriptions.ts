@@ -2,10 +2,14 @@
 import type { AgentName } from "../../core/cib/configuration.js";
 import { OWN_PROVIDER } from "../agent-files.js";
 import type { AgentDescription } from "./description.js";
+import { PROCESS_DESCRIPTION } from "./process/description.js";
+import { ROUTED_VIP_DESCRIPTION } from "./routed-vip/description.js";
 import { VIP_DESCRIPTION } from "./vip/description.js";
 
 const DESCRIPTIONS: readonly AgentDescription[] = [
   // In alphabetical order.
+  PROCESS_DESCRIPTION,
+  ROUTED_VIP_DESCRIPTION,
   VIP_DESCRIPTION,
 ];
 

@@ -35,6 +35,11 @@ export function readParameters(
   return Object.fromEntries(entries);
 }
 
+/** Converts a valid value of type `boolean`. */
+export function isTrue(value: string): boolean {
+  return /^([ty1]|on)/i.test(value);
+}
+
 /** Converts a valid value of type `time`. */
 export function timeToMs(value: string): Millis {
   return Math.round(Number.parseFloat(value) * (value.endsWith("ms") ? 1 : 1000));

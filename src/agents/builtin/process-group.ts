@@ -37,7 +37,7 @@ export class ProcessGroup {
     this.members = [...found];
   }
 
-  signal(signal: NodeJS.Signals): void {
+  signal(signal: NodeJS.Signals | number): void {
     this.rememberMembers();
     sendSignal(-this.id, signal);
   }

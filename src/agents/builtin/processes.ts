@@ -76,7 +76,7 @@ export function handlesSignal(pid: number, signal: NodeJS.Signals): boolean {
 }
 
 /** Returns false if there is no such process, or it may not be signalled. */
-export function sendSignal(pid: number, signal: NodeJS.Signals | 0): boolean {
+export function sendSignal(pid: number, signal: NodeJS.Signals | number): boolean {
   try {
     return process.kill(pid, signal);
   } catch {

@@ -94,15 +94,15 @@ export async function runProgram(
 /**
  * Starts a foreground program in its own session, where it outlives quorated. It has no standard streams.
  *
- * The program runs only after `record` has returned, so that a crash cannot leave it running unknown. Resolves with a
- * function that returns its exit code, or undefined while it runs.
+ * The program runs only after `record` has returned, so that a crash cannot leave it running unknown. Its exit code is
+ * undefined while it runs.
  */
 export async function startDetached(
   caller: Caller,
   command: readonly string[],
   environment: Environment,
   record: (pid: number) => void | Promise<void>,
-): Promise<() => number | undefined> {
+): Promise<{ readonly pid: number; exitCode(): number | undefined }> {
   caller.trace?.(`starting ${command.join(" ")}`);
   const args = ["-c", 'read -r _ && exec "$@" </dev/null', "sh", ...command];
   const env = variables(caller, environment);
@@ -119,7 +119,8 @@ export async function startDetached(
     child.stdin.destroy();
     child.unref();
   }
-  return () => (child.signalCode ? signalled(child.signalCode) : (child.exitCode ?? undefined));
+  const exitCode = () => (child.signalCode ? signalled(child.signalCode) : (child.exitCode ?? undefined));
+  return { pid: child.pid as number, exitCode };
 }
 
 /** `program` is a path, or a name to look up in PATH. */

@@ -1,6 +1,6 @@
 /** Identifies local clients. The kernel reports the user who has connected (SO_PEERCRED), and NSS has the name. */
 import type { Socket } from "node:net";
-import { peerCredentials } from "../../linux/socket.js";
+import { descriptorOf, peerCredentials } from "../../linux/socket.js";
 import { userName } from "../system/accounts.js";
 
 export interface Caller {
@@ -24,10 +24,9 @@ export class ClientAuthenticator {
 
   /** Never rejects. */
   authenticate(socket: Socket): Caller | Promise<Caller> {
-    // Node.js has no public way to get the descriptor of a socket. A destroyed socket has none.
-    const handle = (socket as Socket & { _handle: { fd: number } | null })._handle;
-    if (!handle) return { name: "", isUnnamed: true };
-    const { uid } = peerCredentials(handle.fd);
+    const descriptor = descriptorOf(socket);
+    if (descriptor === undefined) return { name: "", isUnnamed: true };
+    const { uid } = peerCredentials(descriptor);
     if (uid === 0) return { name: "root" };
     const caller = this.queue.then(async (): Promise<Caller> => {
       const name = socket.destroyed ? undefined : await userName(uid);

@@ -30,10 +30,12 @@ const HEADER_BYTES = 12;
 const RTA_DST = 1;
 const RTA_OIF = 4;
 const RTA_GATEWAY = 5;
+const RTA_PRIORITY = 6;
 const RTA_MULTIPATH = 9;
 const RTA_TABLE = 15;
 const RTA_VIA = 18;
 const ROUTE_TYPES = { unicast: 1, local: 2 } as const;
+const RTPROT_KERNEL = 2;
 const RTPROT_BOOT = 3;
 const RT_SCOPE_HOST = 254;
 const RT_SCOPE_NOWHERE = 255;
@@ -51,6 +53,8 @@ export interface Route {
   readonly destination: string;
   readonly prefix: number;
   readonly nextHops: readonly NextHop[];
+  /** The route belongs to an address of its interface (`proto kernel`). */
+  readonly isConnected: boolean;
 }
 
 interface NextHop {
@@ -76,6 +80,7 @@ function decodeRoute(payload: Buffer): Route {
     table: attributes.get(RTA_TABLE)?.readUInt32LE() ?? payload.readUInt8(4),
     destination: destination ? addressText(destination) : payload[0] === AF_INET ? "0.0.0.0" : "::",
     prefix: payload.readUInt8(1),
+    isConnected: payload.readUInt8(5) === RTPROT_KERNEL,
     nextHops: multipath
       ? decodeMultipath(multipath)
       : [decodeNextHop(attributes.get(RTA_OIF)?.readUInt32LE() ?? 0, attributes)],
@@ -98,21 +103,26 @@ function decodeNextHop(index: number, attributes: Attributes): NextHop {
   return gateway ? { index, gateway: addressText(gateway) } : { index };
 }
 
-/** Like `ip route replace local ADDRESS dev lo table TABLE`. */
-export function setLocalRoute(address: string, table: number): Message {
-  return message(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, localRoute(address, table, RTPROT_BOOT, RT_SCOPE_HOST));
+/** Like `ip route replace local ADDRESS dev lo table TABLE metric METRIC`. A metric of 0 is the default one. */
+export function setLocalRoute(address: string, table: number, metric = 0): Message {
+  return message(
+    RTM_NEWROUTE,
+    NLM_F_CREATE | NLM_F_REPLACE,
+    localRoute(address, table, metric, RTPROT_BOOT, RT_SCOPE_HOST),
+  );
 }
 
-/** Removes the route on `lo`, regardless of its protocol. */
-export function removeLocalRoute(address: string, table: number): Message {
-  return message(RTM_DELROUTE, 0, localRoute(address, table, 0, RT_SCOPE_NOWHERE));
+/** Removes the route on `lo`, regardless of its protocol. A metric of 0 matches any. */
+export function removeLocalRoute(address: string, table: number, metric = 0): Message {
+  return message(RTM_DELROUTE, 0, localRoute(address, table, metric, 0, RT_SCOPE_NOWHERE));
 }
 
-function localRoute(address: string, table: number, protocol: number, scope: number): Buffer {
+function localRoute(address: string, table: number, metric: number, protocol: number, scope: number): Buffer {
   return Buffer.concat([
     Buffer.from([familyOf(address), hostPrefix(address), 0, 0, 0, protocol, scope, ROUTE_TYPES.local, 0, 0, 0, 0]),
     attribute(RTA_DST, addressBytes(address)),
     attribute(RTA_OIF, uint32(LOOPBACK_INDEX)),
+    attribute(RTA_PRIORITY, uint32(metric)),
     attribute(RTA_TABLE, uint32(table)),
   ]);
 }

@@ -1,4 +1,4 @@
-/** Places, adds and removes the addresses of a vip resource. Each step handles all of them in one batch. */
+/** Places, adds and removes the addresses of `vip` and `routed-vip`. Each step handles all of them in one batch. */
 import { setTimeout as delay } from "node:timers/promises";
 import { ADDRESS_IN_USE } from "../../../core/cib/address-agents.js";
 import type { Millis } from "../../../core/model/duration.js";
@@ -44,6 +44,28 @@ export function linkProblem({ address, link: { name, state } }: Assignment): str
   return state === "down" ? `${address} is on ${name}, which is down: run 'ip link set dev ${name} up'` : undefined;
 }
 
+/** Fails unless each address is on `nic` alone, and that interface works. Without `nic`, any one interface is right. */
+export function requireUsable(addresses: readonly string[], present: readonly Assignment[], nic: string | undefined) {
+  const [problem] = addresses.flatMap((address) => addressProblem(address, present, nic) ?? []);
+  if (problem) throw new AgentFailure(OcfRc.error, problem);
+}
+
+function addressProblem(address: string, present: readonly Assignment[], nic: string | undefined): string | undefined {
+  const holders = present.filter((each) => each.address === address);
+  const [first] = holders;
+  if (!first) return `${address} is not on any interface`;
+  const wrong = holders.find(({ link }) => link.name !== (nic ?? first.link.name));
+  if (!wrong) return linkProblem(first);
+  return (
+    linkProblem(wrong) ?? `${address} is on the wrong interface, ${wrong.link.name}: stop the resource to remove it`
+  );
+}
+
+/** The lines of the watch file. */
+export function watchLines(present: readonly Assignment[]): string[] {
+  return present.map(({ link, address, prefix }) => `address ${link.name} ${address} ${prefix}`);
+}
+
 /** Fails if another host answers for one of the addresses within `waitMs`. */
 export async function requireNoConflict(wanted: readonly Assignment[], waitMs: Millis, signal: AbortSignal) {
   const [conflict] = waitMs > 0 ? await probeNeighbours(wanted, waitMs, signal) : [];
@@ -54,7 +76,10 @@ export async function requireNoConflict(wanted: readonly Assignment[], waitMs: M
 }
 
 /** When this resolves, the kernel accepts packets for the addresses. */
-export async function addAddresses(wanted: readonly Assignment[], { isLeased, label }: VipSettings): Promise<void> {
+export async function addAddresses(
+  wanted: readonly Assignment[],
+  { isLeased, label }: Pick<VipSettings, "isLeased"> & Partial<Pick<VipSettings, "label">>,
+): Promise<void> {
   const options = { ...(isLeased && { lifetimeSeconds: INITIAL_LIFETIME_S }), ...(label && { label }) };
   const mislabelled = wanted.find(({ address, link }) => familyOf(address) === AF_INET && label?.indexOf(link.name));
   if (mislabelled)

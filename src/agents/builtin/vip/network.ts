@@ -20,6 +20,9 @@ export class Network {
   private listedAddresses: readonly PresentAddress[] | undefined;
   private readonly listedRoutes = new Map<Family, readonly Route[]>();
 
+  /** Expiring addresses on `lo` are left out by default: for `vip`, they only serve the connections of a drain. */
+  constructor(private readonly options = { includesExpiring: false }) {}
+
   get links(): ReadonlyMap<number, Link> {
     this.listedLinks ??= new Map(
       sharedSocket(NETLINK_ROUTE)
@@ -29,13 +32,13 @@ export class Network {
     return this.listedLinks;
   }
 
-  /** Leaves out expiring addresses on `lo`, which only serve the connections of a drain. */
   get addresses(): readonly PresentAddress[] {
     this.listedAddresses ??= sharedSocket(NETLINK_ROUTE)
       .dump(ADDRESSES)
       .flatMap((each) => {
         const link = this.links.get(each.index);
-        return link && !(each.index === LOOPBACK_INDEX && each.hasLifetime) ? [{ ...each, link }] : [];
+        const isLeftOut = each.index === LOOPBACK_INDEX && each.hasLifetime && !this.options.includesExpiring;
+        return link && !isLeftOut ? [{ ...each, link }] : [];
       });
     return this.listedAddresses;
   }
@@ -61,6 +64,15 @@ export class Network {
       return device && isInNetwork(address, destination, prefix) ? [{ link: device, prefix }] : [];
     });
     return matches.sort((a, b) => b.prefix - a.prefix)[0];
+  }
+
+  /** The interface, other than `lo`, whose own network contains the address. A route through a tunnel does not count. */
+  connectedLink(address: string): Link | undefined {
+    const route = this.routes(address).find(
+      ({ isConnected, destination, prefix, nextHops: [hop] }) =>
+        isConnected && !hop?.gateway && hop?.index !== LOOPBACK_INDEX && isInNetwork(address, destination, prefix),
+    );
+    return this.links.get(route?.nextHops[0]?.index ?? 0);
   }
 
   /** The default gateways that the interface has for the family of the address. */

@@ -22,8 +22,7 @@ export interface VipSettings {
 export function readSettings(call: AgentCall): VipSettings {
   const values = readParameters(call, VIP_DESCRIPTION);
   const { ip = "", nic, label, cidr_netmask: netmask, conflict_wait: wait = "", drain_timeout: drain = "" } = values;
-  const addresses = parseAddresses(ip);
-  if (addresses.length === 0) throw notConfigured(`parameter ip: no address found in '${ip}'`);
+  const addresses = readAddresses(ip);
   const prefix = netmask ? Number(netmask) : undefined;
   if (prefix !== undefined) checkPrefix(prefix, addresses);
   if (nic?.includes("/")) throw notConfigured(`parameter nic: '${nic}' is not a valid interface name`);
@@ -41,14 +40,19 @@ export function readSettings(call: AgentCall): VipSettings {
   };
 }
 
-/** Parses a list in the form of the parameter `ip`. */
-export function parseAddresses(list: string): string[] {
+/** Parses the parameter `ip`. `advice` says what to do with a prefix length. */
+export function readAddresses(ip: string, advice?: string): string[] {
+  const addresses = parseAddresses(ip, advice);
+  if (addresses.length === 0) throw notConfigured(`parameter ip: no address found in '${ip}'`);
+  return addresses;
+}
+
+/** Parses a list in the form of the parameter `ip`, which may be empty. */
+export function parseAddresses(list: string, advice = "put the prefix length in cidr_netmask"): string[] {
   const words = list.split(/[ ,]+/).filter((word) => word !== "");
   const invalid = words.find((word) => isIP(word) === 0 || word.includes("%"));
   if (invalid !== undefined)
-    throw notConfigured(
-      `parameter ip: '${invalid}' is neither an IPv4 nor an IPv6 address (put the prefix length in cidr_netmask)`,
-    );
+    throw notConfigured(`parameter ip: '${invalid}' is neither an IPv4 nor an IPv6 address (${advice})`);
   return [...new Set(words.map((word) => addressText(addressBytes(word))))];
 }
 

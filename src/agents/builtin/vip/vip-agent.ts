@@ -17,7 +17,16 @@ import { AF_INET, familyOf, isInNetwork } from "../../../linux/inet.js";
 import { readSetting } from "../../../linux/sysctl.js";
 import { awaitLease } from "../../lease-deadline.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, readIfPresent } from "../agent.js";
-import { addAddresses, assign, keepSecondaries, linkProblem, removeAddresses, requireNoConflict } from "./addresses.js";
+import {
+  addAddresses,
+  assign,
+  keepSecondaries,
+  linkProblem,
+  removeAddresses,
+  requireNoConflict,
+  requireUsable,
+  watchLines,
+} from "./addresses.js";
 import { Announcer } from "./announcer.js";
 import { DrainProcess } from "./handover/drain-process.js";
 import { acceptAddresses, releaseAddresses, silenceLoopback } from "./handover/moves.js";
@@ -111,7 +120,7 @@ export class VipAgent implements BuiltInAgent {
     if (problem) throw new AgentFailure(OcfRc.error, problem);
     // Announce first, because clients are waiting.
     this.announce(call, settings, present, ports);
-    watch(call, present);
+    call.writeWatchFile(watchLines(present));
   }
 
   private announce(call: AgentCall, settings: VipSettings, present: readonly Assignment[], ports?: readonly number[]) {
@@ -144,9 +153,8 @@ export class VipAgent implements BuiltInAgent {
     const present = network.holders(settings.addresses);
     this.drain.resume(call);
     if (present.length === 0) throw new AgentFailure(OcfRc.notRunning);
-    const [problem] = settings.addresses.flatMap((address) => addressProblem(address, present, settings.nic) ?? []);
-    if (problem) throw new AgentFailure(OcfRc.error, problem);
-    watch(call, present);
+    requireUsable(settings.addresses, present, settings.nic);
+    call.writeWatchFile(watchLines(present));
     if (!call.isProbe) await yieldPrimaryAddresses(call, settings, network, present);
     this.connections.recordLasting(call, settings.addresses);
     checkConntrackTable();
@@ -171,22 +179,6 @@ function planStart(call: AgentCall, settings: VipSettings): StartPlan {
 function remove(call: AgentCall, present: readonly PresentAddress[]): void {
   for (const { address, link } of present) call.trace(`removing ${address} from ${link.name}`);
   removeAddresses(present, (warning) => call.log(warning));
-}
-
-function watch(call: AgentCall, present: readonly Assignment[]): void {
-  call.writeWatchFile(present.map(({ link, address, prefix }) => `address ${link.name} ${address} ${prefix}`));
-}
-
-/** Without the parameter `nic`, any one interface is right. */
-function addressProblem(address: string, present: readonly Assignment[], nic: string | undefined): string | undefined {
-  const holders = present.filter((each) => each.address === address);
-  const [first] = holders;
-  if (!first) return `${address} is not on any interface`;
-  const wrong = holders.find(({ link }) => link.name !== (nic ?? first.link.name));
-  if (!wrong) return linkProblem(first);
-  return (
-    linkProblem(wrong) ?? `${address} is on the wrong interface, ${wrong.link.name}: stop the resource to remove it`
-  );
 }
 
 /**

@@ -1,0 +1,228 @@
+/**
+ * ocf:quorate:process: supervises a program that runs in the foreground.
+ *
+ * The program leads its own session and process group, and the resource is not stopped while any member survives. It is
+ * identified by its pid and start time, in a file that only root can write. The pid file is only for the administrator: a
+ * user who can remove it must not make a running program look stopped.
+ */
+import { constants } from "node:os";
+import { basename, dirname } from "node:path";
+import type { Millis } from "../../../core/model/duration.js";
+import { OcfRc } from "../../../core/model/ocf.js";
+import { removeFile, replaceFile } from "../../safe-path.js";
+import { type AgentCall, AgentFailure, type BuiltInAgent, failure, notConfigured, waitUntil } from "../agent.js";
+import { readParameters, timeToMs } from "../parameters.js";
+import { ProcessGroup } from "../process-group.js";
+import { readProcess } from "../processes.js";
+import { asUser, DISK_PROBLEM, findUser, runProgram, SAFE_FILE, safeFile, startDetached } from "../programs.js";
+import { checkUnit } from "../servers/competitors.js";
+import { PROCESS_DESCRIPTION } from "./description.js";
+
+const NO_LOG = "/dev/null";
+/** The program gets the locale of its environment file, not that of the agents. */
+const PROGRAM_ENVIRONMENT = { LC_ALL: undefined };
+const PID_FILE_WAIT_MS: Millis = 1000;
+/** As glibc numbers them (signal(7)). */
+const REAL_TIME_SIGNALS = { MIN: 34, MAX: 64 };
+
+type Settings = Readonly<
+  Record<"command" | "user" | "directory" | "envfile" | "logfile" | "pidfile", string> &
+    Record<"grace" | "check" | "stop_signal" | "stop_timeout" | "unit", string>
+>;
+
+/** In the state `leftover`, the program has exited but its children have not. */
+type State =
+  | { readonly kind: "stopped" }
+  | { readonly kind: "running" | "suspended" | "leftover"; readonly group: ProcessGroup };
+
+export const PROCESS_AGENT: BuiltInAgent = {
+  async run(call) {
+    // The default of `pidfile` is only a description.
+    const settings = { ...readParameters(call, PROCESS_DESCRIPTION), pidfile: call.parameter("pidfile") } as Settings;
+    if (call.action === "monitor") return monitor(call, settings);
+    if (call.action === "stop") return stop(call, settings);
+    if (!["start", "ready", "validate-all"].includes(call.action)) throw new AgentFailure(OcfRc.unimplemented);
+    await validate(call, settings);
+    if (call.action === "start") await start(call, settings);
+    if (call.action === "ready") await checkReadiness(call, settings);
+  },
+  close() {},
+};
+
+async function readState(call: AgentCall): Promise<State> {
+  const [, pid, startTicks] = (/^(\d+) (\d+)$/.exec(call.loadState("start") ?? "") ?? []).map(Number);
+  if (!pid) return { kind: "stopped" };
+  const [main, group] = [readProcess(pid), new ProcessGroup(pid)];
+  if (main && main.startTicks === startTicks) return { kind: main.isSuspended ? "suspended" : "running", group };
+  if (!main && (await group.isAlive())) return { kind: "leftover", group };
+  // From now on, another user's group can get this number.
+  forget(call);
+  return { kind: "stopped" };
+}
+
+async function start(call: AgentCall, settings: Settings): Promise<void> {
+  call.makeStateDirectory();
+  const state = await readState(call);
+  if (state.kind === "running") return call.writeWatchFile([String(state.group.id)]);
+  if (state.kind === "suspended")
+    throw failure(
+      `process ${state.group.id} is suspended by a signal: run 'kill -CONT ${state.group.id}', or stop the resource first`,
+    );
+  if (state.kind === "leftover") {
+    call.log(`killing the leftover children of process ${state.group.id}`);
+    await state.group.kill(call);
+  }
+  const command = [...(await logWrapper(call, settings)), ...(await shell(call, settings, `exec ${settings.command}`))];
+  const program = await startDetached(call, command, PROGRAM_ENVIRONMENT, async (pid) => {
+    await writePidFile(call, settings, pid);
+    call.saveState("start", `${pid} ${readProcess(pid)?.startTicks}`);
+  });
+  const hasExited = () => program.exitCode() !== undefined;
+  if (!(await waitUntil(call, timeToMs(settings.grace), hasExited))) return call.writeWatchFile([String(program.pid)]);
+  await new ProcessGroup(program.pid).kill(call);
+  await cleanUp(call, settings);
+  const advice =
+    settings.logfile === NO_LOG
+      ? "set logfile to see why; the program must stay in the foreground"
+      : lastLine((await safeFile(call, "read", settings.logfile, "tail", "-n", "1")).stdout);
+  throw failure(`the program exited within ${settings.grace} s with exit code ${program.exitCode()}: ${advice}`);
+}
+
+async function monitor(call: AgentCall, settings: Settings): Promise<void> {
+  const state = await readState(call);
+  if (state.kind === "stopped") throw new AgentFailure(OcfRc.notRunning);
+  const pid = state.group.id;
+  if (state.kind === "leftover")
+    throw failure(
+      `the program (pid ${pid}) has exited, but its children are still running: stop the resource to kill them`,
+    );
+  if (state.kind === "suspended")
+    throw failure(`process ${pid} is suspended by a signal: resume it with 'kill -CONT ${pid}'`);
+  call.writeWatchFile([String(pid)]);
+  if (settings.check) {
+    const command = await shell(call, settings, settings.check);
+    const { rc, stdout } = await runProgram(call, command, { environment: PROGRAM_ENVIRONMENT });
+    if (rc !== 0) throw failure(`the check failed with exit code ${rc}: ${lastLine(stdout)}`);
+  }
+  if (!call.isProbe) warnOfCompetingUnit(settings);
+}
+
+async function stop(call: AgentCall, settings: Settings): Promise<void> {
+  const state = await readState(call);
+  if (state.kind !== "stopped") {
+    const { group } = state;
+    group.signal(signalNumber(settings.stop_signal) ?? "SIGTERM");
+    group.signal("SIGCONT");
+    if (!(await group.waitUntilGone(call, call.limitToTimeout(timeToMs(settings.stop_timeout))))) {
+      call.log(`process group ${group.id} did not exit after the stop signal: sending SIGKILL`);
+      await group.kill(call);
+    }
+  }
+  await cleanUp(call, settings);
+}
+
+async function validate(call: AgentCall, settings: Settings): Promise<void> {
+  const { directory, envfile, stop_signal: signal } = settings;
+  if (signalNumber(signal) === undefined)
+    throw notConfigured(`parameter stop_signal: '${signal}' is not a signal: use a name such as TERM or INT`);
+  await requireOnNode(call, '[ -d "$1" ]', [directory], `directory: ${directory} does not exist on this node`);
+  if (envfile) await requireOnNode(call, '[ -r "$1" ]', [envfile], `envfile: cannot read ${envfile} on this node`);
+  await otherUser(call, settings);
+  const program = programOf(settings);
+  // If the first word contains shell syntax, the shell reports any error at the start.
+  if (!/^[\w./+-]*$/.test(program)) return;
+  const problem = `command: ${program} was not found on this node`;
+  await requireOnNode(call, 'cd "$1" && command -v -- "$2"', [directory, program], problem);
+}
+
+async function checkReadiness(call: AgentCall, settings: Settings): Promise<void> {
+  const program = programOf(settings);
+  if (program.startsWith("/"))
+    await requireOnNode(call, '[ ! -e "$1" ] || [ -x "$1" ]', [program], `command: ${program} is not executable`);
+  for (const name of ["logfile", "pidfile"] as const) {
+    const directory = dirname(settings[name]);
+    if (directory.startsWith("/") && settings[name] !== NO_LOG && directory !== call.stateDirectory)
+      await requireOnNode(call, '[ -d "$1" ]', [directory], `${name}: ${directory} does not exist on this node`);
+  }
+  warnOfCompetingUnit(settings);
+}
+
+/** The test runs in a shell, because the paths may be on a file system that does not answer. */
+async function requireOnNode(call: AgentCall, test: string, args: readonly string[], problem: string): Promise<void> {
+  const { rc } = await runProgram(call, ["/bin/sh", "-c", test, "sh", ...args]);
+  if (rc !== 0) throw new AgentFailure(OcfRc.notInstalled, `parameter ${problem}`);
+}
+
+function warnOfCompetingUnit(settings: Settings): void {
+  const warning = checkUnit(settings.unit || basename(programOf(settings)));
+  if (warning) throw new AgentFailure(OcfRc.degraded, warning);
+}
+
+/** Undefined if the program runs as the agent's own user. */
+async function otherUser(call: AgentCall, { user: name }: Settings) {
+  const user = name ? await findUser(call, name) : undefined;
+  if (name && !user)
+    throw new AgentFailure(OcfRc.notInstalled, `parameter user: user ${name} does not exist on this node`);
+  return user?.uid === process.getuid?.() ? undefined : user;
+}
+
+/** The command line that runs a shell command with the program's user, directory and environment. */
+async function shell(call: AgentCall, settings: Settings, command: string): Promise<string[]> {
+  const { envfile, directory } = settings;
+  const user = await otherUser(call, settings);
+  // The environment file is a shell script, so it runs without privileges if another user can change it.
+  const isTrusted = envfile !== "" && (!user || (await safeFile(call, "trusted", envfile)).rc === 0);
+  const readEnvfile = 'exec 2>&1; [ -z "$1" ] || { set -a; . "$1"; set +a; }';
+  const script = `${readEnvfile}; cd "$2" || exit 1; set --; ${command}`;
+  const inner = asUser(user, ["/bin/sh", "-c", script, "sh", isTrusted ? "" : envfile, directory]);
+  const outer = ["/bin/sh", "-c", 'exec 2>&1; set -a; . "$0"; set +a; exec "$@"', envfile];
+  return isTrusted ? [...outer, ...inner] : inner;
+}
+
+/** The words that send a command's output to the log file. A full or read-only disk does not prevent a start. */
+async function logWrapper(call: AgentCall, { logfile }: Settings): Promise<string[]> {
+  if (logfile === NO_LOG) return [];
+  const { rc, stderr } = await safeFile(call, "append", logfile, "true");
+  if (rc === 0) return [SAFE_FILE, "append", logfile];
+  if (rc !== DISK_PROBLEM)
+    throw new AgentFailure(OcfRc.insufficientPrivileges, `parameter logfile: cannot write ${stderr.trim()}`);
+  call.setExitReason(`started without a log file: cannot write ${stderr.trim()}`);
+  return [];
+}
+
+async function writePidFile(call: AgentCall, { pidfile }: Settings, pid: number): Promise<void> {
+  if (!pidfile)
+    return call.tryTo("write the pid file", () => replaceFile(call.stateFile("pid"), `${pid}\n`, { mode: 0o644 }));
+  const { rc, stderr } = await safeFile(call, "replace", pidfile, String(pid));
+  if (rc === DISK_PROBLEM) call.log(`cannot write the pid file ${stderr.trim()}`);
+  else if (rc !== 0)
+    throw new AgentFailure(OcfRc.insufficientPrivileges, `parameter pidfile: cannot write ${stderr.trim()}`);
+}
+
+/** The processes are gone, so nothing here may fail or hold up a stop. */
+async function cleanUp(call: AgentCall, { pidfile }: Settings): Promise<void> {
+  forget(call);
+  if (pidfile) await runProgram(call, [SAFE_FILE, "remove", pidfile], { timeoutMs: PID_FILE_WAIT_MS });
+  else call.tryTo("remove the pid file", () => removeFile(call.stateFile("pid")));
+}
+
+function forget(call: AgentCall): void {
+  call.tryTo("remove the saved pid", () => call.clearState("start"));
+}
+
+/** Accepts the names of `kill -l`, with or without SIG. */
+function signalNumber(text: string): number | undefined {
+  const name = text.replace(/^SIG/, "");
+  const [, base, offset = 0] = /^RT(MIN|MAX)([+-]\d+)?$/.exec(name) ?? [];
+  if (!base) return constants.signals[`SIG${name}` as NodeJS.Signals];
+  const signal = REAL_TIME_SIGNALS[base as "MIN" | "MAX"] + Number(offset);
+  return signal >= REAL_TIME_SIGNALS.MIN && signal <= REAL_TIME_SIGNALS.MAX ? signal : undefined;
+}
+
+function programOf({ command }: Settings): string {
+  return command.split(" ", 1)[0] ?? "";
+}
+
+function lastLine(text: string): string {
+  return text.trimEnd().split("\n").at(-1) ?? "";
+}
