@@ -67,6 +67,14 @@ groups:
           summary: "{{ $labels.resource }} has failed on {{ $labels.node }}"
           description: "Run `crm why {{ $labels.resource }}`."
 
+      - alert: QuorateCheckFailing
+        expr: max by (job, check, node) (quorate_check_problem)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The check {{ $labels.check }} fails on {{ $labels.node }}"
+          description: "Run `crm why {{ $labels.check }}`."
+
       - alert: QuorateStandbyNotReady
         expr: max by (job, service, node) (quorate_readiness_problem{state!="warning"})
         for: 10m

@@ -262,6 +262,7 @@ export class FaultInjector<State> {
     for (const machine of world.machines) {
       if (machine.clock.isPaused) world.resume(machine.name);
       machine.disk.repair();
+      machine.resources.checks.healAll();
       for (const resource of machine.resources.unmetPreconditions)
         world.setPrecondition(machine.name, resource, "met", false);
       machine.wallOffsetMs = 0;

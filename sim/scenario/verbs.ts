@@ -74,6 +74,7 @@
  * The fuzzer's steps
  *   fault KIND FIELD=VALUE... [for=5s]        any fault of faults/fault.ts; see faults/fault-step.ts
  *   check convergence                         end all faults, then check S5 and S9; see checks/recovery.ts
+ *   check assessment                          compare the status with what clients see, before and after a loss
  *   check partial-failure|service-recovery|sound-majority|resumed-node|availability
  *                                             in a new cluster: inject faults drawn from the seed; see checks/
  *
@@ -112,6 +113,7 @@ import { deepEqual } from "../../src/core/model/deep-equal.js";
 import { type NodeName, sortedKeys, sortedNames } from "../../src/core/model/names.js";
 import { storedText } from "../../src/core/model/trace.js";
 import { currentView, instanceViews } from "../../src/core/scheduler/current.js";
+import { checkAssessment } from "../checks/assessment.js";
 import { checkAvailability } from "../checks/availability.js";
 import { dcStates } from "../checks/convergence.js";
 import { checkLiveness } from "../checks/liveness.js";
@@ -127,6 +129,7 @@ import { HEALTH_STATES } from "../world/health-checks.js";
 import { GATE_CONDITIONS } from "../world/lease-gate.js";
 import { type Link, LOSS_SCOPES, TCP_CONDITIONS } from "../world/network.js";
 import { type AgentFault, PRECONDITIONS } from "../world/resources.js";
+import type { World } from "../world/world.js";
 import { commandRequest, configurationRequest, isConfigurationChange } from "./commands.js";
 import { controlEtcd } from "./etcd-verbs.js";
 import { changeFile, formatFiles } from "./file-verbs.js";
@@ -199,6 +202,7 @@ const CHECKS = {
   "sound-majority": checkSoundMajority,
   "resumed-node": checkResumedNode,
   availability: checkAvailability,
+  assessment: <State>(world: World<State>) => checkAssessment(world),
 };
 
 const HANDLERS: Readonly<Record<string, Handler>> = {

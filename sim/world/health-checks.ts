@@ -45,6 +45,10 @@ export class HealthChecks {
     if (loop && !loop.isScheduled) this.#schedule(loop, loop.run.settings.intervalMs);
   }
 
+  healAll(): void {
+    for (const check of this.#health.keys()) this.setHealth(check, "passes");
+  }
+
   stopped(resource: ResourceId): void {
     if (this.#health.get(resource) === "hangs") this.#health.delete(resource);
   }

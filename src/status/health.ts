@@ -1,9 +1,8 @@
 /**
  * The cluster's health: a list of problems, and the one-line summary and exit code of `crm_mon -s`.
  *
- * Unlike Pacemaker's `crm_mon -s`, this also reports failed and stopped resources, proxies without a live backend,
- * unclean nodes, disabled or untested fencing, and constraints that prevent failover. A problem is critical if a
- * service is down or would not be recovered.
+ * A problem is critical if a service is down, or if the cluster cannot recover anything. Whether a problem of a resource
+ * affects a service is for the assessment to say (core/impact/assessment.ts).
  */
 
 import { isAddressConflict } from "../core/cib/address-agents.js";
@@ -11,11 +10,16 @@ import type { LocationConstraint } from "../core/cib/configuration.js";
 import { expiryTime } from "../core/cib/constraint-expiry.js";
 import { isDegraded } from "../core/cib/operation-result.js";
 import { currentFencing } from "../core/fencing/summary.js";
+import { type Fault, listNames } from "../core/impact/faults.js";
+import { passiveResources } from "../core/impact/passive-resources.js";
+import { groupBy } from "../core/model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../core/model/names.js";
 import { printable } from "../core/model/printable.js";
 import { describeMissingVotes } from "../core/quorum/missing-votes.js";
 import { type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
-import { nodeBackends } from "./backends.js";
+import { type Assessment, assessmentOf, describeRedundancy, essentialServices } from "./assessment.js";
+import { backendServers, nodeBackends, serverName } from "./backends.js";
+import { checkRows, describeResult } from "./checks.js";
 import { clockSkews } from "./clocks.js";
 import { activeCliConstraints } from "./constraints.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";
@@ -25,9 +29,10 @@ import { fileProblems } from "./files.js";
 import { type FailureBan, failedActions, failureBans } from "./history.js";
 import { failedLinks, mayRunElsewhere, witnessWarning } from "./membership.js";
 import type { StatusModel } from "./model.js";
-import { passiveResources } from "./passive-resources.js";
+import type { CheckRow, Verdict } from "./overview/schema.js";
 import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "./protection.js";
 import { describeTakeoverProblem, takeoverProblems } from "./readiness.js";
+import { keyRotationWarnings } from "./text/key-rotation.js";
 import { pluralize, type Subject } from "./text/lines.js";
 import { timingCommand } from "./text/stall-lines.js";
 import { ticketWarnings } from "./ticket-warnings.js";
@@ -56,32 +61,40 @@ function withExplainAdvice(problem: HealthProblem): HealthProblem {
   return advise(problem, `\`crm why ${primitiveId(problem.subject?.id ?? "")}\` says what to do`);
 }
 
-export function checkHealth(model: StatusModel): Health {
-  const problems = findProblems(model);
-  if (problems.length === 0) return { exitCode: 0, text: `CLUSTER OK: ${healthySummary(model)}` };
-  const text = printable(problems.map((problem) => problem.text).join(", "));
-  return problems.some(({ critical }) => critical)
+export function checkHealth(model: StatusModel, services = assessmentOf(model)): Health {
+  const problems = findProblems(model, services);
+  const redundancy = describeRedundancy(model, services);
+  const level = healthLevel(problems, redundancy);
+  if (level === "ok") return { exitCode: 0, text: `CLUSTER OK: ${healthySummary(model)}` };
+  // If there are problems, one of them is usually why a failover would not work.
+  const text = printable(problems.map((problem) => problem.text).join(", ") || redundancy.text);
+  return level === "critical"
     ? { exitCode: 2, text: `CLUSTER CRIT: ${text}` }
     : { exitCode: 1, text: `CLUSTER WARN: ${text}` };
 }
 
-/** Says why a resource is stopped. It runs the scheduler, which the callers that need no advice do not load. */
+export function healthLevel(problems: readonly HealthProblem[], redundancy: Verdict["redundancy"]): Verdict["level"] {
+  if (problems.some(({ critical }) => critical)) return "critical";
+  return problems.length > 0 || redundancy.tone === "warning" ? "warning" : "ok";
+}
+
+/** Says why a resource is stopped. It runs the scheduler again, so the callers that need no advice omit it. */
 type Explainer = (resource: ResourceId) => string | undefined;
 
 const MAX_EXPLAINED = 3;
 
 /** Returns all problems, critical ones first. */
-export function findProblems(model: StatusModel, explain?: Explainer): HealthProblem[] {
-  return [...criticalProblems(model, explain), ...findWarnings(model)];
+export function findProblems(model: StatusModel, services = assessmentOf(model), explain?: Explainer): HealthProblem[] {
+  const problems = serviceProblems(model, services, explain);
+  const having = (critical: boolean) => problems.filter((problem) => problem.critical === critical);
+  return [...criticalProblems(model, having(true)), ...findWarnings(model, having(false))];
 }
 
-function criticalProblems(model: StatusModel, explain: Explainer | undefined): HealthProblem[] {
+function criticalProblems(model: StatusModel, resourceProblems: readonly HealthProblem[]): HealthProblem[] {
   const { state, view } = model;
   const instances = view.resources.flatMap(instanceViews);
   const { schedulerError } = state.status;
   const unclean = view.nodes.filter((node) => node.unclean !== undefined);
-  const failed = instances.filter(({ on }) => on.some((location) => location.failed));
-  const blocked = instances.filter((instance) => instance.blocked);
   const multiplyActive = instances.filter(
     ({ on }) => on.length > 1 && on.every(({ pending }) => pending === undefined),
   );
@@ -99,21 +112,16 @@ function criticalProblems(model: StatusModel, explain: Explainer | undefined): H
       ),
     ),
     ...leftRunningProblems(model).filter(({ critical }) => critical),
-    ...failed.map(({ id, historyId }) => withExplainAdvice(resourceProblem(`failed resource: ${id}`, historyId, true))),
     ...multiplyActive.map(({ id, historyId, on }) =>
       withExplainAdvice(resourceProblem(`active on ${on.length} nodes: ${id}`, historyId, true)),
     ),
-    ...blocked.map(({ id, historyId }) =>
-      withExplainAdvice(resourceProblem(`blocked resource: ${id}`, historyId, true)),
-    ),
-    ...stoppedResources(model, explain).filter(({ critical }) => critical),
-    ...downBackends(model),
+    ...resourceProblems,
     ...vacantTickets(model),
     ...managedFileProblems(model).filter(({ critical }) => critical),
   ];
 }
 
-function findWarnings(model: StatusModel): HealthProblem[] {
+function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProblem[]): HealthProblem[] {
   const { state, view } = model;
   const offline = view.nodes.filter((node) => !node.online && node.unclean === undefined);
   return [
@@ -141,7 +149,7 @@ function findWarnings(model: StatusModel): HealthProblem[] {
     ...failedLinks(state).map(({ link, peer }) =>
       advise(nodeProblem(`failed link: ${link} to ${peer}`, peer), "check the cable, switch and firewall"),
     ),
-    ...stoppedResources(model).filter(({ critical }) => !critical),
+    ...resourceWarnings,
     ...recoveryWarnings(model),
     ...readinessWarnings(model),
     ...ticketProblems(model),
@@ -152,6 +160,7 @@ function findWarnings(model: StatusModel): HealthProblem[] {
         `reduce its load, or run \`${timingCommand(suggestedTokenMs)}\``,
       ),
     ),
+    ...keyRotationWarnings(state).map(clusterWarning),
   ];
 }
 
@@ -165,36 +174,101 @@ function leftRunningProblems({ view }: StatusModel): HealthProblem[] {
   return resourcesLeftRunning(view).map((each) => nodeProblem(describeLeftRunning(each), each.node, each.isWaiting));
 }
 
-/** A stopped fence device is only a warning, because it can still be used for fencing. */
-function stoppedResources(model: StatusModel, explain?: Explainer): HealthProblem[] {
-  const { stopped: passive } = passiveResources(model);
-  const isFenceDevice = (resource: ResourceView) =>
-    instanceViews(resource).every(({ agent }) => agent.class === "stonith");
+/** The problems of resources, backends and checks. One is critical if an essential service needs its subject and is not up. */
+export function serviceProblems(model: StatusModel, services: Assessment, explain?: Explainer): HealthProblem[] {
+  const impaired = essentialServices(services).filter(({ state }) => state !== "up");
+  const needed = new Set(impaired.flatMap(({ parts }) => parts.map(({ id }) => id)));
+  const faults = impaired.flatMap((service) => service.faults);
+  const reported = new Set<ResourceId>();
+  /** Notes which primitives have a critical problem, so that their services need no problem of their own. */
+  const isCritical = (instances: readonly InstanceView[]) => {
+    const ids = instances.map(({ historyId }) => primitiveId(historyId)).filter((id) => needed.has(id));
+    for (const id of ids) reported.add(id);
+    return ids.length > 0;
+  };
+  const flagged = (label: string, applies: (instance: InstanceView) => boolean) =>
+    model.view.resources
+      .flatMap(instanceViews)
+      .filter(applies)
+      .map((each) => withExplainAdvice(resourceProblem(`${label}: ${each.id}`, each.historyId, isCritical([each]))));
+  const problems = [
+    ...flagged("failed resource", ({ on }) => on.some(({ failed }) => failed)),
+    ...flagged("blocked resource", ({ blocked }) => blocked),
+    ...stoppedResources(model, isCritical, explain),
+    ...downBackends(model, faults),
+  ];
+  const unexplained = impaired.filter(
+    ({ state, faults: [first] }) =>
+      state !== "unknown" && first && !("backend" in first) && !reported.has(first.resource),
+  );
+  return [
+    ...unexplained.map(({ id, state, cause, nextStep = "" }) =>
+      advise(resourceProblem(`service ${state}: ${id} (${cause})`, id, true), nextStep),
+    ),
+    ...problems,
+    ...checkWarnings(model),
+    ...serverWarnings(model),
+  ];
+}
+
+function stoppedResources(
+  model: StatusModel,
+  isCritical: (missing: readonly InstanceView[]) => boolean,
+  explain: Explainer | undefined,
+): HealthProblem[] {
+  const { stopped: passive } = passiveResources(model.state, model.now);
   const label = mayRunElsewhere(model) ? "not running in this partition" : "stopped resource";
   return model.view.resources
-    .filter((resource) => isUnexpectedlyStopped(resource, passive))
-    .map((resource) => resourceProblem(`${label}: ${resource.id}`, resource.id, !isFenceDevice(resource)))
+    .flatMap((resource) => {
+      const missing = missingInstances(resource, passive);
+      return missing.length > 0 ? resourceProblem(`${label}: ${resource.id}`, resource.id, isCritical(missing)) : [];
+    })
     .map((problem, index) => {
       if (!model.state.quorate && !usesAvailabilityMode(model)) return problem;
-      const advice = index < MAX_EXPLAINED ? explain?.(problem.subject?.id ?? "") : undefined;
+      const advice = problem.critical && index < MAX_EXPLAINED ? explain?.(problem.subject?.id ?? "") : undefined;
       return advice === undefined ? withExplainAdvice(problem) : advise(problem, advice);
     });
 }
 
 /** Reports proxy backends in which every server is down. */
-function downBackends(model: StatusModel): HealthProblem[] {
-  const nodesByBackend = new Map<string, NodeName[]>();
-  for (const { name } of model.view.nodes) {
-    const allServersDown = nodeBackends(name, model).filter(({ up, down }) => up === 0 && down > 0);
-    for (const { backend } of allServersDown)
-      nodesByBackend.set(backend, [...(nodesByBackend.get(backend) ?? []), name]);
-  }
-  return [...nodesByBackend].map(([backend, nodes]) =>
-    advise(
-      nodeProblem(`no server up: ${backend} on ${nodes.join(" ")}`, nodes[0] ?? "", true),
-      "`crm backend list` shows which servers to repair or enable",
-    ),
+function downBackends(model: StatusModel, faults: readonly Fault[]): HealthProblem[] {
+  const down = model.view.nodes.flatMap(({ name: node }) =>
+    nodeBackends(node, model).flatMap(({ backend, up, down }) => (up === 0 && down > 0 ? { backend, node } : [])),
   );
+  return [...groupBy(down, ({ backend }) => backend)].map(([backend, reports]) => {
+    const nodes = reports.map(({ node }) => node);
+    const critical = faults.some((fault) => "backend" in fault && `${fault.resource}.${fault.backend}` === backend);
+    return advise(
+      nodeProblem(`no server up: ${backend} on ${nodes.join(" ")}`, nodes[0] ?? "", critical),
+      "`crm backend list` shows which servers to repair or enable",
+    );
+  });
+}
+
+/** A server that an administrator has taken out of service is not a problem. */
+function serverWarnings(model: StatusModel): HealthProblem[] {
+  const down = backendServers(model).filter(
+    ({ state, health }) => state === "ready" && (health === "down" || health === "partial"),
+  );
+  const advice = "the health check fails: repair the server, or run `crm backend disable`";
+  return down.length > 0 ? [advise(clusterWarning(`server down: ${listNames(down.map(serverName))}`), advice)] : [];
+}
+
+function checkWarnings(model: StatusModel): HealthProblem[] {
+  const rows = checkRows(model).filter(({ status }) => status.tone === "bad" || status.tone === "warning");
+  return [...groupBy(rows, ({ id }) => id)].map(([id, results]) => {
+    const first = results[0] as CheckRow;
+    const nodes = results.map(({ node }) => node).join(" ");
+    if (first.state === "passing")
+      return advise(
+        resourceProblem(`check passes on several nodes: ${id} on ${nodes}`, id),
+        "only one should be the primary",
+      );
+    return advise(
+      resourceProblem(`failing check: ${id} on ${nodes}`, id),
+      `${describeResult(first)}; after the repair, run \`crm resource check ${id}\``,
+    );
+  });
 }
 
 function describeBan({ resource, node, isConflict }: FailureBan): HealthProblem {
@@ -300,11 +374,11 @@ function isPermanent(constraint: LocationConstraint): boolean {
 }
 
 /** A clone counts as stopped only if none of its instances is active. */
-function isUnexpectedlyStopped(resource: ResourceView, passive: ReadonlySet<string>): boolean {
+function missingInstances(resource: ResourceView, passive: ReadonlySet<string>): readonly InstanceView[] {
   const isMissing = ({ on, disabled, historyId }: InstanceView) =>
     on.length === 0 && !disabled && !passive.has(primitiveId(historyId));
   const instances = instanceViews(resource);
-  return resource.kind === "clone" ? instances.every(isMissing) : instances.some(isMissing);
+  return resource.kind === "clone" && !instances.every(isMissing) ? [] : instances.filter(isMissing);
 }
 
 function healthySummary({ state, view }: StatusModel): string {

@@ -1,5 +1,6 @@
 /** The shape of the JSON status (json.ts). `quorate-web` publishes it in its OpenAPI document. */
 import { z } from "zod";
+import { CHECK_ROW, SERVICE_ROW } from "./overview/schema.js";
 import type { Shape } from "./shape.js";
 
 export type StatusJson = Shape<typeof STATUS>;
@@ -259,6 +260,8 @@ export const STATUS = z.object({
   cliConstraints: z.array(LOCATION).describe("The unexpired location constraints created by move and ban."),
   bans: z.array(LOCATION),
   failureBans: z.array(FAILURE_BAN),
+  services: z.array(SERVICE_ROW),
+  checks: z.array(CHECK_ROW.extend({ since: TIME })).describe("The results of the health checks on the online nodes."),
   readiness: z.array(READINESS_PROBLEM).describe("The problems that the readiness checks of online nodes have found."),
   files: z
     .object({

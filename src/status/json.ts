@@ -16,7 +16,9 @@ import { formatViewId } from "../core/model/view-id.js";
 import type { ClusterState, WitnessStatus } from "../core/protocol/client-api.js";
 import { votersOf } from "../core/quorum/quorum.js";
 import type { GroupView, InstanceView, NodeView, ResourceView } from "../core/scheduler/current.js";
+import { assessmentOf, serviceRows } from "./assessment.js";
 import { nodeAttributes } from "./attributes.js";
+import { checkRows } from "./checks.js";
 import { clusterName } from "./cluster-name.js";
 import { activeCliConstraints, negativeConstraints } from "./constraints.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";
@@ -29,13 +31,13 @@ import type { StatusModel } from "./model.js";
 import { takeoverProblems } from "./readiness.js";
 import { type TicketView, ticketViews } from "./tickets.js";
 
-export function statusJson(model: StatusModel): StatusJson {
+export function statusJson(model: StatusModel, services = assessmentOf(model)): StatusJson {
   const { state, view } = model;
   const tickets = ticketViews(state);
   return {
     format: "quorate-status/1",
     time: isoTime(model.now),
-    health: checkHealth(model),
+    health: checkHealth(model, services),
     summary: summaryJson(model),
     quorum: quorumJson(state),
     nodes: view.nodes.map((node) => nodeJson(node, model)),
@@ -52,6 +54,8 @@ export function statusJson(model: StatusModel): StatusJson {
     cliConstraints: activeCliConstraints(model),
     bans: negativeConstraints(model),
     failureBans: failureBans(model).map(failureBanJson),
+    services: serviceRows(services),
+    checks: checkRows(model).map((check) => ({ ...check, since: isoTime(check.since) })),
     readiness: takeoverProblems(view).map((problem) => ({ ...problem, since: isoTime(problem.since * 1000) })),
     ...(state.revision.files ? { files: filesJson(model) } : {}),
     ...(tickets.length > 0 ? { tickets: tickets.map(ticketJson) } : {}),

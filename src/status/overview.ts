@@ -1,16 +1,17 @@
 /**
- * The overview: a verdict and tables of nodes, links, resources and backends, as plain JSON data.
+ * The overview: a verdict and tables of services, checks, nodes, links, resources and backends, as plain JSON data.
  *
  * The live screen and the web dashboard both render it and infer nothing themselves. Times are in milliseconds since
  * the epoch. Texts can come from agents and peers, so every renderer must escape them.
  */
 
 import { formatVersion } from "../core/cib/revision.js";
+import { assessmentOf, serviceRows } from "./assessment.js";
+import { checkRows } from "./checks.js";
 import { clusterName } from "./cluster-name.js";
 import type { StatusModel } from "./model.js";
 import { backendRows, serverRows } from "./overview/backend-rows.js";
 import { fileRows } from "./overview/file-rows.js";
-import { simulateNodeLosses } from "./overview/node-loss.js";
 import { linkRows, nodeRows } from "./overview/node-rows.js";
 import { resourceRows } from "./overview/resource-rows.js";
 import type { Overview } from "./overview/schema.js";
@@ -19,13 +20,11 @@ import { buildVerdict } from "./overview/verdict.js";
 
 export type * from "./overview/schema.js";
 
-/** The first call for a cluster state runs the scheduler once for each node that has resources. */
+/** The first call for a cluster state runs the scheduler. */
 export function buildOverview(model: StatusModel): Overview {
   const { state, now } = model;
-  const losses = simulateNodeLosses(model);
-  const resources = resourceRows(model, losses);
-  const backends = backendRows(model);
-  const servers = serverRows(model);
+  const services = assessmentOf(model);
+  const resources = resourceRows(model, services);
   return {
     cluster: clusterName(state),
     self: state.self,
@@ -34,12 +33,14 @@ export function buildOverview(model: StatusModel): Overview {
     quorum: state.quorumNote,
     revision: formatVersion(state.revision.version),
     time: now,
-    verdict: buildVerdict(model, { resources, backends, servers }, losses),
+    verdict: buildVerdict(model, resources, services),
+    services: serviceRows(services),
+    checks: checkRows(model),
     nodes: nodeRows(model, resources),
     links: linkRows(model),
     resources,
-    backends,
-    servers,
+    backends: backendRows(model),
+    servers: serverRows(model),
     files: fileRows(model),
     tickets: ticketRows(model),
   };

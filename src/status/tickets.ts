@@ -1,6 +1,7 @@
 /** The tickets of a cluster: those with a record in the status, and those that a constraint names. */
 
 import { findTicket, REVOKED_TICKET, type TicketArbitration, type TicketStatus } from "../core/cib/tickets.js";
+import { missingTicketNames } from "../core/impact/passive-resources.js";
 import { formatDuration } from "../core/model/duration.js";
 import { sortedNames } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
@@ -24,11 +25,7 @@ export function describeArbitration({ phase, until, holder, target }: TicketArbi
   return `${phase}${left}${holder === undefined ? "" : `; holder: ${holder}`}${next}`;
 }
 
-/** The tickets that are revoked or in standby although a constraint names them. */
 export function missingTickets(state: ClusterState): TicketView[] {
-  const { constraints } = state.revision.configuration;
-  return ticketViews(state).filter(
-    ({ name, granted, standby }) =>
-      (!granted || standby) && constraints.some((each) => each.kind === "ticket" && each.ticket === name),
-  );
+  const names = missingTicketNames(state);
+  return ticketViews(state).filter(({ name }) => names.includes(name));
 }

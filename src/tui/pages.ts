@@ -136,11 +136,16 @@ function nodeLines(node: NodeRow, { overview, status }: ClusterData): Line[] {
   ];
 }
 
-function takeovers({ name }: NodeRow, { resources }: Overview): Span[] {
-  return resources.flatMap(({ id, kind, nodes, standby }) => {
-    if (kind === "group" || !standby || !nodes.includes(name)) return [];
-    const outcome = standby.node === undefined ? "keeps running elsewhere" : `moves to ${standby.node}`;
-    return labelSpan({ text: `${id} ${standby.ready ? outcome : `stops: ${standby.reason}`}`, tone: standby.tone });
+/** Omits the services that do not notice the loss. */
+function takeovers({ name }: NodeRow, { services }: Overview): Span[] {
+  return services.flatMap(({ id, nodes, losses }) => {
+    const loss = losses.find(({ node }) => node === name);
+    if (loss?.outcome === "fails") return labelSpan({ text: `${id} stops: ${loss.reason}`, tone: "warning" });
+    if (!loss || !nodes.includes(name)) return [];
+    if (loss.outcome === "unknown") return labelSpan({ text: `${id}: ${loss.reason}`, tone: "quiet" });
+    if (loss.outcome === "conditional") return labelSpan({ text: `${id} moves if ${loss.reason}`, tone: "quiet" });
+    const outcome = nodes.length > 1 ? "keeps running elsewhere" : `moves to ${loss.nodes?.join(" ")}`;
+    return labelSpan({ text: `${id} ${outcome}`, tone: "good" });
   });
 }
 

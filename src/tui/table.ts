@@ -39,7 +39,7 @@ const AGE_WIDTH = 4;
 export const MARGIN = 1;
 
 export interface Table {
-  readonly name: "nodes" | "resources" | "backends" | "files" | "incidents";
+  readonly name: "nodes" | "resources" | "checks" | "backends" | "files" | "incidents";
   readonly columns: readonly Column[];
   readonly items: readonly Item[];
   /** The width that each column needs, or 0 if all its cells are empty. */

@@ -4,11 +4,21 @@ import { primitiveId } from "../core/model/names.js";
 import { formatScore } from "../core/model/score.js";
 import type { CurrentTraffic } from "../core/protocol/traffic.js";
 import { instanceViews } from "../core/scheduler/current.js";
+import { describeResult } from "../status/checks.js";
 import type { DisplayOptions } from "../status/display-options.js";
 import { filterResources, isNodeShown } from "../status/filter.js";
 import type { Incident } from "../status/incidents.js";
 import type { StatusModel } from "../status/model.js";
-import type { BackendRow, FileRow, Label, NodeRow, Overview, ResourceRow, ServerRow } from "../status/overview.js";
+import type {
+  BackendRow,
+  CheckRow,
+  FileRow,
+  Label,
+  NodeRow,
+  Overview,
+  ResourceRow,
+  ServerRow,
+} from "../status/overview.js";
 import { describeTraffic, serverSessions } from "../status/traffic.js";
 import { buildTable, type Column, type Item, OPTIONAL, type Table } from "./table.js";
 import { type Line, labelSpan, type Style, span } from "./text.js";
@@ -44,6 +54,14 @@ const RESOURCE_COLUMNS: readonly Column[] = [
   { title: "STANDBY", rank: 3, min: 9 },
   { title: "AGENT", rank: OPTIONAL + 1 },
   { title: "LAST FAILURE", rank: OPTIONAL, min: 20 },
+];
+
+const CHECK_COLUMNS: readonly Column[] = [
+  { title: "CHECK", rank: 0, min: 12 },
+  { title: "NODE", rank: 0, min: 8 },
+  { title: "STATE", rank: 0, min: 10 },
+  { title: "SINCE", rank: 2 },
+  { title: "RESULT", rank: 1, min: 20 },
 ];
 
 const BACKEND_COLUMNS: readonly Column[] = [
@@ -88,9 +106,11 @@ export function buildTables(
     (backend) => isProxyShown(backend) && !servers.some(({ resource }) => resource === backend.resource),
   );
   const backendItems = serverless.flatMap((backend) => backendItem(backend, resources));
+  const checks = overview.checks.filter(({ node }) => nodes.some(({ name }) => name === node));
   const tables = [
     buildTable("nodes", NODE_COLUMNS, keep(nodes.map((node) => nodeItem(node, overview, options.traffic)))),
     buildTable("resources", RESOURCE_COLUMNS, keep(resourceItems(resources, query !== "" || options.onlyProblems))),
+    buildTable("checks", CHECK_COLUMNS, keep(checks.flatMap((check) => checkItem(check, resources)))),
     buildTable(
       "backends",
       BACKEND_COLUMNS,
@@ -202,6 +222,15 @@ function resourceItem(resource: ResourceRow, branch: string): Item {
       cell(lastFailure?.text, "warning"),
     ],
   };
+}
+
+/** A result stands for its resource, whose details have the results in full. */
+function checkItem(check: CheckRow, resources: readonly ResourceRow[]): Item[] {
+  const { id, node, status, since } = check;
+  const resource = resources.find((row) => row.id === id);
+  if (!resource) return [];
+  const cells = [cell(id, "heading"), cell(node), [labelSpan(status)], since, cell(describeResult(check))];
+  return [{ key: `check ${id} ${node}`, target: { kind: "resource", resource }, hasProblem: isProblem(status), cells }];
 }
 
 function serverItem(server: ServerRow, traffic: readonly CurrentTraffic[]): Item {

@@ -4,20 +4,20 @@ import { buildSchedulerInput } from "../client/scheduler-input.js";
 import { applyNodeEvents } from "../core/impact/node-events.js";
 import { shellLine } from "../core/model/shell.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
-import { explainPlacement } from "../core/scheduler/explain/explain.js";
+import { explainChecks, explainPlacement } from "../core/scheduler/explain/explain.js";
 import { outages } from "../core/scheduler/explain/outages.js";
 import { summarize, transitionSummary } from "../core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../core/scheduler/input.js";
 import { runScheduler } from "../core/scheduler/pipeline.js";
 import { type Action, nodeActions, resourceActions } from "../status/actions.js";
+import { assessmentOf, risksOfLosing } from "../status/assessment.js";
 import { buildStatusModel } from "../status/model.js";
-import { simulateNodeLosses } from "../status/overview/node-loss.js";
 import { buildOverview } from "../status/overview.js";
 import { formatChange } from "../status/text/journal-entries.js";
 
 export interface AnalysisJob {
-  readonly kind: "overview" | "explanation" | "failure-simulation";
-  /** A resource id or a node name, which the caller has checked. Empty for the overview. */
+  readonly kind: "assessment" | "overview" | "explanation" | "failure-simulation";
+  /** A resource id or a node name, which the caller has checked. Empty for the assessment and the overview. */
   readonly subject: string;
   readonly state: ClusterState;
   readonly time: number;
@@ -30,14 +30,15 @@ export function runAnalysisWorker(): void {
 
 function analyse({ kind, subject, state, time }: AnalysisJob): object {
   const model = buildStatusModel(state, time);
+  if (kind === "assessment") return assessmentOf(model);
   if (kind === "overview") return buildOverview(model);
   const input = buildSchedulerInput(state, time);
   if (kind === "explanation")
     return { ...explain(input, subject), actions: resourceActions(subject, model).map(toCommand) };
-  const takeovers = [...(simulateNodeLosses(model).get(subject) ?? [])];
-  const unrecovered = takeovers.flatMap(([resource, takeover]) =>
-    "reason" in takeover ? { resource, ...takeover } : [],
-  );
+  const unrecovered = risksOfLosing(subject, assessmentOf(model)).flatMap(({ id: resource, outcome, reason }) => {
+    if (outcome === "unknown") return [];
+    return { resource, reason: outcome === "fails" ? reason : `only if ${reason}` };
+  });
   return {
     ...simulateFailure(input, state, subject),
     unrecovered,
@@ -50,10 +51,13 @@ function toCommand({ description, args }: Action) {
 }
 
 function explain(input: ScheduleInput, resource: string) {
-  const paragraphs = explainPlacement(runScheduler(input), resource).map(({ heading, points }) => ({
-    heading,
-    points: points.map(({ text, command }) => ({ text, command })),
-  }));
+  const run = runScheduler(input);
+  const paragraphs = [...explainPlacement(run, resource), ...explainChecks(run, resource)].map(
+    ({ heading, points }) => ({
+      heading,
+      points: points.map(({ text, command }) => ({ text, command })),
+    }),
+  );
   return { resource, command: `crm explain ${resource}`, paragraphs };
 }
 

@@ -1,7 +1,9 @@
 /** Health checks for external load balancers. Each returns the reason why it fails, or undefined if it passes. */
 
+import { describeFaults, faultsOn, isFatal } from "../core/impact/faults.js";
 import { primitiveId } from "../core/model/names.js";
 import type { ActiveView, InstanceView, ResourceView } from "../core/scheduler/current.js";
+import { findServices, type ServicePart } from "../core/scheduler/services.js";
 import type { StatusModel } from "../status/model.js";
 import { mayRunResources, usesAvailabilityMode } from "../status/two-node.js";
 
@@ -11,6 +13,8 @@ export type CheckedRole = (typeof CHECKED_ROLES)[number];
 
 export interface CheckedResource {
   readonly promotable: boolean;
+  /** Its primitives and, if it is a service, the other parts of that service. */
+  readonly parts: readonly ServicePart[];
   /** The check passes if all instances of one replica serve here. A group's replica has all of its members. */
   readonly replicas: readonly (readonly InstanceView[])[];
 }
@@ -32,17 +36,33 @@ export function checkResource(model: StatusModel, resource: CheckedResource, rol
     return [reasons.find((reason) => reason !== undefined)];
   });
   if (problems.length === 0) return "not active on this node";
-  return checkMembership(model) ?? (problems.includes(undefined) ? undefined : problems[0]);
+  return checkMembership(model) ?? (problems.includes(undefined) ? checkFaults(model, resource, role) : problems[0]);
+}
+
+/** The parts of a service are required only in the role that the service needs. */
+function checkFaults({ state, view }: StatusModel, { parts, promotable }: CheckedResource, role: CheckedRole) {
+  const node = view.settings.nodesByName.get(state.self)?.index ?? 0;
+  const needed =
+    promotable && role !== "primary"
+      ? parts.flatMap(({ id, mustBePromoted }) => (mustBePromoted ? { id, mustBePromoted: false } : []))
+      : parts;
+  return describeFaults(faultsOn(view, needed, node).filter(isFatal)) || undefined;
 }
 
 /** Indexes primitives, groups and clones by id. An instance of a unique clone is also listed as `ID:N`. */
 export function indexResources({ view }: StatusModel): ReadonlyMap<string, CheckedResource> {
   const index = new Map<string, CheckedResource>();
-  const add = (id: string, promotable: boolean, instances: readonly InstanceView[]) =>
-    index.set(id, { promotable, replicas: [...(index.get(id)?.replicas ?? []), instances] });
+  const services = new Map(findServices(view).map(({ id, parts }) => [id, parts]));
+  const add = (id: string, promotable: boolean, members: readonly InstanceView[]) => {
+    const own = members.map(({ historyId }) => ({ id: primitiveId(historyId), mustBePromoted: promotable }));
+    const parts = services.get(id) ?? own;
+    // A group serves without its trailing members that have `critical=false`.
+    const instances = members.filter(({ historyId }) => parts.some((part) => part.id === primitiveId(historyId)));
+    index.set(id, { promotable, parts, replicas: [...(index.get(id)?.replicas ?? []), instances] });
+  };
   const visit = (resource: ResourceView, cloneId: string | undefined, promotable: boolean): void => {
     if (resource.kind === "clone") {
-      index.set(resource.id, { promotable: resource.promotable, replicas: [] });
+      index.set(resource.id, { promotable: resource.promotable, parts: [], replicas: [] });
       for (const replica of resource.replicas) visit(replica, resource.id, resource.promotable);
       return;
     }

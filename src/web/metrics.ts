@@ -11,7 +11,9 @@ import { NO_FILES } from "../core/cib/managed-files.js";
 import { lastConfirmedFencing } from "../core/fencing/summary.js";
 import { MISMATCH_SETTINGS } from "../core/protocol/client-api.js";
 import { type InstanceView, instanceViews } from "../core/scheduler/current.js";
+import { type Assessment, assessmentOf } from "../status/assessment.js";
 import { backendServers, nodeBackends } from "../status/backends.js";
+import { checkRows } from "../status/checks.js";
 import { DEFAULT_DISPLAY } from "../status/display-options.js";
 import { checkHealth } from "../status/health.js";
 import { failureBans, nodeHistory } from "../status/history.js";
@@ -25,10 +27,11 @@ type Sample = readonly [labels: Readonly<Record<string, string | number>>, value
 interface Metric {
   readonly name: string;
   readonly help: string;
-  readonly samples: (status: StatusModel) => readonly Sample[];
+  readonly samples: (status: StatusModel, services: Assessment) => readonly Sample[];
 }
 
 const NODE_STATES = ["online", "standby", "maintenance", "pending", "unclean"] as const;
+const SERVICE_STATES = ["up", "degraded", "down", "unknown", "passive"] as const;
 const SERVER_STATES = ["ready", "drain", "maint"] as const;
 const FILE_STATES = ["current", "candidate", "drifted", "outdated", "offline"] as const;
 const FENCING_STATES = ["pending", "succeeded", "failed"] as const;
@@ -42,7 +45,43 @@ const METRICS: readonly Metric[] = [
   {
     name: "health",
     help: "Overall health as reported by crm_mon -s: 0 OK, 1 WARN, 2 CRIT",
-    samples: (status) => [[{}, checkHealth(status).exitCode]],
+    samples: (status, services) => [[{}, checkHealth(status, services).exitCode]],
+  },
+  {
+    name: "service_state",
+    help: "Whether a service is in the given state, as its clients see it",
+    samples: (_, services) =>
+      services.flatMap(({ id: service, state: current }) =>
+        SERVICE_STATES.map((state): Sample => [{ service, state }, state === current]),
+      ),
+  },
+  {
+    name: "service_survives_loss",
+    help: "Whether a service would survive the loss of an online node. Absent if it is down, or if the cluster cannot tell",
+    samples: (_, services) =>
+      services.flatMap(({ id: service, losses }) =>
+        losses
+          .filter(({ outcome }) => outcome === "survives" || outcome === "fails")
+          .map(({ node, outcome }): Sample => [{ service, node }, outcome === "survives"]),
+      ),
+  },
+  {
+    name: "check_passing",
+    help: "Whether a health check passes on a node. Absent if it has no result there",
+    samples: (status) => checkRows(status).map(({ id: check, node, state }) => [{ check, node }, state === "passing"]),
+  },
+  {
+    name: "check_changed_seconds",
+    help: "Unix time since which a health check has been passing or failing on a node",
+    samples: (status) => checkRows(status).map(({ id: check, node, since }) => [{ check, node }, since / 1000]),
+  },
+  {
+    name: "check_problem",
+    help: "Always 1, while a health check fails on a node where it should pass",
+    samples: (status) =>
+      checkRows(status)
+        .filter(({ status: { tone } }) => tone === "bad")
+        .map(({ id: check, node, reason }) => [{ check, node, reason }, 1]),
   },
   { name: "quorate", help: "Whether the local partition has quorum", samples: ({ state }) => [[{}, state.quorate]] },
   {
@@ -258,17 +297,19 @@ const METRICS: readonly Metric[] = [
 ];
 
 /** Renders the metrics. `status` is undefined if the daemon is unreachable; only `quorate_up 0` is reported then. */
-export async function renderMetrics(status: StatusModel | undefined): Promise<string> {
+export async function renderMetrics(
+  status: StatusModel | undefined,
+  services = status ? assessmentOf(status) : [],
+): Promise<string> {
   const registry = new Registry();
   const up = createGauge(registry, "up", "Whether the local cluster daemon responds", []);
   up.set(status ? 1 : 0);
-  if (status) for (const metric of METRICS) addMetric(registry, metric, status);
+  if (status) for (const metric of METRICS) addMetric(registry, metric, metric.samples(status, services));
   // Prometheus reserves the suffix _count for histograms and summaries, but allows it for untyped metrics.
   return (await registry.metrics()).replace(/^(# TYPE \w+_count) gauge$/gm, "$1 untyped");
 }
 
-function addMetric(registry: Registry, { name, help, samples }: Metric, status: StatusModel): void {
-  const metricSamples = samples(status);
+function addMetric(registry: Registry, { name, help }: Metric, metricSamples: readonly Sample[]): void {
   const [first] = metricSamples;
   // prom-client would report 0 for a gauge without samples.
   if (!first) return;

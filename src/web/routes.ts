@@ -1,5 +1,7 @@
 /** The routes of quorate-web. Only that of the traffic sends requests to the daemon, at most once a second. */
 import { z } from "zod";
+import { assessServices } from "../core/impact/assessment.js";
+import type { Assessment } from "../status/assessment.js";
 import { INCIDENT } from "../status/incidents/incident.js";
 import { statusJson } from "../status/json.js";
 import { STATUS } from "../status/json-schema.js";
@@ -66,7 +68,7 @@ function healthRoutes({ feed }: Services): Route[] {
     }),
     route({
       path: "/health/resources/:id",
-      summary: "Whether a resource is active on this node",
+      summary: "Whether a resource serves clients on this node",
       isHealthCheck: true,
       query: z.strictObject({
         role: z.enum(CHECKED_ROLES).default("primary").describe("The role that a promotable clone must have."),
@@ -85,6 +87,14 @@ function healthRoutes({ feed }: Services): Route[] {
 
 function statusRoutes({ feed, overviews, streams }: Services): Route[] {
   const traffic = new TrafficCache(feed);
+  // Monitoring must get the state of the services even if the thread cannot simulate the losses.
+  const assess = async (snapshot: Snapshot): Promise<Assessment> => {
+    try {
+      return JSON.parse(await overviews.analyse(snapshot, "assessment"));
+    } catch {
+      return assessServices(snapshot.model.state, snapshot.model.view, { maxSize: 0 });
+    }
+  };
   const document = (name: string, summary: string, response: Route["response"], build: (from: Snapshot) => unknown) =>
     route({
       path: `/api/v1/${name}`,
@@ -93,7 +103,7 @@ function statusRoutes({ feed, overviews, streams }: Services): Route[] {
       errors: NO_DAEMON,
       handle: () => {
         const snapshot = requireSnapshot(feed);
-        return snapshot.cached(`${name}.json`, () => Buffer.from(JSON.stringify(build(snapshot))));
+        return snapshot.cached(`${name}.json`, async () => Buffer.from(JSON.stringify(await build(snapshot))));
       },
     });
   return [
@@ -106,10 +116,14 @@ function statusRoutes({ feed, overviews, streams }: Services): Route[] {
       handle: () => {
         const { snapshot } = feed.read();
         if (!snapshot) return renderMetrics(undefined);
-        return snapshot.cached("metrics", async () => Buffer.from(await renderMetrics(snapshot.model)));
+        return snapshot.cached("metrics", async () =>
+          Buffer.from(await renderMetrics(snapshot.model, await assess(snapshot))),
+        );
       },
     }),
-    document("status", "The status, as from `crm_mon --output-as=json`", STATUS, ({ model }) => statusJson(model)),
+    document("status", "The status, as from `crm_mon --output-as=json`", STATUS, async (snapshot) =>
+      statusJson(snapshot.model, await assess(snapshot)),
+    ),
     route({
       path: "/api/v1/overview",
       summary: "The verdict and the tables of the dashboard",

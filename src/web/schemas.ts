@@ -56,7 +56,7 @@ export const FAILURE_SIMULATION = z.object({
   ),
   unrecovered: z
     .array(z.object({ resource: z.string(), reason: z.string() }))
-    .describe("The resources on the node that would stay down, also considering quorum, fence devices and readiness."),
+    .describe("The services that would stay down, also considering quorum, fence devices, readiness and checks."),
   steps: z.array(z.string()).describe("The changes as text."),
   lines: z.array(z.string()).describe("The changes with their reasons, as text."),
 });

@@ -136,7 +136,7 @@ $ crm_resource -M -r vip -N lb2
 ! INFO: Use \`crm resource clear vip\` to remove this constraint
 > {"kind":"edit","edit":{"kind":"add-location","resource":"vip","node":"lb2","score":1000000},"comment":"crm_resource -M -r vip -N lb2"}
 $ crm_resource -M -r vip
-! WARNING: vip, haproxy will no longer fail over if lb2 is lost: no other node could run it
+! WARNING: vip, haproxy will no longer fail over if lb2 is lost: constraints allow no other node
 ! INFO: add-location done
 ! INFO: Use \`crm resource clear vip\` to remove this constraint
 > {"kind":"edit","edit":{"kind":"add-location","resource":"vip","node":"lb1","score":-1000000},"comment":"crm_resource -M -r vip"}

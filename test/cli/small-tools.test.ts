@@ -76,10 +76,10 @@ test("crm_standby", async () => {
 $ crm_standby -G -N lb1
 scope=status  name=standby value=off
 $ crm_standby -v on -N lb2
-! WARNING: vip, haproxy will no longer fail over if lb1 is lost: no other node could run it
+! WARNING: vip, haproxy will no longer fail over if lb1 is lost: constraints allow no other node
 > {"kind":"edit","edit":{"kind":"node-attribute","node":"lb2","set":{"standby":"on"},"remove":[]},"comment":"crm_standby of lb2"}
 $ crm_standby -v on -N lb2 -l reboot
-! WARNING: vip, haproxy will no longer fail over if lb1 is lost: no other node could run it
+! WARNING: vip, haproxy will no longer fail over if lb1 is lost: constraints allow no other node
 > {"kind":"set-status-attributes","node":"lb2","set":{"standby":"on"},"remove":[]}
 $ crm_standby -v of -N lb2
 ! crm_standby: invalid --update 'of': use on or off

@@ -133,7 +133,7 @@ $ crm node fence lb2
 ! ERROR: node.fence: confirmation required: "Do you want to fence lb2?"; run the command again with --yes
 exit 107
 $ crm -F node fence lb2
-! WARNING: vip, haproxy will no longer fail over if lb1 is lost: the remaining nodes would have no quorum
+! WARNING: vip, haproxy will no longer fail over if lb1 is lost: quorum would be lost
 ! INFO: lb2 will be fenced
 > {"kind":"fence","node":"lb2"}
 $ crm -n node fence lb2

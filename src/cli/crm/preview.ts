@@ -3,6 +3,7 @@
  * the scheduler locally and change nothing.
  */
 
+import type { ClusterState } from "../../core/protocol/client-api.js";
 import type { ExplainedRun } from "../../core/scheduler/explain/context.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -54,7 +55,21 @@ export async function simulate({ options, session }: Invocation): Promise<number
     ...(input.quorate === state.quorate ? [] : [`The cluster would ${input.quorate ? "gain" : "lose"} quorum.`]),
   ];
   session.print([...lines, ...(await formatPlannedActions(runScheduler(input)))]);
+  const [lost, ...others] = [...nodes.fail, ...nodes.down, ...nodes.up];
+  if (nodes.fail.length > 0 && others.length === 0) session.print(await describeLoss(state, lost as string));
   return ExitCode.ok;
+}
+
+/** The planned actions assume that fencing and starts succeed. The assessment also knows when they would not help. */
+async function describeLoss(state: ClusterState, node: string): Promise<string[]> {
+  const [{ assessmentOf, risksOfLosing }, { buildStatusModel }] = await Promise.all([
+    import("../../status/assessment.js"),
+    import("../../status/model.js"),
+  ]);
+  return risksOfLosing(node, assessmentOf(buildStatusModel(state, Date.now()))).map(({ id, outcome, reason }) => {
+    if (outcome === "conditional") return `${id} would survive only if ${reason}.`;
+    return `${id} ${outcome === "fails" ? "would" : "may"} not survive: ${reason}.`;
+  });
 }
 
 async function formatPlannedActions(run: ExplainedRun): Promise<readonly string[]> {

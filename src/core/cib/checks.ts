@@ -27,6 +27,8 @@ export interface ConfiguredCheck {
   readonly isTimer: boolean;
   /** It keeps its last result, because it is in maintenance itself or its monitors are disabled. */
   readonly isPaused: boolean;
+  /** Its rules prefer the nodes where it fails, so a failure is no problem, and it has no dependents. */
+  readonly isReversed: boolean;
   readonly dependents: readonly CheckDependent[];
   /** The parameters for `parseCheck`, without those that depend on a rule. */
   readonly params: Values;
@@ -82,6 +84,7 @@ function configuredCheck(configuration: Configuration, top: Resource, primitive:
     passesOn: params.passes_on === "one" ? "one" : "all",
     isTimer: params.command === "true" && parseBoolean(params.init_fail ?? "") === true,
     isPaused: owner !== "resource" && (isDisabled || metas.some((meta) => parseBoolean(meta.maintenance ?? ""))),
+    isReversed: attribute !== undefined && isReversed(configuration, attribute),
     dependents: attribute === undefined ? [] : dependentsOf(configuration, attribute),
     params,
     monitorMs: monitors.length > 0 ? Math.min(...monitors.map(({ interval }) => interval)) : undefined,
@@ -100,18 +103,36 @@ function describe(owner: CheckOwner, { target, command, host_list: hosts }: Valu
 }
 
 function dependentsOf(configuration: Configuration, attribute: Name): CheckDependent[] {
-  const reads = (condition: Condition): boolean =>
-    condition.kind === "rule"
-      ? condition.scoreAttribute === attribute || condition.conditions.some(reads)
-      : condition.kind === "attribute" && condition.attribute === attribute;
   return configuration.constraints.flatMap((constraint) => {
     if (constraint.kind !== "location-rule") return [];
-    return constraint.rules.filter(reads).flatMap(({ score = 0, role = constraint.role }) => {
-      const kind = score <= -INFINITY ? "required" : "preference";
-      const primitives = subjectsOf(configuration, constraint.of).flatMap(primitivesOf);
-      return primitives.map(({ id }): CheckDependent => ({ resource: id, kind, constraint: constraint.id, role }));
-    });
+    return constraint.rules
+      .filter((rule) => stance(rule, attribute) === "wants-passing")
+      .flatMap(({ score = 0, role = constraint.role }) => {
+        const kind = score <= -INFINITY ? "required" : "preference";
+        const primitives = subjectsOf(configuration, constraint.of).flatMap(primitivesOf);
+        return primitives.map(({ id }): CheckDependent => ({ resource: id, kind, constraint: constraint.id, role }));
+      });
   });
+}
+
+/** A rule wants a check to fail if it rewards `eq 0` or penalizes `eq 1`, as the import of keepalived's `reverse` does. */
+function stance(rule: Condition, attribute: Name, score = 0): "wants-passing" | "wants-failing" | undefined {
+  if (rule.kind === "rule") {
+    if (rule.scoreAttribute === attribute) return "wants-passing";
+    return rule.conditions
+      .map((each) => stance(each, attribute, score || rule.score))
+      .reduce((found, each) => (found === "wants-failing" ? found : (each ?? found)), undefined);
+  }
+  if (rule.kind !== "attribute" || rule.attribute !== attribute) return undefined;
+  const test = `${rule.operation} ${rule.value}`;
+  const opposite = score > 0 ? ["eq 0", "ne 1"] : ["eq 1", "ne 0"];
+  return opposite.includes(test) ? "wants-failing" : "wants-passing";
+}
+
+function isReversed({ constraints }: Configuration, attribute: Name): boolean {
+  const rules = constraints.flatMap((each) => (each.kind === "location-rule" ? each.rules : []));
+  const stances = rules.map((rule) => stance(rule, attribute));
+  return stances.includes("wants-failing") && !stances.includes("wants-passing");
 }
 
 function subjectsOf(configuration: Configuration, subject: LocationSubject): readonly Resource[] {

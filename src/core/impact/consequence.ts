@@ -30,6 +30,8 @@ export type Consequence =
       readonly node: NodeName;
       readonly reason: string;
     }
+  /** The service runs, but serves no client there. `resource` is the service. */
+  | { readonly kind: "unsound"; readonly resource: ResourceId; readonly reason: string }
   /** `protection` is what remains. */
   | { readonly kind: "unprotected"; readonly resource: ResourceId; readonly protection: Protection }
   | { readonly kind: "fence"; readonly node: NodeName }
@@ -92,6 +94,8 @@ function describe(consequence: Consequence, subject: string): string {
       return `${subject} cannot start on ${consequence.node}: ${consequence.reason}`;
     case "no-failover":
       return `${subject} will no longer fail over if ${consequence.node} is lost: ${consequence.reason}`;
+    case "unsound":
+      return `${subject} will serve no client: ${consequence.reason}`;
     case "unprotected":
       return `${subject} will no longer be protected against running twice; the protection will be ${describeProtection(consequence.protection)}`;
     case "fence":

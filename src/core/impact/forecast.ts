@@ -67,8 +67,8 @@ export function forecast(state: ClusterState, checks: readonly FailedCheck[], no
 /** The cluster after it has recovered from the loss of a node, assuming that fencing works. */
 export function afterLoss(state: ClusterState, node: NodeName, checks: readonly FailedCheck[], now: number) {
   const input = applyNodeEvents(schedulerInput(state, now), state, { fail: [node] });
-  const { view, failures } = settle({ ...input, ...(input.leases && { leases: "over" }) }, checks, 1);
-  return { view, failures, quorate: input.quorate };
+  const { view, failures } = settle(input, checks, "first-success");
+  return { view, failures };
 }
 
 /** By primitive, including deleted ones. Fence devices serve no clients, and are left out. */
@@ -89,8 +89,10 @@ export function locations({ observation }: ClusterView): ReadonlyMap<ResourceId,
   return result;
 }
 
-/** Each failed start takes a further transition, so the default limit grows with the number of nodes. */
-function settle(start: ScheduleInput, checks: readonly FailedCheck[], limit = Object.keys(start.nodeIds).length + 4) {
+/** `first-success` ends after the first transition without a failure, which saves a scheduler run. */
+function settle(start: ScheduleInput, checks: readonly FailedCheck[], until: "idle" | "first-success" = "idle") {
+  // Each failed start takes a further transition.
+  const limit = Object.keys(start.nodeIds).length + 4;
   const runs: SchedulerRun[] = [];
   const actions: Action[] = [];
   const failures: FailedCheck[] = [];
@@ -105,7 +107,9 @@ function settle(start: ScheduleInput, checks: readonly FailedCheck[], limit = Ob
     const run = runScheduler(input);
     runs.push(run);
     if (run.graph.actions.every(changesNothing)) return { input, view: observedView(run), runs, actions, failures };
-    input = applyGraph(input, run.graph, { execute }).input;
+    const applied = applyGraph(input, run.graph, { execute });
+    input = applied.input;
+    if (until === "first-success" && !applied.abortedBy) break;
   }
   return { input, view: currentView(input), runs, actions, failures };
 }

@@ -15,6 +15,8 @@ export interface NodeEvents {
 /** Whether the remaining nodes would have quorum. The witness is assumed to vote for them unless it is silent. */
 export function hasQuorumAfter(state: ClusterState, { up = [], down = [], fail = [] }: NodeEvents): boolean {
   const { status, membership: config, witness, quorate } = state;
+  // A CIB file does not contain the votes or the quorum options.
+  if (status.imported) return quorate;
   const current = Object.keys(status.nodes).filter((name) => status.nodes[name]?.state === "member");
   const members = [...new Set([...current, ...up])].filter((name) => !down.includes(name) && !fail.includes(name));
   const canHaveQuorum = quorate || members.some((name) => !current.includes(name));
@@ -23,12 +25,12 @@ export function hasQuorumAfter(state: ClusterState, { up = [], down = [], fail =
   return canHaveQuorum && members.length > 0 && evaluateQuorum({ members, config, allSeen, witnessVotes }).quorate;
 }
 
-/** Returns `input`, which was built from `state`, as it would be after the events. */
+/** Returns `input`, which was built from `state`, as it would be after the events. The leases of failed nodes have ended. */
 export function applyNodeEvents(input: ScheduleInput, state: ClusterState, events: NodeEvents): ScheduleInput {
   const editor = new StatusEditor(input);
   for (const node of events.up ?? []) editor.setState(node, "member");
   for (const node of events.down ?? []) editor.setState(node, "left");
   for (const node of events.fail ?? []) editor.setState(node, "lost");
-  // A CIB file does not contain the votes or the quorum options.
-  return { ...editor.result(), quorate: state.status.imported ? input.quorate : hasQuorumAfter(state, events) };
+  const leases = input.leases && events.fail?.length ? ({ leases: "over" } as const) : {};
+  return { ...editor.result(), ...leases, quorate: hasQuorumAfter(state, events) };
 }

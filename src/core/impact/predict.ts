@@ -12,11 +12,12 @@ import { assertWithinLimits } from "../scheduler/checked-view.js";
 import { currentView } from "../scheduler/current.js";
 import { resolve } from "../scheduler/resolve/resolve.js";
 import type { Settings } from "../scheduler/resolve/settings.js";
+import { NOT_MANAGED } from "./assessment.js";
 import { applyChange, type Change, isPartOf } from "./change.js";
 import { redefinedPrimitives } from "./checks.js";
 import type { Consequence, Impact, Severity } from "./consequence.js";
 import { type FailedCheck, type Forecast, forecast, schedulerInput } from "./forecast.js";
-import { lostFailover, lostProtection, NOT_MANAGED } from "./resilience.js";
+import { lostProtection, lostService } from "./resilience.js";
 import { serviceChanges, withReasons } from "./services.js";
 
 /**
@@ -62,7 +63,7 @@ export function predictImpact(
       : []),
     ...failedChecks,
     ...withReasons(services, future).map(rate),
-    ...[...lostProtection(future, baseline), ...lostFailover(future, baseline, checks, now)].map(rate),
+    ...[...lostProtection(future, baseline), ...lostService(future, baseline, checks)].map(rate),
   ];
 }
 

@@ -1,11 +1,13 @@
-/** Finds the services that a change leaves without protection, or unable to fail over. */
-import type { NodeName, ResourceId } from "../model/names.js";
-import { allowsFailover, describeProtection, excludesSecondInstance, protectionOf } from "../scheduler/protection.js";
+/** Finds the services that a change leaves without protection, without a sound node, or unable to fail over. */
+import type { NodeName } from "../model/names.js";
+import { excludesSecondInstance, protectionOf } from "../scheduler/protection.js";
 import type { PrimitiveSettings } from "../scheduler/resolve/settings.js";
+import { assessServices, type ServiceAssessment } from "./assessment.js";
 import type { Consequence } from "./consequence.js";
-import { afterLoss, type FailedCheck, type Forecast, locations } from "./forecast.js";
+import { isAbsence } from "./faults.js";
+import { type FailedCheck, type Forecast, locations } from "./forecast.js";
 
-/** Bounds primitives × nodes × nodes. In a larger cluster, the losses of nodes are not simulated, to keep commands fast. */
+/** Every change waits for its review, so it simulates less than the status does. */
 const MAX_SIMULATION_SIZE = 5000;
 
 interface Holding {
@@ -27,23 +29,38 @@ export function lostProtection(future: Forecast, baseline: () => Forecast): Cons
   });
 }
 
-export function lostFailover(
-  future: Forecast,
-  baseline: () => Forecast,
-  checks: readonly FailedCheck[],
-  now: number,
-): Consequence[] {
-  const obstacles = failoverObstacles(future, checks, now);
-  if (obstacles.size === 0) return [];
-  const earlier = failoverObstacles(baseline(), [], now);
-  const couldFailOver = new Set(
-    holdings(baseline())
-      .map(({ primitive }) => primitive.id)
-      .filter((id) => !earlier.has(id)),
-  );
-  return [...obstacles].flatMap(([resource, obstacle]) =>
-    couldFailOver.has(resource) ? ({ kind: "no-failover", resource, ...obstacle } as const) : [],
-  );
+/** Compares the assessments with and without the change. A change can rename a service, so it is matched by its parts. */
+export function lostService(future: Forecast, baseline: () => Forecast, checks: readonly FailedCheck[]): Consequence[] {
+  const assess = ({ state, view }: Forecast, failing: readonly FailedCheck[]) =>
+    assessServices(state, view, { checks: failing, maxSize: MAX_SIMULATION_SIZE });
+  const atRisk = assess(future, checks).filter((each) => isUnsound(each) || fatalLoss(each));
+  if (atRisk.length === 0) return [];
+  const served = assess(baseline(), []).filter(({ nodes }) => nodes.length > 0);
+  const partsOf = (services: readonly ServiceAssessment[]) =>
+    services.flatMap(({ parts }) => parts.map(({ id }) => id));
+  const [wereServed, couldFailOver] = [partsOf(served), partsOf(served.filter((each) => !fatalLoss(each)))];
+  const single = holdings(future).map(({ primitive }) => primitive.id);
+  return atRisk.flatMap((service): Consequence[] => {
+    const loss = fatalLoss(service);
+    const parts = partsOf([service]);
+    if (loss)
+      return parts
+        .filter((id) => single.includes(id) && couldFailOver.includes(id))
+        .map((resource) => ({ kind: "no-failover", resource, node: loss.node, reason: loss.reason }));
+    const isNew = wereServed.includes(parts[0] ?? "");
+    return isNew ? [{ kind: "unsound", resource: service.id, reason: service.cause ?? "" }] : [];
+  });
+}
+
+/** The service runs, but only on nodes where a check fails or no server is up. */
+function isUnsound({ state, faults }: ServiceAssessment): boolean {
+  return state === "down" && !faults.some(isAbsence);
+}
+
+/** The loss of the node that provides the service, if the service would not survive it. */
+function fatalLoss({ nodes, losses }: ServiceAssessment) {
+  const loss = losses.find(({ node }) => nodes.includes(node));
+  return loss?.outcome === "fails" ? loss : undefined;
 }
 
 /** The services that depend on one node: primitives outside clones, and the only promoted instance of a clone. */
@@ -55,35 +72,3 @@ function holdings({ view }: Forecast): Holding[] {
     return node !== undefined && isSingle ? { primitive, node } : [];
   });
 }
-
-function failoverObstacles(future: Forecast, checks: readonly FailedCheck[], now: number) {
-  const { view, state } = future;
-  const isAffordable = view.settings.primitives.length * view.nodes.length ** 2 <= MAX_SIMULATION_SIZE;
-  const losses = new Map<NodeName, ReturnType<typeof afterLoss>>();
-  const findObstacle = ({ primitive, node }: Holding): string | undefined => {
-    if (!primitive.managed || view.nodes.some(({ name, maintenance }) => name === node && maintenance))
-      return NOT_MANAGED;
-    if (!view.observation.nodes.some(({ name, available }) => available && name !== node))
-      return "no other node is available";
-    const protection = protectionOf(view, primitive, node);
-    if (!allowsFailover(protection)) return `its protection will be ${describeProtection(protection)}`;
-    if (!isAffordable) return undefined;
-    const loss = losses.get(node) ?? afterLoss(state, node, checks, now);
-    losses.set(node, loss);
-    if (locations(loss.view).get(primitive.id)?.serving.length) return undefined;
-    if (!loss.quorate) return "the remaining nodes would have no quorum";
-    const [failure] = loss.failures;
-    return failure
-      ? `${failure.resource} cannot start on ${failure.node}: ${failure.reason}`
-      : "no other node could run it";
-  };
-  const obstacles = new Map<ResourceId, { readonly node: NodeName; readonly reason: string }>();
-  for (const holding of holdings(future)) {
-    const reason = findObstacle(holding);
-    if (reason !== undefined) obstacles.set(holding.primitive.id, { node: holding.node, reason });
-  }
-  return obstacles;
-}
-
-/** The reason for a service in maintenance, whose purpose is that the cluster does not react. */
-export const NOT_MANAGED = "it is not managed";

@@ -1,18 +1,27 @@
 /**
  * Services: the resources that clients use, each with everything that must run on the same node for it to be of use.
- * The verdict and the measurement of outages share this definition.
+ * The assessment (core/impact) and the measurement of outages share this definition.
  */
 import { ADDRESS_AGENTS } from "../cib/address-agents.js";
+import { isStateless } from "../cib/stateless-agents.js";
+import { groupBy } from "../model/collections.js";
 import type { ResourceId } from "../model/names.js";
 import { INFINITY } from "../model/score.js";
 import { colocationLinks } from "./compile/colocations.js";
 import { type CompileContext, cloneOf } from "./compile/context.js";
 import { type PrimitiveSettings, primitivesIn, type ResourceSettings } from "./resolve/settings.js";
 
+/**
+ * From the least to the most important. `optional`: it has `critical=false`, and other resources do not. `background`:
+ * an ordinary clone beside a main service that does not depend on it.
+ */
+const KINDS = ["optional", "background", "main"] as const;
+
 export interface Service {
   /** The id of a top-level resource. */
   readonly id: ResourceId;
-  /** Its enabled primitives, followed by those that it is colocated with. */
+  readonly kind: (typeof KINDS)[number];
+  /** The primitives that it needs: its own, followed by those that it is colocated with. */
   readonly parts: readonly ServicePart[];
 }
 
@@ -25,24 +34,52 @@ interface Dependency {
   readonly dependent: ResourceSettings;
   readonly primary: ResourceSettings;
   readonly mustBePromoted: boolean;
+  /** Only the promoted instance of the dependent needs the primary. */
+  readonly whilePromoted: boolean;
+}
+
+/** Third-party agents that only report on their node. */
+const REPORTING_AGENT = /^(pingd?|ethmonitor|ifspeed|attribute|SysInfo|ClusterMon|Health[A-Z]\w*)$/;
+
+/** Whether the primitive serves the cluster and not its clients: a fence device, a check or a notify script. */
+export function isHelper({ agent, isFenceDevice }: PrimitiveSettings): boolean {
+  return isFenceDevice || isStateless(agent) || (agent.class === "ocf" && REPORTING_AGENT.test(agent.type));
 }
 
 /**
  * Returns the enabled services, in configuration order.
  *
- * A resource that another one has a mandatory colocation with is only a part of that service, except that an address
- * which follows another address does not replace it. Ordinary clones, such as a connectivity check, are services only
- * in a cluster that has no others.
+ * A resource is only a part of another service if that one is at least as important, and has a mandatory colocation
+ * with it. An address that follows another address does not replace it.
  */
 export function findServices(context: CompileContext): Service[] {
   const enabled = context.settings.resources.filter((resource) => enabledPrimitives(resource).length > 0);
-  const dependencies = findDependencies(context).filter(({ dependent }) => enabled.includes(dependent));
-  const parts = new Set(
-    dependencies.flatMap(({ dependent, primary }) => (isAddress(dependent) && isAddress(primary) ? [] : primary)),
-  );
-  const roots = enabled.filter((resource) => !parts.has(resource));
-  const services = roots.filter((resource) => resource.kind !== "clone" || resource.promotable || isAddress(resource));
-  return (services.length > 0 ? services : roots).map((resource) => toService(resource, dependencies));
+  const hasCritical = enabled.some((resource) => criticalPrimitives(resource).length > 0);
+  const kindOf = (resource: ResourceSettings): Service["kind"] => {
+    if (hasCritical && criticalPrimitives(resource).length === 0) return "optional";
+    return resource.kind !== "clone" || resource.promotable || isAddress(resource) ? "main" : "background";
+  };
+  const dependencies = groupBy(findDependencies(context), ({ dependent }) => dependent);
+  const needs = new Map(enabled.map((resource) => [resource, neededResources(resource, dependencies)]));
+  const replaced = new Set<ResourceSettings>();
+  // A resource that has been replaced replaces no other, so one of a cycle remains.
+  for (const [root, needed] of needs) {
+    for (const [other, mustBePromoted] of replaced.has(root) ? [] : needed) {
+      const isDistinct = (isAddress(root) && isAddress(other)) || (needsPromotion(other) && !mustBePromoted);
+      if (other !== root && !isDistinct && KINDS.indexOf(kindOf(root)) >= KINDS.indexOf(kindOf(other)))
+        replaced.add(other);
+    }
+  }
+  const roots = [...needs].filter(([root]) => !replaced.has(root));
+  const hasMain = roots.some(([root]) => kindOf(root) === "main");
+  return roots.map(([root, needed]) => {
+    const kind = kindOf(root) === "background" && !hasMain ? "main" : kindOf(root);
+    const parts = [...needed].flatMap(([resource, mustBePromoted]) => {
+      const critical = resource === root ? criticalPrimitives(root) : [];
+      return (critical.length > 0 ? critical : enabledPrimitives(resource)).map(({ id }) => ({ id, mustBePromoted }));
+    });
+    return { id: root.id, kind, parts };
+  });
 }
 
 function findDependencies(context: CompileContext): Dependency[] {
@@ -52,11 +89,12 @@ function findDependencies(context: CompileContext): Dependency[] {
   });
   return links
     .filter(({ score }) => score >= INFINITY)
-    .flatMap(({ dependents, primaries, withRole }) =>
+    .flatMap(({ dependents, role, primaries, withRole }) =>
       dependents.map(topLevel).flatMap((dependent) =>
         primaries.map(topLevel).flatMap((primary) => {
           const mustBePromoted = withRole === "Promoted" && primary.kind === "clone" && primary.promotable;
-          return primary === dependent ? [] : { dependent, primary, mustBePromoted };
+          const whilePromoted = role === "Promoted" && dependent.kind === "clone" && dependent.promotable;
+          return primary === dependent ? [] : { dependent, primary, mustBePromoted, whilePromoted };
         }),
       ),
     );
@@ -66,23 +104,36 @@ function topLevel(resource: ResourceSettings): ResourceSettings {
   return cloneOf(resource) ?? (resource.kind === "primitive" ? resource.group : undefined) ?? resource;
 }
 
-function toService(root: ResourceSettings, dependencies: readonly Dependency[]): Service {
-  const needed = new Map([[root, root.kind === "clone" && root.promotable && root.targetRole === "Started"]]);
-  // Iterating over a Map also visits the items that are added during the loop.
-  for (const resource of needed.keys())
-    for (const { dependent, primary, mustBePromoted } of dependencies)
-      if (dependent === resource) needed.set(primary, mustBePromoted || (needed.get(primary) ?? false));
-  const parts = [...needed].flatMap(([resource, mustBePromoted]) =>
-    enabledPrimitives(resource).map(({ id }) => ({ id, mustBePromoted })),
-  );
-  return { id: root.id, parts };
+function needsPromotion(resource: ResourceSettings): boolean {
+  return resource.kind === "clone" && resource.promotedMax > 0 && resource.targetRole === "Started";
 }
 
-/** A disabled member of a group also stops the members after it. */
+/** The root and its direct and indirect primaries, each with whether it must be promoted. */
+function neededResources(
+  root: ResourceSettings,
+  dependencies: ReadonlyMap<ResourceSettings, readonly Dependency[]>,
+): Map<ResourceSettings, boolean> {
+  const needed = new Map<ResourceSettings, boolean>();
+  const queue = [{ primary: root, mustBePromoted: needsPromotion(root) }];
+  for (const { primary, mustBePromoted } of queue) {
+    if (needed.get(primary) === true || needed.get(primary) === mustBePromoted) continue;
+    needed.set(primary, mustBePromoted);
+    queue.push(...(dependencies.get(primary) ?? []).filter(({ whilePromoted }) => mustBePromoted || !whilePromoted));
+  }
+  return needed;
+}
+
+/** Omits helpers. A disabled member of a group also stops the members after it. */
 function enabledPrimitives(resource: ResourceSettings): readonly PrimitiveSettings[] {
-  const primitives = primitivesIn(resource).filter(({ isFenceDevice }) => !isFenceDevice);
+  const primitives = primitivesIn(resource);
   const firstDisabled = primitives.findIndex(({ targetRole }) => targetRole === "Stopped");
-  return firstDisabled < 0 ? primitives : primitives.slice(0, firstDisabled);
+  return (firstDisabled < 0 ? primitives : primitives.slice(0, firstDisabled)).filter((each) => !isHelper(each));
+}
+
+/** A critical member of a group needs the members before it. */
+function criticalPrimitives(resource: ResourceSettings): readonly PrimitiveSettings[] {
+  const primitives = enabledPrimitives(resource);
+  return primitives.slice(0, primitives.findLastIndex(({ critical }) => critical) + 1);
 }
 
 function isAddress(resource: ResourceSettings): boolean {

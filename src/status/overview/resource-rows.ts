@@ -4,37 +4,37 @@ import { ADDRESS_PARAMETERS } from "../../core/cib/address-conflicts.js";
 import { formatAgent } from "../../core/cib/configuration.js";
 import { isFailedOperation } from "../../core/cib/operation-result.js";
 import { lastFailureKey, operationKey } from "../../core/cib/status.js";
+import { passiveResources } from "../../core/impact/passive-resources.js";
 import { append } from "../../core/model/collections.js";
 import { primitiveId, sortedNames } from "../../core/model/names.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { INFINITY } from "../../core/model/score.js";
 import { type ActiveView, type InstanceView, instanceFlags, instanceViews } from "../../core/scheduler/current.js";
 import type { PrimitiveSettings } from "../../core/scheduler/resolve/settings.js";
+import type { Assessment } from "../assessment.js";
 import { OUTCOME_LABELS, operationName } from "../history.js";
 import { mayRunElsewhere } from "../membership.js";
 import type { StatusModel } from "../model.js";
-import { passiveResources } from "../passive-resources.js";
-import type { NodeLosses } from "./node-loss.js";
 import type { Label, ResourceRow, Standby, Tone } from "./schema.js";
 
-export function resourceRows(model: StatusModel, losses: NodeLosses): ResourceRow[] {
+export function resourceRows(model: StatusModel, services: Assessment): ResourceRow[] {
   return model.view.resources.flatMap((resource) => {
     const byPrimitive = new Map<string, InstanceView[]>();
     for (const instance of instanceViews(resource)) append(byPrimitive, primitiveId(instance.historyId), instance);
-    const rows = [...byPrimitive].map(([id, instances]) => primitiveRow(id, instances, model, losses));
+    const rows = [...byPrimitive].map(([id, instances]) => primitiveRow(id, instances, model, services));
     const group = rows[0]?.group;
     return group === undefined ? rows : [groupRow(group, rows), ...rows];
   });
 }
 
-function primitiveRow(id: string, instances: InstanceView[], model: StatusModel, losses: NodeLosses): ResourceRow {
+function primitiveRow(id: string, instances: InstanceView[], model: StatusModel, services: Assessment): ResourceRow {
   const found = model.view.settings.resourcesById.get(id);
   const settings = found?.kind === "primitive" ? found : undefined;
   const locations = instances.flatMap(({ on }) => on);
   const nodesOf = (list: readonly ActiveView[]) => sortedNames([...new Set(list.map(({ node }) => node))]);
   const serving = nodesOf(locations.filter(isServing));
   const address = settings && addressOf(settings, locations[0]?.node, model);
-  const standby = standbyOf(id, serving, losses);
+  const standby = standbyOf(id, serving, services);
   const failCounts = (model.view.observation.instancesOf.get(id) ?? []).flatMap((instance) => instance.failCounts);
   const agent = instances[0]?.agent;
   return {
@@ -86,7 +86,7 @@ function stateOf(instances: readonly InstanceView[], settings: PrimitiveSettings
 
 /** A resource that only lacks a ticket is in its intended state. Without quorum, it may run in another partition. */
 function passiveState(id: string, state: Label, model: StatusModel): Label {
-  const { stopped, unpromoted } = passiveResources(model);
+  const { stopped, unpromoted } = passiveResources(model.state, model.now);
   const isPassive =
     state.text === "Stopped" ? stopped.has(id) : /^Unpromoted (\d+)\/\1$/.test(state.text) && unpromoted.has(id);
   if (isPassive) return { text: `${state.text} (no ticket)`, tone: "quiet" };
@@ -146,14 +146,17 @@ function lastFailureOf(instances: readonly InstanceView[], { state }: StatusMode
   return { lastFailure: { time: record.lastRcChange, node, text } };
 }
 
-function standbyOf(id: string, serving: readonly string[], losses: NodeLosses): Standby | undefined {
-  const takeovers = serving.flatMap((node) => losses.get(node)?.get(id) ?? []);
-  for (const takeover of takeovers)
-    if ("reason" in takeover) return { ready: false, text: "none", tone: "warning", reason: takeover.reason };
-  const [first] = takeovers;
-  if (!first || !("nodes" in first)) return undefined;
-  if (serving.length > 1) return { ready: true, text: "running", tone: "good" };
-  const node = first.nodes[0] ?? "";
+/** What the loss of its node does to the services that need the primitive. A replica only needs another replica. */
+function standbyOf(id: string, serving: readonly string[], services: Assessment): Standby | undefined {
+  const own = services.filter(({ parts }) => parts.some((part) => part.id === id));
+  const mustBePromoted = own.some(({ parts }) => parts.some((part) => part.id === id && part.mustBePromoted));
+  if (own.length > 0 && serving.length > 1 && !mustBePromoted) return { ready: true, text: "running", tone: "good" };
+  const losses = own.flatMap(({ nodes, losses }) => losses.filter(({ node }) => nodes.includes(node)));
+  const loss = losses.find(({ outcome }) => outcome === "survives") ?? losses[0];
+  if (!loss) return undefined;
+  if (loss.outcome === "fails") return { ready: false, text: "none", tone: "warning", reason: loss.reason };
+  if (loss.outcome !== "survives") return { ready: false, text: loss.outcome, tone: "quiet", reason: loss.reason };
+  const node = loss.nodes[0] ?? "";
   return { ready: true, text: `${node} ready`, tone: "good", node };
 }
 

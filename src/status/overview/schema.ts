@@ -4,6 +4,8 @@ import type { Shape } from "../shape.js";
 
 export type Overview = Shape<typeof OVERVIEW>;
 export type Verdict = Overview["verdict"];
+export type ServiceRow = Overview["services"][number];
+export type CheckRow = Overview["checks"][number];
 export type NodeRow = Overview["nodes"][number];
 export type LinkRow = Overview["links"][number];
 export type ResourceRow = Overview["resources"][number];
@@ -27,9 +29,7 @@ const LABEL = z.object({
 });
 
 const VERDICT = z.object({
-  level: z
-    .enum(["ok", "warning", "critical"])
-    .describe("As in `crm_mon -s`, but also `warning` if a server is down or a node's loss would stop a service."),
+  level: z.enum(["ok", "warning", "critical"]).describe("As in `crm_mon -s`."),
   service: LABEL.extend({
     state: z
       .enum(["up", "degraded", "down", "unknown", "none"])
@@ -46,6 +46,44 @@ const VERDICT = z.object({
       }),
     )
     .describe("Critical ones first."),
+});
+
+const NODE_LOSS = z.object({
+  node: z.string(),
+  outcome: z
+    .enum(["survives", "fails", "conditional", "unknown"])
+    .describe("`conditional`: it survives only if the checked service fails over by itself."),
+  nodes: STRINGS.optional().describe("Where the service would survive."),
+  reason: z.string().optional(),
+});
+
+/** A `ServiceAssessment` (core/impact/assessment.ts). */
+export const SERVICE_ROW = z.object({
+  id: z.string().describe("A top-level resource."),
+  kind: z
+    .enum(["main", "background", "optional"])
+    .describe("`background`: an ordinary clone that no main service needs. `optional`: it has `critical=false`."),
+  resources: STRINGS.describe("The primitives that the service needs."),
+  state: z
+    .enum(["up", "degraded", "down", "unknown", "passive"])
+    .describe("As its clients see it. `unknown`: another partition may run it. `passive`: it only lacks a ticket."),
+  nodes: STRINGS.describe("The nodes that serve clients."),
+  cause: z.string().optional(),
+  nextStep: z.string().optional(),
+  losses: z
+    .array(NODE_LOSS)
+    .describe("What the loss of each online node would do. Empty unless a node serves clients."),
+});
+
+export const CHECK_ROW = z.object({
+  id: z.string().describe("A check, or a managed resource that has one."),
+  description: z.string().describe("What it tests."),
+  node: z.string(),
+  state: z.enum(["passing", "failing"]),
+  status: LABEL.describe("The state, and whether it is a problem. Some checks pass on one node by design."),
+  since: TIME,
+  reason: z.string().describe("For example `HTTP status 503`."),
+  output: z.string().optional().describe("The end of a failing command's output. Absent in the public view."),
 });
 
 const NODE_ROW = z.object({
@@ -76,7 +114,7 @@ const LINK_ROW = z.object({
 const STANDBY = LABEL.extend({
   ready: z.boolean(),
   node: z.string().optional().describe("The node that would take over."),
-  reason: z.string().optional().describe("Why the resource would not be recovered."),
+  reason: z.string().optional().describe("Why the resource would not be recovered, or on what that depends."),
 });
 
 const RESOURCE_ROW = z.object({
@@ -98,7 +136,7 @@ const RESOURCE_ROW = z.object({
     .object({ time: TIME, node: z.string(), text: z.string() })
     .optional()
     .describe("The latest failed operation, with the agent's exit reason."),
-  standby: STANDBY.optional().describe("What happens if its node fails. Absent if not serving, and for fence devices."),
+  standby: STANDBY.optional().describe("What happens if its node fails. Absent unless a service that is up needs it."),
 });
 
 const BACKEND_ROW = z.object({
@@ -160,6 +198,8 @@ export const OVERVIEW = z.object({
   revision: z.string(),
   time: TIME,
   verdict: VERDICT,
+  services: z.array(SERVICE_ROW),
+  checks: z.array(CHECK_ROW).describe("One row for each check and online node that has a result."),
   nodes: z.array(NODE_ROW),
   links: z.array(LINK_ROW).describe("The links from `self` to its peers."),
   resources: z

@@ -5,6 +5,7 @@ import { expiryTime } from "../../core/cib/constraint-expiry.js";
 import { listPaths } from "../../core/cib/managed-files.js";
 import { groupBy } from "../../core/model/collections.js";
 import { summarizeProtection } from "../../core/scheduler/protection-summary.js";
+import { checkRows, describeResult } from "../checks.js";
 import { activeCliConstraints, filterBans } from "../constraints.js";
 import type { DisplayOptions } from "../display-options.js";
 import { describeDrain, listDrains } from "../drains.js";
@@ -31,6 +32,7 @@ export function statusText(model: StatusModel, options: DisplayOptions): readonl
     maintenanceLines(model, options),
     ...nodeAndResourceSections(model, options),
     protectionLines(model, options),
+    checkLines(model, options),
     backendLines(model, options),
     failedLinkLines(model, options),
     requestLines(model, options),
@@ -70,6 +72,25 @@ function nodesWithResources(model: StatusModel, options: DisplayOptions): Line[]
 }
 
 /** The section for the connections that continue on an address's previous node. */
+function checkLines(model: StatusModel, options: DisplayOptions): Line[] {
+  if (!options.sections.has("resources")) return [];
+  const rows = checkRows(model).filter(
+    ({ id, node }) => isNodeShown(node, model, options) && isHistoryShown(id, model, options),
+  );
+  const items = [...groupBy(rows, ({ id, description }) => `${id} (${description}):`)].flatMap(([title, results]) => [
+    item(1, title),
+    ...results.map((row) =>
+      item(
+        2,
+        `${row.node}: `,
+        styled(row.status.text, row.status.tone),
+        ` since ${formatDate(row.since)}: ${describeResult(row)}`,
+      ),
+    ),
+  ]);
+  return items.length > 0 ? [heading("Health Checks:"), ...items] : [];
+}
+
 function drainLines(model: StatusModel, options: DisplayOptions): Line[] {
   const drains = listDrains(model.state).filter(({ node }) => isNodeShown(node, model, options));
   if (!options.sections.has("resources") || drains.length === 0) return [];

@@ -9,6 +9,7 @@ import type { TrafficDocument } from "../traffic.js";
 import { Activity } from "./activity.js";
 import { type Stream, useDocument, useStream, useTick } from "./api.js";
 import { Backends } from "./backends.js";
+import { Checks } from "./checks.js";
 import { Details } from "./details.js";
 import { Files } from "./files.js";
 import { Incidents } from "./incidents.js";
@@ -46,6 +47,7 @@ function App() {
             <div class="column">
               <Nodes traffic={proxies} overview={overview} select={select} isStale={isStale} />
               <Resources overview={overview} select={select} isStale={isStale} />
+              <Checks overview={overview} select={select} isStale={isStale} />
               <Tickets overview={overview} isStale={isStale} />
               <Backends traffic={proxies} overview={overview} select={select} isStale={isStale} />
               <Files overview={overview} select={select} isStale={isStale} />

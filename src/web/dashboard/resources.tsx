@@ -92,5 +92,5 @@ function matches({ id, group, clone, agent, address, nodes, state }: ResourceRow
 }
 
 function hasProblem({ state, failures, standby }: ResourceRow): boolean {
-  return state.tone === "bad" || state.tone === "warning" || failures > 0 || standby?.ready === false;
+  return state.tone === "bad" || state.tone === "warning" || failures > 0 || standby?.tone === "warning";
 }

@@ -16,11 +16,20 @@ import type { NodeConditions } from "../../../src/core/cib/conditions.js";
 import { NO_CONDITIONS } from "../../../src/core/cib/conditions.js";
 import type { Values } from "../../../src/core/cib/configuration.js";
 import { NO_FILES } from "../../../src/core/cib/managed-files.js";
+import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import { publicText } from "../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { buildStatusModel } from "../../../src/status/model.js";
 import { renderMetrics } from "../../../src/web/metrics.js";
-import { clusterState, FAILING_CLUSTER, NOW } from "../../unit/status/cluster-states.js";
+import {
+  CONFIGURATION,
+  clusterState,
+  FAILING_CLUSTER,
+  HAPROXY,
+  NOW,
+  VIP,
+  WEB,
+} from "../../unit/status/cluster-states.js";
 
 const RULES = resolve("deploy/prometheus/quorate-alerts.yml");
 const PATH = "/etc/haproxy/site.pem";
@@ -44,7 +53,12 @@ function site(
   validMs = 90 * DAY_MS,
   overrides: Partial<ClusterState> = {},
 ): ClusterState {
-  const { revision, status, ...state } = clusterState({ state: overrides });
+  const checked = { ...WEB, members: [VIP, { ...HAPROXY, meta: optionsOf({ check: "tcp://127.0.0.1:80" }) }] };
+  const configuration = {
+    ...CONFIGURATION,
+    resources: CONFIGURATION.resources.map((each) => (each === WEB ? checked : each)),
+  };
+  const { revision, status, ...state } = clusterState({ configuration, state: overrides });
   const settings = { owner: "root", group: "root", mode: 0o600, secret: true, resources: ["haproxy"] };
   const file = {
     ...settings,
@@ -85,7 +99,11 @@ const CASES: readonly (readonly [ClusterState | undefined, string])[] = [
     site({}, undefined, { mismatches: [{ node: "lb2", setting: "key", message: publicText`x` }] }),
     "NodeMismatch Warning",
   ],
-  [site({ attributes: { "servers.haproxy.app": "app a,ready,up,1 b,ready,down,1" } }), "BackendServerDown"],
+  [site({ attributes: { "servers.haproxy.app": "app a,ready,up,1 b,ready,down,1" } }), "BackendServerDown Warning"],
+  [
+    site({ checks: { haproxy: { state: "failing", since: NOW, reason: publicText`HTTP status 503` } } }),
+    "CheckFailing Warning",
+  ],
   [site({ files: DRIFT }), "FileDiffers"],
   [site({}, 10 * DAY_MS), "CertificateExpiring"],
   [site({}, DAY_MS), "CertificateExpiring CertificateExpiryImminent"],

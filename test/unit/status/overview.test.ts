@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { NO_CONDITIONS } from "../../../src/core/cib/conditions.js";
 import type { Configuration } from "../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
+import type { OperationRecord } from "../../../src/core/cib/status.js";
 import { INFINITY } from "../../../src/core/model/score.js";
 import { buildStatusModel } from "../../../src/status/model.js";
 import { buildOverview } from "../../../src/status/overview.js";
@@ -17,6 +18,7 @@ import {
   HAPROXY,
   member,
   NOW,
+  record,
   running,
   type StateOverrides,
   stopped,
@@ -53,10 +55,7 @@ const STANDBY = { attributes: { standby: "on" } };
 
 const OBSTACLES: readonly (readonly [StateOverrides, RegExp])[] = [
   [{ nodes: { lb3: { ...member([]), state: "left" } } }, /losing lb1 or lb2: quorum would be lost$/],
-  [
-    { configuration: { ...CONFIGURATION, constraints: BANS } },
-    /^vip, haproxy would .* lb1: constraints allow no other/,
-  ],
+  [{ configuration: { ...CONFIGURATION, constraints: BANS } }, /^g-web would .* lb1: constraints allow no other/],
   [{ nodes: { lb2: UNREADY, lb3: UNREADY } }, /lb1: lb2 is not ready: eth0 has no carrier$/],
   [{ nodes: { lb2: member(IDLE, STANDBY), lb3: member(IDLE, STANDBY) } }, /lb1: no other node is available$/],
   [{ configuration: { ...CONFIGURATION, resources: CONFIGURATION.resources.slice(1) } }, /lb1 cannot be fenced$/],
@@ -99,7 +98,7 @@ test("the service is down if no backend has a server, and partly down if one has
 test("a service that is down does not survive the loss of a node, although other resources would", () => {
   const { verdict } = overview({ nodes: { lb1: member([...running(FENCE, API), ...stopped(VIP, HAPROXY)]) } });
   assert.equal(verdict.redundancy.survives, false);
-  assert.match(verdict.redundancy.text, /^Only the resources that are running/);
+  assert.match(verdict.redundancy.text, /^Only the services that are up/);
 });
 
 test("a partition without quorum does not claim to know whether the service is up", () => {
@@ -145,4 +144,16 @@ test("a node lists the connections that it still serves after a move", () => {
     [0, 1, 0],
   );
   assert.match(nodes[1]?.drains[0] ?? "", /^lb2 still serves 2 connections to vip, until /);
+});
+
+test("a migration is up while one of its nodes works on it, and down when it is stuck", () => {
+  const endpoints = { migrateSource: "lb1", migrateTarget: "lb2" };
+  const stateWith = (arrival: readonly OperationRecord[]) => {
+    const lb1 = member([...running(FENCE, VIP), record(VIP, "migrate_to", { ...endpoints, callId: 98 })]);
+    const nodes = { lb1, lb2: member([...stopped(VIP), ...arrival]), lb3: member(stopped(VIP)) };
+    const resources = [FENCE, { ...VIP, meta: optionsOf({ "allow-migrate": "true" }) }];
+    return overview({ configuration: { ...CONFIGURATION, resources }, nodes }).verdict.service;
+  };
+  assert.equal(stateWith([record(VIP, "migrate_from", { ...endpoints, callId: 99, outcome: "pending" })]).state, "up");
+  assert.equal(stateWith([]).text, "Down: the migration of vip has not finished");
 });

@@ -162,7 +162,7 @@ test("Enter runs crm explain for a resource and shows details for a node", () =>
   assert.deepEqual(pending.crm, ["explain", "vip"]);
   assert.match(screenText(showOutput(pending.model, "resource vip", ["because"])), /RESOURCE vip.*\n because/s);
   const node = press(liveModel(), "enter");
-  assert.match(screenText(node), /NODE lb1.*If it fails +● vip moves to lb2/s);
+  assert.match(screenText(node), /NODE lb1.*If it fails +● g-web moves to lb2/s);
   assert.doesNotMatch(screenText(press(node, "escape")), /NODE lb1/);
 });
 

@@ -11,10 +11,12 @@ import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState, Mismatch } from "../../../core/protocol/client-api.js";
 import { describeMissingVotes } from "../../../core/quorum/missing-votes.js";
 import { DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
+import { assessmentOf, describeRedundancy, essentialServices } from "../../../status/assessment.js";
 import { clockSkews } from "../../../status/clocks.js";
 import { etcdProblems } from "../../../status/etcd.js";
 import { assessClusterFencing } from "../../../status/fencing-readiness.js";
 import { fileProblems } from "../../../status/files.js";
+import { serviceProblems } from "../../../status/health.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { describeTakeoverProblem, takeoverProblems } from "../../../status/readiness.js";
 import { keyRotationWarnings } from "../../../status/text/key-rotation.js";
@@ -65,6 +67,7 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
     ...checkRuntime(local),
     { subject: "fencing", problems: checkFencing(state), okText: describeWorkingFencing(state) },
     checkTakeover(state),
+    ...checkServices(state),
     ...checkFiles(state),
     ...(state.etcd ? [{ subject: "etcd", problems: etcdProblems(state), okText: "no node reports a problem" }] : []),
     checkToken(state),
@@ -186,6 +189,21 @@ function checkTakeover(state: ClusterState): HealthCheck {
     problems: problems.map(describeTakeoverProblem),
     okText: isEnabled ? "no online node reports an obstacle to a takeover" : "not checked (readiness-check-interval=0)",
   };
+}
+
+/** Omitted in a cluster without services. */
+function checkServices(state: ClusterState): HealthCheck[] {
+  const model = buildStatusModel(state, Date.now());
+  const services = assessmentOf(model);
+  if (essentialServices(services).length === 0) return [];
+  const problems = serviceProblems(model, services).map(({ text, advice }) => (advice ? `${text}; ${advice}` : text));
+  const { text, tone } = describeRedundancy(model, services);
+  const failover = text.replace(/^(Would|Survives|Unknown|Only|No)\b/, (word) => word.toLowerCase());
+  const isUp = essentialServices(services).every((service) => service.state === "up");
+  return [
+    { subject: "services", problems, okText: isUp ? "up" : "not visible from this node" },
+    { subject: "failover", problems: tone === "warning" ? [failover] : [], okText: failover },
+  ];
 }
 
 /** Omitted in a cluster without managed files. */

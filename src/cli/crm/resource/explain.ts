@@ -35,9 +35,11 @@ async function explainCommand({ args, session }: Invocation): Promise<number> {
 async function whyCommand({ args, session }: Invocation): Promise<number> {
   const state = await session.state();
   const resource = requireResourceOrHistory(state, args[0] ?? "");
-  const { explainProtection, explainState } = await import("../../../core/scheduler/explain/explain.js");
+  const { explainChecks, explainProtection, explainState } = await import("../../../core/scheduler/explain/explain.js");
   const run = await scheduleCurrentState(state);
-  session.print(explanationLines([...explainState(run, resource), ...explainProtection(run, resource)]));
+  session.print(
+    explanationLines([explainState, explainChecks, explainProtection].flatMap((explain) => explain(run, resource))),
+  );
   session.print(missingVotesLines(state));
   return ExitCode.ok;
 }

@@ -79,7 +79,7 @@ function measuredServices({ state, now }: StepContext): Service[] | undefined {
     .flatMap((constraint) => (constraint.kind === "ticket" ? constraintReferences(constraint) : []))
     .flatMap((id) => resourcesNamed(compileContext, id).flatMap(primitivesIn));
   return findServices(compileContext).filter(
-    ({ parts }) => !ticketed.some(({ id }) => parts.some((part) => part.id === id)),
+    ({ kind, parts }) => kind !== "background" && !ticketed.some(({ id }) => parts.some((part) => part.id === id)),
   );
 }
 

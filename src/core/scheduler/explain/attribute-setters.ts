@@ -1,8 +1,10 @@
 /** Follows a node attribute that a rule reads to the resource that sets it. */
 
 import { at } from "../../model/collections.js";
+import { formatRoundedDuration } from "../../model/duration.js";
 import type { Name } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
+import { getOwn } from "../../model/records.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import type { ExplainContext, ExplanationPoint } from "./context.js";
 
@@ -25,6 +27,15 @@ function publishedAttribute(resource: PrimitiveSettings, node: NodeSettings): st
     default:
       return undefined;
   }
+}
+
+/** Undefined if the check has no result on the node. `now` is in milliseconds since 1970. */
+export function describeCheckResult(id: Name, node: NodeSettings, now: number): ExplanationPoint | undefined {
+  const result = getOwn(node.conditions.checks, id);
+  if (!result) return undefined;
+  const age = formatRoundedDuration(Math.max(0, now - result.since));
+  const text = publicText`check ${id} has been ${result.state} on ${node.name} for ${age}: ${result.reason}`;
+  return { text, privateText: result.output && `${text}: ${result.output}` };
 }
 
 /**
@@ -50,6 +61,8 @@ export function describeSetter(
         "crm configure primitive ping ocf:quorate:ping params host_list=GATEWAY op monitor interval=10s && crm configure clone ping-clone ping",
     };
   }
+  const result = describeCheckResult(setter.id, settings, context.model.input.now);
+  if (result) return result;
   const instances = context.model.instancesOf(setter.id).filter((each) => context.nodesFor(each).includes(node));
   const subject = publicText`${setter.id} sets ${attribute}`;
   const name = context.nodeName(node);

@@ -1,10 +1,13 @@
 /** The answers of `crm why` and `crm explain`. An unknown resource or node has no paragraphs. */
 
+import { listChecks } from "../../cib/checks.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import { summarizeProtection } from "../protection-summary.js";
 import type { Reason } from "../reason.js";
 import { primitivesIn } from "../resolve/settings.js";
+import { findServices } from "../services.js";
+import { describeCheckResult } from "./attribute-setters.js";
 import { CHANGE_VERBS, type InstanceChange, instanceChanges, whyChanged, whyPlaced } from "./changes.js";
 import { ExplainContext, type ExplainedRun, type ExplanationPoint, fullText, withRootCauses } from "./context.js";
 import { topLevelId } from "./sources.js";
@@ -45,6 +48,25 @@ export function explainProtection({ model }: ExplainedRun, resource: ResourceId)
   return (settings ? primitivesIn(settings) : [])
     .filter(({ isFenceDevice }) => !isFenceDevice)
     .map((each) => ({ heading: `Protection of ${each.id}: ${summarizeProtection(model, each).text}.`, points: [] }));
+}
+
+/** One paragraph for each health check that the resource is, has or depends on, with its result on each online node. */
+export function explainChecks({ model }: ExplainedRun, resource: ResourceId): Paragraph[] {
+  const { input, settings, observation } = model;
+  const found = settings.resourcesById.get(resource);
+  const service = findServices(model).find(({ id }) => id === resource);
+  const ids = [...(found ? primitivesIn(found) : []), ...(service?.parts ?? [])].map(({ id }) => id);
+  return listChecks(input.configuration).flatMap(({ id, description, dependents, isTimer }) => {
+    const own = dependents.filter((dependent) => ids.includes(dependent.resource));
+    if (isTimer || (own.length === 0 && !ids.includes(id))) return [];
+    const effect = own.some(({ kind }) => kind === "required")
+      ? `${resource} avoids the nodes where it fails`
+      : `${resource} prefers the nodes where it passes`;
+    const online = settings.nodes.filter(({ index }) => observation.nodes[index]?.presence === "online");
+    const points = online.flatMap((node) => describeCheckResult(id, node, input.now) ?? []);
+    const heading = `Check ${id} (${description})${own.length > 0 ? `: ${effect}` : ""}.`;
+    return { heading, points: points.length > 0 ? points : [{ text: publicText`no node has a result` }] };
+  });
 }
 
 /** Why a resource is, or is not, placed on a node. */

@@ -1,12 +1,12 @@
 /** Finds the resources that are stopped only because this site lacks a ticket. At a passive site that is no fault. */
 
-import { extractSchedulerInput } from "../core/client/scheduler-input.js";
-import type { ResourceId } from "../core/model/names.js";
-import type { ClusterState } from "../core/protocol/client-api.js";
-import { type ScheduleInput, withStatus } from "../core/scheduler/input.js";
-import { runScheduler } from "../core/scheduler/pipeline.js";
-import type { StatusModel } from "./model.js";
-import { missingTickets } from "./tickets.js";
+import { findTicket } from "../cib/tickets.js";
+import { extractSchedulerInput } from "../client/scheduler-input.js";
+import type { ResourceId } from "../model/names.js";
+import type { ClusterState } from "../protocol/client-api.js";
+import { assertWithinLimits } from "../scheduler/checked-view.js";
+import { type ScheduleInput, withStatus } from "../scheduler/input.js";
+import { runScheduler } from "../scheduler/pipeline.js";
 
 /** Primitives that would be started, or promoted, if the site had all its tickets. */
 export interface PassiveResources {
@@ -21,18 +21,28 @@ const cache = new WeakMap<ClusterState, PassiveResources>();
  * Compares two scheduler runs, which covers indirect dependents, and leaves out a resource that could not start anyway.
  * A cluster that lacks no ticket costs nothing.
  */
-export function passiveResources(model: StatusModel): PassiveResources {
-  const passive = cache.get(model.state) ?? comparePlacements(model);
-  cache.set(model.state, passive);
+export function passiveResources(state: ClusterState, now: number): PassiveResources {
+  const passive = cache.get(state) ?? comparePlacements(state, now);
+  cache.set(state, passive);
   return passive;
 }
 
-function comparePlacements({ state, view, now }: StatusModel): PassiveResources {
-  const missing = missingTickets(state);
-  if (missing.length === 0 || view.resources.length === 0) return NONE;
+/** The tickets that are revoked or in standby although a constraint names them. */
+export function missingTicketNames({ revision, status }: ClusterState): string[] {
+  const named = revision.configuration.constraints.flatMap((each) => (each.kind === "ticket" ? each.ticket : []));
+  return named.filter((name) => {
+    const ticket = findTicket(status.tickets, name);
+    return !ticket?.granted || ticket.standby;
+  });
+}
+
+function comparePlacements(state: ClusterState, now: number): PassiveResources {
+  const missing = missingTicketNames(state);
+  if (missing.length === 0) return NONE;
   try {
     const input = extractSchedulerInput(state, now);
-    const granted = missing.map(({ name }) => [name, { granted: true, standby: false, attributes: {} }]);
+    assertWithinLimits(input);
+    const granted = missing.map((name) => [name, { granted: true, standby: false, attributes: {} }]);
     const actual = placedResources(input);
     const wanted = placedResources(
       withStatus(input, { tickets: { ...input.status.tickets, ...Object.fromEntries(granted) } }),

@@ -1,0 +1,111 @@
+/**
+ * What the status says about a service is what its clients see, now and after the loss that it has assessed.
+ *
+ * The truth comes from the machines: a node serves if the resources run there, and the services that their checks test
+ * are sound. Which checks those are is read from the configuration as written, not from the product's derivation.
+ */
+import { type Configuration, primitivesOf } from "../../src/core/cib/configuration.js";
+import { extractSchedulerInput } from "../../src/core/client/scheduler-input.js";
+import { assessServices, type ServiceAssessment } from "../../src/core/impact/assessment.js";
+import type { Millis } from "../../src/core/model/duration.js";
+import type { NodeName } from "../../src/core/model/names.js";
+import type { ClusterState } from "../../src/core/protocol/client-api.js";
+import { currentView } from "../../src/core/scheduler/current.js";
+import { Random } from "../random.js";
+import type { World } from "../world/world.js";
+import { dcStates } from "./convergence.js";
+import { Violation } from "./violation.js";
+
+/** Enough for fencing, and for every monitor to run. */
+const SETTLE_MS: Millis = 30_000;
+const IDLE_MS: Millis = 120_000;
+
+export function assess<State>(world: World<State>, state: ClusterState): ServiceAssessment[] {
+  return assessServices(state, currentView(extractSchedulerInput(state, world.machine(state.self).wall)));
+}
+
+/** How the assessment of each DC differs from the truth. Call this when the cluster is idle. */
+export function assessmentProblems<State>(world: World<State>): string[] {
+  return dcStates(world).flatMap((state) =>
+    assess(world, state).flatMap((service) => {
+      const served = servingNodes(world, state.revision.configuration, service);
+      const claimed = service.nodes.filter((node) => !served.includes(node));
+      if (claimed.length > 0)
+        return `${service.id} counts as ${service.state} on ${claimed}, but serves no client there`;
+      // A resource that has failed may still answer, and so may one whose migration is stuck.
+      const isDenied =
+        service.state === "down" && service.faults.every(({ kind }) => kind !== "failed" && kind !== "migrating");
+      const clean = served.filter((node) => isClean(world, state, node));
+      return isDenied && clean.length > 0 ? `${service.id} counts as down, but serves clients on ${clean}` : [];
+    }),
+  );
+}
+
+/**
+ * Compares the assessment with the truth, cuts the power of `victim`, and compares the outcome with the prediction.
+ * By default the victim is drawn from the seed. Throws a `Violation`.
+ */
+export function checkAssessment<State>(world: World<State>, victim?: NodeName): void {
+  if (Number.isFinite(world.options.bootMs)) throw new RangeError("the lost node must stay off: set boot=never");
+  const check = (problems: readonly string[]) => {
+    if (problems.length > 0) throw new Violation("the assessment differs from what clients see", { problems });
+  };
+  settle(world);
+  check(assessmentProblems(world));
+  const [state] = dcStates(world);
+  const services = state ? assess(world, state).filter(({ losses }) => losses.length > 0) : [];
+  if (!state || services.length === 0) return;
+  const random = new Random(world.options.seed, "assessment");
+  const { nodes, losses } = random.pick(services);
+  const lost = victim ?? (random.chance(0.7) ? random.pick(nodes) : random.pick(losses).node);
+  world.crash(lost);
+  settle(world);
+  check([
+    ...assessmentProblems(world),
+    ...services.flatMap((service) => {
+      const loss = service.losses.find(({ node }) => node === lost);
+      const isServed = servingNodes(world, state.revision.configuration, service).length > 0;
+      if (loss?.outcome === "survives" && !isServed)
+        return `${service.id} was to survive the loss of ${lost}, but is down`;
+      return loss?.outcome === "fails" && isServed
+        ? `${service.id} has survived the loss of ${lost}, although ${loss.reason}`
+        : [];
+    }),
+  ]);
+}
+
+function settle<State>(world: World<State>): void {
+  world.runFor(SETTLE_MS);
+  world.runUntilIdle(IDLE_MS);
+}
+
+/** The status makes no claim about a node that waits to be fenced. */
+function isClean<State>(world: World<State>, state: ClusterState, node: NodeName): boolean {
+  const { nodes } = currentView(extractSchedulerInput(state, world.machine(state.self).wall));
+  return nodes.some(({ name, online, unclean }) => name === node && online && unclean === undefined);
+}
+
+function servingNodes<State>(world: World<State>, configuration: Configuration, { parts }: ServiceAssessment) {
+  const ids = parts.map(({ id }) => id);
+  const checks = [...ids, ...checksReadBy(configuration, ids)];
+  const serving = world.machines.filter(
+    ({ resources }) =>
+      parts.every(
+        ({ id, mustBePromoted }) => resources.serves(id) && (!mustBePromoted || resources.promoted.has(id)),
+      ) && checks.every((check) => resources.checks.isSound(check)),
+  );
+  return serving.map(({ name }) => name);
+}
+
+/** Supports rules on top-level resources, and checks whose attribute is their id. */
+function checksReadBy({ resources, constraints }: Configuration, primitives: readonly string[]): string[] {
+  const owners = resources.filter((each) => primitivesOf(each).some(({ id }) => primitives.includes(id)));
+  return constraints.flatMap((constraint) => {
+    if (constraint.kind !== "location-rule") return [];
+    const { of, rules } = constraint;
+    if (of.kind !== "resource" || !owners.some(({ id }) => id === of.id)) return [];
+    return rules.flatMap(({ conditions }) =>
+      conditions.flatMap((each) => (each.kind === "attribute" ? each.attribute : [])),
+    );
+  });
+}

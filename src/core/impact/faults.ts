@@ -1,0 +1,152 @@
+/** Faults: the reasons why a node does not provide a service, or provides it only in part. */
+import { backendsIn, hasNoServerUp } from "../cib/backend-attributes.js";
+import { type ConfiguredCheck, listChecks } from "../cib/checks.js";
+import { isFailedOperation } from "../cib/operation-result.js";
+import { operationKey } from "../cib/status.js";
+import { at } from "../model/collections.js";
+import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
+import { getOwn, memoize } from "../model/records.js";
+import type { ClusterView } from "../scheduler/current.js";
+import type { Activity, ObservedInstance } from "../scheduler/observe/observation.js";
+import type { NodeSettings } from "../scheduler/resolve/settings.js";
+import type { ServicePart } from "../scheduler/services.js";
+
+/** The ways in which a primitive does not run, from the most to the least telling. */
+export const ABSENCES = ["failed", "migrating", "unobserved", "unpromoted", "stopped"] as const;
+
+export type Fault =
+  /** `node` is absent if the primitive runs on no node. `unobserved`: it was left running when the daemon stopped. */
+  | { readonly kind: (typeof ABSENCES)[number]; readonly resource: ResourceId; readonly node?: NodeName }
+  /** `resource` is the check. `reason` is public. */
+  | { readonly kind: "check"; readonly resource: ResourceId; readonly node: NodeName; readonly reason: string }
+  /** A backend of a proxy has no server up. With `no-server` that holds for all of its backends. */
+  | {
+      readonly kind: "no-server" | "empty-backend";
+      readonly resource: ResourceId;
+      readonly node: NodeName;
+      readonly backend: string;
+    };
+
+export function isAbsence({ kind }: Fault): boolean {
+  return ABSENCES.some((each) => each === kind);
+}
+
+/** Whether the node serves no client at all. */
+export function isFatal({ kind }: Fault): boolean {
+  return kind !== "empty-backend";
+}
+
+/** The faults of these primitives on a node. `node` is an index in `view.settings.nodes`. */
+export function faultsOn(view: ClusterView, parts: readonly ServicePart[], node: number): Fault[] {
+  return [
+    ...parts.flatMap((part) => absenceOf(view, part, node) ?? backendFaults(view, part.id, node)),
+    ...checkFaults(view, checksOf(view, parts), node),
+  ];
+}
+
+/** The checks of these primitives, and the checks that their rules read in the role that they need. */
+export function checksOf({ input }: ClusterView, parts: readonly ServicePart[]): ConfiguredCheck[] {
+  const isUsed = ({ id, dependents }: ConfiguredCheck, part: ServicePart) =>
+    id === part.id ||
+    dependents.some(({ resource, role }) => resource === part.id && (role !== "Promoted" || part.mustBePromoted));
+  return listChecks(input.configuration).filter((check) => !check.isTimer && parts.some((part) => isUsed(check, part)));
+}
+
+/** A check without a result is no fault. */
+export function checkFaults({ settings }: ClusterView, checks: readonly ConfiguredCheck[], node: number): Fault[] {
+  const { name, conditions } = at(settings.nodes, node);
+  return checks.flatMap(({ id }) => {
+    const result = getOwn(conditions.checks, id);
+    return result?.state === "failing"
+      ? ({ kind: "check", resource: id, node: name, reason: result.reason } as const)
+      : [];
+  });
+}
+
+function absenceOf(view: ClusterView, { id, mustBePromoted }: ServicePart, node: number): Fault | undefined {
+  const states = (view.observation.instancesOf.get(id) ?? []).flatMap((instance) =>
+    instance.active.flatMap((each) => (each.node === node ? activityState(view, instance, each, mustBePromoted) : [])),
+  );
+  if (states.includes("running")) return undefined;
+  const kind = ABSENCES.find((each) => states.includes(each)) ?? "stopped";
+  return { kind, resource: id, node: at(view.observation.nodes, node).name };
+}
+
+function activityState(
+  view: ClusterView,
+  instance: ObservedInstance,
+  { node, role, pending, failure, failureIgnored }: Activity,
+  mustBePromoted: boolean,
+): (typeof ABSENCES)[number] | "running" {
+  const { presence, unclean } = at(view.observation.nodes, node);
+  if (failure || (failureIgnored && hasFailingMonitor(view, instance, node))) return "failed";
+  if (unclean || presence === "awaited" || pending === "start" || pending === "stop") return "stopped";
+  if (presence === "offline") return "unobserved";
+  const { migration } = instance;
+  // A migration serves from the node that is working on it. If neither is, nobody knows where the resource runs.
+  if (migration && (migration.state === "failed" || !pending?.startsWith("migrate_"))) return "migrating";
+  const isPromoted = role === "Promoted" && pending !== "promote" && pending !== "demote";
+  return mustBePromoted && !isPromoted ? "unpromoted" : "running";
+}
+
+/** `on-fail=ignore` prevents the recovery, but clients notice the failure for as long as the monitor does. */
+function hasFailingMonitor(
+  { input, observation }: ClusterView,
+  { historyId, monitors }: ObservedInstance,
+  node: number,
+) {
+  const operations = input.status.nodes[at(observation.nodes, node).name]?.operations;
+  return monitors.some((monitor) => {
+    const record = getOwn(operations, operationKey(historyId, monitor.operation, monitor.interval));
+    return monitor.node === node && record !== undefined && isFailedOperation(record);
+  });
+}
+
+function backendFaults({ settings }: ClusterView, resource: ResourceId, node: number): Fault[] {
+  const backends = nodeBackends(at(settings.nodes, node));
+  const kind = hasNoServerUp(backends, resource) ? "no-server" : "empty-backend";
+  return backends
+    .filter(({ backend, up, down }) => backend.startsWith(`${resource}.`) && up === 0 && down > 0)
+    .map(({ backend }) => {
+      return { kind, resource, node: at(settings.nodes, node).name, backend: backend.slice(resource.length + 1) };
+    });
+}
+
+const nodeBackends = memoize(({ attributes }: NodeSettings) => backendsIn(attributes));
+
+/** One clause for the faults that resemble the first one. `label` names a primitive. Empty without faults. */
+export function describeFaults(faults: readonly Fault[], label = (id: ResourceId) => id): string {
+  const [first] = faults;
+  if (!first) return "";
+  const isDown = ({ kind }: Fault) => kind === "failed" || kind === "stopped";
+  const alike = faults.filter((each) => each.kind === first.kind || (isDown(each) && isDown(first)));
+  const names = listNames(alike.map(({ resource }) => label(resource)));
+  const nodesOf = (list: readonly Fault[]) => listNames(sortedNames(list.flatMap(({ node }) => node ?? [])));
+  const where = alike.every(({ node }) => node) ? ` on ${nodesOf(alike)}` : "";
+  switch (first.kind) {
+    case "failed":
+    case "stopped": {
+      const check = describeFaults(faults.filter(({ kind }) => kind === "check"));
+      return `${names} not running${where}${check && `, because ${check}`}`;
+    }
+    case "migrating":
+      return `the migration of ${names} has not finished`;
+    case "unobserved":
+      return `${names} was left running on a node whose daemon has stopped`;
+    case "unpromoted":
+      return `${names} has no promoted instance${where}`;
+    case "check":
+      return `check ${first.resource} fails on ${nodesOf(alike.filter((each) => each.resource === first.resource))} (${first.reason})`;
+    case "no-server":
+    case "empty-backend":
+      return `no server is up in backend ${listNames(alike.flatMap((each) => ("backend" in each ? each.backend : [])))}${where}`;
+  }
+}
+
+/** Drops duplicates, and abbreviates a list of more than three names. */
+export function listNames(all: readonly string[], separator = ", "): string {
+  const names = [...new Set(all)];
+  return names.length <= 3
+    ? names.join(separator)
+    : `${names.slice(0, 2).join(separator)} and ${names.length - 2} more`;
+}

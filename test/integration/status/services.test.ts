@@ -1,0 +1,204 @@
+/** What every display says about the services of a simulated cluster, and whether the predicted loss comes true. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { checkAssessment } from "../../../sim/checks/assessment.js";
+import { dcStates } from "../../../sim/checks/convergence.js";
+import { productionCore } from "../../../sim/node-core.js";
+import { commandRequest } from "../../../sim/scenario/commands.js";
+import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
+import { Scenario } from "../../../sim/scenario/scenario.js";
+import { runVerb } from "../../../sim/scenario/verbs.js";
+import { PUBLIC_PROJECTION, projectState } from "../../../src/core/access/projection.js";
+import { assessServices } from "../../../src/core/impact/assessment.js";
+import type { Change } from "../../../src/core/impact/change.js";
+import { describeImpact } from "../../../src/core/impact/consequence.js";
+import { predictImpact } from "../../../src/core/impact/predict.js";
+import type { ClusterState } from "../../../src/core/protocol/client-api.js";
+import { fullText } from "../../../src/core/scheduler/explain/context.js";
+import { explainChecks } from "../../../src/core/scheduler/explain/explain.js";
+import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
+import { DEFAULT_DISPLAY } from "../../../src/status/display-options.js";
+import { checkHealth } from "../../../src/status/health.js";
+import { statusJson } from "../../../src/status/json.js";
+import { buildStatusModel, type StatusModel } from "../../../src/status/model.js";
+import { buildOverview } from "../../../src/status/overview.js";
+import { plainText } from "../../../src/status/text/lines.js";
+import { statusText } from "../../../src/status/text/status-text.js";
+import { checkResource, indexResources } from "../../../src/web/health.js";
+import { renderMetrics } from "../../../src/web/metrics.js";
+
+const ADDRESS = [
+  "primitive vip ocf:quorate:vip params ip=198.18.0.100 meta requires=lease op monitor interval=5s",
+  "location home vip 10: a",
+];
+const PROXY = [
+  "primitive proxy ocf:test:Dummy meta requires=quorum op monitor interval=5s",
+  "clone proxies proxy",
+  "colocation with-proxy inf: vip proxies",
+];
+const REQUIRED = "-inf: not_defined app or app eq 0";
+const PREFERRED = "200: app eq 1";
+
+function withCheck(rule: string, params = ""): string[] {
+  const check = `primitive app ocf:quorate:check params target=http://127.0.0.1/ interval=1s ${params}`;
+  return [...ADDRESS, check, "clone apps app", `location follow vip rule ${rule}`];
+}
+
+/** Runs the steps on the nodes a, b and c, each until the cluster is idle. */
+function simulate(configuration: readonly string[], ...steps: readonly string[]) {
+  const scenario = new Scenario(productionCore, "none");
+  const run = (step: string, body: readonly string[] = []) => {
+    const [verb = "", ...words] = step.split(" ");
+    runVerb(scenario, verb, words, body, readConfiguration);
+  };
+  run("cluster a b c token=3s boot=never");
+  run("config", configuration);
+  for (const step of ["run for=1s", ...steps]) for (const each of [step, "run until=idle"]) run(each);
+  const { world } = scenario;
+  const state = dcStates(world)[0] as ClusterState;
+  return { world, model: buildStatusModel(state, world.machine(state.self).wall) };
+}
+
+/** The verdict, after checking that `crm_mon -s` has its level and that the loss of `a` has the predicted outcome. */
+function verdict(configuration: readonly string[], ...steps: readonly string[]): string[] {
+  const { world, model } = simulate(configuration, ...steps);
+  const { level, service, redundancy } = buildOverview(model).verdict;
+  assert.equal(["ok", "warning", "critical"][checkHealth(model).exitCode], level);
+  checkAssessment(world, "a");
+  return [level, service.text, redundancy.text];
+}
+
+const UP = "Up: 198.18.0.100 on a";
+const SURVIVES = "Survives the loss of any one node";
+const FAILS_ON = (nodes: string) => `check app fails on ${nodes} (simulated failure)`;
+
+for (const rule of [REQUIRED, PREFERRED]) {
+  test(`a check that fails on standbys ends only the promise of failover: ${rule}`, () => {
+    assert.deepEqual(verdict(withCheck(rule)), ["ok", UP, SURVIVES]);
+    assert.deepEqual(verdict(withCheck(rule), "health app fails b"), ["warning", UP, SURVIVES]);
+    const [level, service, redundancy] = verdict(withCheck(rule), "health app fails b c");
+    assert.deepEqual([level, service], ["warning", UP]);
+    assert.match(redundancy ?? "", /^Would not survive losing a: check app fails on b/);
+  });
+}
+
+test("a service whose check fails everywhere is down, whether or not its address stops", () => {
+  const down = (rule: string) => verdict(withCheck(rule), "health app fails b c", "health app fails a").slice(0, 2);
+  assert.deepEqual(down(PREFERRED), ["critical", `Down: ${FAILS_ON("a")}`]);
+  assert.deepEqual(down(REQUIRED), [
+    "critical",
+    `Down: vip (198.18.0.100) not running, because ${FAILS_ON("a, b, c")}`,
+  ]);
+});
+
+test("a check that passes on one node by design is healthy, but promises nothing", () => {
+  const configuration = withCheck(REQUIRED, "passes_on=one");
+  const conditional = "Would survive losing a only if app then passes on another node";
+  assert.deepEqual(verdict(configuration, "health app fails b c"), ["ok", UP, conditional]);
+  assert.match(
+    checkHealth(simulate(configuration, "health app fails c").model).text,
+    /passes on several nodes: app on a b/,
+  );
+  assert.equal(verdict(configuration, "health app fails a b c")[0], "critical");
+});
+
+test("a check whose rule wants it to fail is no problem when it does", () => {
+  for (const rule of ["-inf: app ne 0", "50: app eq 0", "-50: app eq 1"])
+    assert.match(checkHealth(simulate(withCheck(rule), "health app fails a b c").model).text, /^CLUSTER OK/);
+});
+
+test("a promotable clone survives only if another node may be promoted", () => {
+  const clone = [
+    "primitive db ocf:test:Stateful meta requires=quorum op monitor interval=4s role=Promoted",
+    "clone dbs db meta promotable=true",
+    "location first dbs rule $role=Promoted 100: #uname eq a",
+    "property stonith-enabled=false",
+  ];
+  assert.equal(verdict(clone)[2], SURVIVES);
+  const confined = [...clone, "location only dbs rule $role=Promoted -inf: #uname ne a"];
+  assert.equal(verdict(confined)[2], "Would not survive losing a: no other node can promote db");
+});
+
+test("a proxy without servers counts only on the node that has the address", () => {
+  const noServer = (node: string) => [
+    `attribute ${node} servers-up.proxy.web 0`,
+    `attribute ${node} servers-down.proxy.web 2`,
+  ];
+  const verdictWith = (...steps: readonly string[]) =>
+    buildOverview(simulate([...ADDRESS, ...PROXY], ...steps).model).verdict;
+  const standbys = verdictWith(...noServer("b"), ...noServer("c"));
+  assert.deepEqual([standbys.level, standbys.service.text], ["warning", UP]);
+  assert.match(standbys.redundancy.text, /^Would not survive losing a: no server is up in backend web on [bc]$/);
+  assert.equal(verdictWith(...noServer("a")).service.text, "Down: no server is up in backend web on a");
+});
+
+const EXPORTER = "primitive exporter ocf:test:Dummy meta requires=quorum critical=false op monitor interval=1s";
+const NOTIFIER = "primitive exporter ocf:quorate:notify op monitor interval=1s";
+
+for (const lines of [
+  [EXPORTER, "group web vip exporter"],
+  [EXPORTER, "colocation beside inf: exporter vip"],
+  [NOTIFIER, "clone exporters exporter", "colocation beside inf: exporters vip"],
+]) {
+  test(`the service is up without a helper or a resource that is not critical: ${lines.at(-1)}`, () => {
+    const { model } = simulate(
+      [...ADDRESS, ...lines],
+      ...["b", "c", "a"].map((node) => `precondition exporter missing ${node}`),
+      "run for=10s",
+    );
+    const { level, service } = buildOverview(model).verdict;
+    assert.deepEqual([level, service.text], ["warning", UP]);
+    assert.match(checkHealth(model).text, /stopped resource/);
+  });
+}
+
+test("a failure that on-fail=ignore hides from the scheduler is not hidden from the verdict", () => {
+  const app = ["primitive app ocf:test:Dummy op monitor interval=1s on-fail=ignore", "property stonith-enabled=false"];
+  const { model } = simulate([...app, "location home app 10: a"], "kill-resource app on a silent");
+  assert.equal(buildOverview(model).verdict.service.text, "Down: app not running");
+});
+
+test("beyond the limit, a loss is unknown unless an obstacle needs no simulation", () => {
+  const outcome = ({ state, view }: StatusModel) =>
+    assessServices(state, view, { maxSize: 0 })[0]?.losses.map((each) => each.outcome);
+  assert.deepEqual(outcome(simulate([...ADDRESS, ...PROXY]).model), ["unknown", "survives", "survives"]);
+  assert.deepEqual(outcome(simulate(ADDRESS, "crm node standby b", "crm node standby c").model)?.[0], "fails");
+});
+
+test("the review of a change warns of a move to a node where the check fails", () => {
+  const { state, now } = simulate(withCheck(PREFERRED), "health app fails b c").model;
+  const impact = predictImpact(state, [commandRequest(["node", "standby", "a"]) as Change], [], now);
+  assert.ok(
+    describeImpact(impact).includes(`vip will serve no client: ${FAILS_ON("b")}`),
+    describeImpact(impact).join("\n"),
+  );
+});
+
+test("the health endpoint of an address fails while its check does", () => {
+  const answer = ({ model }: ReturnType<typeof simulate>) => {
+    const resource = indexResources(model).get("vip");
+    return resource && checkResource({ ...model, state: { ...model.state, self: "a" } }, resource, "primary");
+  };
+  assert.equal(answer(simulate(withCheck(PREFERRED), "health app fails b c")), undefined);
+  assert.equal(answer(simulate(withCheck(PREFERRED), "health app fails b c", "health app fails a")), FAILS_ON("a"));
+});
+
+test("every display shows a result with its reason, and the output only outside the public view", async () => {
+  const { state, now } = simulate(withCheck(REQUIRED), "health app fails a").model;
+  const withOutput = JSON.stringify(state).replace('"state":"failing"', '"state":"failing","output":"crul: not found"');
+  const displays = (shown: ClusterState) => {
+    const model = buildStatusModel(shown, now);
+    const why = explainChecks(runScheduler(model.view.input), "vip").flatMap(({ points }) => points.map(fullText));
+    const text = statusText(model, DEFAULT_DISPLAY).map(plainText);
+    return [text, why, statusJson(model), buildOverview(model)].map((each) => JSON.stringify(each));
+  };
+  for (const text of displays(JSON.parse(withOutput))) assert.match(text, /simulated failure.*crul: not found/);
+  for (const text of displays(projectState(JSON.parse(withOutput), PUBLIC_PROJECTION))) {
+    assert.match(text, /simulated failure/);
+    assert.doesNotMatch(text, /crul/);
+  }
+  const metrics = await renderMetrics(buildStatusModel(JSON.parse(withOutput), now));
+  assert.match(metrics, /^quorate_check_problem\{check="app",node="a",reason="simulated failure"\} 1$/m);
+  assert.match(metrics, /^quorate_check_passing\{check="app",node="b"\} 1$/m);
+  assert.match(metrics, /^quorate_service_state\{service="vip",state="up"\} 1$/m);
+});
