@@ -135,7 +135,10 @@ export class VipAgent implements BuiltInAgent {
     const delayMs = Number(call.parameter("CRM_meta_stop_delay"));
     if (delayMs > 0) await delay(delayMs, undefined, { signal: call.signal });
     silenceLoopback(call, settings.addresses);
-    remove(call, new Network().holders(settings.addresses));
+    const present = new Network().holders(settings.addresses);
+    remove(call, present);
+    // After a migration the addresses have gone already, and their connections continue.
+    if (present.length > 0) this.connections.recordAll(call, settings.addresses);
     this.drain.resume(call);
   }
 
@@ -144,8 +147,9 @@ export class VipAgent implements BuiltInAgent {
     this.connections.forget();
     if (await releaseAddresses(call, settings)) return;
     await call.endWatch();
-    this.connections.recordAll(call, settings.addresses);
     await this.stop(call, settings);
+    // A release that failed halfway may have removed the addresses before the stop.
+    this.connections.recordAll(call, settings.addresses);
   }
 
   private async monitor(call: AgentCall, settings: VipSettings): Promise<void> {

@@ -7,7 +7,7 @@ import type { Address, Connection } from "../../../../core/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { errorSummary } from "../../../../core/model/invariant.js";
 import { type AgentCall, readIfPresent } from "../../agent.js";
-import { listSockets, tickleClients } from "./sockets.js";
+import { listSockets, listTranslated, tickleClients } from "./sockets.js";
 
 const INTERVAL_MS: Millis = 10_000;
 const MAX_LASTING = 2000;
@@ -26,8 +26,12 @@ export class RecordedConnections {
     });
   }
 
+  /**
+   * Call after the addresses have been removed, so that the list is complete. This node must not reset the clients
+   * itself: they would reconnect before the next holder answers, and then wait a second to repeat their SYN.
+   */
   recordAll(call: AgentCall, addresses: readonly Address[]): void {
-    withDataFile(call, (file) => write(file, listSockets(addresses).connections));
+    withDataFile(call, (file) => write(file, [...listSockets(addresses).connections, ...listTranslated(addresses)]));
   }
 
   /** Resets the connections that the previous holder has recorded. */
