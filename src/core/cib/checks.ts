@@ -6,6 +6,7 @@ import { compilePattern } from "../model/pattern.js";
 import { memoize } from "../model/records.js";
 import type { Role } from "../model/role.js";
 import { INFINITY } from "../model/score.js";
+import type { CheckResults } from "./check-results.js";
 import { type CheckOwner, checkAgentType, checkParameters } from "./check-settings.js";
 import type { Condition, Configuration, LocationSubject, Primitive, Resource, Values } from "./configuration.js";
 import { allResources, descendantsOf, primitivesOf } from "./configuration.js";
@@ -56,6 +57,23 @@ export const listChecks = memoize((configuration: Configuration): readonly Confi
 
 export function findCheck(configuration: Configuration, id: ResourceId): ConfiguredCheck | undefined {
   return listChecks(configuration).find((check) => check.id === id);
+}
+
+/** A primitive that needs a check, which has been failing since the wall-clock time `since`. */
+export interface FailedDependency {
+  readonly resource: ResourceId;
+  readonly check: ResourceId;
+  readonly since: number;
+}
+
+/** The primitives that are not sound on a node with these results. A managed resource needs its own check. */
+export function failedDependencies(configuration: Configuration, results: CheckResults): FailedDependency[] {
+  return Object.entries(results).flatMap(([id, { state, since }]) => {
+    const check = state === "failing" ? findCheck(configuration, id) : undefined;
+    if (!check || check.isTimer) return [];
+    const resources = check.owner === "resource" ? [id] : check.dependents.map(({ resource }) => resource);
+    return resources.map((resource) => ({ resource, check: id, since }));
+  });
 }
 
 function configuredCheck(configuration: Configuration, top: Resource, primitive: Primitive) {

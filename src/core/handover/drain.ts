@@ -48,6 +48,8 @@ export interface Observation {
   readonly misrouted: readonly DrainId[];
   /** The forwards whose next hop does not answer ARP or NDP. */
   readonly unresolved: readonly DrainId[];
+  /** The DC has set `FAILED_FLAG` on this node. */
+  readonly hasServiceFailed?: boolean;
   /** The current `drain_timeout`, if it is known. It can shorten a drain, but not prolong it. */
   readonly drainTimeoutMs?: Millis | undefined;
 }
@@ -162,6 +164,7 @@ function pollHold(hold: Hold, last: Progress, seen: Observation, now: Millis): O
 }
 
 function localProblem({ id, address }: Hold, seen: Observation): string | undefined {
+  if (seen.hasServiceFailed) return `the service at ${address} has failed during the drain`;
   if (seen.misrouted.includes(id)) return `the routing rules for ${address} were changed on the old holder`;
   // The replies go to the new holder, so such a server would answer its remaining clients with errors.
   if (seen.connecting.includes(address)) return `a server on the old holder opens connections from ${address}`;

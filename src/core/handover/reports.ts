@@ -2,6 +2,7 @@
  * The flags that nodes exchange during a drain, through a node attribute. Each change costs a journal entry and a
  * scheduler run, so the flags describe states and contain no packet counts.
  */
+import type { ResourceId } from "../model/names.js";
 import type { DrainId } from "./state.js";
 
 /** The old holder has connections, and wants round `round` of the path verification. */
@@ -12,6 +13,12 @@ export const doneFlag = (id: DrainId) => `done:${id}`;
 export const forwardingFlag = (id: DrainId) => `forward:${id}`;
 /** The new holder has forwarded packets since it learned of the round. */
 export const sentFlag = (id: DrainId, round: number) => `sent:${id}:${round}`;
+
+/** The DC adds this to the old holder's own flags to end its drains, because the service has failed. */
+export const FAILED_FLAG = "failed";
+
+/** The name of the node attribute that holds a node's flags for an address, separated by commas. */
+export const reportAttribute = (resource: ResourceId) => `handover.${resource}`;
 
 export function reportedRound(flags: readonly string[], id: DrainId): number | undefined {
   const flag = flags.find((each) => each.startsWith(`hold:${id}:`));

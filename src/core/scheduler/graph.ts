@@ -97,6 +97,12 @@ export type ChangeKind =
 /** The number of summary lines that carry reasons. */
 export const MAX_EXPLAINED_LINES = 100;
 
+/** Why a service is not sound on a node: this check or this primitive has failed there (diff/service-faults.ts). */
+export interface ServiceFault {
+  readonly kind: "check" | "resource";
+  readonly id: ResourceId;
+}
+
 /** One line of the transition summary: the change to one instance or node, and the reasons for it. */
 export interface SummaryLine {
   readonly change: ChangeKind;
@@ -104,6 +110,8 @@ export interface SummaryLine {
   readonly subject: Name;
   readonly from?: NodeName;
   readonly to?: NodeName;
+  /** Set if the change is a recovery from a fault on `from`. Otherwise it is planned, or that node was lost. */
+  readonly fault?: ServiceFault;
   /** Empty beyond `MAX_EXPLAINED_LINES`. */
   readonly because: readonly Reason[];
   /** The same reasons without agents' output and attribute values. If absent, the public view has no reasons. */

@@ -4,6 +4,7 @@ import { at } from "../model/collections.js";
 import { errorSummary } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { instanceLabel } from "./diff/numbers.js";
+import { type Drain, failedDrains } from "./diff/service-faults.js";
 import { summarize } from "./explain/summary.js";
 import type { ExplainedLine, TransitionGraph } from "./graph.js";
 import type { ScheduleInput } from "./input.js";
@@ -17,6 +18,7 @@ export interface Schedule {
   readonly error: string | undefined;
   /** The retries that are not due yet. */
   readonly retries: readonly ScheduledRetry[];
+  readonly failedDrains: readonly Drain[];
   /** Where each instance should run, by instance label. */
   readonly placements: Readonly<Record<string, Placement>>;
   /**
@@ -54,7 +56,14 @@ export function toSchedule(run: SchedulerRun): Schedule {
     ...retries.map(({ dueAt }) => dueAt),
   ].filter((time) => time !== undefined);
   const recheckAt = times.length > 0 ? Math.min(...times) : undefined;
-  const result = { graph, warnings, retries, placements: collectPlacements(run), recheckAt };
+  const result = {
+    graph,
+    warnings,
+    retries,
+    failedDrains: failedDrains(run.model, run.plan),
+    placements: collectPlacements(run),
+    recheckAt,
+  };
   const error = verificationError(run);
   try {
     return { ...result, summary: executedSummary(run), error };

@@ -41,6 +41,7 @@ import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition } from "./abort.js";
 import { abortIfOnlyDelayed, backoffDeadline, retryDelayMs } from "./backoff.js";
 import { dispatchReadyActions, isDispatchLimitReached } from "./dispatch.js";
+import { endFailedDrains } from "./failed-drains.js";
 import { abortTimerDeadline, mustWaitFor, trackInFlightActions } from "./in-flight-actions.js";
 import { abortIfOnlyFencing, unfinishedRequests, waitsOnlyForFencing } from "./pending-fencing.js";
 import { abortIfScoreIsMissing } from "./promotion-scores.js";
@@ -137,6 +138,7 @@ function startSchedulerRun(context: StepContext, reason: string): void {
  * Returns true if the result shows that the cluster is idle.
  */
 export function handleTransitionPlan(context: StepContext, correlationId: number, plan: TransitionPlan): boolean {
+  endFailedDrains(context, plan.failedDrains);
   if (handleRevalidationResult(context, correlationId, plan)) return false;
   const { schedulerRun, rescheduleReason, lastSchedulerInput } = context.dc.controller;
   if (schedulerRun?.correlationId !== correlationId) return false;

@@ -5,6 +5,7 @@ import { withFixed } from "./immovable.js";
 import { isFitToMigrate } from "./life-cycle.js";
 import { instanceAt, relatedInstances } from "./lookup.js";
 import type { LifeCycleStep, Plan } from "./plan.js";
+import { handoverFault } from "./service-faults.js";
 
 /**
  * Quorate rule: an instance cannot migrate again before its old source has stopped. A stop and a start would have to
@@ -33,6 +34,6 @@ function movesTooEarly(model: Model, steps: readonly LifeCycleStep[]): boolean {
 
 function needsRecovery(model: Model, index: number): boolean {
   const { active, migration } = instanceAt(model, index);
-  if (migration || active.length > 1) return true;
+  if (migration || active.length > 1 || handoverFault(model, index)) return true;
   return active.some(({ node, failure }) => failure || at(model.observation.nodes, node).unclean);
 }

@@ -2,7 +2,6 @@
  * Plans the steps of all instances and propagates restarts along mandatory orders: an instance may not be active while
  * one that it depends on is not (Pacemaker Explained, "Symmetric and asymmetric ordering").
  */
-import { implementsLease } from "../../cib/address-agents.js";
 import { append, at } from "../../model/collections.js";
 import type { InstanceOrder, Model } from "../compile/model.js";
 import type { Placement } from "../solve/problem.js";
@@ -18,6 +17,7 @@ import {
 } from "./lookup.js";
 import { countSatisfied, unexpectedStops } from "./order-dependencies.js";
 import type { LifeCycleStep } from "./plan.js";
+import { handoverFault } from "./service-faults.js";
 
 /** The changes to the first side of an order. */
 interface Disruption {
@@ -47,8 +47,7 @@ export function planSteps(
   { unmigratable, blockedTriggers }: Obstacles,
 ): StepsByInstance {
   const demands = placement.map(
-    (_, index): RestartDemands =>
-      unmigratable.has(index) || leadsToFailure(model, index) ? { noMigration: true } : {},
+    (_, index): RestartDemands => (unmigratable.has(index) || handoverFault(model, index) ? { noMigration: true } : {}),
   );
   const planInstance = (index: number) =>
     lifeCycleSteps({
@@ -77,30 +76,6 @@ export function planSteps(
     }
   }
   return steps;
-}
-
-/**
- * Quorate rule: an address does not migrate from a node on which a resource that it is ordered after or colocated with
- * has failed. There are no connections to hand over, and a routed address would keep attracting clients there until the
- * routers have converged.
- */
-function leadsToFailure(model: Model, index: number): boolean {
-  const { resource, active, migration } = instanceAt(model, index);
-  if (migration || !implementsLease(resource.agent)) return false;
-  const hasFailedThere = (other: number) =>
-    active.some(({ node }) => activityOn(instanceAt(model, other), node)?.failure !== undefined);
-  return (
-    model.orders.some(
-      ({ restarts, first, then }) => restarts && then.instances.includes(index) && first.instances.some(hasFailedThere),
-    ) ||
-    model.problem.relations.some(
-      (each) =>
-        each.kind === "colocation" &&
-        each.score > 0 &&
-        each.dependent.variables.includes(index) &&
-        each.primary.variables.some(hasFailedThere),
-    )
-  );
 }
 
 /** The indexes of the orders that propagate restarts, by first instance. */

@@ -3,11 +3,13 @@
 import { at } from "../../model/collections.js";
 import type { Name } from "../../model/names.js";
 import { type PublicText, publicText } from "../../model/public-text.js";
+import { getOwn } from "../../model/records.js";
 import { causeCode } from "../../model/trace.js";
 import type { InstanceOrder } from "../compile/model.js";
 import { effectiveMultipleActive } from "../compile/policy.js";
 import type { Blocker, LifeCycleStep, StepOperation } from "../diff/plan.js";
-import type { ChangeKind } from "../graph.js";
+import { recoveredFault } from "../diff/service-faults.js";
+import type { ChangeKind, ServiceFault } from "../graph.js";
 import { type ExplainContext, type ExplanationPoint, formatList, sameValue } from "./context.js";
 import {
   describeFailure,
@@ -26,6 +28,8 @@ export interface InstanceChange {
   readonly from: number | undefined;
   readonly to: number | undefined;
   readonly steps: readonly LifeCycleStep[];
+  /** Set if the change is a recovery. */
+  readonly fault?: ServiceFault | undefined;
   /** The steps are needed, but cannot run in this transition. */
   readonly blocked: boolean;
 }
@@ -35,11 +39,19 @@ export function instanceChanges(context: ExplainContext, instance: number): Inst
   return [false, true].flatMap((blocked) => {
     const steps = context.steps(instance).filter((step) => (step.blocked !== undefined) === blocked);
     if (steps.length === 0) return [];
-    const main = { instance, steps, blocked, ...classifySteps(steps) };
+    const main = { instance, steps, blocked, ...classifyChange(context, steps) };
     const otherStops = steps.filter(({ operation, node }) => operation === "stop" && node !== main.from);
-    const stops = otherStops.map((step) => ({ instance, steps: [step], blocked, ...classifySteps([step]) }));
+    const stops = otherStops.map((step) => ({ instance, steps: [step], blocked, ...classifyChange(context, [step]) }));
     return [main, ...stops];
   });
+}
+
+/** A move away from a failed check is a recovery, like one away from a failed operation. */
+function classifyChange({ model }: ExplainContext, steps: readonly LifeCycleStep[]) {
+  const { change, from, to } = classifySteps(steps);
+  const leaving = change === "migrate" ? [] : steps.filter(({ node }) => node === from);
+  const fault = leaving.map((step) => recoveredFault(model, step)).find(Boolean);
+  return { change: change === "move" && fault?.kind === "check" ? "recover" : change, from, to, fault } as const;
 }
 
 function classifySteps(steps: readonly LifeCycleStep[]): Pick<InstanceChange, "change" | "from" | "to"> {
@@ -82,7 +94,21 @@ export function whyChanged(context: ExplainContext, change: InstanceChange): Exp
   const causes = steps.flatMap((step) =>
     step.cause.kind !== "order" || isExtra(step) ? describeCause(context, step) : [],
   );
-  return stays && causes.length > 0 ? causes : [...causes, ...whyPlaced(context, change)];
+  if (stays && causes.length > 0) return causes;
+  return [...describeFailedCheck(context, change), ...causes, ...whyPlaced(context, change)];
+}
+
+function describeFailedCheck(context: ExplainContext, { fault, from }: InstanceChange): ExplanationPoint[] {
+  if (fault?.kind !== "check" || from === undefined) return [];
+  const { name, conditions } = at(context.model.settings.nodes, from);
+  const result = getOwn(conditions.checks, fault.id);
+  if (!result) return [];
+  return [
+    {
+      code: causeCode("check-failed", fault.id, name),
+      text: publicText`check ${fault.id} fails on ${name} (${result.reason})`,
+    },
+  ];
 }
 
 /** Why the placement differs from the current state: first why the instance leaves, then why it goes where it goes. */

@@ -39,6 +39,7 @@ export function summarize(run: ExplainedRun): ExplainedLine[] {
       subject: each.label,
       ...(each.from === undefined ? {} : { from: context.nodeName(each.from) }),
       ...(each.to === undefined ? {} : { to: context.nodeName(each.to) }),
+      ...(each.fault && { fault: each.fault }),
       because: reasons.map(fullText),
       publicBecause: reasons.map(({ text }) => text),
       causes: reasons.map((point) => ({ code: point.code ?? "other", text: fullText(point) })),

@@ -10,13 +10,14 @@ import { dependentsOf } from "../compile/tickets.js";
 import { activityOn, instanceAt, isActivation } from "../diff/lookup.js";
 import { instanceLabel } from "../diff/numbers.js";
 import type { Fencing, LifeCycleStep, MonitorChange, Plan, Probe } from "../diff/plan.js";
+import { hasHandover, recoveredFault } from "../diff/service-faults.js";
 import type { FenceAction, ResourceAction } from "../graph.js";
 import type { ObservedInstance } from "../observe/observation.js";
 import { operationDigest } from "../resolve/digest.js";
 import { type AgentCall, agentEnvironment } from "./agent-environment.js";
 import type { ActionDraft } from "./graph-builder.js";
 
-interface InstanceCall extends Pick<AgentCall, "expectedRc" | "migration" | "notification"> {
+interface InstanceCall extends Pick<AgentCall, "expectedRc" | "migration" | "notification" | "isRecovery"> {
   readonly instance: number;
   readonly node: number;
   readonly operation: string;
@@ -26,7 +27,7 @@ interface InstanceCall extends Pick<AgentCall, "expectedRc" | "migration" | "not
 }
 
 export function resourceAction(model: Model, plan: Plan, call: InstanceCall): ActionDraft<ResourceAction> {
-  const { interval = 0, expectedRc = OcfRc.ok, migration, notification } = call;
+  const { interval = 0, expectedRc = OcfRc.ok, migration, notification, isRecovery } = call;
   const { resource: primitive, historyId } = instanceAt(model, call.instance);
   const node = at(model.settings.nodes, call.node);
   const configured = primitive.operation(call.operation, interval);
@@ -42,7 +43,16 @@ export function resourceAction(model: Model, plan: Plan, call: InstanceCall): Ac
     interval,
     timeoutMs: operation.timeout,
     expectedRc,
-    params: agentEnvironment({ primitive, operation, node, expectedRc, instanceNumber, migration, notification }),
+    params: agentEnvironment({
+      primitive,
+      operation,
+      node,
+      expectedRc,
+      instanceNumber,
+      migration,
+      notification,
+      isRecovery,
+    }),
     digest: operationDigest(operation, node),
   };
 }
@@ -67,6 +77,7 @@ export function stepAction(
       operation,
       migration,
       notification,
+      isRecovery: hasHandover(instanceAt(model, instance).resource.agent) && recoveredFault(model, step) !== undefined,
       extraMs: drainTimeMs(model, step),
     }),
     ...lockTakenBy(model, step),
@@ -123,7 +134,13 @@ export function fenceAction(model: Model, fencing: Fencing): ActionDraft<FenceAc
 function drainTimeMs(model: Model, step: LifeCycleStep): Millis {
   const instance = instanceAt(model, step.instance);
   if (step.operation !== "stop" || !waitsForDrain(instance.resource.agent)) return 0;
-  if (activityOn(instance, step.node)?.failure || !model.input.quorate || needsTicket(model, instance)) return 0;
+  if (
+    recoveredFault(model, step) ||
+    activityOn(instance, step.node)?.failure ||
+    !model.input.quorate ||
+    needsTicket(model, instance)
+  )
+    return 0;
   const node = at(model.settings.nodes, step.node);
   const timeouts = model.settings.primitives
     .filter(({ agent }) => agent.provider === "quorate" && agent.type === "vip")

@@ -13,6 +13,8 @@ export interface AgentCall {
   /** The number of a clone instance. */
   readonly instanceNumber?: number | undefined;
   readonly migration?: { readonly source: NodeName; readonly target: NodeName } | undefined;
+  /** The operation is part of a recovery, so clients are waiting for it and have nothing to lose. */
+  readonly isRecovery?: boolean | undefined;
   /** The result of `notificationVariables` or `notifyVariables`. */
   readonly notification?: Values | undefined;
 }
@@ -35,6 +37,7 @@ export function agentEnvironment(call: AgentCall): Values {
   else delete variables.CRM_meta_requires;
   if (primitive.clone) Object.assign(variables, cloneVariables(primitive.clone));
   if (instanceNumber !== undefined) variables.CRM_meta_clone = String(instanceNumber);
+  if (call.isRecovery) variables.CRM_meta_recovery = "true";
   if (migration) {
     variables.CRM_meta_migrate_source = migration.source;
     variables.CRM_meta_migrate_target = migration.target;

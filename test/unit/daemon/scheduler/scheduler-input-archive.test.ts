@@ -51,6 +51,7 @@ test("the input of a run that failed verification is saved even if no action rem
     summary: [],
     warnings: [],
     retries: [],
+    failedDrains: [],
     recheckAt: undefined,
     error: "unsafe start",
   };

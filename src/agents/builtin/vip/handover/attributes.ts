@@ -1,6 +1,11 @@
 /** Reads and writes the node attributes of a drain, with `attrd_updater`. See core/handover/reports.ts. */
 import { spawnSync } from "node:child_process";
-import { FALLBACK_ATTRIBUTE, fallbackMessage } from "../../../../core/handover/reports.js";
+import {
+  FAILED_FLAG,
+  FALLBACK_ATTRIBUTE,
+  fallbackMessage,
+  reportAttribute,
+} from "../../../../core/handover/reports.js";
 import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../../../../core/handover/settings.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../../../core/model/names.js";
@@ -24,12 +29,17 @@ export class DrainAttributes {
 
   /** Returns the other nodes' flags, or undefined if the cluster cannot be queried. */
   query(): readonly string[] | undefined {
-    const { status, stdout } = attrdUpdater(`handover.${this.resource}`, "--query", "--all");
+    const { status, stdout } = attrdUpdater(reportAttribute(this.resource), "--query", "--all");
     this.ownReport = undefined;
     if (status !== 0 && status !== EXIT_NO_SUCH_ATTRIBUTE) return undefined;
     const reports = [...stdout.matchAll(/host="([^"]*)" value="([^"]*)"/g)];
     this.ownReport = reports.find(([, host]) => host === this.self)?.[2] ?? "";
     return reports.flatMap(([, host, value = ""]) => (host === this.self ? [] : value.split(",")));
+  }
+
+  /** Call after `query`. */
+  hasServiceFailed(): boolean {
+    return this.ownReport?.split(",").includes(FAILED_FLAG) ?? false;
   }
 
   /** Call after `query`. Returns true if the cluster has the values. */
@@ -39,7 +49,7 @@ export class DrainAttributes {
     const { published } = this;
     // An unchanged count is sent too, because a restarted daemon has lost it. The DC ignores a repeated value.
     const due = !published || now >= published.at + COUNT_INTERVAL_MS || (count === 0 && published.count > 0);
-    if (report !== this.ownReport && !this.set("handover.", report)) return false;
+    if (report !== this.ownReport && !this.set(reportAttribute(""), report)) return false;
     if (!due) return true;
     const deadline = Math.round((Date.now() + remainingMs) / 1000);
     // Rounding must not change the attribute.

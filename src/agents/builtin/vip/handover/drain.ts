@@ -65,6 +65,7 @@ function observer(attributes: DrainAttributes): (state: HandoverState) => Observ
     if (translated?.length !== 0) translated = listTranslated(held);
     return {
       reports,
+      hasServiceFailed: attributes.hasServiceFailed(),
       packets,
       active: network.addresses.filter(({ index }) => index !== LOOPBACK_INDEX).map(({ address }) => address),
       connections: [...connections, ...translated, ...listTranslated(reloaded)],

@@ -1,0 +1,124 @@
+/**
+ * Quorate rule: a move is planned only if the service is sound on the node that it leaves. Otherwise it is a recovery.
+ * An address and its proxy then stop and start instead of migrating, since a handover would keep the clients on the
+ * broken service, and a routed address would attract clients there until the routers have converged.
+ *
+ * A service is not sound on a node where one of its resources has failed, or a check that one of them depends on. It
+ * makes no difference whether the check is required or a preference, or whether it passes on one node by design.
+ */
+import { implementsLease } from "../../cib/address-agents.js";
+import { failedDependencies } from "../../cib/checks.js";
+import type { AgentName } from "../../cib/configuration.js";
+import { isStateless } from "../../cib/stateless-agents.js";
+import { HELD_CONNECTIONS_ATTRIBUTE, waitsForDrain } from "../../handover/settings.js";
+import { append, at } from "../../model/collections.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
+import { memoize } from "../../model/records.js";
+import { INFINITY } from "../../model/score.js";
+import type { Model } from "../compile/model.js";
+import type { ServiceFault } from "../graph.js";
+import { activityOn, instanceAt } from "./lookup.js";
+import type { LifeCycleStep, Plan } from "./plan.js";
+
+/** Why the service that the instance belongs to is not sound on the node. Undefined if it is sound. */
+export function serviceFault(model: Model, instance: number, node: number): ServiceFault | undefined {
+  return at(faultsByNode(model), node).get(instance);
+}
+
+/** Whether the agent is one of our addresses or proxies, which take time to spare their clients in a planned move. */
+export function hasHandover(agent: AgentName): boolean {
+  return implementsLease(agent) || waitsForDrain(agent);
+}
+
+/** The fault that keeps an address or a proxy from handing over its connections. A virtual machine still migrates. */
+export function handoverFault(model: Model, index: number): ServiceFault | undefined {
+  const { resource, active, migration } = instanceAt(model, index);
+  if (migration || !hasHandover(resource.agent)) return undefined;
+  return active.map(({ node }) => serviceFault(model, index, node)).find(Boolean);
+}
+
+/** The fault from which the step recovers. The stop that ends a migration was planned before any fault. */
+export function recoveredFault(model: Model, { instance, node, operation, cause }: LifeCycleStep) {
+  const isLeaving = (operation === "stop" || operation === "demote") && cause.kind !== "migration-cleanup";
+  return isLeaving && !instanceAt(model, instance).migration ? serviceFault(model, instance, node) : undefined;
+}
+
+/** A node that still serves connections to an address that has moved away. */
+export interface Drain {
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+}
+
+/**
+ * The drains that must end: the service has failed on the draining node, or its recovery on the new holder rules them
+ * out. A recovery waits for the stops that wait for a drain, and a third node does not know the connections.
+ */
+export function failedDrains(model: Model, { steps }: Plan): Drain[] {
+  return model.observation.instances.flatMap((instance) => {
+    const { index, resource, danglingSources } = instance;
+    if (!implementsLease(resource.agent)) return [];
+    const fault = handoverFault(model, index);
+    const target = at(steps, index).find(({ operation }) => operation === "start")?.node;
+    const isRecovering = fault !== undefined && (fault.kind === "resource" || target !== undefined);
+    const leavesFor = target === undefined || activityOn(instance, target) ? undefined : target;
+    const obstructs = (node: number) => danglingSources.includes(node) || (leavesFor ?? node) !== node;
+    return model.settings.nodes
+      .filter(({ attributes }) => attributes[HELD_CONNECTIONS_ATTRIBUTE + resource.id] !== undefined)
+      .filter(({ index: node }) => serviceFault(model, index, node) || (isRecovering && obstructs(node)))
+      .map(({ name }) => ({ resource: resource.id, node: name }));
+  });
+}
+
+const faultsByNode = memoize((model: Model) =>
+  model.settings.nodes.map(({ index: node }) => {
+    const faults = ownFaults(model, node);
+    // Iterating over a Map also visits the items that are added during the loop.
+    for (const [index, fault] of faults)
+      for (const { to, isMandatory } of faultLinks(model).get(index) ?? [])
+        if (!faults.has(to) && (isMandatory || activityOn(instanceAt(model, index), node))) faults.set(to, fault);
+    return faults;
+  }),
+);
+
+/** The failure of one address says nothing about the service behind the others. */
+function ownFaults(model: Model, node: number): Map<number, ServiceFault> {
+  const faults = new Map<number, ServiceFault>();
+  const { checks } = at(model.settings.nodes, node).conditions;
+  for (const { check, resource } of failedDependencies(model.input.configuration, checks))
+    for (const index of model.instancesOf(resource)) faults.set(index, { kind: "check", id: check });
+  for (const instance of model.observation.instances) {
+    const { index, resource } = instance;
+    if (activityOn(instance, node)?.failure && !implementsLease(resource.agent) && !faults.has(index))
+      faults.set(index, { kind: "resource", id: resource.id });
+  }
+  return faults;
+}
+
+/** A fault of one instance is a fault of `to`. Unless the link is mandatory, the first must be active on the node. */
+interface FaultLink {
+  readonly to: number;
+  readonly isMandatory: boolean;
+}
+
+/**
+ * A fault reaches what is colocated with or ordered after an instance. It also reaches what the instance takes along
+ * when it moves, such as the address before it in a group, but not a clone, which other services may share.
+ */
+const faultLinks = memoize((model: Model) => {
+  const links = new Map<number, FaultLink[]>();
+  const link = (from: readonly number[], to: readonly number[], isMandatory: boolean) => {
+    for (const index of from) for (const each of to) append(links, index, { to: each, isMandatory });
+  };
+  const isSingle = (index: number) => !instanceAt(model, index).resource.clone;
+  const isHelper = (index: number) => isStateless(instanceAt(model, index).resource.agent);
+  for (const relation of model.problem.relations) {
+    if (relation.kind !== "colocation" || relation.score <= 0) continue;
+    const { dependent, bound = dependent, primary, score, classes, influence } = relation;
+    const isMandatory = score >= INFINITY && !classes;
+    link(primary.variables, bound.variables, isMandatory);
+    const dependents = dependent.variables.filter((index) => !isHelper(index));
+    if (isMandatory && influence) link(dependents, primary.variables.filter(isSingle), true);
+  }
+  for (const { restarts, first, then } of model.orders) if (restarts) link(first.instances, then.instances, false);
+  return links;
+});
