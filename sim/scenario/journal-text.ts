@@ -67,6 +67,8 @@ function eventFields(event: JournalEvent): TraceFields {
       return { peer: event.peer, forMs: event.forMs, announced: event.announced };
     case "repair":
       return { resource: event.resource, cause: storedText(event.what), result: event.how, why: storedText(event.why) };
+    case "check":
+      return { check: event.check, node: event.node, passing: event.isPassing };
     case "serving":
       return { services: event.periods.map(({ service, end }) => (end ? `${service}:${end.reason}` : service)) };
     case "stopping":

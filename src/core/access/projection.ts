@@ -233,7 +233,7 @@ function projectFencing(record: FencingRecord, { output }: Projection): Public<F
 
 function projectSummaryLine(line: SummaryLine, { output }: Projection): Public<SummaryLine> {
   return {
-    ...pick(line, "change", "subject", "from", "to", "publicBecause"),
+    ...pick(line, "change", "subject", "from", "to", "fault", "publicBecause"),
     because: line.because.map((reason, index) => output(reason, line.publicBecause?.[index])),
   };
 }
@@ -293,6 +293,11 @@ function projectEvent(event: JournalEvent, projection: Projection): Public<Journ
         ...pick(event, "kind", "resource", "how", "tookMs"),
         what: output(event.what, publicText`an address was removed`),
         why: output(event.why),
+      };
+    case "check":
+      return {
+        ...pick(event, "kind", "check", "node", "isPassing", "since", "reason", "passesOnOne"),
+        ...(event.output !== undefined && { output: output(event.output, EMPTY) }),
       };
     case "retry":
       return pick(event, "kind", "resource", "node", "attempt", "delayMs");

@@ -8,6 +8,7 @@ import type { Alert, AlertRecipient, AlertSubject, Values } from "../cib/configu
 import { readOption } from "../cib/options/option.js";
 import { ALERT_META } from "../cib/options/registry.js";
 import { executionStatus, type FencingRecord, type OperationRecord } from "../cib/status.js";
+import type { JournalEvent } from "../journal/event.js";
 import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
@@ -22,6 +23,7 @@ export type AlertEvent =
     }
   | { readonly kind: "fencing"; readonly record: FencingRecord }
   | { readonly kind: "resource"; readonly node: NodeName; readonly record: OperationRecord }
+  | Extract<JournalEvent, { kind: "check" }>
   | { readonly kind: "attribute"; readonly node: NodeName; readonly name: string; readonly value: string };
 
 export interface AlertRun {
@@ -50,6 +52,7 @@ const SUBJECTS: Readonly<Record<AlertEvent["kind"], AlertSubject>> = {
   node: "nodes",
   fencing: "fencing",
   resource: "resources",
+  check: "resources",
   attribute: "attributes",
 };
 const DEFAULT_SUBJECTS: readonly AlertSubject[] = ["nodes", "fencing", "resources"];
@@ -95,14 +98,15 @@ export function alertVariables(fields: Values): Values {
 
 /** A one-line summary of the event. */
 export function describeEvent(event: AlertEvent): string {
-  const { node = "", desc = "", task } = eventFields(event);
+  const { node = "", desc = "", task, rsc } = eventFields(event);
   switch (event.kind) {
     case "node":
       return `${node} is now ${desc}`;
     case "fencing":
       return desc;
     case "resource":
-      return `${task} of ${event.record.resource} on ${node}: ${desc}`;
+    case "check":
+      return `${task} of ${rsc} on ${node}: ${desc}`;
     case "attribute":
       return `${event.name} of ${node} is now ${JSON.stringify(event.value)}`;
   }
@@ -132,6 +136,21 @@ function eventFields(event: AlertEvent): Values {
     }
     case "resource":
       return { kind, node: event.node, ...operationFields(event.record) };
+    case "check": {
+      // Agents that were written for Pacemaker know no other kind, so a check appears as an operation.
+      const { node, check, isPassing, reason } = event;
+      const result = isPassing ? { rc: "0", desc: "passing" } : { rc: "1", desc: `failing: ${reason}` };
+      return {
+        kind: "resource",
+        node,
+        rsc: check,
+        task: "check",
+        interval: "0",
+        status: "0",
+        target_rc: "0",
+        ...result,
+      };
+    }
     case "attribute": {
       const { node, name, value } = event;
       return { kind, node, attribute_name: name, attribute_value: value };

@@ -119,6 +119,19 @@ export type JournalEvent =
       readonly why: string;
       readonly tookMs: Millis;
     }
+  /** A check began to pass or to fail on `node`. A failure began at `since`, in milliseconds since 1970. */
+  | {
+      readonly kind: "check";
+      readonly check: ResourceId;
+      readonly node: NodeName;
+      readonly isPassing: boolean;
+      readonly since: number;
+      readonly reason: PublicText;
+      /** What a failing command printed. */
+      readonly output?: string;
+      /** The check is meant to pass on one node only, so a failure that lasts is no fault. */
+      readonly passesOnOne: boolean;
+    }
   /** The daemon of `peer` exited but its machine is up. It has `forMs` to restart before the node counts as lost. */
   | { readonly kind: "awaited"; readonly peer: NodeName; readonly forMs: Millis; readonly announced?: boolean }
   /** A partial failure that concerns `peer`, which may be the entry's own node (membership/faults.ts). */
@@ -156,8 +169,8 @@ export interface ServingEnd {
   /** Set if the service may have ended up to this long before or after `time`. */
   readonly errorMs?: Millis;
   /** `no-server`: every server behind the proxy is down. `disabled`: the service is no longer meant to run. */
-  readonly reason: "stopped" | "failed" | "lease-ended" | "no-server" | "disabled";
-  /** The part of the service to which the reason applies. */
+  readonly reason: "stopped" | "failed" | "lease-ended" | "no-server" | "disabled" | "check-failed";
+  /** The part of the service, or the check, to which the reason applies. */
   readonly resource: ResourceId;
 }
 

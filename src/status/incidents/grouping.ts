@@ -1,16 +1,24 @@
 /**
  * Assigns journal entries to incidents. An entry follows its cause where it has one. The journal records no cause
  * across views or for timers, so those entries are matched by the node or resource that they concern.
+ *
+ * An incident follows its service: a failure continues the incident of an earlier one unless the service has been
+ * stable in between. So a crash loop, or a check that fails on one node after another, is one incident.
  */
 import { isFailedOperation } from "../../core/cib/operation-result.js";
 import { entryKey, type JournalEntry } from "../../core/journal/entry.js";
-import type { JournalEvent } from "../../core/journal/event.js";
+import type { DispatchedAction, JournalEvent } from "../../core/journal/event.js";
+import { append } from "../../core/model/collections.js";
+import { primitiveId } from "../../core/model/names.js";
+import { isBookkeeping } from "../text/journal-entries.js";
 import type { EntryGroup, IncidentKind } from "./incident.js";
 
 export type EventOf<K extends JournalEvent["kind"]> = Extract<JournalEvent, { kind: K }>;
 
 /** A transition without a recorded cause continues the incident that was active at most this long before. */
 const FOLLOW_UP_MS = 2000;
+/** A service that has been up for this long has recovered, and its next failure is a new incident. */
+export const STABLE_MS = 30_000;
 
 /** Returns the groups in the order in which they began. */
 export function groupEntries(entries: readonly JournalEntry[]): EntryGroup[] {
@@ -25,6 +33,10 @@ class Grouping {
   readonly #groupOf = new Map<string, EntryGroup>();
   /** The incidents that later entries may continue, by subject: `node NAME`, `resource ID`, `link ...` and so on. */
   readonly #open = new Map<string, EntryGroup>();
+  /** By resource or check, the latest failure in which it had a part. */
+  readonly #failures = new Map<string, EntryGroup>();
+  /** By `actionTarget`, the incidents that wait for a result. An operation can outlive its transition. */
+  readonly #waiting = new Map<string, EntryGroup[]>();
   #members: readonly string[] = [];
   #viewGroup: EntryGroup | undefined;
   #lastLoss: EntryGroup | undefined;
@@ -33,11 +45,22 @@ class Grouping {
 
   add(entry: JournalEntry): void {
     this.#entries.set(entryKey(entry.id), entry);
+    const { event } = entry;
     const group = this.#chooseGroup(entry);
+    if (event.kind === "operation" && hasDispatchEntry(event)) {
+      for (const other of new Set(this.#waiting.get(actionTarget(event))))
+        if (other !== group) other.entries.push(entry);
+      this.#waiting.delete(actionTarget(event));
+    }
     if (!group) return;
     group.entries.push(entry);
     delete group.supersededAt;
     this.#groupOf.set(entryKey(entry.id), group);
+    if (event.kind === "ordered")
+      for (const action of event.actions) append(this.#waiting, actionTarget(action), group);
+    if (!isFailureGroup(group) || (event.kind === "check" && event.isPassing)) return;
+    group.unstableAt = entry.time;
+    for (const id of subjectsOf(event)) this.#failures.set(primitiveId(id), group);
   }
 
   #chooseGroup(entry: JournalEntry): EntryGroup | undefined {
@@ -46,6 +69,7 @@ class Grouping {
       case "view":
         for (const group of this.groups) group.supersededAt ??= entry.time;
         this.#members = event.members;
+        this.#waiting.clear();
         // A DC that already has quorum records no change when a minority joins it.
         if (event.joined.length > 0 && !event.joined.includes(node) && !this.#open.has(`quorum ${node}`))
           this.#regainQuorum(entry);
@@ -60,6 +84,8 @@ class Grouping {
       }
       case "operation":
         return this.#forResult(entry, event);
+      case "check":
+        return this.#forCheck(entry, event);
       case "fencing":
         return this.#forFencing(entry, event);
       case "ordered":
@@ -68,7 +94,7 @@ class Grouping {
       case "command":
         return isFencingConfirmation(entry) ? this.#open.get(`node ${event.command.node}`) : undefined;
       case "retry":
-        return this.#open.get(`resource ${event.resource}`);
+        return this.#open.get(`resource ${primitiveId(event.resource)}`);
       case "rollout":
         if (!this.#open.has(`rollout ${event.id}`))
           for (const group of this.groups) if (group.kind === "rollout") group.nextRolloutAt ??= entry.time;
@@ -132,7 +158,12 @@ class Grouping {
     const cause = this.#causeOf(entry);
     const command = cause?.event.kind === "revision" ? (this.#causeOf(cause) ?? cause) : cause;
     const isRequested = command?.event.kind === "command" || command?.event.kind === "revision";
-    const related = this.#groupOfCause(entry) ?? (isRequested ? undefined : this.#relatedGroup(entry, event));
+    if (cause?.event.kind === "check" && cause.event.isPassing) return this.#afterPassedCheck(entry, event, cause);
+    const isByAdministrator = isRequested && !isAttributeUpdate(command);
+    const related =
+      (isByAdministrator ? undefined : this.#groupOfFault(entry, event)) ??
+      this.#groupOfCause(entry) ??
+      (isRequested ? undefined : this.#relatedGroup(entry, event));
     if (related) return related;
     if (!isRequested) return this.#begin("planned-change", entry);
     const group = this.#begin("planned-change", command);
@@ -141,29 +172,79 @@ class Grouping {
     return group;
   }
 
-  #relatedGroup(entry: JournalEntry, { summary, leasesExpiredAt }: EventOf<"decided">): EntryGroup | undefined {
+  /** The incident of the check that a transition recovers from. It stays open while it keeps a resource stopped. */
+  #groupOfFault({ time }: JournalEntry, { summary }: EventOf<"decided">): EntryGroup | undefined {
+    let found: EntryGroup | undefined;
+    for (const { fault, from, change, subject } of summary) {
+      const group = fault?.kind === "check" ? this.#open.get(`check ${fault.id} ${from}`) : undefined;
+      if (!group || !isUnstable(group, time)) continue;
+      if (change === "stop") this.#open.set(`resource ${primitiveId(subject)}`, group);
+      found ??= group;
+    }
+    return found;
+  }
+
+  /** The move back to a node whose check passes again is a planned change, unless the check is flapping. */
+  #afterPassedCheck(entry: JournalEntry, event: EventOf<"decided">, passed: JournalEntry): EntryGroup {
+    const failure = this.#groupOfCause(entry);
+    const isFlapping = failure && isUnstable(failure, entry.time) && failuresIn(failure).length > 1;
+    const related =
+      this.#groupOfFault(entry, event) ?? this.#waitingIncident(event) ?? (isFlapping ? failure : undefined);
+    if (related) return related;
+    const group = this.#begin("planned-change", passed);
+    group.entries.push(passed);
+    return group;
+  }
+
+  #relatedGroup(entry: JournalEntry, event: EventOf<"decided">): EntryGroup | undefined {
+    const { leasesExpiredAt } = event;
     if (leasesExpiredAt !== undefined && entry.time - leasesExpiredAt <= FOLLOW_UP_MS && this.#lastLoss)
       return this.#lastLoss;
+    return (
+      this.#waitingIncident(event) ?? [this.#active, this.#viewGroup].find((group) => group && isRecent(group, entry))
+    );
+  }
+
+  /** The incident that has left one of the transition's nodes or resources in need of recovery. */
+  #waitingIncident({ summary }: EventOf<"decided">): EntryGroup | undefined {
     for (const { change, subject, from } of summary) {
       const group =
         this.#open.get(`node ${change === "fence" ? subject : from}`) ??
         this.#open.get(`shutdown ${from}`) ??
-        this.#open.get(`resource ${subject}`);
+        this.#open.get(`resource ${primitiveId(subject)}`);
       if (group) return group;
     }
-    return [this.#active, this.#viewGroup].find((group) => group && isRecent(group, entry));
+    return undefined;
   }
 
   #forResult(entry: JournalEntry, event: EventOf<"operation">): EntryGroup | undefined {
-    const subject = `resource ${event.resource}`;
+    const subject = `resource ${primitiveId(event.resource)}`;
     const group = this.#groupOfCause(entry);
     if (!isFailedOperation(event)) {
       if (event.operation === "start") this.#open.delete(subject);
       return group;
     }
-    const failure = group ?? this.#open.get(subject) ?? this.#begin("resource-failure", entry);
+    // A monitor finds a failure up to one interval late.
+    const failure =
+      group ??
+      this.#open.get(subject) ??
+      this.#unstableIncident(event.resource, entry.time - event.interval) ??
+      this.#begin("resource-failure", entry);
     this.#open.set(subject, failure);
     return failure;
+  }
+
+  #forCheck(entry: JournalEntry, { check, node, isPassing, since }: EventOf<"check">): EntryGroup | undefined {
+    const subject = `check ${check} ${node}`;
+    if (isPassing) return this.#forFault(subject, entry, true);
+    const group = this.#unstableIncident(check, since) ?? this.#begin("check-failure", entry);
+    this.#open.set(subject, group);
+    return group;
+  }
+
+  #unstableIncident(id: string, time: number): EntryGroup | undefined {
+    const group = this.#failures.get(primitiveId(id));
+    return group && isUnstable(group, time) ? group : undefined;
   }
 
   #forFencing(entry: JournalEntry, { record }: EventOf<"fencing">): EntryGroup | undefined {
@@ -201,6 +282,44 @@ class Grouping {
 
 export function isFencingConfirmation({ event }: JournalEntry): boolean {
   return event.kind === "command" && event.command.request === "confirm-fenced" && !event.refused;
+}
+
+/** An agent's update of a transient attribute, which the journal records as a command of the agent's user. */
+export function isAttributeUpdate({ event }: JournalEntry): boolean {
+  return event.kind === "command" && event.command.request === "set-status-attributes" && isBookkeeping(event.command);
+}
+
+export function isFailureGroup({ kind }: EntryGroup): boolean {
+  return kind === "resource-failure" || kind === "check-failure";
+}
+
+/** The failures of the resource or check with which the incident began. */
+export function failuresIn({ first, entries }: EntryGroup): EventOf<"operation" | "check">[] {
+  const [subject] = subjectsOf(first.event);
+  return entries
+    .flatMap(({ event }) => (event.kind === "check" || event.kind === "operation" ? event : []))
+    .filter((event) => event.kind === first.event.kind && subjectsOf(event)[0] === subject)
+    .filter((event) => (event.kind === "check" ? !event.isPassing : isFailedOperation(event)));
+}
+
+function subjectsOf(event: JournalEvent): readonly string[] {
+  if (event.kind === "decided") return event.summary.map(({ subject }) => subject);
+  if (event.kind === "operation") return [event.resource];
+  return event.kind === "check" ? [event.check] : [];
+}
+
+/** The journal does not record the dispatch of monitors and notifications. */
+export function hasDispatchEntry({ operation }: DispatchedAction): boolean {
+  return operation !== "monitor" && operation !== "notify";
+}
+
+/** The result of an anonymous clone's instance has no instance number. */
+export function actionTarget({ resource, node }: DispatchedAction): string {
+  return `${primitiveId(resource)} ${node}`;
+}
+
+function isUnstable({ unstableAt = Number.NEGATIVE_INFINITY }: EntryGroup, time: number): boolean {
+  return time - unstableAt <= STABLE_MS;
 }
 
 function isRecent({ entries }: EntryGroup, { time }: JournalEntry): boolean {

@@ -42,6 +42,7 @@ export const INCIDENT = z.object({
     "node-loss",
     "quorum-loss",
     "resource-failure",
+    "check-failure",
     // Fencing that no loss or failure explains, such as at an administrator's request.
     "fencing",
     "node-join",
@@ -67,7 +68,7 @@ export const INCIDENT = z.object({
     // The membership changed first, and a later incident continues.
     "interrupted",
   ]),
-  time: TIME.describe("When it began. For a lost node, that is its last heartbeat."),
+  time: TIME.describe("When it began. For a lost node, that is its last heartbeat; for a check, its first failure."),
   durationMs: z
     .number()
     .optional()
@@ -88,6 +89,8 @@ export interface EntryGroup {
   readonly entries: JournalEntry[];
   /** The time of the first view after the group's last entry. No result of its actions can follow. */
   supersededAt?: number;
+  /** For a failure: when the service last failed, or the cluster last acted on it. */
+  unstableAt?: number;
   /** For a loss of quorum: when its nodes had quorum again. */
   quorumRegainedAt?: number;
   /** For a rollout: when the next one began. Its last entry may have been lost with the DC. */

@@ -5,6 +5,7 @@ import { append } from "../../core/model/collections.js";
 import { primitiveId } from "../../core/model/names.js";
 import { type Outage, totalOutageMs } from "../outages.js";
 import { describeServingEnd } from "../text/journal-entries.js";
+import { STABLE_MS } from "./grouping.js";
 import type { EntryGroup, Incident } from "./incident.js";
 import { listResources } from "./phases.js";
 
@@ -51,6 +52,8 @@ function explains({ event, node: origin }: JournalEntry, { cause, node }: Outage
       : event.kind === "stall" && origin === node;
   const isCause = (action: DispatchedAction) => action.node === node && primitiveId(action.resource) === cause.resource;
   if (cause.reason === "no-server") return false;
+  if (cause.reason === "check-failed")
+    return event.kind === "check" && !event.isPassing && event.check === cause.resource && event.node === node;
   return event.kind === "ordered" ? event.actions.some(isCause) : event.kind === "operation" && isCause(event);
 }
 
@@ -79,13 +82,15 @@ export function withOutages(incident: Incident, outages: readonly Outage[]): Inc
   return { ...ended, outcome, durationMs: Math.max(incident.time + durationMs, end) - time };
 }
 
-/** Outages that have the same cause and begin together form one incident. */
+/** Outages form one incident if they have the same cause, and begin together or before the service is stable again. */
 export function outageIncidents(outages: readonly Outage[]): Incident[] {
   const batches: Outage[][] = [];
   for (const outage of outages) {
-    const isAlike = ([first]: readonly Outage[]) =>
-      first && outage.start - first.start <= NOTICEABLE_MS && describeCause(first) === describeCause(outage);
-    const batch = batches.findLast(isAlike);
+    const continues = ({ service, start, end = start }: Outage) =>
+      service === outage.service ? outage.start - end <= STABLE_MS : outage.start - start <= NOTICEABLE_MS;
+    const batch = batches.findLast((earlier) =>
+      earlier.some((each) => continues(each) && describeCause(each) === describeCause(outage)),
+    );
     if (batch) batch.push(outage);
     else batches.push([outage]);
   }

@@ -3,8 +3,10 @@
 import { isFailedOperation } from "../../core/cib/operation-result.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { DispatchedAction } from "../../core/journal/event.js";
+import { at } from "../../core/model/collections.js";
 import { primitiveId } from "../../core/model/names.js";
 import { sameViewId } from "../../core/model/view-id.js";
+import { actionTarget, hasDispatchEntry } from "./grouping.js";
 import type { EntryGroup, IncidentPhase } from "./incident.js";
 
 type Timing = Pick<IncidentPhase, "start" | "end" | "state">;
@@ -39,6 +41,10 @@ export function listResources(resources: readonly string[]): string {
 }
 
 function detectionPhase({ first: { event, time } }: EntryGroup): IncidentPhase[] {
+  if (event.kind === "check" && !event.isPassing) {
+    const label = `Detect failure of ${event.check}`;
+    return [{ kind: "detection", label, start: Math.min(event.since, time), end: time, state: "done" }];
+  }
   if (event.kind !== "view" || event.silentMs === undefined) return [];
   const label = `Detect loss of ${event.lost.join(", ")}`;
   return [{ kind: "detection", label, start: time - event.silentMs, end: time, state: "done" }];
@@ -79,22 +85,26 @@ function leasePhase(
 /** Returns the incident's resource operations in the order of their dispatch. */
 export function timedActions(group: EntryGroup): TimedAction[] {
   const actions: TimedAction[] = [];
-  const pending = new Map<string, number[]>();
-  // The result of an anonymous clone's instance has no instance number.
-  const keyOf = ({ operation, resource, node }: DispatchedAction) => `${operation} ${primitiveId(resource)} ${node}`;
+  let pending: number[] = [];
   for (const entry of group.entries) {
     const { event, time } = entry;
-    if (event.kind === "decided") pending.clear();
-    else if (event.kind === "ordered") {
+    if (event.kind === "ordered") {
       const timing = unfinished(entry, group);
-      for (const action of event.actions.filter(({ resource }) => resource !== "")) {
-        const index = actions.push({ ...action, ...timing }) - 1;
-        pending.set(keyOf(action), [...(pending.get(keyOf(action)) ?? []), index]);
+      for (const action of event.actions.filter(({ resource }) => resource !== ""))
+        pending.push(actions.push({ ...action, ...timing }) - 1);
+    } else if (event.kind === "operation" && hasDispatchEntry(event)) {
+      const onTarget = pending.filter((index) => actionTarget(at(actions, index)) === actionTarget(event));
+      const isAnswered = (index: number) => at(actions, index).operation === event.operation;
+      const instance = actions[onTarget.find(isAnswered) ?? onTarget[0] ?? -1]?.resource;
+      // A later transition can dispatch an operation again, or replace it. A replaced one reports no result.
+      const last = onTarget.findLast(isAnswered) ?? Number.POSITIVE_INFINITY;
+      const ended = onTarget.filter((index) => index <= last && at(actions, index).resource === instance);
+      for (const index of ended) {
+        const state = !isAnswered(index) ? "interrupted" : isFailedOperation(event) ? "failed" : "done";
+        if (at(actions, index).state === "running" || isAnswered(index))
+          actions[index] = { ...at(actions, index), end: time, state };
       }
-    } else if (event.kind === "operation") {
-      const index = pending.get(keyOf(event))?.shift() ?? -1;
-      const action = actions[index];
-      if (action) actions[index] = { ...action, end: time, state: isFailedOperation(event) ? "failed" : "done" };
+      pending = pending.filter((index) => !ended.includes(index));
     }
   }
   return actions;

@@ -2,10 +2,12 @@
 
 import { isFailedOperation } from "../../core/cib/operation-result.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
+import { at } from "../../core/model/collections.js";
 import { describeExitCode } from "../../core/model/ocf.js";
+import { sameViewId } from "../../core/model/view-id.js";
 import { operationName } from "../history.js";
 import { describeEntry, type FindEntry } from "../text/journal-entries.js";
-import { type EventOf, isFencingConfirmation } from "./grouping.js";
+import { type EventOf, failuresIn, isAttributeUpdate, isFailureGroup, isFencingConfirmation } from "./grouping.js";
 import type { EntryGroup, Incident, IncidentOutcome, IncidentPhase } from "./incident.js";
 import { listResources, type TimedAction, timedActions } from "./phases.js";
 
@@ -37,8 +39,13 @@ export function summarize(group: EntryGroup, phases: readonly IncidentPhase[], f
   return { title, result: result.join("; "), severity: findSeverity(group, phases, outcome), outcome };
 }
 
-function findTitle({ kind, first, entries }: EntryGroup, findEntry: FindEntry): string {
+function findTitle(group: EntryGroup, findEntry: FindEntry): string {
+  const { kind, first, entries } = group;
   const { event, node } = first;
+  const failures = isFailureGroup(group) ? failuresIn(group) : [];
+  if (failures.length > 1) return describeFailures(failures);
+  if (event.kind === "command" && isAttributeUpdate(first))
+    return `Attribute ${event.command.names.join(", ")} changed on ${event.command.node}`;
   switch (event.kind) {
     case "view":
       return describeView(event, kind === "quorum-loss");
@@ -64,15 +71,27 @@ function describeView({ members, lost, left, joined }: EventOf<"view">, lostQuor
 }
 
 function describeFailure(event: EventOf<"operation">): string {
-  const { resource, node, outcome, rc, exitReason } = event;
-  const reason = exitReason || (outcome === "timed-out" ? "timed out" : describeExitCode(rc));
-  return `${resource} ${operationName(event)} failed on ${node} (${reason})`;
+  return `${event.resource} ${operationName(event)} failed on ${event.node} (${failureReason(event)})`;
+}
+
+/** For example `app failed 44 times on lb1, lb2 (not running)`, with the reason of the first failure. */
+function describeFailures(failures: readonly EventOf<"operation" | "check">[]): string {
+  const first = at(failures, 0);
+  const nodes = [...new Set(failures.map(({ node }) => node))];
+  const times = failures.length > nodes.length ? ` ${failures.length} times` : "";
+  const subject = first.kind === "check" ? `check ${first.check}` : first.resource;
+  return `${subject} failed${times} on ${nodes.join(", ")} (${failureReason(first)})`;
+}
+
+function failureReason(event: EventOf<"operation" | "check">): string {
+  if (event.kind === "check") return event.reason;
+  return event.exitReason || (event.outcome === "timed-out" ? "timed out" : describeExitCode(event.rc));
 }
 
 /** A resource may fail while the cluster handles something else. Monitors have no phase that would show it. */
-function describeFailedMonitor({ kind, entries }: EntryGroup): string[] {
-  if (kind === "resource-failure") return [];
-  return entries
+function describeFailedMonitor(group: EntryGroup): string[] {
+  if (isFailureGroup(group)) return [];
+  return group.entries
     .flatMap(({ event }) => (event.kind === "operation" && event.operation === "monitor" ? event : []))
     .filter((event) => isFailedOperation(event))
     .slice(0, 1)
@@ -133,9 +152,17 @@ function describeFencing({ kind, entries }: EntryGroup, phases: readonly Inciden
 function describeEnd({ kind, entries, quorumRegainedAt }: EntryGroup): string[] {
   if (quorumRegainedAt !== undefined) return ["quorum regained"];
   if (kind === "fault" && entries.some(endsFault)) return ["working again"];
+  if (kind === "check-failure" && failingChecks(entries).length === 0) return ["the check passes again"];
   return entries
     .flatMap(({ event }) => (event.kind === "awaited" && kind !== "fault" ? "daemon exited" : []))
     .slice(0, 1);
+}
+
+/** The failures after which the check has not passed again on that node. */
+function failingChecks(entries: readonly JournalEntry[]): EventOf<"check">[] {
+  const results = entries.flatMap(({ event }) => (event.kind === "check" ? event : []));
+  const latest = new Map(results.map((each) => [`${each.check} ${each.node}`, each]));
+  return [...latest.values()].filter(({ isPassing }) => !isPassing);
 }
 
 function endsFault({ event }: JournalEntry): boolean {
@@ -151,16 +178,21 @@ function findOutcome(
 ): IncidentOutcome {
   const { kind, first, entries, supersededAt } = group;
   const transition = entries.findLast(({ event }) => event.kind === "decided" || event.kind === "transition-ended");
-  const isInTransition = transition?.event.kind === "decided" && supersededAt === undefined;
+  // A DC that is lost cannot record the end of its transition.
+  const isInTransition =
+    transition?.event.kind === "decided" &&
+    supersededAt === undefined &&
+    sameViewId(transition.id.view, at(entries, entries.length - 1).id.view);
   if (isInTransition || phases.some(({ state }) => state === "running")) return "ongoing";
   if (kind === "quorum-loss") return group.quorumRegainedAt === undefined ? "unresolved" : "recovered";
   const steps = [...actions, ...(entries.some(isFencingConfirmation) ? [] : finalFencing(phases))];
   if (steps.some(({ state }) => state === "interrupted")) return "interrupted";
   if (steps.some(({ state }) => state === "failed")) return "unresolved";
   if (kind === "fault") return faultOutcome(first, entries);
-  if (kind !== "node-loss" && kind !== "resource-failure") return "completed";
+  if (kind !== "node-loss" && !isFailureGroup(group)) return "completed";
   if (actions.some(({ operation }) => operation === "stop")) return "unresolved";
   if (actions.length > 0) return "recovered";
+  if (kind === "check-failure" && failingChecks(entries).every(({ passesOnOne }) => passesOnOne)) return "recovered";
   return kind === "node-loss" ? "completed" : "unresolved";
 }
 
@@ -179,7 +211,8 @@ function findSeverity(
 ): Incident["severity"] {
   if (kind === "node-loss" || kind === "quorum-loss" || phases.some((phase) => phase.kind === "fencing"))
     return "critical";
-  if (kind === "fault") return "warning";
+  // The outage, if there is one, makes a failed check critical.
+  if (kind === "fault" || kind === "check-failure") return "warning";
   if (outcome === "unresolved") return "critical";
   return entries.some(({ event }) => event.kind === "operation" && isFailedOperation(event)) ? "warning" : "info";
 }

@@ -84,6 +84,12 @@ export function describeEntry(entry: JournalEntry, findEntry: FindEntry): EntryD
       return withoutDetails(restartGraceText(event), "warning");
     case "repair":
       return withoutDetails(repairText(event), event.how === "failed" ? "bad" : "warning");
+    case "check":
+      return {
+        text: describeCheckEvent(event),
+        style: event.isPassing ? "good" : "bad",
+        details: event.output ? [`output: ${event.output}`] : [],
+      };
     case "stopping":
       return withoutDetails(`${node} requested shutdown`);
     case "serving":
@@ -206,6 +212,10 @@ function diskText({ what: subject, condition, detail }: EventOf<"disk">): string
   return `the ${subject} on disk ${conditions[condition]}${detail ? `: ${detail}` : ""}`;
 }
 
+function describeCheckEvent({ check, node, isPassing, reason }: EventOf<"check">): string {
+  return isPassing ? `check ${check} passes on ${node}` : `check ${check} failed on ${node} (${reason})`;
+}
+
 function retryText({ resource, node, attempt, delayMs }: EventOf<"retry">): string {
   return `failures keep a service from running anywhere: retry ${attempt} of ${resource} on ${node} in ${formatElapsed(delayMs)}`;
 }
@@ -231,6 +241,7 @@ export function describeServingEnd({ reason, resource }: Pick<ServingEnd, "reaso
   const texts = {
     stopped: `${resource} stopped`,
     failed: `${resource} failed`,
+    "check-failed": `check ${resource} failed`,
     "lease-ended": `the lease of ${resource} ended`,
     "no-server": `all servers behind ${resource} are down`,
     disabled: `${resource} was disabled or deleted`,

@@ -11,7 +11,7 @@ import type {
   ServingPeriod,
 } from "../../core/journal/event.js";
 import type { JournalSpan } from "../../core/journal/span.js";
-import type { SummaryLine } from "../../core/scheduler/graph.js";
+import type { ServiceFault, SummaryLine } from "../../core/scheduler/graph.js";
 import {
   count,
   enumeration,
@@ -50,6 +50,7 @@ const summaryLine = record<SummaryLine>({
   to: optional(text),
   publicBecause: optionalItems(list(publicText)),
   because: list(text),
+  fault: optional(record<ServiceFault>({ kind: enumeration(enums.ServiceFaultKind, ["check", "resource"]), id: text })),
 });
 
 const dispatchedAction = record<DispatchedAction>({ resource: text, operation: text, interval: number, node: text });
@@ -67,7 +68,14 @@ const commandSummary = record<CommandSummary>({
 const servingEnd = record<ServingEnd>({
   time: number,
   errorMs: optional(number),
-  reason: enumeration(enums.ServingEndReason, ["stopped", "failed", "lease-ended", "no-server", "disabled"]),
+  reason: enumeration(enums.ServingEndReason, [
+    "stopped",
+    "failed",
+    "lease-ended",
+    "no-server",
+    "disabled",
+    "check-failed",
+  ]),
   resource: text,
 });
 
@@ -140,6 +148,15 @@ const event = union<JournalEvent>({
     paths: list(text),
     node: optional(text),
     reason: text,
+  },
+  check: {
+    check: text,
+    node: text,
+    isPassing: flag,
+    since: number,
+    reason: publicText,
+    output: optional(text),
+    passesOnOne: flag,
   },
   stopping: {},
   serving: { periods: list(servingPeriod) },

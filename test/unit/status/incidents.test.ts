@@ -154,3 +154,79 @@ test("a rollout has a phase for validation and for each node, and names the step
     ],
   );
 });
+
+const CHECKED = [
+  "primitive vip ocf:quorate:vip meta requires=lease",
+  "primitive app ocf:quorate:check params target=http://127.0.0.1:8080/ interval=1s fall=3",
+  "clone apps app",
+  "location needs-app vip rule -inf: not_defined app or app eq 0",
+  "location l vip 100: gamma",
+];
+
+function repeat(count: number, ...steps: readonly string[]): string[] {
+  return Array.from({ length: count }, () => steps).flat();
+}
+
+test("a failed check is an incident whose outage begins with the first failed attempt", () => {
+  const incidents = incidentsAfter(
+    CHECKED,
+    "health app fails gamma",
+    "run for=5s",
+    "health app passes gamma",
+    "run for=5s",
+  );
+  assert.deepEqual(incidents.map(outline), [
+    "check-failure warning recovered: check app failed on gamma (simulated failure); vip started on alpha; the check passes again",
+    "planned-change info completed: check app passes on gamma; vip migrated to gamma",
+  ]);
+  assert.equal(Math.round((incidents[0]?.outage?.totalMs ?? 0) / 1000), 2);
+});
+
+test("a check that fails on a standby is a warning without an outage", () => {
+  const steps = ["health app fails beta", "run for=5s"];
+  const incidents = incidentsAfter(CHECKED, ...steps);
+  assert.deepEqual(incidents.map(outline), [
+    "check-failure warning unresolved: check app failed on beta (simulated failure)",
+  ]);
+  assert.equal(incidents[0]?.outage, undefined);
+  assert.equal(incidentsAfter(CHECKED, ...steps, "health app passes beta", "run for=5s")[0]?.outcome, "recovered");
+});
+
+test("a check that fails everywhere is one incident, which lasts until the service is back", () => {
+  const steps = ["health app fails alpha beta gamma", "run for=40s"];
+  assert.deepEqual(
+    incidentsAfter(CHECKED, ...steps).map(({ severity, outage }) => [severity, outage?.state]),
+    [["critical", "ongoing"]],
+  );
+  const [incident, ...others] = incidentsAfter(CHECKED, ...steps, "health app passes beta", "run for=5s");
+  assert.deepEqual([incident?.outcome, incident?.result, others], ["recovered", "vip started on beta", []]);
+});
+
+test("a flapping check adds no incidents", () => {
+  const flap = ["health app fails gamma", "run for=4s", "health app passes gamma", "run for=3s"];
+  assert.deepEqual(
+    incidentsAfter(CHECKED, ...repeat(4, ...flap)).map(({ title }) => title),
+    ["check app failed 4 times on gamma (simulated failure)", "check app passes on gamma"],
+  );
+});
+
+test("a crash loop is one incident, which closes when the service has been up for a while", () => {
+  const configuration = [FENCE, "primitive db ocf:test:Dummy op monitor interval=1s", "location l db 100: gamma"];
+  const crash = ["kill-resource db on gamma", "run for=2s"];
+  assert.deepEqual(incidentsAfter(configuration, ...repeat(4, ...crash), "run for=35s", ...crash).map(outline), [
+    "resource-failure warning recovered: db failed 4 times on gamma (not running); db started on gamma",
+    "resource-failure warning recovered: db monitor failed on gamma (not running); db started on gamma",
+  ]);
+});
+
+test("an incident ends with an operation that outlives its transition", () => {
+  const steps = ["op-slow db stop takes=5s", "crm node standby gamma", "run for=1s", "crm resource stop fence-all"];
+  const outcomes = incidentsAfter([FENCE, ...DB], ...steps, "run until=idle").map(({ outcome }) => outcome);
+  assert.deepEqual(new Set(outcomes), new Set(["completed"]));
+});
+
+test("a move that an agent's attribute causes is not blamed on root", () => {
+  const configuration = [...VIP, "location online vip rule -inf: link eq 0"];
+  const [incident] = incidentsAfter(configuration, "attribute gamma link 0", "run until=idle");
+  assert.equal(incident?.title, "Attribute link changed on gamma");
+});

@@ -612,6 +612,7 @@ const summaryLine = withOptional(
     subject: text,
     because: fc.array(text, few),
     publicBecause: fc.array(text.map(assumePublic), few),
+    fault: fc.record({ kind: fc.constantFrom("check", "resource"), id: text }),
   },
   { from: text, to: text },
 );
@@ -673,12 +674,23 @@ const journalEvent = oneOf<JournalEvent>({
     why: text,
     tookMs: number,
   }),
+  check: withOptional(
+    {
+      check: text,
+      node: text,
+      isPassing: fc.boolean(),
+      since: number,
+      reason: text.map(assumePublic),
+      passesOnOne: fc.boolean(),
+    },
+    { output: text },
+  ),
   stopping: fc.record({}),
   serving: fc.record({
     periods: fc.array(
       withOptional(
         { service: text, since: number, isLeased: fc.boolean(), wasFound: fc.boolean() },
-        { end: fc.record({ time: number, reason: fc.constantFrom("lease-ended", "no-server"), resource: text }) },
+        { end: fc.record({ time: number, reason: fc.constantFrom("lease-ended", "check-failed"), resource: text }) },
       ),
       few,
     ),

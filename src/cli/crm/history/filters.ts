@@ -27,7 +27,8 @@ export function concernsResource({ event }: JournalEntry, resource: string): boo
   switch (event.kind) {
     case "decided":
       return event.summary.some(
-        ({ subject, change }) => change !== "fence" && change !== "unfence" && matches(subject),
+        ({ subject, change, fault }) =>
+          change !== "fence" && change !== "unfence" && [subject, fault?.id].some(matches),
       );
     case "ordered":
       return event.actions.some((action) => matches(action.resource));
@@ -35,6 +36,8 @@ export function concernsResource({ event }: JournalEntry, resource: string): boo
     case "repair":
     case "retry":
       return matches(event.resource);
+    case "check":
+      return matches(event.check);
     case "command":
       return matches(event.command.resource);
     case "serving":
@@ -53,6 +56,7 @@ export function concernsNode({ event, node: origin }: JournalEntry, nodeName: st
     case "ordered":
       return event.actions.some((action) => action.node === nodeName);
     case "operation":
+    case "check":
     case "retry":
       return event.node === nodeName;
     case "fencing":

@@ -3,7 +3,7 @@
  *
  * - Node and fencing events: every member, when it receives the DC's journal entry.
  * - Resource operations: the node that ran them. Probes and first monitors with the expected result are skipped.
- * - Transient attributes: the node that they belong to.
+ * - Checks and transient attributes: the node that they belong to.
  *
  * Events that a node missed while offline are not replayed, since it would begin with a flood of alerts.
  *
@@ -19,11 +19,12 @@ import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "./state.js";
 import { setJournalState } from "./writer.js";
 
-/** Sends the node and fencing alerts for new journal entries of the current view. */
+/** Sends the node, fencing and check alerts for new journal entries of the current view. */
 export function alertOnEntries(context: StepContext, entries: readonly JournalEntry[]): void {
   for (const { event, time } of entries) {
     const once = context.state.dc !== undefined;
     if (event.kind === "fencing" && event.record.state !== "pending") sendAlerts(context, event, { time, once });
+    if (event.kind === "check" && event.node === context.self) sendAlerts(context, event, { time, once: true });
     if (event.kind !== "view") continue;
     const alertOnNode = (state: "member" | "lost") => (node: string) =>
       sendAlerts(context, { kind: "node", node, nodeId: context.state.nodeIds[node], state }, { time, once });
@@ -86,6 +87,8 @@ function alertFields(event: AlertEvent): TraceFields {
     }
     case "resource":
       return { kind, action: `${event.record.operation}:${event.record.resource}@${event.node}`, rc: event.record.rc };
+    case "check":
+      return { kind, check: event.check, node: event.node, passing: event.isPassing };
     case "attribute":
       return { kind, node: event.node, name: event.name, value: event.value };
   }

@@ -5,19 +5,23 @@
  * the event that triggered the run.
  */
 
+import type { CheckResults } from "../../cib/check-results.js";
+import { listChecks } from "../../cib/checks.js";
 import type { Edit } from "../../cib/editing/edits.js";
 import type { FencingRecord, OperationRecord } from "../../cib/status.js";
 import { fallbackComment } from "../../handover/reports.js";
 import type { EntryId, JournalEntry } from "../../journal/entry.js";
 import type { CommandSummary, DispatchedAction, JournalEvent } from "../../journal/event.js";
 import { DENIED_LIMITS, PERMITTED_LIMITS, truncate, truncateCommand } from "../../journal/truncation.js";
-import type { NodeName } from "../../model/names.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
 import type { RefusalCode } from "../../model/refusal.js";
 import type { TransitionPlan } from "../../planner/scheduler-job.js";
 import { type QueuedRequest, REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import { type Action, MAX_EXPLAINED_LINES } from "../../scheduler/graph.js";
 import { isComplete, type Transition } from "../../transition/transition.js";
+import { newestRevision } from "../context/queries.js";
 import { amendEntry, appendEntry, lastEntryId, recordLocalEvent, storeStepEntries } from "./replication.js";
 import type { StepContext } from "./state.js";
 import { setJournalDcState } from "./writer.js";
@@ -129,6 +133,43 @@ export function journalFencing(context: StepContext, record: FencingRecord): voi
   const isSameFencing = ({ event }: JournalEntry) => event.kind === "fencing" && event.record.id === record.id;
   const requestEntry = context.entries.findLast(isSameFencing) ?? context.state.journal.entries.findLast(isSameFencing);
   appendEntry(context, { kind: "fencing", record }, requestEntry?.id ?? context.dc.journal.transition);
+}
+
+/**
+ * Records the checks of `node` whose state differs from `before`. A check's first result is recorded only if it is
+ * news: it contradicts the journal, or the check should pass on every node and fails.
+ */
+export function journalCheckResults(
+  context: StepContext,
+  node: NodeName,
+  before: CheckResults,
+  after: CheckResults,
+): void {
+  for (const { id: check, isTimer, passesOn } of listChecks(newestRevision(context.state).configuration)) {
+    const result = getOwn(after, check);
+    const previous = getOwn(before, check);
+    if (!result || isTimer || result.state === previous?.state) continue;
+    const { since, reason, output } = result;
+    const [isPassing, passesOnOne] = [result.state === "passing", passesOn === "one"];
+    if (!previous && isPassing === (wasPassing(context, check, node) ?? !passesOnOne)) continue;
+    appendEntry(context, {
+      kind: "check",
+      check,
+      node,
+      isPassing,
+      since,
+      reason,
+      ...(output && { output }),
+      passesOnOne,
+    });
+  }
+}
+
+function wasPassing({ state }: StepContext, check: ResourceId, node: NodeName): boolean | undefined {
+  const last = state.journal.entries.findLast(
+    ({ event }) => event.kind === "check" && event.check === check && event.node === node,
+  );
+  return last?.event.kind === "check" ? last.event.isPassing : undefined;
 }
 
 /** Call before executing the request, so that its consequences follow it in the journal. */

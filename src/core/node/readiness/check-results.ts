@@ -11,6 +11,7 @@ import { cause } from "../../model/trace.js";
 import { newestRevision } from "../context/queries.js";
 import { cancelDampening, dampenChange } from "../controller/attribute-dampening.js";
 import { requestRevalidation } from "../controller/revalidation.js";
+import { journalCheckResults } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
 import type { StepContext } from "./state.js";
 
@@ -31,6 +32,7 @@ export function storeCheckResults(context: StepContext, node: NodeName, checks: 
   if (!hasNewAttributes && deepEqual(stored, checks)) return;
   const attributes = hasNewAttributes ? [{ kind: "attributes" as const, node, set, remove }] : [];
   changeStatus(context, [conditionsChange(context.state.status, node, { checks }), ...attributes], { kind: "nothing" });
+  journalCheckResults(context, node, stored, checks);
   const changed = Object.keys({ ...stored, ...checks }).filter(
     (id) => getOwn(stored, id)?.state !== getOwn(checks, id)?.state,
   );

@@ -1,4 +1,4 @@
-/** Begins and ends the periods in which this node provides each service, from its own operations and leases. */
+/** Begins and ends the periods in which this node provides each service, from its own operations, leases and checks. */
 
 import { ADDRESS_AGENTS, releasesResource } from "../../cib/address-agents.js";
 import {
@@ -8,6 +8,7 @@ import {
   hasNoServerUp,
   newServerChange,
 } from "../../cib/backend-attributes.js";
+import { type FailedDependency, failedDependencies } from "../../cib/checks.js";
 import { constraintReferences } from "../../cib/editing/references.js";
 import { isFailedOperation, withoutDegraded } from "../../cib/operation-result.js";
 import { idleStatus, isLastFailureKey, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
@@ -57,13 +58,21 @@ export function updatePeriods(context: StepContext): void {
   const records = latestRecords(ownStatus);
   const backends = backendsIn(ownStatus.attributes);
   const earlierAttributes = before.ownStatus?.attributes ?? ownStatus.attributes;
+  const failed = failedDependencies(revision.configuration, ownStatus.conditions?.checks ?? {});
   for (const service of services) {
     const parts = service.parts.map((part) => {
       const found = partState(context, part, records.get(part.id), backends);
       return withServerChange(found, newServerChange(earlierAttributes, ownStatus.attributes, part.id), now.wall);
     });
-    updatePeriod(context, service, parts, ownStatus);
+    updatePeriod(context, service, [...checkStates(service, failed), ...parts], ownStatus);
   }
+}
+
+/** The service ended with the first failed attempt, before `fall` was reached. */
+function checkStates({ parts }: Service, failed: readonly FailedDependency[]): PartState[] {
+  return failed
+    .filter(({ resource }) => parts.some(({ id }) => id === resource))
+    .map(({ check, since }) => ({ kind: "down", end: { time: since, reason: "check-failed", resource: check } }));
 }
 
 /** A service that depends on a ticket may run at another site, so this cluster cannot tell whether it is down. */
