@@ -101,7 +101,6 @@
  *   witness                                   the view that holds the witness's votes
  */
 
-import { ADDRESS_IN_USE } from "../../src/core/cib/address-agents.js";
 import type { Configuration } from "../../src/core/cib/configuration.js";
 import { buildHistory, findOrphans } from "../../src/core/cib/history.js";
 import { nodeIdsByName, type QuorumOptions } from "../../src/core/cib/membership-config.js";
@@ -291,7 +290,7 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
       kind: "fails",
       rc: 1,
       leavesRunning: false,
-      exitReason: `it ${ADDRESS_IN_USE}`,
+      isAddressConflict: true,
     }),
   "op-hang": (scenario, args) =>
     injectAgentFault(scenario, args, { kind: "hangs", leavesRunning: leavesRunning(args) }),

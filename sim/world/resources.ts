@@ -38,7 +38,12 @@ export interface AgentFault {
   /** The number of operations that are still affected. */
   times: number;
   readonly failure:
-    | { readonly kind: "fails"; readonly rc: ExitCode; readonly leavesRunning: boolean; readonly exitReason?: string }
+    | {
+        readonly kind: "fails";
+        readonly rc: ExitCode;
+        readonly leavesRunning: boolean;
+        readonly isAddressConflict?: true;
+      }
     | { readonly kind: "hangs"; readonly leavesRunning: boolean }
     /** Performs the operation, but returns `rc`. */
     | { readonly kind: "lies"; readonly rc: ExitCode }
@@ -311,7 +316,7 @@ export class Resources {
   #finish(job: Job, failure: AgentFault["failure"] | undefined): AgentOutcome {
     if (failure?.kind === "fails") {
       this.#applyFailure(job.spec, failure.leavesRunning);
-      return { ...exited(failure.rc), ...(failure.exitReason && { exitReason: failure.exitReason }) };
+      return { ...exited(failure.rc), ...(failure.isAddressConflict && ADDRESS_CONFLICT) };
     }
     const rc = this.#applySuccess(job);
     return exited(failure?.kind === "lies" ? failure.rc : rc);
@@ -454,7 +459,9 @@ function notificationText({ resource, params }: OperationSpec): string {
   return `${resource} ${byName.type}-${byName.operation} ${rest.map(([name, value]) => `${name}=${value}`).join(" ")}`;
 }
 
-type AgentOutcome = Pick<OperationResult, "kind" | "rc" | "exitReason">;
+type AgentOutcome = Pick<OperationResult, "kind" | "rc" | "exitReason" | "isAddressConflict">;
+
+const ADDRESS_CONFLICT = { exitReason: "it is in use by another host", isAddressConflict: true };
 
 function exited(rc: ExitCode): AgentOutcome {
   const isNormal = rc === OcfRc.ok || rc === OcfRc.notRunning || rc === OcfRc.promoted;

@@ -7,6 +7,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { timerDelay } from "../core/model/timer-delay.js";
+import type { FailureDetails } from "../core/protocol/host-io.js";
 import { type ExitStatus, type LaunchEvents, launch, signalGroup } from "./agent-launcher.js";
 import { BoundedOutput } from "./bounded-output.js";
 
@@ -38,7 +39,7 @@ interface AgentOutput {
 }
 
 export type AgentResult =
-  | ({ readonly kind: "exited"; readonly rc: number } & AgentOutput)
+  | ({ readonly kind: "exited"; readonly rc: number; readonly details?: FailureDetails } & AgentOutput)
   | ({ readonly kind: "signalled"; readonly signal: NodeJS.Signals; readonly launcherDied?: true } & AgentOutput)
   /** By default the timeout is reported as "killed after N ms". `reason` replaces that text. */
   | ({ readonly kind: "timed-out"; readonly reason?: string } & AgentOutput)

@@ -5,7 +5,6 @@
  * affects a service is for the assessment to say (core/impact/assessment.ts).
  */
 
-import { isAddressConflict } from "../core/cib/address-agents.js";
 import type { LocationConstraint } from "../core/cib/configuration.js";
 import { expiryTime } from "../core/cib/constraint-expiry.js";
 import { isDegraded } from "../core/cib/operation-result.js";
@@ -286,7 +285,7 @@ function describeBan({ resource, node, isConflict }: FailureBan): HealthProblem 
 /** Reports past failures and settings that restrict recovery. */
 function recoveryWarnings(model: StatusModel): HealthProblem[] {
   // An address conflict is a problem only while it lasts, and its ban reports that.
-  const actions = failedActions(model, DEFAULT_DISPLAY).filter(({ record }) => !isAddressConflict(record));
+  const actions = failedActions(model, DEFAULT_DISPLAY).filter(({ record }) => !record.isAddressConflict);
   const degraded = actions.filter(({ record }) => isDegraded(record));
   const failureCount = actions.length - degraded.length;
   const cliConstraints = activeCliConstraints(model).filter(isPermanent);

@@ -1,6 +1,5 @@
 /** Operation results, fail counts, failed actions and the bans that failures cause, for all renderers. */
 
-import { isAddressConflict } from "../core/cib/address-agents.js";
 import type { NodeConditions } from "../core/cib/conditions.js";
 import { RETRY_AT_PREFIX } from "../core/cib/failure-attributes.js";
 import { isDegraded, isFailedOperation, isProbe } from "../core/cib/operation-result.js";
@@ -148,8 +147,7 @@ export function failureBans({ state, view }: BaseStatusModel): FailureBan[] {
       if (!ban) return [];
       const failure = state?.status.nodes[name]?.operations[lastFailureKey(historyId)];
       const place = { resource: historyId, node: name, until };
-      if (!failure || !isAddressConflict(failure))
-        return [{ ...place, why: describeBan(ban), retryAt, isConflict: false }];
+      if (!failure?.isAddressConflict) return [{ ...place, why: describeBan(ban), retryAt, isConflict: false }];
       const why = "another host answers for its address";
       return [{ ...place, why, retryAt: Math.min(retryAt || until, until), isConflict: true }];
     }),

@@ -9,6 +9,7 @@ import type { Values } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary, invariant } from "../../core/model/invariant.js";
 import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
+import type { FailureDetails } from "../../core/protocol/host-io.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import { PACKAGE_ROOT } from "../agent-files.js";
 
@@ -43,6 +44,7 @@ export class AgentFailure extends Error {
   constructor(
     readonly rc: ExitCode,
     reason = "",
+    readonly details: FailureDetails = {},
   ) {
     super(reason);
   }

@@ -5,6 +5,7 @@ import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
+import type { FailureDetails } from "../../core/protocol/host-io.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import { OWN_PROVIDER } from "../agent-files.js";
 import {
@@ -57,7 +58,7 @@ export interface BuiltInRun {
 }
 
 export type BuiltInResult = { readonly stdout: ""; readonly stderr: string } & (
-  | { readonly kind: "exited"; readonly rc: ExitCode }
+  | { readonly kind: "exited"; readonly rc: ExitCode; readonly details?: FailureDetails }
   | { readonly kind: "timed-out" }
 );
 
@@ -89,7 +90,8 @@ export class BuiltInAgents {
     } catch (error) {
       if (timeout.signal.aborted) return { kind: "timed-out", stdout: "", stderr: call.stderr };
       const rc = exitCodeOf(call, error);
-      return { kind: "exited", rc, stdout: "", stderr: call.stderr };
+      const details = error instanceof AgentFailure ? error.details : {};
+      return { kind: "exited", rc, details, stdout: "", stderr: call.stderr };
     } finally {
       clearTimeout(timer);
     }

@@ -7,7 +7,6 @@
  * would let a reader test guesses offline, are in no projection.
  */
 
-import { ADDRESS_IN_USE, isAddressConflict } from "../cib/address-agents.js";
 import type { NodeConditions } from "../cib/conditions.js";
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
@@ -211,13 +210,13 @@ const RESULT_FIELDS = [
   "queueMs",
 ] as const;
 
-const PUBLIC_CONFLICT = publicText`the address ${ADDRESS_IN_USE}`;
+const PUBLIC_CONFLICT = publicText`the address is in use by another host`;
 
 function projectOperation(record: OperationRecord, { output }: Projection): Public<OperationRecord> {
   return {
     ...pick(record, ...RESULT_FIELDS, "agent", "callId", "lastRcChange", "migrateSource", "migrateTarget", "notReady"),
-    // The status needs to recognize a conflict, because its ban expires.
-    exitReason: output(record.exitReason, isAddressConflict(record) ? PUBLIC_CONFLICT : undefined),
+    ...pick(record, "isAddressConflict"),
+    exitReason: output(record.exitReason, record.isAddressConflict ? PUBLIC_CONFLICT : undefined),
     digest: EMPTY,
   };
 }

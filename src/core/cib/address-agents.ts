@@ -23,11 +23,3 @@ export function implementsLease(agent: AgentName): boolean {
 export function releasesResource({ agent, operation }: Pick<OperationSpec, "agent" | "operation">): boolean {
   return operation === "stop" || (operation === "migrate_to" && !isRoutedAddress(agent));
 }
-
-/** Part of the exit reason with which the vip agent refuses to add an address. OCF has no exit code for this. */
-export const ADDRESS_IN_USE = "is in use by another host";
-
-/** Whether an operation failed only because another host answered for the address. */
-export function isAddressConflict({ exitReason }: { readonly exitReason: string }): boolean {
-  return exitReason.includes(ADDRESS_IN_USE);
-}

@@ -69,18 +69,21 @@ export function mayProvideFor(dependency: AgentName, dependent: AgentName): bool
 }
 
 /**
- * Whether a check may have failed only because a dependency is not active on the node. Agents use the same exit code for
- * a missing program and a missing address, so only the exit reason tells the two apart.
+ * Whether a check may have failed only because a dependency is not active on the node. The agents of other providers
+ * use the same exit code for a missing program and a missing address, so only their exit reason tells the two apart.
  */
 export function mayExplainFailure(
   dependency: AgentName,
   dependent: AgentName,
-  { isReadyAction, reason }: { readonly isReadyAction: boolean; readonly reason: string },
+  failure: { readonly isReadyAction: boolean; readonly reason: string; readonly lacksInterface?: boolean },
 ): boolean {
   if (mayProvideFor(dependency, dependent)) return true;
+  const { isReadyAction, reason } = failure;
+  const isOurs = dependent.provider === "quorate";
+  const lacksInterface = isOurs ? failure.lacksInterface === true : MISSING_INTERFACE.test(reason);
   // Any script or unit can create an interface or bring it up, and an address creates the route to its network.
-  if (isAddress(dependent)) return MISSING_INTERFACE.test(reason) && !NETWORK_SERVICE_AGENT.test(dependency.type);
+  if (isAddress(dependent)) return lacksInterface && !NETWORK_SERVICE_AGENT.test(dependency.type);
   // The checks of our own agents are written for standbys. Others may look for an address or a server.
-  if (dependent.provider === "quorate") return false;
+  if (isOurs) return false;
   return isReadyAction ? MISSING_NETWORK.test(reason) : !MISSING_FILE.test(reason);
 }

@@ -137,6 +137,8 @@ export interface OperationRecord {
   readonly migrateTarget?: NodeName;
   /** The operation failed for want of a precondition (cib/readiness.ts), so it causes no fail count and no ban. */
   readonly notReady?: boolean;
+  /** The operation failed only because another host answered for the address. OCF has no exit code for this. */
+  readonly isAddressConflict?: boolean;
   readonly imported?: ImportedOperation;
 }
 

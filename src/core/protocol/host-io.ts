@@ -323,7 +323,15 @@ export interface CheckRun {
   readonly isPaused: boolean;
 }
 
-export interface OperationResult {
+/** What a built-in agent can report about a failure besides its exit code. Decisions use this, not the exit reason. */
+export interface FailureDetails {
+  /** See `OperationRecord.isAddressConflict`. */
+  readonly isAddressConflict?: boolean;
+  /** The interface or network of an address is absent or down, so another resource may have to provide it. */
+  readonly lacksInterface?: boolean;
+}
+
+export interface OperationResult extends FailureDetails {
   /**
    * How the agent finished:
    *   - `exited`: `rc` is the agent's exit code.
@@ -346,7 +354,7 @@ export interface OperationResult {
 }
 
 /** Exit code 0 means ready, and 190 ready with a warning. */
-export interface ReadinessResult extends Pick<OperationResult, "kind" | "rc" | "exitReason"> {
+export interface ReadinessResult extends Pick<OperationResult, "kind" | "rc" | "exitReason">, FailureDetails {
   /** `ready` is a check made for this purpose. `validate-all` stands in for agents that have none. */
   readonly method: "ready" | "validate-all" | "none";
 }

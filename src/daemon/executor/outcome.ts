@@ -2,12 +2,12 @@
 
 import type { AgentResult } from "../../agents/agent-process.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { OperationResult } from "../../core/protocol/host-io.js";
+import type { FailureDetails, OperationResult } from "../../core/protocol/host-io.js";
 
-export function toOutcome(result: AgentResult): Pick<OperationResult, "kind" | "rc"> {
+export function toOutcome(result: AgentResult): Pick<OperationResult, "kind" | "rc"> & FailureDetails {
   switch (result.kind) {
     case "exited":
-      return { kind: "exited", rc: result.rc };
+      return { kind: "exited", rc: result.rc, ...result.details };
     case "signalled":
     case "timed-out":
       // A signal from outside is a generic error. Only our own timeout counts as timed out.

@@ -114,6 +114,7 @@ function printOperation(node: NodeName, record: OperationHistory): XmlElement {
     "transition-key": transitionKey,
     "transition-magic": `${status}:${rc};${transitionKey}`,
     ...(exitReason === "" ? {} : { "exit-reason": exitReason }),
+    ...(record.isAddressConflict && { "address-conflict": "true" }),
     on_node: node,
     "call-id": String(record.callId),
     "rc-code": String(rc),

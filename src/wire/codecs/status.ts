@@ -58,6 +58,7 @@ export const operationRecord: Codec<OperationRecord> = record<Live<OperationReco
   migrateSource: optional(text),
   migrateTarget: optional(text),
   notReady: optional(flag),
+  isAddressConflict: optional(flag),
 });
 
 export const readinessProblems = dictionary(

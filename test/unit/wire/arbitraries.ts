@@ -351,6 +351,7 @@ const operationRecord: fc.Arbitrary<OperationRecord> = fc.record({
   queueMs: number,
   digest: text,
   notReady: fc.boolean(),
+  isAddressConflict: fc.boolean(),
 });
 
 const readinessProblems = dictionary<ReadinessProblem>(

@@ -1,6 +1,5 @@
 /** Places, adds and removes the addresses of `vip` and `routed-vip`. Each step handles all of them in one batch. */
 import { setTimeout as delay } from "node:timers/promises";
-import { ADDRESS_IN_USE } from "../../../core/cib/address-agents.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { AF_INET, AF_INET6, familyOf, hostPrefix } from "../../../linux/inet.js";
@@ -25,6 +24,7 @@ export function assign(network: Network, settings: VipSettings, addresses = sett
     throw new AgentFailure(
       OcfRc.notInstalled,
       `parameter nic: no interface ${settings.nic} on this node: list the interfaces with 'ip -br link'`,
+      { lacksInterface: true },
     );
   return addresses.map((address) => {
     const local = configured && settings.prefix !== undefined ? undefined : network.localNetwork(address, configured);
@@ -33,6 +33,7 @@ export function assign(network: Network, settings: VipSettings, addresses = sett
       throw new AgentFailure(
         OcfRc.error,
         `no active interface is in the network of ${address}: bring the interface up, or set nic and cidr_netmask`,
+        { lacksInterface: true },
       );
     return { link, index: link.index, address, prefix: settings.prefix ?? local?.prefix ?? hostPrefix(address) };
   });
@@ -71,8 +72,8 @@ export async function requireNoConflict(wanted: readonly Assignment[], waitMs: M
   const [conflict] = waitMs > 0 ? await probeNeighbours(wanted, waitMs, signal) : [];
   if (!conflict) return;
   const { address, hardwareAddress } = conflict;
-  const reason = `${address} ${ADDRESS_IN_USE}, ${hardwareAddress}: remove the address from that host`;
-  throw new AgentFailure(OcfRc.error, reason);
+  const reason = `${address} is in use by another host, ${hardwareAddress}: remove the address from that host`;
+  throw new AgentFailure(OcfRc.error, reason, { isAddressConflict: true });
 }
 
 /** When this resolves, the kernel accepts packets for the addresses. */

@@ -16,7 +16,7 @@ const PROPOSAL_WAIT_MS: Millis = 500;
 
 export async function checkReadiness(call: AgentCall, settings: VipSettings): Promise<void> {
   const network = new Network();
-  failOnFirst(assign(network, settings).map((each) => interfaceProblem(each) ?? ipv6Problem(each)));
+  for (const each of assign(network, settings)) checkInterface(each);
   if (!hasCapability("CAP_NET_ADMIN"))
     throw new AgentFailure(OcfRc.insufficientPrivileges, `addresses cannot be added ${without("CAP_NET_ADMIN")}`);
   if (call.parameter("CRM_meta_proposed") === "true") await checkProposal(call, settings, network);
@@ -46,9 +46,13 @@ function failOnFirst(problems: readonly (string | undefined)[]): void {
   if (problem) throw new AgentFailure(OcfRc.error, problem);
 }
 
-function interfaceProblem({ link: { name, state } }: Assignment): string | undefined {
-  if (state === "no-carrier") return `${name} has no carrier: check its cable and switch port`;
-  return state === "down" ? `${name} is down: run 'ip link set dev ${name} up'` : undefined;
+function checkInterface(wanted: Assignment): void {
+  const { name, state } = wanted.link;
+  if (state === "down")
+    throw new AgentFailure(OcfRc.error, `${name} is down: run 'ip link set dev ${name} up'`, { lacksInterface: true });
+  failOnFirst([
+    state === "no-carrier" ? `${name} has no carrier: check its cable and switch port` : ipv6Problem(wanted),
+  ]);
 }
 
 /** The kernel removes the setting altogether from an interface whose MTU is too small for IPv6 (RFC 8200, section 5). */

@@ -3,7 +3,6 @@
  * (cib/two-node.ts). The gateway is pinged at all times, and the address is probed while the peer is absent.
  */
 
-import { isAddressConflict } from "../../cib/address-agents.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { isDown } from "../../cib/status.js";
@@ -192,7 +191,7 @@ const USE_TEXTS = {
 /** True if a start has only lost the race for an address to the absent peer. That is not a failure of this node. */
 export function recordLostRace(context: StepContext, { spec }: Call, result: OperationResult): boolean {
   const watch = getOwn(context.state.availability.twoNode?.addresses ?? {}, spec.resource);
-  if (!watch?.usage || spec.operation !== "start" || !isAddressConflict(result)) return false;
+  if (!watch?.usage || spec.operation !== "start" || !result.isAddressConflict) return false;
   updateWatch(context, spec.resource, { usage: { use: "in-use", streak: 0, due: context.now.mono } });
   return true;
 }

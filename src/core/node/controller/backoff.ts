@@ -6,7 +6,6 @@
  * resets the backoff.
  */
 
-import { isAddressConflict } from "../../cib/address-agents.js";
 import { isProbe } from "../../cib/operation-result.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import type { OperationRecord } from "../../cib/status.js";
@@ -47,7 +46,7 @@ export function recordFailureForBackoff(context: StepContext, node: NodeName, re
   // The node's readiness check decides when to try again.
   if (record.notReady) return;
   // The scheduler paces these attempts, and the status shows the time of the next one.
-  if (isAddressConflict(record) && record.operation === "start" && isStartFailureFatal(context)) return;
+  if (record.isAddressConflict && record.operation === "start" && isStartFailureFatal(context)) return;
   // If the first monitor fails, the start or promotion has not worked. Delaying the monitor would only hide that.
   const monitoredOperation = record.expectedRc === OcfRc.promoted ? "promote" : "start";
   const key = backoffKey(record.interval > 0 ? monitoredOperation : record.operation, record.resource, node);

@@ -230,6 +230,7 @@ function buildRecord(
     ...restartDigestFields(spec, result),
     ...migrationEndpoints(spec),
     ...(result.notReady && { notReady: true }),
+    ...(result.isAddressConflict && { isAddressConflict: true }),
   };
   const unchanged = previousRecord?.callId === call.callId && sameResult(previousRecord, record);
   return unchanged ? { ...record, lastRcChange: previousRecord.lastRcChange } : record;

@@ -25,7 +25,7 @@ export function activeResources({ executor: { execution } }: NodeState): Readonl
 export function interpretResult(
   state: NodeState,
   resource: ResourceId,
-  { method, kind, rc, exitReason }: ReadinessResult,
+  { method, kind, rc, exitReason, lacksInterface = false }: ReadinessResult,
   isBlocked: boolean,
 ): Omit<ReadinessProblem, "since"> | undefined {
   if (kind === "exited" && (rc === OcfRc.ok || rc === OcfRc.unimplemented)) return undefined;
@@ -34,7 +34,7 @@ export function interpretResult(
   if (rc === OcfRc.degraded) return { state: "warning", reason };
   const active = activeResources(state);
   const absent = isBlocked ? [] : dependenciesOf(state, resource).filter(({ id }) => !active.has(id));
-  const failure = { isReadyAction: method === "ready", reason: exitReason };
+  const failure = { isReadyAction: method === "ready", reason: exitReason, lacksInterface };
   if (absent.some(({ agent, dependent }) => mayExplainFailure(agent, dependent, failure))) return undefined;
   // Not written for standbys: it may try to bind an absent address, or report that the resource is not running.
   if (method === "validate-all" && (rc === OcfRc.notRunning || (absent.length > 0 && rc !== OcfRc.notInstalled)))

@@ -1,6 +1,5 @@
 /** The wording of scores, bans and node states, each with the command that changes it. */
 
-import { isAddressConflict } from "../../cib/address-agents.js";
 import { isCliConstraint } from "../../cib/cli-constraints.js";
 import type { AttributeCondition, Rule } from "../../cib/configuration.js";
 import { at } from "../../model/collections.js";
@@ -304,7 +303,7 @@ function describeFailCount(
   const operations = nodeReports(context.model.input)
     .get(node)
     ?.histories.find((each) => each.resource === historyId)?.operations;
-  const isConflict = operations?.some(isAddressConflict);
+  const isConflict = operations?.some((record) => record.isAddressConflict);
   const text = isConflict
     ? publicText`${name} could not start on ${node}, because another machine answered for its address`
     : source.count >= INFINITY

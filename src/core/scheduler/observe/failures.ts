@@ -1,6 +1,6 @@
 /** Fail counts, their expiry, and the bans that failures cause (Pacemaker Explained, "Handling Resource Failure"). */
 
-import { implementsLease, isAddressConflict } from "../../cib/address-agents.js";
+import { implementsLease } from "../../cib/address-agents.js";
 import type { Values } from "../../cib/configuration.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
@@ -48,7 +48,7 @@ export function countExpiry(
   const last = sortChronologically(failures).at(-1);
   // A fail count outlives its record if the daemon restarts. The failed start of an address may then have been a conflict.
   const isConflict = last
-    ? isAddressConflict(last)
+    ? last.isAddressConflict === true
     : implementsLease(resource.agent) && counters.some(({ operation }) => operation === "start");
   return expiryAfter(resource, isConflict, latestFailure(counters));
 }
@@ -64,7 +64,7 @@ export function recordExpiry(
     ({ operation, interval }) => operation === record.operation && interval === record.interval,
   );
   const failedAt = Math.max(record.changedAt, counted ? latestFailure(counters) : 0);
-  return expiryAfter(resource, isAddressConflict(record), failedAt);
+  return expiryAfter(resource, record.isAddressConflict === true, failedAt);
 }
 
 /** The time of the latest failure in seconds since the epoch; 0 if unknown. */

@@ -14,11 +14,8 @@ const CASES: readonly (readonly [dependency: AgentName, dependent: AgentName, re
   [quorate("vip"), heartbeat("apache"), "Setup problem: couldn't find command: wget", false],
   [quorate("vip"), quorate("haproxy"), "cannot bind port 80", false],
   [heartbeat("Filesystem"), quorate("haproxy"), "the file /srv/haproxy.cfg does not exist", true],
-  [unit("pppoe"), quorate("vip"), "parameter nic: no interface ppp0 on this node", true],
-  [heartbeat("anything"), quorate("vip"), "eth1 is down", true],
-  [quorate("vip"), quorate("vip"), "no active interface is in the network of 198.18.1.3", true],
-  [unit("pppoe"), quorate("vip"), "eth1 has no carrier", false],
-  [quorate("haproxy"), quorate("vip"), "parameter nic: no interface eht1 on this node", false],
+  [unit("pppoe"), heartbeat("IPaddr2"), "Invalid interface name [ppp0]", true],
+  [unit("pppoe"), quorate("routed-vip"), "add 'protocol direct { ipv4; interface \"lo\"; }' to bird.conf", false],
 ];
 
 for (const [dependency, dependent, reason, explains] of CASES) {
@@ -31,4 +28,12 @@ test("an absent address explains the failure of another provider's ready action 
   const explains = (reason: string) =>
     mayExplainFailure(quorate("vip"), heartbeat("x"), { isReadyAction: true, reason });
   assert.deepEqual(["198.18.1.2 is not configured", "the licence has expired"].map(explains), [true, false]);
+});
+
+test("our address agents report a missing interface as data", () => {
+  const explains = (dependency: AgentName, lacksInterface: boolean) =>
+    mayExplainFailure(dependency, quorate("vip"), { isReadyAction: true, reason: "", lacksInterface });
+  for (const dependency of [unit("pppoe"), heartbeat("anything"), quorate("vip")])
+    assert.deepEqual([explains(dependency, true), explains(dependency, false)], [true, false]);
+  assert.equal(explains(quorate("haproxy"), true), false);
 });

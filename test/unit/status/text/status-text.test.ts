@@ -397,8 +397,7 @@ test("a ban shows the retry that the DC has planned", () => {
 });
 
 test("a ban from an address conflict shows what it waits for, and its expiry as the next retry", () => {
-  const exitReason = "198.18.0.100 is in use by another host, 02:00:00:00:00:01";
-  const refused = record(VIP, "start", { rc: 1, callId: 93, lastRcChange: FAILED_AT, exitReason });
+  const refused = record(VIP, "start", { rc: 1, callId: 93, lastRcChange: FAILED_AT, isAddressConflict: true });
   const attributes = {
     "fail-count-vip#start_0": "INFINITY",
     "last-failure-vip#start_0": String(Math.floor(FAILED_AT / 1000)),
@@ -416,7 +415,9 @@ test("a ban from an address conflict shows what it waits for, and its expiry as 
 });
 
 test("a hard error bans the resource from the node", () => {
-  const missing = record(VIP, "start", { rc: 5, callId: 93, lastRcChange: FAILED_AT });
+  // The wording of an address conflict means nothing.
+  const exitReason = "the volume is in use by another host";
+  const missing = record(VIP, "start", { rc: 5, callId: 93, lastRcChange: FAILED_AT, exitReason });
   const state = clusterState({ nodes: { lb2: member([missing]) } });
   assert.match(
     screen(state, onlySections("failures")),
