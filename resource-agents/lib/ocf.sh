@@ -12,7 +12,6 @@
 #   not in OCF     agent_announce (run by quorated when the network recovers)
 #                  agent_ready (could the resource start on this node? No side effects. Exits with 0 if so, with
 #                  OCF_DEGRADED and an exit reason to warn, and with any other code and an exit reason if not)
-#                  internal_NAME (a step that the built-in part of the agent runs as the action internal-NAME)
 #
 # The meta-data action prints the parameter table. Every other action validates against it and fills in defaults, so
 # each OCF_RESKEY_name is then either empty or of the declared type. Descriptions go into the XML unescaped: write &lt;
@@ -67,24 +66,6 @@ fail() {
 
 # add_warning TEXT, exit_with_warnings: collect the problems that do not keep a resource from working, and report them.
 warnings=
-# True in the ready action of a resource that is about to be configured (docs/internals/readiness.md).
-is_proposed() {
-  [ "${OCF_RESKEY_CRM_meta_proposed:-}" = true ]
-}
-
-# True if ready is validating a new version of a managed file, which this process sees in place of the live one.
-is_candidate() {
-  [ "${OCF_RESKEY_CRM_meta_candidate:-}" = true ]
-}
-
-# is_managed_file PATH: true if the cluster distributes the file, and reloads this resource when it changes.
-is_managed_file() {
-  case $newline${QUORATE_MANAGED_FILES:-}$newline in
-    *"$newline$1$newline"*) ;;
-    *) return 1 ;;
-  esac
-}
-
 add_warning() {
   warnings="${warnings:+$warnings; }$1"
 }
@@ -409,7 +390,6 @@ ocf_main() {
     promote | demote | notify | migrate_to | migrate_from | announce | ready)
       have_command "agent_$ocf_action" || exit_unimplemented "$ocf_action"
       ;;
-    internal-*) ;;
     *) exit_unimplemented "$ocf_action" ;;
   esac
   case $ocf_instance in
@@ -437,11 +417,6 @@ ocf_main() {
       agent_validate
       make_state_dir
       "agent_$ocf_action"
-      ;;
-    internal-*)
-      step=$(printf '%s' "$ocf_action" | tr - _)
-      have_command "$step" || exit_unimplemented "$ocf_action"
-      "$step"
       ;;
     *) "agent_$ocf_action" ;;
   esac

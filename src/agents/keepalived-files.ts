@@ -51,12 +51,17 @@ function expandGlob(pattern: string): readonly string[] {
   );
 }
 
-function matchingEntries(folder: string, component: string): readonly string[] {
+/** Tests names against one component of a glob. Hidden files never match. */
+export function globMatcher(component: string): (name: string) => boolean {
   const escaped = component.replace(/[.+^${}()|\\]/g, "\\$&");
   const namePattern = compilePattern(`^${escaped.replace(/\[!/g, "[^").replace(/\*/g, ".*").replace(/\?/g, ".")}$`);
+  return (name) => !name.startsWith(".") && namePattern?.test(name) === true;
+}
+
+function matchingEntries(folder: string, component: string): readonly string[] {
   try {
     return readdirSync(folder || "/")
-      .filter((entry) => !entry.startsWith(".") && namePattern?.test(entry))
+      .filter(globMatcher(component))
       .sort()
       .map((entry) => `${folder}/${entry}`);
   } catch {

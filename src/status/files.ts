@@ -8,7 +8,7 @@ import { type NodeName, sortedKeys } from "../core/model/names.js";
 import { shellQuote } from "../core/model/shell.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 
-/** The proxy agents use the same period for certificates that are not managed (resource-agents/lib/health.sh). */
+/** The proxy agents use the same period for certificates that are not managed (agents/builtin/servers/readiness.ts). */
 export const EXPIRY_WARNING_MS = 14 * 86_400_000;
 
 /** Has nothing that depends on the content. */

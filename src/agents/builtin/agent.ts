@@ -7,11 +7,10 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Values } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
-import { errorSummary, invariant } from "../../core/model/invariant.js";
+import { errorSummary } from "../../core/model/invariant.js";
 import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
 import type { FailureDetails } from "../../core/protocol/host-io.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
-import { PACKAGE_ROOT } from "../agent-files.js";
 
 const MAX_POLL_MS: Millis = 20;
 /** The part of an operation's timeout that is kept for the steps after a wait, such as SIGKILL. */
@@ -31,8 +30,6 @@ export interface BuiltInAgent {
 
 /** The services that the caller provides to an agent. */
 export interface AgentHost {
-  /** Runs the agent's script in the action's environment, and ends it when the action times out. Never rejects. */
-  runScript(action: string): Promise<{ readonly rc: number; readonly stdout: string; readonly stderr: string }>;
   /** Replaces the resource's node attributes in the background. Absent outside quorated. */
   publishAttributes?(values: Values, isProbe: boolean): void;
   /** Ends the watch on the resource and the renewal of its addresses. Absent outside quorated. */
@@ -133,18 +130,6 @@ export class AgentCall {
     return existsSync(file) ? readIfPresent(file).split("\n", 1)[0]?.trim() : undefined;
   }
 
-  /** Runs the function `internal_NAME` of the agent's script. If that does not succeed, `warning` is its exit reason. */
-  async runScript(name: string): Promise<{ readonly stdout: string; readonly warning: string | undefined }> {
-    invariant(this.host, `${this.type} has no script`);
-    this.signal.throwIfAborted();
-    const { rc, stdout, stderr } = await this.host.runScript(`internal-${name}`);
-    const reason = /^ocf_exit_reason:(.*)\n?/gm;
-    this.stderr += stderr.replace(reason, "");
-    this.signal.throwIfAborted();
-    const warning = [...stderr.matchAll(reason)].at(-1)?.[1] ?? `the agent's step ${name} failed with exit code ${rc}`;
-    return { stdout, warning: rc === OcfRc.ok ? undefined : warning };
-  }
-
   publishAttributes(values: Values): void {
     this.host?.publishAttributes?.(values, this.isProbe);
   }
@@ -205,10 +190,6 @@ export async function waitUntil(
     await delay(pollMs, undefined, { signal });
   }
   return true;
-}
-
-export function scriptPath(type: string): string {
-  return join(PACKAGE_ROOT, "resource-agents", type);
 }
 
 /** Whether the error is a shortage in this process or the kernel, which says nothing about the resource. */

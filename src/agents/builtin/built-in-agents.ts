@@ -20,29 +20,24 @@ import {
 import { PROCESS_AGENT } from "./process/process-agent.js";
 import { ROUTED_VIP_AGENT } from "./routed-vip/routed-vip-agent.js";
 import { Haproxy } from "./servers/haproxy.js";
+import { HTTPD } from "./servers/httpd.js";
 import { Lvs } from "./servers/lvs.js";
+import { NGINX } from "./servers/nginx.js";
 import { ServerAgent } from "./servers/server-agent.js";
-import { HTTPD, NGINX } from "./servers/web-servers.js";
 import { VipAgent } from "./vip/vip-agent.js";
 
 interface Registration {
   readonly create: () => BuiltInAgent;
-  /** The actions that are built in. The default is all. */
-  readonly actions?: readonly string[];
-  /** The actions of the script that, after they succeed, also run as built-in actions, whose result does not count. */
-  readonly followUps?: readonly string[];
 }
-
-const SERVER_ACTIONS = { actions: ["monitor"], followUps: ["stop", "reload", "reload-agent"] };
 
 const AGENTS: ReadonlyMap<string, Registration> = new Map<string, Registration>([
   ["process", { create: () => PROCESS_AGENT }],
   ["routed-vip", { create: () => ROUTED_VIP_AGENT }],
   ["vip", { create: () => new VipAgent() }],
-  ["haproxy", { create: () => new ServerAgent(new Haproxy()), ...SERVER_ACTIONS }],
-  ["lvs", { create: () => new ServerAgent(new Lvs()), ...SERVER_ACTIONS }],
-  ["nginx", { create: () => new ServerAgent(NGINX), ...SERVER_ACTIONS }],
-  ["httpd", { create: () => new ServerAgent(HTTPD), ...SERVER_ACTIONS }],
+  ["haproxy", { create: () => new ServerAgent(new Haproxy()) }],
+  ["lvs", { create: () => new ServerAgent(new Lvs()) }],
+  ["nginx", { create: () => new ServerAgent(NGINX) }],
+  ["httpd", { create: () => new ServerAgent(HTTPD) }],
 ]);
 
 /** These wait for a shortage to pass. A failed stop would get the node fenced. */
@@ -62,17 +57,8 @@ export type BuiltInResult = { readonly stdout: ""; readonly stderr: string } & (
   | { readonly kind: "timed-out" }
 );
 
-export function isBuiltIn(agent: AgentName, action: string): boolean {
-  const registration = registrationOf(agent);
-  return registration !== undefined && (registration.actions?.includes(action) ?? true);
-}
-
-export function hasFollowUp(agent: AgentName, action: string): boolean {
-  return registrationOf(agent)?.followUps?.includes(action) ?? false;
-}
-
-function registrationOf({ class: agentClass, provider, type }: AgentName): Registration | undefined {
-  return agentClass === "ocf" && provider === OWN_PROVIDER ? AGENTS.get(type) : undefined;
+export function isBuiltIn({ class: agentClass, provider, type }: AgentName): boolean {
+  return agentClass === "ocf" && provider === OWN_PROVIDER && AGENTS.has(type);
 }
 
 export class BuiltInAgents {

@@ -4,16 +4,21 @@ import { OWN_PROVIDER } from "../agent-files.js";
 import type { AgentDescription } from "./description.js";
 import { PROCESS_DESCRIPTION } from "./process/description.js";
 import { ROUTED_VIP_DESCRIPTION } from "./routed-vip/description.js";
+import { HAPROXY_DESCRIPTION, HTTPD_DESCRIPTION, LVS_DESCRIPTION, NGINX_DESCRIPTION } from "./servers/descriptions.js";
 import { VIP_DESCRIPTION } from "./vip/description.js";
 
 const DESCRIPTIONS: readonly AgentDescription[] = [
   // In alphabetical order.
+  HAPROXY_DESCRIPTION,
+  HTTPD_DESCRIPTION,
+  LVS_DESCRIPTION,
+  NGINX_DESCRIPTION,
   PROCESS_DESCRIPTION,
   ROUTED_VIP_DESCRIPTION,
   VIP_DESCRIPTION,
 ];
 
-/** Undefined unless the whole agent is built in. */
+/** Undefined unless the agent is built in. */
 export function builtInDescription({ class: agentClass, provider, type }: AgentName): AgentDescription | undefined {
   return agentClass === "ocf" && provider === OWN_PROVIDER
     ? DESCRIPTIONS.find((each) => each.type === type)

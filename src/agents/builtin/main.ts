@@ -1,8 +1,7 @@
 /** `built-in-agent TYPE ACTION`: runs a built-in agent as a program. The files in resource-agents call it. */
-import { fork, spawnSync } from "node:child_process";
+import { fork } from "node:child_process";
 import { OcfRc } from "../../core/model/ocf.js";
 import { OWN_PROVIDER } from "../agent-files.js";
-import { type AgentHost, scriptPath } from "./agent.js";
 import { BuiltInAgents } from "./built-in-agents.js";
 import { actionsOf, formatMetadata } from "./description.js";
 import { builtInDescription } from "./descriptions.js";
@@ -40,18 +39,11 @@ export async function builtInAgent([type = "", action = "", mode]: readonly stri
 
 /** The caller enforces the timeout, by killing this process. */
 async function run(agents: BuiltInAgents, type: string, action: string): Promise<Outcome> {
-  const host: AgentHost = {
-    runScript: async (step) => {
-      const { status, stdout, stderr } = spawnSync(scriptPath(type), [step], { encoding: "utf8" });
-      return { rc: status ?? OcfRc.error, stdout: stdout ?? "", stderr: stderr ?? "" };
-    },
-  };
   const result = await agents.run({
     type,
     action,
     environment: process.env,
     timeoutMs: Number.POSITIVE_INFINITY,
-    host,
   });
   return { rc: result.kind === "exited" ? result.rc : OcfRc.error, stderr: result.stderr };
 }

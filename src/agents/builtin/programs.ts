@@ -72,7 +72,9 @@ export async function runProgram(
 ): Promise<ProgramResult> {
   caller.signal?.throwIfAborted();
   caller.trace?.(`running ${command.join(" ")}`);
-  const [path = "", ...args] = outputFile ? ["/bin/sh", "-c", 'exec "$@" >"$0" 2>&1', outputFile, ...command] : command;
+  const [path = "", ...args] = outputFile
+    ? ["/bin/sh", "-c", 'umask go-w; exec "$@" >"$0" 2>&1', outputFile, ...command]
+    : command;
   const timeoutMs = Math.ceil(Math.min(limitMs, caller.remainingMs));
   const run = { path, args, input, timeoutMs, environment: variables(caller, environment) };
   const result = await new Promise<AgentResult>((resolve) => {

@@ -3,7 +3,7 @@
  *
  * It is a list of `BACKEND/SERVER=SETTING`, where SETTING is `drain`, `maint` or a weight. A server can have both a
  * state and a weight. The parameter is reloadable, so the scheduler applies a change with `reload-agent`, and passes the
- * current value to every start. resource-agents/lib/haproxy-servers.awk is the other reader.
+ * current value to every start.
  */
 import { invariant } from "../model/invariant.js";
 import { allResources, type Configuration, formatAgent, type Primitive, type Values } from "./configuration.js";

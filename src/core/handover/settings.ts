@@ -10,7 +10,7 @@ export const HELD_CONNECTIONS_ATTRIBUTE = "held-connections.";
 /** When the remaining connections will be reset, in seconds since the epoch. */
 export const DRAIN_DEADLINE_ATTRIBUTE = "drain-deadline.";
 
-/** Whether the agent's stop waits for the connections that its node drains (resource-agents/lib/server.sh). */
+/** Whether the agent's stop waits for the connections that its node drains (agents/builtin/servers/control.ts). */
 export function waitsForDrain({ provider, type }: AgentName): boolean {
   return provider === "quorate" && ["haproxy", "nginx", "httpd"].includes(type);
 }

@@ -5,7 +5,7 @@
  * Every run produces exactly one result.
  *
  * Agent classes:
- * - `ocf`: runs the agent, within this process if the action is built in (agents/builtin).
+ * - `ocf`: runs the agent, within this process if it is built in (agents/builtin).
  * - `stonith`: start runs the fence agent's `monitor` action and marks the device active until it is stopped or the
  *   daemon restarts.
  * - `lsb`: runs an init script (init-script.ts).
@@ -22,10 +22,10 @@ import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { agentPath, isInstalled, ocfAgentPath, PACKAGE_ROOT } from "../../agents/agent-files.js";
 import { setLauncherLockFile } from "../../agents/agent-launcher.js";
-import { type AgentResult, type AgentRun, runAgent, terminateRunningAgents } from "../../agents/agent-process.js";
+import { type AgentResult, type AgentRun, terminateRunningAgents } from "../../agents/agent-process.js";
 import type { AgentHost } from "../../agents/builtin/agent.js";
 import { replaceRunFile } from "../../agents/builtin/agent.js";
-import { BuiltInAgents, hasFollowUp, isBuiltIn } from "../../agents/builtin/built-in-agents.js";
+import { BuiltInAgents, isBuiltIn } from "../../agents/builtin/built-in-agents.js";
 import { leaseDeadlineFile } from "../../agents/lease-deadline.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
 import { releasesResource } from "../../core/cib/address-agents.js";
@@ -64,8 +64,6 @@ import { AgentThrottle } from "./throttle.js";
 import type { ToolProcess } from "./tool-process.js";
 import { readWatchFile } from "./watch-file.js";
 
-/** Enough for the names of ten thousand configuration files. */
-const SCRIPT_OUTPUT_BYTES = 1024 * 1024;
 const READ_ONLY_OPERATIONS: ReadonlySet<string> = new Set(["monitor", "notify", "validate-all", "announce"]);
 const RUNNING_CODES: ReadonlySet<number> = new Set([
   ...[OcfRc.ok, OcfRc.promoted],
@@ -278,7 +276,7 @@ export class Executor {
 
   private async runThrottled(spec: OperationRun, queuedAt: number): Promise<OperationResult> {
     const release =
-      runsAsProcess(spec.agent) && !isBuiltIn(spec.agent, spec.operation)
+      runsAsProcess(spec.agent) && !isBuiltIn(spec.agent)
         ? await this.throttle.acquire(spec.operation === "monitor" ? "monitors" : "actions")
         : undefined;
     return this.execute(spec, Math.round(performance.now() - queuedAt)).finally(release);
@@ -332,11 +330,9 @@ export class Executor {
     this.tools?.ensureListening();
     const { timeoutMs, operation } = spec;
     const run = { path, args: [operation], environment: environment.variables, input: "", timeoutMs };
-    const result = await (inView || !isBuiltIn(spec.agent, operation)
+    const result = await (inView || !isBuiltIn(spec.agent)
       ? this.traces.run(inView?.(run) ?? run, spec)
       : this.traces.run(run, spec, (traced) => this.runBuiltIn(spec, traced)));
-    if (result.kind === "exited" && result.rc === OcfRc.ok && hasFollowUp(spec.agent, operation))
-      await this.runBuiltIn(spec, run);
     const handoverData = this.handoverFiles.readIfChanged(spec.resource);
     if (handoverData !== undefined) this.callbacks.handoverData(spec.resource, handoverData);
     return result.kind === "not-run" && result.code === "ENOENT"
@@ -346,13 +342,7 @@ export class Executor {
 
   private runBuiltIn({ agent, operation, resource }: OperationSpec, run: AgentRun): Promise<AgentResult> {
     const { environment, timeoutMs } = run;
-    const deadline = performance.now() + timeoutMs;
     const host: AgentHost = {
-      runScript: async (action) => {
-        const limits = { timeoutMs: Math.ceil(deadline - performance.now()), keptBytes: SCRIPT_OUTPUT_BYTES };
-        const result = await runAgent({ ...run, ...limits, args: [action] });
-        return { stdout: "", stderr: "", ...result, rc: toOutcome(result).rc };
-      },
       publishAttributes: (values, isProbe) => this.attributes.publish(resource, values, isProbe),
       endWatch: () => this.unwatch(resource),
     };
@@ -425,7 +415,7 @@ export class Executor {
  */
 function endsWatchFirst(spec: OperationSpec): boolean {
   if (spec.operation !== "migrate_to") return !READ_ONLY_OPERATIONS.has(spec.operation);
-  return releasesResource(spec) && !isBuiltIn(spec.agent, spec.operation);
+  return releasesResource(spec) && !isBuiltIn(spec.agent);
 }
 
 /** Whether the result of a start or probe shows that the resource is active with the operation's parameters. */

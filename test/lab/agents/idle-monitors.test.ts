@@ -7,10 +7,8 @@ import { test } from "node:test";
 import { signalProcess } from "../../../lab/namespaces/processes.js";
 import type { AgentHost } from "../../../src/agents/builtin/agent.js";
 import { BuiltInAgents } from "../../../src/agents/builtin/built-in-agents.js";
-import { parseParameterTable } from "../../../src/agents/builtin/servers/settings.js";
-import { parseMetadata } from "../../../src/agents/metadata.js";
 import type { Values } from "../../../src/core/cib/configuration.js";
-import { AGENTS, alive, listChildPids, type Params, runAgent } from "../../unit/resource-agents/agent-under-test.js";
+import { alive, listChildPids, type Params } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
 import { inLab } from "../support/in-lab.js";
 import { httpGet } from "./http-client.js";
@@ -19,12 +17,14 @@ import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js"
 class MonitoredServer extends ServerUnderTest {
   private readonly agents = new BuiltInAgents();
   attributes: Values = {};
+  private log = "";
 
   /** Resolves with the exit code, and with whether any child process has run meanwhile. */
   async monitor(params: Params = {}): Promise<{ rc: number; hasForked: boolean }> {
-    const environment = this.environment({ url: this.url, watch_conf: "true", CRM_meta_interval: "1000", ...params });
+    const defaults = { url: this.url, watch_conf: "true", CRM_meta_interval: "1000" };
+    // The launcher starts the programs, so only the trace shows them.
+    const environment = { ...this.environment({ ...defaults, ...params }), OCF_TRACE_RA: "1" };
     const host: AgentHost = {
-      runScript: (action) => runAgent([join(AGENTS, this.agent), action], environment),
       publishAttributes: (values) => {
         this.attributes = values;
       },
@@ -32,11 +32,12 @@ class MonitoredServer extends ServerUnderTest {
     const before = childPageFaults();
     const result = await this.agents.run({ type: this.agent, action: "monitor", environment, timeoutMs: 60_000, host });
     assert.ok(result.kind === "exited");
-    return { rc: result.rc, hasForked: childPageFaults() !== before };
+    this.log = result.stderr;
+    return { rc: result.rc, hasForked: childPageFaults() !== before || this.log.includes(": running ") };
   }
 
   async settle(params: Params = {}): Promise<void> {
-    await eventually("a monitor starts no process", async () => !(await this.monitor(params)).hasForked);
+    await eventually("a monitor has nothing to do", async () => !(await this.monitor(params)).hasForked && !this.log);
   }
 }
 
@@ -46,7 +47,6 @@ await inLab(import.meta.url, () => {
   for (const kind of SERVERS) {
     serverTest(kind, "a recurring monitor starts no process, whether the server runs or has died", async (subject) => {
       assert.equal((await subject.run("start")).rc, 0);
-      assert.deepEqual(await subject.monitor(), { rc: 0, hasForked: true });
       for (let run = 0; run < 3; run++) assert.deepEqual(await subject.monitor(), QUIET);
       const pids = [subject.watchedPid(), ...listChildPids(subject.watchedPid())];
       signalProcess(-subject.watchedPid(), "SIGKILL");
@@ -59,23 +59,9 @@ await inLab(import.meta.url, () => {
       await subject.run("start");
       await subject.settle();
       subject.configure("other");
+      assert.deepEqual([await subject.monitor(), await subject.monitor()], [QUIET, { rc: 0, hasForked: true }]);
       await subject.settle();
       await eventually("the edit is active", async () => (await httpGet(subject.url).catch(() => "")) === "other");
-    });
-
-    test(`${kind.agent}: the monitor has the parameters of the metadata`, () => {
-      const script = join(AGENTS, kind.agent);
-      const lookup = parseMetadata(execFileSync(script, ["meta-data"], { encoding: "utf8" }));
-      assert.ok(lookup.kind === "metadata");
-      const table = parseParameterTable(
-        readFileSync(script, "utf8")
-          .replaceAll("$ocf_state_dir", "$HA_RSCTMP")
-          .replaceAll("$ocf_instance", "$OCF_RESOURCE_INSTANCE"),
-      );
-      assert.deepEqual(
-        table.map((each) => [each.name, each.default]),
-        lookup.metadata.parameters.map((each) => [each.name, each.defaultValue ?? ""]),
-      );
     });
   }
 
@@ -101,7 +87,7 @@ await inLab(import.meta.url, () => {
     await subject.settle(params);
     const master = join(subject.directory, "state", "haproxy-web:0.sock");
     execFileSync("socat", ["-", `UNIX-CONNECT:"${master}"`], { input: "@1 set server app/one state ready\n" });
-    assert.deepEqual(await subject.monitor(params), { rc: 0, hasForked: true });
+    assert.deepEqual(await subject.monitor(params), QUIET);
     assert.deepEqual(subject.attributes, {
       "servers-up.web.app": "1",
       "servers-down.web.app": "1",

@@ -1,43 +1,12 @@
-/** Finds what competes with the cluster for a service: another listener on its ports, or a systemd unit. */
+/**
+ * Detects a systemd unit that competes with the cluster for a service. Debian enables and starts such a unit when the
+ * package is installed. Reads systemd's files instead of asking it, which would block whenever systemd is busy.
+ */
 import { existsSync, lstatSync, readdirSync, statSync } from "node:fs";
-import { listTcpSockets, type TcpSocket } from "../../../linux/netlink/tcp-sockets.js";
-import type { AgentCall } from "../agent.js";
 
 const UNITS = "/etc/systemd/system";
 
-export class PortWatch {
-  /** The inodes of overlapping listeners that have turned out to take no connections from the server. */
-  private harmless: ReadonlySet<number> = new Set();
-
-  /** Finding a socket's owner reads every descriptor of every process, so the script is asked only about new overlaps. */
-  async check(call: AgentCall): Promise<string | undefined> {
-    const inodes = overlappingListeners();
-    if (inodes.every((inode) => this.harmless.has(inode))) return undefined;
-    const { warning } = await call.runScript("check-ports");
-    this.harmless = new Set(warning ? [] : inodes);
-    return warning;
-  }
-}
-
-function overlappingListeners(): number[] {
-  const byPort = new Map<number, TcpSocket[]>();
-  for (const socket of listTcpSockets({ states: ["listening"], maxPerUser: 64 })) {
-    const others = byPort.get(socket.local.port);
-    if (others) others.push(socket);
-    else byPort.set(socket.local.port, [socket]);
-  }
-  return [...byPort.values()]
-    .flatMap((all) => all.filter((a) => all.some((b) => a !== b && (covers(a, b) || covers(b, a)))))
-    .map(({ inode }) => inode);
-}
-
-function covers({ local: wide, isIpv6Only }: TcpSocket, { local: narrow }: TcpSocket): boolean {
-  const isIpv6 = narrow.address.includes(":");
-  if (wide.address === "::") return isIpv6 || !isIpv6Only;
-  return wide.address === narrow.address || (wide.address === "0.0.0.0" && !isIpv6);
-}
-
-/** Returns a warning if the unit is enabled or active, by the rules of resource-agents/lib/unit.sh. */
+/** Returns a warning if the unit is enabled or active. */
 export function checkUnit(name: string): string | undefined {
   if (name === "none" || !existsSync("/run/systemd/system")) return undefined;
   const unit = `${name.replace(/\.service$/, "")}.service`;

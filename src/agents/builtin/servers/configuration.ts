@@ -1,105 +1,213 @@
-/** The monitor's part in handling a server's configuration. resource-agents/lib/configuration.sh describes the copies. */
-import { existsSync, type Stats, statSync } from "node:fs";
-import { mkdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+/**
+ * Keeps a server running when its configuration file is half-edited, invalid or unusable on this node.
+ *
+ * The agent keeps copies of the configuration, each a single file:
+ *   active      what the server has loaded
+ *   last good   the newest active copy that has served. Persistent, and never written by start
+ *   pending     a change that one monitor has seen. The next one validates and reloads it, unless it has changed again
+ *   rejected    valid, but the start or reload failed. It is not tried again until the file changes
+ * A start that fails with the configuration file is repeated with the last good copy.
+ */
+import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { errorSummary } from "../../../core/model/invariant.js";
-import { type AgentCall, isShortage } from "../agent.js";
-import type { Settings } from "./settings.js";
+import { type AgentCall, AgentFailure, failure, isShortage } from "../agent.js";
+import { isTrue } from "../parameters.js";
+import { advisory, onDisk, readText, SourceReader, stampOf, statFile } from "./files.js";
+import { findPortConflict } from "./ports.js";
+import { type Configuration, problemOf, type Server, trySaveState } from "./server.js";
 
-export class ServerConfiguration {
-  private active: { readonly stamp: string; readonly text: string; isSaved: boolean } | undefined;
-  /** The files and directories that make up the configuration, as they were when the script last found no change. */
-  private unchanged: { readonly sources: readonly string[]; readonly stamp: string } | undefined;
-  private savedStamp = "";
+const [ACTIVE, PENDING, REJECTED] = ["active", "active.pending", "active.rejected"];
 
-  /** The text that the server has loaded. There is no active copy if it could not be written. */
-  async activeText(call: AgentCall): Promise<string> {
-    const stamp = stampOfRunFile(call.stateFile("active"));
-    if (this.active?.stamp === stamp && stamp) return this.active.text;
-    const text = await readOrEmpty(call, stamp ? call.stateFile("active") : lastGoodFile(call));
-    this.active = { stamp, text, isSaved: !stamp || !text };
-    return text;
-  }
-
-  /** Whether the active copy differs from the last good one. Call after `activeText`. */
-  async isUnsaved(call: AgentCall): Promise<boolean> {
-    const { active } = this;
-    if (!active?.stamp || !active.text) return false;
-    const stamp = await stampOf(call, [lastGoodFile(call)]);
-    if (!active.isSaved || stamp !== this.savedStamp)
-      active.isSaved = active.text === (await readOrEmpty(call, lastGoodFile(call)));
-    this.savedStamp = stamp;
-    return !active.isSaved;
-  }
-
-  /** Call only when the server has been seen to serve. The old copy survives a full disk and a power failure. */
-  async saveLastGood(call: AgentCall): Promise<void> {
-    const [file, text] = [lastGoodFile(call), await this.activeText(call)];
-    const save = async () => {
-      try {
-        await mkdir(dirname(file), { recursive: true, mode: 0o755 });
-        // A configuration may contain passwords.
-        await writeFile(`${file}.new`, text, { encoding: "latin1", mode: 0o600, flush: true });
-        call.signal.throwIfAborted();
-        await rename(`${file}.new`, file);
-      } catch (error) {
-        call.log(`cannot save the last good configuration as ${file}: ${errorSummary(error)}`);
-        await rm(`${file}.new`, { force: true }).catch(() => undefined);
-      }
-    };
-    await untilAborted(call, save());
-  }
-
-  /** Has the script compare and reload the configuration, if any file may have changed. Resolves with its warning. */
-  async watch(call: AgentCall, { conf, watch_conf: isWatched }: Settings): Promise<string | undefined> {
-    const stampWith = async (sources: readonly string[]) => {
-      const copies = ["active", "fallback"].map((key) => stampOfRunFile(call.stateFile(key)));
-      return [conf, isWatched, call.environment.QUORATE_MANAGED_FILES, ...copies, await stampOf(call, sources)].join();
-    };
-    const hasChange = () => ["active.pending", "active.rejected"].some((key) => existsSync(call.stateFile(key)));
-    if (this.unchanged && this.unchanged.stamp === (await stampWith(this.unchanged.sources))) return undefined;
-    this.unchanged = undefined;
-    const listing = await call.runScript("list-sources");
-    const sources = [...new Set(listing.stdout.split("\n").filter(Boolean))];
-    // Taken before the comparison, so that the next monitor sees an edit that is made during it.
-    const stamp = await stampWith(sources);
-    const { warning } = await call.runScript("watch-configuration");
-    if (!listing.warning && !warning && (sources.length === 0 || !hasChange())) this.unchanged = { sources, stamp };
-    return warning;
-  }
+/** Reads the administrator's files. */
+export async function readConfiguration(
+  server: Server,
+  reader = new SourceReader(server.call),
+): Promise<Configuration> {
+  const text = await server.kind.render(server, reader).catch((error) => {
+    return error instanceof AgentFailure ? undefined : Promise.reject(error);
+  });
+  return { file: server.settings.conf, text };
 }
 
-/** Changes whenever a file in memory does. Empty if the file is missing. */
-function stampOfRunFile(file: string): string {
-  return formatStamp(statSync(file, { throwIfNoEntry: false }));
-}
-
-/** A disk or a network file system can block, so these files are left to the thread pool. */
-async function stampOf(call: AgentCall, files: readonly string[]): Promise<string> {
-  const stamps = files.map((file) => stat(file).then(formatStamp, () => ""));
-  return (await untilAborted(call, Promise.all(stamps))).join();
-}
-
-function formatStamp(stats: Stats | undefined): string {
-  return stats ? `${stats.dev} ${stats.ino} ${stats.size} ${stats.ctimeMs}` : "";
-}
-
-/** Reads bytes as Latin-1, so that writing them back changes nothing. */
-export function readOrEmpty(call: AgentCall, file: string): Promise<string> {
-  const text = readFile(file, "latin1").catch((error) => (isShortage(error) ? Promise.reject(error) : ""));
-  return untilAborted(call, text);
+export async function readLastGood(call: AgentCall): Promise<Configuration> {
+  return { file: lastGoodFile(call), text: await readText(call, lastGoodFile(call)) };
 }
 
 function lastGoodFile({ environment, stateDirectory, type, instance }: AgentCall): string {
   return join(environment.QUORATE_KEEP || stateDirectory, `${type}-${instance}.conf`);
 }
 
-/** A file operation cannot be cancelled, but the action need not wait for it. */
-function untilAborted<T>({ signal }: AgentCall, work: Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = () => reject(signal.reason);
-    if (signal.aborted) abort();
-    signal.addEventListener("abort", abort);
-    work.then(resolve, reject).finally(() => signal.removeEventListener("abort", abort));
-  });
+/** Resolves with the reason why the server refuses the configuration, if it does. */
+export async function findInvalidity(server: Server, configuration: Configuration, isRunning: boolean) {
+  const problem = await server.kind.test(server, configuration, isRunning);
+  return problem && `${configuration.file}: ${problem}`;
+}
+
+/** Why the last start or reload with this text failed, if it did. */
+export function findRejection(call: AgentCall, text: string | undefined): string | undefined {
+  return text !== undefined && text === readCopy(call, REJECTED) ? call.loadState("rejection") : undefined;
+}
+
+/** The files that the cluster distributes. It reloads the resource when they change. */
+export function managedFiles({ environment }: AgentCall): string[] {
+  return environment.QUORATE_MANAGED_FILES?.split("\n") ?? [];
+}
+
+/** The state directory is in memory, so this does not block. */
+export function readCopy(call: AgentCall, key = ACTIVE): string | undefined {
+  const file = call.stateFile(key);
+  return statSync(file, { throwIfNoEntry: false }) && readFileSync(file, "latin1");
+}
+
+/** Returns the path, or undefined if there is no text or no space. Only root may read it: it may contain passwords. */
+export function writeCopy(call: AgentCall, key: string, text: string | undefined): string | undefined {
+  const file = call.stateFile(key);
+  try {
+    if (text === undefined) return void rmSync(file, { force: true });
+    writeFileSync(`${file}.new`, text, { encoding: "latin1", mode: 0o600 });
+    renameSync(`${file}.new`, file);
+    return file;
+  } catch (error) {
+    if (isShortage(error)) throw error;
+    return void call.log(`cannot write ${file}`);
+  }
+}
+
+/** Like `writeCopy`, for a file without which the action cannot continue. */
+export function requireCopy(call: AgentCall, key: string, text: string): string {
+  const file = writeCopy(call, key, text);
+  if (!file) throw failure(`cannot write ${call.stateFile(key)}: check the free space`);
+  return file;
+}
+
+function forgetChanges(call: AgentCall): void {
+  for (const key of [PENDING, REJECTED, "fallback"]) writeCopy(call, key, undefined);
+}
+
+function reject(call: AgentCall, text: string | undefined, reason: string): void {
+  if (writeCopy(call, REJECTED, text)) trySaveState(call, "rejection", reason);
+}
+
+/**
+ * Starts the server, and resolves with the text that it runs. Nothing is validated beforehand: the server does that
+ * itself, and start time adds to every outage. `cleanUp` runs between the attempts, and tells whether the server runs.
+ */
+export async function launchWithFallback(server: Server, cleanUp: () => Promise<boolean>): Promise<string> {
+  const { call, kind, name } = server;
+  forgetChanges(call);
+  const current = await readConfiguration(server);
+  if (!writeCopy(call, ACTIVE, current.text)) writeCopy(call, ACTIVE, undefined);
+  const launchProblem = await problemOf(kind.launch(server, current));
+  if (launchProblem === undefined) return current.text ?? "";
+
+  const invalidity = await findInvalidity(server, current, false);
+  const reason =
+    invalidity ??
+    `${name} failed to start with ${current.file}: ${(await findPortConflict(server, current.text ?? "")) ?? launchProblem}`;
+  const good = await readLastGood(call);
+  if (!good.text || good.text === current.text) throw failure(reason);
+  if (await cleanUp()) return current.text ?? "";
+  const copy = { file: writeCopy(call, ACTIVE, good.text) ?? good.file, text: good.text };
+  if ((await problemOf(kind.launch(server, copy))) !== undefined)
+    throw failure(`${reason}; the last good configuration failed too`);
+  if (invalidity) writeCopy(call, PENDING, current.text);
+  else reject(call, current.text, reason);
+  call.setExitReason(`${reason}; starting with the last good configuration, ${good.file}`);
+  trySaveState(call, "fallback", `${reason}; using the last good configuration, ${good.file}`);
+  return good.text;
+}
+
+/** Validates and activates the configuration. Throws an AgentFailure if `previous` remains in force. */
+export async function reloadConfiguration(server: Server, current: Configuration, previous: string): Promise<void> {
+  const { call, kind } = server;
+  const { file, text } = current;
+  writeCopy(call, PENDING, text);
+  const invalidity = await findInvalidity(server, current, true);
+  if (invalidity || text === undefined) throw failure(invalidity ?? `cannot read ${file} or a file that it includes`);
+  if (text !== (await readConfiguration(server)).text)
+    throw failure(`${file} changed while it was being checked: try again`);
+  requireCopy(call, ACTIVE, text);
+  try {
+    await kind.reload(server, text, previous);
+  } catch (error) {
+    writeCopy(call, ACTIVE, previous || undefined);
+    if (error instanceof AgentFailure) reject(call, text, error.message);
+    throw error;
+  }
+  forgetChanges(call);
+}
+
+/** What the monitors of one resource remember, so that they read no file while nothing changes. */
+export class ConfigurationWatch {
+  private active = { stamp: "", text: "" };
+  /** The stamps of the active and the last good copy, when they were last found to be equal. */
+  private saved = "";
+  /** The administrator's files, when they were last found to equal `text`. */
+  private unchanged: { readonly file: string; readonly text: string; readonly sources: SourceReader } | undefined;
+
+  /** The text that the server has loaded. Without an active copy, the last good one is the best guess. */
+  async activeText(call: AgentCall): Promise<string> {
+    const stamp = stampOf(statSync(call.stateFile(ACTIVE), { throwIfNoEntry: false }));
+    if (stamp !== this.active.stamp) this.active = { stamp, text: readCopy(call) ?? "" };
+    if (stamp) return this.active.text;
+    return (await advisory(call, "read the last good configuration", readLastGood(call)))?.text ?? "";
+  }
+
+  /** Makes the active copy the last good one if it differs and has served. Call after `activeText`. */
+  async saveIfServed(call: AgentCall, hasServed: () => Promise<boolean>): Promise<void> {
+    const [file, { stamp, text }] = [lastGoodFile(call), this.active];
+    const save = async () => {
+      const stamps = `${stamp},${stampOf(await statFile(call, file))}`;
+      if (stamps === this.saved || text === (await readText(call, file))) this.saved = stamps;
+      else if (await hasServed()) await onDisk(call, () => replaceDurably(file, text));
+    };
+    if (text) await advisory(call, `save the last good configuration as ${file}`, save());
+  }
+
+  /** Reloads a configuration that has changed. Resolves with a warning if the server does not run the current one. */
+  async reloadIfChanged(server: Server, active: string): Promise<string | undefined> {
+    const { call, settings } = server;
+    // An edit of a managed file must wait for its rollout, which validates it everywhere and tries the standbys first.
+    if (!isTrue(settings.watch_conf ?? "") || managedFiles(call).includes(settings.conf) || !active)
+      return call.loadState("fallback");
+    const current = await advisory(call, `read ${settings.conf}`, this.findChange(server, active));
+    if (!current) return undefined;
+    const problem = findRejection(call, current.text) ?? (await problemOf(handleChange(server, current, active)));
+    return problem && `${problem}; still using the last good configuration`;
+  }
+
+  private async findChange(server: Server, text: string): Promise<Configuration | undefined> {
+    const [{ call, settings }, known] = [server, this.unchanged];
+    if (known?.file === settings.conf && known.text === text && !(await known.sources.hasChanged(call))) return;
+    this.unchanged = undefined;
+    const sources = new SourceReader(call);
+    const current = await readConfiguration(server, sources);
+    if (current.text !== text) return current;
+    forgetChanges(call);
+    this.unchanged = { file: current.file, text, sources };
+    return undefined;
+  }
+}
+
+/** A file that is still being written differs from one monitor to the next. */
+async function handleChange(server: Server, current: Configuration, active: string): Promise<void> {
+  const { call } = server;
+  if (current.text !== undefined && current.text !== readCopy(call, PENDING)) {
+    requireCopy(call, PENDING, current.text);
+    return call.log(`${current.file} has changed: the next monitor will reload it`);
+  }
+  await reloadConfiguration(server, current, active);
+  call.log(`${current.file} has changed: reloaded it`);
+}
+
+/** The old file survives a full disk and a power failure. */
+async function replaceDurably(file: string, text: string): Promise<void> {
+  try {
+    await mkdir(dirname(file), { recursive: true, mode: 0o755 });
+    await writeFile(`${file}.new`, text, { encoding: "latin1", mode: 0o600, flush: true });
+    await rename(`${file}.new`, file);
+  } finally {
+    await rm(`${file}.new`, { force: true }).catch(() => undefined);
+  }
 }

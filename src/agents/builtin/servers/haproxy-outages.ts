@@ -4,6 +4,7 @@
  */
 import type { EstimatedTime } from "../../../core/cib/backend-attributes.js";
 import type { Millis } from "../../../core/model/duration.js";
+import { listServers } from "./haproxy-configuration.js";
 import { isUp, type ServerStatistics } from "./haproxy-replies.js";
 
 /** The defaults of `inter` and `fall` (HAProxy Configuration Manual, "Server and default-server options"). */
@@ -25,17 +26,23 @@ export class ServerOutageWatch {
     if (this.hadServer === !hasServer)
       this.change = hasServer
         ? { time: now - Math.max(...up.map(({ unchangedMs }) => unchangedMs)), errorMs: ROUNDING_MS }
-        : servers.map((server) => failureTime(server, configuration, now)).reduce((a, b) => (a.time > b.time ? a : b));
+        : lastFailureTime(servers, configuration, now);
     this.hadServer = hasServer;
     return this.change;
   }
 }
 
+function lastFailureTime(servers: readonly ServerStatistics[], configuration: string, now: number): EstimatedTime {
+  const configured = listServers(configuration);
+  return servers
+    .map((each) => failureTime(each, configured.get(`${each.backend}/${each.server}`)?.options ?? [], now))
+    .reduce((a, b) => (a.time > b.time ? a : b));
+}
+
 /** On average, a server fails half an interval before the first of the checks that fail. */
-function failureTime(server: ServerStatistics, configuration: string, now: number): EstimatedTime {
+function failureTime(server: ServerStatistics, options: readonly string[], now: number): EstimatedTime {
   const markedAt = now - server.unchangedMs;
   if (server.status !== "DOWN") return { time: markedAt, errorMs: ROUNDING_MS };
-  const options = serverOptions(server, configuration);
   const option = (name: string) => {
     const [, number, unit = "ms"] = /^(\d+)([a-z]+)?$/.exec(options[options.lastIndexOf(name) + 1] ?? "") ?? [];
     return number === undefined ? undefined : Number(number) * (UNIT_MS[unit] ?? 1);
@@ -44,21 +51,4 @@ function failureTime(server: ServerStatistics, configuration: string, now: numbe
   const fall = option("fall") ?? DEFAULT_FALL;
   const detectionMs = intervalMs / 2 + fall * server.checkMs + (fall - 1) * (option("fastinter") ?? intervalMs);
   return { time: markedAt - detectionMs, errorMs: intervalMs / 2 + ROUNDING_MS };
-}
-
-/** The words of the `default-server` lines that apply to the server, followed by those of its own line. */
-function serverOptions({ backend, server }: ServerStatistics, configuration: string): string[] {
-  let options: string[] = [];
-  let section = "";
-  for (const line of configuration.split("\n")) {
-    const words = line.replace(/#.*/, "").trim().split(/\s+/);
-    const [keyword = "", name = ""] = words;
-    if (keyword === "defaults") [section, options] = [keyword, []];
-    else if (["backend", "listen", "frontend", "peers", "ring"].includes(keyword)) section = `proxy ${name}`;
-    if (section !== "defaults" && section !== `proxy ${backend}`) continue;
-    if (keyword === "default-server") options.push(...words);
-    if (keyword === "server" ? name === server : keyword === "server-template" && server.startsWith(name))
-      return [...options, ...words];
-  }
-  return options;
 }

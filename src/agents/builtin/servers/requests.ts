@@ -80,7 +80,7 @@ async function exchange<T>(
       else resolve(cause.syscall === "connect" ? "refused" : "invalid");
     });
     const abort = () => reject(signal.reason);
-    const stopTimer = startTimer(() => resolve("timeout"));
+    const stopTimer = startTimer(TIME_LIMIT_MS, () => resolve("timeout"));
     signal.addEventListener("abort", abort);
     cleanUp = () => {
       stopTimer();
@@ -91,12 +91,12 @@ async function exchange<T>(
 }
 
 /**
- * Counts the time limit in steps. A request takes several turns of the event loop, so a pause of this process must not
- * use up the server's time.
+ * Counts a time limit in steps, and returns a function that cancels it. The work takes several turns of the event loop,
+ * so a pause of this process must not use up its time.
  */
-function startTimer(expire: () => void): () => void {
+export function startTimer(limitMs: Millis, expire: () => void): () => void {
   const STEPS = 10;
   let remaining = STEPS;
-  const timer = setInterval(() => --remaining === 0 && expire(), TIME_LIMIT_MS / STEPS);
+  const timer = setInterval(() => --remaining === 0 && expire(), limitMs / STEPS);
   return () => clearInterval(timer);
 }

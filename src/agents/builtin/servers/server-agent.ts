@@ -1,103 +1,46 @@
 /**
- * The monitor of haproxy, nginx, httpd and lvs. Their scripts do everything else.
+ * The actions of haproxy, nginx, httpd and lvs.
  *
  * A monitor fails only if a restart or a failover could help. Everything else is a warning, which degrades the resource.
- * It starts a process only to have the script deal with a change, or with a problem that it has yet to solve.
+ * It starts a process only to validate a configuration that has changed.
  */
-import { basename } from "node:path";
+import { constants } from "node:fs";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, failure, notConfigured, waitUntil } from "../agent.js";
 import { timeToMs } from "../parameters.js";
-import { ProcessGroup } from "../process-group.js";
-import { listChildren, readPidFile, readProcess, type ServerProcess, sendSignal } from "../processes.js";
-import { checkUnit, PortWatch } from "./competitors.js";
-import { ServerConfiguration } from "./configuration.js";
-import { type NoReply, requestUrl } from "./requests.js";
-import { readSettings, type Settings } from "./settings.js";
-import type { TrafficLog } from "./traffic-log.js";
+import { readProcess, type ServerProcess, sendSignal } from "../processes.js";
+import { hasProgram } from "../programs.js";
+import { checkUnit } from "./competitors.js";
+import {
+  ConfigurationWatch,
+  findInvalidity,
+  launchWithFallback,
+  readConfiguration,
+  readLastGood,
+  reloadConfiguration,
+} from "./configuration.js";
+import { findMain, findOrphans, killOrphans, listWorkers, pidFileOf, stopServer } from "./control.js";
+import { advisory, canAccess } from "./files.js";
+import { checkHealth, FULL_CHECK_LEVEL } from "./health.js";
+import { PortWatch } from "./ports.js";
+import { checkReadiness } from "./readiness.js";
+import { describeServer, type Inspection, problemOf, type Server, type ServerKind, trySaveState } from "./server.js";
 
 /** Some workers exit by themselves shortly after their main process. */
 const WORKER_EXIT_MS: Millis = 100;
-const MAX_PROCESS_NAME = 15;
-const FULL_CHECK_LEVEL = 20;
-
-const URL_PROBLEMS: Readonly<Record<NoReply, string>> = {
-  refused: "does not accept connections",
-  timeout: "did not respond within 1 s",
-  invalid: "gave no valid response",
-};
-
-const UNTRUSTED =
-  "has a certificate that is untrusted, expired or for another name: replace it, add its authority to the system's, or use an http URL";
-
-/** One action's view of a running server. */
-export interface Inspection {
-  readonly call: AgentCall;
-  readonly settings: Settings;
-  readonly main: ServerProcess;
-  /** OCF_CHECK_LEVEL. */
-  readonly level: number;
-  /** The text of the configuration that the server has loaded. Empty if it is unknown. */
-  readonly configuration: string;
-  /** The workers that are still draining after a reload, oldest first. */
-  readonly oldWorkers: readonly number[];
-  readonly warnings: string[];
-}
-
-/** The health that a server reports. */
-export interface ServerHealth {
-  /** It has answered a request that involves no backend. */
-  readonly isResponsive: boolean;
-  /** An additional condition for the active configuration to become the last good one. */
-  hasServed(): Promise<boolean>;
-}
-
-/** The checks that are specific to one kind of server. An instance belongs to one resource. */
-export interface ServerKind {
-  locate(call: AgentCall, settings: Settings): Promise<{ readonly program: string; readonly pidFile: string }>;
-  /** Whether the configuration passes requests to other servers. */
-  hasBackends(configuration: string): boolean;
-  /** Selects the workers that are draining. `workers` are sorted oldest first. */
-  selectOldWorkers?(workers: readonly ServerProcess[], main: ServerProcess): readonly ServerProcess[];
-  /** Throws an AgentFailure if the server does not work. */
-  check?(inspection: Inspection): Promise<ServerHealth>;
-  /** Publishes node attributes after a change of parameters. */
-  report?(inspection: Inspection): Promise<void>;
-  /** Ends a start or reload. Throws an AgentFailure if the configuration does not take effect. */
-  waitUntilServing?(inspection: Inspection): Promise<void>;
-  readonly traffic?: TrafficLog;
-}
 
 export class ServerAgent implements BuiltInAgent {
-  private readonly configuration = new ServerConfiguration();
+  private readonly configuration = new ConfigurationWatch();
   private readonly ports = new PortWatch();
 
   constructor(private readonly kind: ServerKind) {}
 
   async run(call: AgentCall): Promise<void> {
-    switch (call.action) {
-      case "monitor":
-        return this.monitor(await this.inspect(call, readCheckLevel(call)));
-      // These follow the script's action of the same name.
-      case "stop":
-        return call.publishAttributes({});
-      case "reload":
-      case "reload-agent": {
-        const inspection = await this.inspect(call, FULL_CHECK_LEVEL);
-        limitOldWorkers(inspection);
-        return call.action === "reload-agent" ? this.kind.report?.(inspection) : undefined;
-      }
-      // The script calls these.
-      case "save-if-served":
-        return this.checkAndSave(await this.inspect(call, FULL_CHECK_LEVEL));
-      case "wait-until-serving":
-        return this.kind.waitUntilServing?.(await this.inspect(call, FULL_CHECK_LEVEL));
-      case "wait-for-url":
-        return waitForUrl(call, readSettings(call));
-      default:
-        throw new AgentFailure(OcfRc.unimplemented, `the action ${call.action} is not built in`);
-    }
+    const server = await describeServer(this.kind, call);
+    if (call.action !== "monitor" && call.action !== "stop") await validate(server);
+    await this.dispatch(server);
+    if (server.warnings.length > 0) throw new AgentFailure(OcfRc.degraded, server.warnings.join("; "));
   }
 
   readTraffic(since: number) {
@@ -106,112 +49,161 @@ export class ServerAgent implements BuiltInAgent {
 
   close(): void {}
 
-  private async monitor(inspection: Inspection): Promise<void> {
-    const { call, settings, main, warnings } = inspection;
-    call.writeWatchFile([String(main.pid)]);
-    // No later result would replace a probe's warning.
-    if (call.isProbe) return void (await this.checkHealth(inspection));
-    await this.checkAndSave(inspection);
-    const problems = [
-      ...warnings,
-      await this.configuration.watch(call, settings),
-      await this.ports.check(call),
-      checkUnit(settings.unit || main.name),
-    ].filter(Boolean);
+  /** Warnings degrade only the actions that get `server` itself. */
+  private async dispatch(server: Server): Promise<void> {
+    const withoutWarnings = { ...server, warnings: [] };
+    switch (server.call.action) {
+      // A migration starts the server on the target before it is stopped on the source, so that connections survive the
+      // move of its address (docs/internals/handover.md).
+      case "migrate_to":
+        return;
+      case "migrate_from":
+      case "start":
+        return this.start(withoutWarnings);
+      case "stop":
+        return this.stop(withoutWarnings);
+      case "monitor":
+        // No later result would replace a probe's warning.
+        return this.monitor(server.call.isProbe ? withoutWarnings : server);
+      case "reload":
+      case "reload-agent":
+        return this.reload(withoutWarnings);
+      case "ready":
+        return checkReadiness(server);
+      case "validate-all": {
+        const invalidity = await findInvalidity(server, await readConfiguration(server), false);
+        if (invalidity) throw failure(invalidity);
+        return;
+      }
+      default:
+        throw new AgentFailure(OcfRc.unimplemented);
+    }
+  }
+
+  private async start(server: Server): Promise<void> {
+    const { call, kind } = server;
+    call.makeStateDirectory();
+    const isRunning = async () => {
+      const main = findMain(server);
+      if (main) refuseSuspended(main);
+      else await killOrphans(server);
+      return main !== undefined;
+    };
+    if (await isRunning()) await kind.applySettings?.(server, await this.configuration.activeText(call));
+    else await waitForBackend(server, await launchWithFallback(server, isRunning));
+    watchMain(server);
+  }
+
+  private async stop(server: Server): Promise<void> {
+    const { call } = server;
+    const main = findMain(server);
+    const configuration = main ? await this.configuration.activeText(call) : "";
+    // The resource may have no monitor, or be stopped before its next one.
+    if (main && !main.isSuspended && call.parameter("CRM_meta_recovery") !== "true")
+      await this.configuration.saveIfServed(call, async () => {
+        const inspection = inspect(server, main, configuration, FULL_CHECK_LEVEL);
+        const health = await checkHealth(inspection).catch(() => undefined);
+        return server.warnings.length === 0 && (await health?.hasServed()) === true;
+      });
+    await stopServer(server, configuration);
+    call.publishAttributes({});
+  }
+
+  /**
+   * Reloads even an unchanged file, because certificates may have changed. An error only degrades the resource: the
+   * cluster would recover from a failed reload with a restart, which closes connections.
+   */
+  private async reload(server: Server): Promise<void> {
+    const { call, kind } = server;
+    const isAgentReload = call.action === "reload-agent";
+    call.makeStateDirectory();
+    const active = await this.configuration.activeText(call);
+    const isApplied = isAgentReload && findMain(server) && (await kind.applySettings?.(server, active));
+    const problem =
+      !isApplied && (await problemOf(reloadConfiguration(server, await readConfiguration(server), active)));
+    const main = watchMain(server);
+    if (problem && !main) throw new AgentFailure(OcfRc.notRunning, problem);
+    if (problem) throw new AgentFailure(OcfRc.degraded, `${problem}; the previous configuration is still active`);
+    if (!main) return;
+    const inspection = inspect(server, main, await this.configuration.activeText(call), FULL_CHECK_LEVEL);
     limitOldWorkers(inspection);
-    if (problems.length > 0) throw new AgentFailure(OcfRc.degraded, problems.join("; "));
+    if (isAgentReload && kind.report) await advisory(call, "report the servers", kind.report(inspection));
   }
 
-  /** Throws an AgentFailure unless the main process is running. */
-  private async inspect(call: AgentCall, level: number): Promise<Inspection> {
-    const settings = readSettings(call);
-    const { program, pidFile } = await this.kind.locate(call, settings);
-    const name = basename(program).slice(0, MAX_PROCESS_NAME);
-    const pid = readPidFile(pidFile);
-    if (pid === undefined) throw new AgentFailure(OcfRc.notRunning);
-    const main = readProcess(pid);
-    if (main?.name !== name) throw await this.describeExit(call, pid, name);
-    if (main.isSuspended)
-      throw failure(`${name} (pid ${pid}) is suspended by a signal: resume it with 'kill -CONT ${pid}'`);
-    const workers = listChildren(pid);
-    const oldWorkers = this.kind.selectOldWorkers?.(oldestFirst(workers), main).map((worker) => worker.pid) ?? [];
-    const configuration = await this.configuration.activeText(call);
-    return { call, settings, main, level, configuration, oldWorkers, warnings: [] };
+  private async monitor(server: Server): Promise<void> {
+    const { call, settings, name, warnings } = server;
+    const level = readCheckLevel(call);
+    const main = watchMain(server);
+    if (!main) throw await describeExit(server);
+    refuseSuspended(main);
+    // Something else may have started the server.
+    if (call.isProbe) trySaveState(call, "pidfile", pidFileOf(server));
+    const inspection = inspect(server, main, await this.configuration.activeText(call), level);
+    const health = await checkHealth(inspection);
+    if (call.isProbe) return;
+    if (warnings.length === 0) await this.configuration.saveIfServed(call, health.hasServed);
+    const checkHost = async () => [this.ports.check(inspection), checkUnit(settings.unit || name)];
+    const competitors = (await advisory(call, "look for competing services", checkHost())) ?? [];
+    const problems = [await this.configuration.reloadIfChanged(server, inspection.configuration), ...competitors];
+    warnings.push(...problems.filter((problem) => problem !== undefined));
+    limitOldWorkers(inspection);
   }
+}
 
-  /**
-   * Either result of a recurring monitor leads to a recovery, which must not wait. So it gives the workers no time to
-   * exit.
-   */
-  private async describeExit(call: AgentCall, pid: number, name: string): Promise<AgentFailure> {
-    const group = new ProcessGroup(pid, (member) => member.name === name);
-    if (await group.waitUntilGone(call, call.isProbe ? WORKER_EXIT_MS : 0)) return new AgentFailure(OcfRc.notRunning);
-    return failure(
-      `the main process ${pid} of ${name} has exited, but its workers are still running: stop the resource to kill them`,
+async function validate(server: Server): Promise<void> {
+  const { call, kind, settings } = server;
+  const notInstalled = (reason: string) => new AgentFailure(OcfRc.notInstalled, reason);
+  if (!(await hasProgram(call, settings.binary)))
+    throw notInstalled(
+      `${settings.binary} was not found on this node: install the package ${kind.debianPackage} or set the parameter binary to its path`,
     );
-  }
+  if (!(await canAccess(call, settings.conf, constants.R_OK)) && !(await readLastGood(call)).text)
+    throw notInstalled(`parameter conf: cannot read ${settings.conf} on this node`);
+  await kind.validateSettings?.(server);
+}
 
-  private async checkAndSave(inspection: Inspection): Promise<void> {
-    const { call, warnings } = inspection;
-    const health = await this.checkHealth(inspection);
-    if (warnings.length > 0 || !(await this.configuration.isUnsaved(call))) return;
-    if (!health || (await health.hasServed())) await this.configuration.saveLastGood(call);
-  }
+function inspect(server: Server, main: ServerProcess, configuration: string, level: number): Inspection {
+  const oldWorkers = server.kind.selectOldWorkers?.(listWorkers(main)).map(({ pid }) => pid) ?? [];
+  return { ...server, main, level, configuration, oldWorkers };
+}
 
-  private async checkHealth(inspection: Inspection): Promise<ServerHealth | undefined> {
-    const health = await this.kind.check?.(inspection);
-    if (inspection.settings.url && inspection.level >= 10) await this.checkUrl(inspection, health);
-    return health;
-  }
+function watchMain(server: Server): ServerProcess | undefined {
+  const main = findMain(server);
+  if (main) server.call.writeWatchFile([String(main.pid)]);
+  return main;
+}
 
-  /**
-   * Level 10 accepts any response; level 20 needs a status below 400. A proxy is not to blame for its backends:
-   * restarting it would ban it from one node after another, and no proxy would be running when the backends return.
-   */
-  private async checkUrl(inspection: Inspection, health: ServerHealth | undefined): Promise<void> {
-    const { call, settings, main, level, warnings } = inspection;
-    const { url = "" } = settings;
-    const response = await requestUrl(url, call.signal);
-    if (typeof response === "number" && (response < 400 || level < FULL_CHECK_LEVEL)) return;
-    if (response === "untrusted") return void warnings.push(`${main.name} is working, but ${url} ${UNTRUSTED}`);
-    const problem = typeof response === "number" ? `returned status ${response}` : URL_PROBLEMS[response];
-    if (!(await this.areBackendsAtFault(inspection, response, health)))
-      throw failure(`${main.name} (pid ${main.pid}) is running, but ${url} ${problem}`);
-    warnings.push(`${main.name} is working, but ${url} ${problem}: check the backends`);
-  }
+function refuseSuspended({ name, pid, isSuspended }: ServerProcess): void {
+  if (isSuspended) throw failure(`${name} (pid ${pid}) is suspended by a signal: resume it with 'kill -CONT ${pid}'`);
+}
 
-  private async areBackendsAtFault(
-    { call, settings, configuration }: Inspection,
-    response: number | NoReply,
-    health: ServerHealth | undefined,
-  ): Promise<boolean> {
-    if (response === 502 || response === 503 || response === 504) return true;
-    if (response === "refused" || (configuration && !this.kind.hasBackends(configuration))) return false;
-    if (response !== "timeout" || health?.isResponsive) return true;
-    // A proxy rejects this request by itself (RFC 9112, section 6.3), unless it hangs.
-    const rejection = await requestUrl(settings.url ?? "", call.signal, { "Content-Length": "invalid" });
-    return rejection !== "timeout" && rejection !== "refused";
-  }
+/** Either result of a recurring monitor leads to a recovery, which must not wait for the workers to exit. */
+async function describeExit(server: Server): Promise<AgentFailure> {
+  const { call, name } = server;
+  const orphans = findOrphans(server);
+  if (!orphans || (await orphans.waitUntilGone(call, call.isProbe ? WORKER_EXIT_MS : 0)))
+    return new AgentFailure(OcfRc.notRunning);
+  return failure(
+    `the main process ${orphans.id} of ${name} has exited, but its workers are still running: stop the resource to kill them`,
+  );
+}
+
+/**
+ * A timeout does not fail the start: that would ban the server from one node after another, and no proxy would be running
+ * when the backends return.
+ */
+async function waitForBackend(server: Server, configuration: string): Promise<void> {
+  const { call, kind, settings } = server;
+  const isUp = kind.backendTest?.(server, configuration);
+  const waitMs = call.limitToTimeout(timeToMs(settings.backend_wait ?? "0"));
+  if (isUp && waitMs > 0 && !(await waitUntil(call, waitMs, isUp)))
+    call.log(`no backend is up after ${waitMs / 1000} s: starting anyway`);
 }
 
 function readCheckLevel({ environment }: AgentCall): number {
   const level = environment.OCF_CHECK_LEVEL || String(FULL_CHECK_LEVEL);
   if (!/^(0|[1-9]\d{0,8})$/.test(level)) throw notConfigured(`OCF_CHECK_LEVEL: '${level}' is not 0, 10 or 20`);
   return Number(level);
-}
-
-async function waitForUrl(call: AgentCall, { url = "", backend_wait: wait = "0" }: Settings): Promise<void> {
-  const isServed = async () => {
-    const response = await requestUrl(url, call.signal);
-    return typeof response === "number" && response < 400;
-  };
-  if (!(await waitUntil(call, timeToMs(wait), isServed))) throw failure("");
-}
-
-/** A single worker is never an old one, so it is not read. */
-function oldestFirst(pids: readonly number[]): ServerProcess[] {
-  if (pids.length < 2) return [];
-  return pids.flatMap((pid) => readProcess(pid) ?? []).sort((a, b) => a.startTicks - b.startTicks || a.pid - b.pid);
 }
 
 function limitOldWorkers({ call, settings, main, oldWorkers }: Inspection): void {

@@ -7,7 +7,7 @@
  */
 import type { Address, Forward, Hold } from "../../../../core/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
-import { AF_INET, familyOf, hostPrefix, isInNetwork } from "../../../../linux/inet.js";
+import { AF_INET, AF_INET6, familyOf, hostPrefix, isInNetwork } from "../../../../linux/inet.js";
 import { removeAddress, setAddress } from "../../../../linux/netlink/addresses.js";
 import { LOOPBACK_INDEX } from "../../../../linux/netlink/links.js";
 import { NEIGHBOURS, removeNeighbour, setNeighbourState, useNeighbour } from "../../../../linux/netlink/neighbours.js";
@@ -69,6 +69,14 @@ export function removeRoutes(holds: readonly Hold[]): void {
       ...onLoopback(hold).map(removeAddress),
     ]),
   );
+}
+
+/** The addresses whose connections this node is draining. */
+export function listDrainedAddresses(): Address[] {
+  const local = ([AF_INET, AF_INET6] as const).flatMap((family) =>
+    sharedSocket(NETLINK_ROUTE).dump(routes(family, "local")),
+  );
+  return local.filter(({ table }) => table === HOLD_TABLE).map(({ destination }) => destination);
 }
 
 /** Removes the routes that would make this node answer ARP for the addresses on `lo`, if there are any. */

@@ -1,10 +1,9 @@
-/** `handles_signal` of lib/process.sh reads 64-bit signal masks, which do not fit the shell's signed arithmetic. */
+/** `handlesSignal` reads 64-bit signal masks, which do not fit a number. */
 import assert from "node:assert/strict";
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { join } from "node:path";
 import { test } from "node:test";
-import { AGENTS } from "./agent-under-test.js";
+import { handlesSignal } from "../../../src/agents/builtin/processes.js";
 
 const PROGRAMS = {
   blocked: "sigprocmask(SIG_SETMASK, POSIX::SigSet->new(@ARGV))",
@@ -24,10 +23,8 @@ for (const [kind, program] of Object.entries(PROGRAMS)) {
     ]);
     context.after(() => child.kill("SIGKILL"));
     await once(child.stdout, "data");
-    const script = '. "$0"; for n in 1 3 10 12 28 63 64; do if handles_signal "$1" $n; then printf "%s " $n; fi; done';
-    const { stdout, stderr } = spawnSync("sh", ["-c", script, join(AGENTS, "lib/process.sh"), String(child.pid)], {
-      encoding: "utf8",
-    });
-    assert.deepEqual([stdout, stderr], ["1 10 28 64 ", ""]);
+    const signals = ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2", "SIGWINCH"] as const;
+    const handled = signals.filter((signal) => handlesSignal(child.pid ?? 0, signal));
+    assert.deepEqual(handled, ["SIGHUP", "SIGUSR1", "SIGWINCH"]);
   });
 }

@@ -1,0 +1,205 @@
+/** The metadata of haproxy, nginx, httpd and lvs. */
+import type { AgentDescription, ParameterDescription } from "../description.js";
+
+type Flag = NonNullable<ParameterDescription["flags"]>[number];
+
+function parameter(
+  [name, type, byDefault, flag]: [string, ParameterDescription["type"], string, Flag?],
+  summary: string,
+  description: string,
+): ParameterDescription {
+  return { name, type, default: byDefault, flags: flag ? [flag] : [], summary, description };
+}
+
+const conf = (path: string, text: string) => parameter(["conf", "string", path], "Configuration", text);
+const binary = (name: string, text = `The ${name} program: a name in PATH or an absolute path.`) =>
+  parameter(["binary", "string", name], "Program", text);
+const pidFile = (type: string, text: string) =>
+  parameter(["pidfile", "string", type && `$HA_RSCTMP/${type}-$OCF_RESOURCE_INSTANCE.pid`, "unique"], "Pid file", text);
+const url = (text: string) => parameter(["url", "string", "", "reloadable"], "URL to monitor", text);
+const backendWait = (text: string) => parameter(["backend_wait", "time", "5", "reloadable"], "Backend wait time", text);
+
+const watchConf = (byDefault = "true", text = "configuration changes are reloaded automatically. If false, they") =>
+  parameter(
+    ["watch_conf", "boolean", byDefault, "reloadable"],
+    "Watch the configuration",
+    `If true, ${text} take effect at the next start or
+reload. Ignored while conf is a managed file (crm file), which only a rollout reloads.`,
+  );
+
+const maxOldWorkers = (byDefault: string) =>
+  parameter(
+    ["max_old_workers", "integer", byDefault, "reloadable"],
+    "Maximum old workers",
+    `The maximum number of workers that may still be draining connections after reloads. Beyond this limit the oldest
+are terminated, which closes their connections.`,
+  );
+
+const unit = (byDefault: string) =>
+  parameter(
+    ["unit", "string", byDefault, "reloadable"],
+    "Competing systemd unit",
+    `The systemd unit that would run the same service outside the cluster. The resource is reported as degraded while
+that unit is enabled or active. Set this to 'none' if the unit runs a separate instance on purpose.${byDefault ? "" : " Defaults to the name of the program."}`,
+  );
+
+const actions = (monitorTimeout: number) => [
+  ...["start", "stop"].map((name) => ({ name, timeout: 20 })),
+  { name: "monitor", timeout: monitorTimeout, interval: 5 },
+  ...["ready", "reload", "reload-agent"].map((name) => ({ name, timeout: 20 })),
+];
+
+const MIGRATION = [
+  { name: "migrate_to", timeout: 5 },
+  { name: "migrate_from", timeout: 20 },
+];
+
+export const HAPROXY_DESCRIPTION: AgentDescription = {
+  type: "haproxy",
+  summary: "HAProxy load balancer",
+  description: `Runs HAProxy in master-worker mode, from a copy of its configuration. If HAProxy does not start with that, it is
+started with the last good configuration: the last one that has served on this node. In a chroot, HAProxy can log to
+/dev/log as it does under Debian's haproxy.service.
+
+The monitor detects changes to the configuration. Once two consecutive monitors see the same change, it is validated
+and reloaded without refusing connections. If it is invalid, HAProxy keeps using the last good configuration, even
+across restarts, and the monitor reports the resource as degraded, with HAProxy's error message. Files that the
+configuration refers to, such as certificates and maps, are not watched: reload after changing them. To avoid losing
+requests on keep-alive connections, add 'option idle-close-on-response' to the defaults section.
+
+OCF_CHECK_LEVEL sets the monitor depth: 0 checks the process, 10 also queries the stats socket, and 20 (the default)
+also requires a status below 400 from the url parameter, if set. Unhealthy backends, another process on one of HAProxy's
+ports, and an enabled haproxy.service degrade the resource, but do not fail it.
+
+If there is a stats socket, the node attributes servers-up.RESOURCE.BACKEND and servers-down.RESOURCE.BACKEND count
+each backend's available and unavailable (down, in maintenance or draining) servers. crm_mon displays them. The attributes
+servers.RESOURCE.BACKEND describe each server for 'crm backend', which needs no stats socket.`,
+  parameters: [
+    conf("/etc/haproxy/haproxy.cfg", "The configuration file, or a directory whose *.cfg files HAProxy reads."),
+    binary("haproxy"),
+    pidFile("haproxy", "Where HAProxy's master process writes its pid."),
+    parameter(
+      ["stats_socket", "string", "", "reloadable"],
+      "Stats socket",
+      `The Unix socket to query for the state of HAProxy and its servers. Defaults to the first Unix socket in a 'stats
+socket' line of the configuration. Without one, only the process and the URL are monitored.`,
+    ),
+    url(`A URL served by the proxy. The resource is degraded unless it responds within one second with a status below 400, and
+fails if HAProxy itself does not respond. In TCP mode, telling the two apart needs a stats socket.`),
+    watchConf(),
+    parameter(
+      ["server_states", "string", "", "reloadable"],
+      "Server states",
+      `Maintained by 'crm backend'. A list of BACKEND/SERVER=drain, BACKEND/SERVER=maint and BACKEND/SERVER=WEIGHT. A
+change is applied without reloading HAProxy, and is in force from the first request after a start or reload.`,
+    ),
+    backendWait(`Seconds that start waits for any server to pass its first health check, so that an address does not move to a
+proxy without backends. Start succeeds even if the time runs out, and does not wait if no server has a health check. 0
+disables the wait.`),
+    maxOldWorkers("4"),
+    unit("haproxy.service"),
+  ],
+  actions: [...actions(20), ...MIGRATION],
+};
+
+export const NGINX_DESCRIPTION: AgentDescription = {
+  type: "nginx",
+  summary: "nginx web server",
+  description: `Runs nginx. If it does not start with its configuration, it is started with a single-file copy of the last good
+configuration: the last one that has served on this node.
+
+The monitor detects changes to the configuration, including included files. Once two consecutive monitors see the same
+change, it is validated and reloaded without refusing connections. nginx closes idle keep-alive connections on reload,
+so those clients must reconnect.
+
+If the configuration is invalid, nginx keeps using the last good one, and the monitor reports the resource as
+degraded, with nginx's error message.
+
+OCF_CHECK_LEVEL sets the monitor depth: 0 checks the process, 10 also requires any response from the url parameter, if
+set, and 20 (the default) requires a status below 400. Unhealthy backends, another process on one of nginx's ports, and
+an enabled nginx.service degrade the resource, but do not fail it.`,
+  parameters: [
+    conf("/etc/nginx/nginx.conf", "Absolute path of the main configuration file."),
+    binary("nginx"),
+    pidFile(
+      "",
+      `The file to which the nginx master process writes its pid. Defaults to the 'pid' directive of the main
+configuration file, or else to a file chosen by the agent. Set this if the directive is in an included file.`,
+    ),
+    url(`A URL that must respond within one second with a status below 400. If nginx is a proxy and still responds by
+itself, the resource is only degraded. If unset, only the process is monitored.`),
+    watchConf(),
+    backendWait(`Seconds that start waits for the URL to return a status below 400, so that an address does not move to a proxy
+without backends. Start succeeds even if the time runs out, and does not wait if url is unset. 0 disables the wait.`),
+    maxOldWorkers("32"),
+    unit("nginx.service"),
+  ],
+  actions: [...actions(20), ...MIGRATION],
+};
+
+export const HTTPD_DESCRIPTION: AgentDescription = {
+  type: "httpd",
+  summary: "Apache web server",
+  description: `Runs Apache (apache2 or httpd). Validates the configuration on start and reload, monitors the process and
+optionally a URL, and reloads and stops gracefully.
+
+If Apache does not start with its configuration, it is started with a single-file copy of the last good configuration:
+the last one that has served on this node. That, unhealthy backends, another process on one of Apache's ports, and an
+enabled apache2.service degrade the resource, but do not fail it.`,
+  parameters: [
+    conf(
+      "",
+      "Absolute path of the main configuration file. Default: /etc/apache2/apache2.conf, or else /etc/httpd/conf/httpd.conf.",
+    ),
+    binary("", "The Apache program: a name in PATH or an absolute path. Default: apache2, or else httpd."),
+    parameter(
+      ["envfile", "string", "/etc/apache2/envvars"],
+      "Environment file",
+      "A shell file to source before running Apache, if it exists. Debian's configuration needs its variables.",
+    ),
+    pidFile("httpd", "The file to which Apache writes its pid. Overrides PidFile in the configuration."),
+    url(`A URL that must respond within one second. With OCF_CHECK_LEVEL 20 (the default) the status must be below 400,
+with 10 any status is accepted, and with 0 no request is made. If Apache is a proxy and still responds by itself, the
+resource is only degraded. If unset, only the process is monitored.`),
+    watchConf(
+      "false",
+      `a configuration change is reloaded once two consecutive monitors have seen it. Apache exits if it cannot
+apply a valid configuration, and is then restarted with the last good one. If false, changes`,
+    ),
+    unit(""),
+  ],
+  actions: [...actions(10), ...MIGRATION],
+};
+
+export const LVS_DESCRIPTION: AgentDescription = {
+  type: "lvs",
+  summary: "Linux Virtual Server (IPVS) load balancer",
+  description: `Runs 'keepalived --check', which puts the virtual_server blocks of its configuration into the kernel's IPVS table,
+and removes real servers that fail their health checks. VRRP instances in the file are ignored. Run the resource as a
+clone. With 'lvs_sync_daemon INTERFACE' in global_defs, established connections survive a failover.
+
+The monitor detects changes to the configuration, including included files. Once two consecutive monitors see the same
+change, it is validated and reloaded without closing connections. If it is invalid, the last good configuration stays in
+use, even across restarts, and the monitor reports the resource as degraded, with keepalived's error message.
+
+The monitor fails if keepalived has exited or a virtual server is missing from the kernel's table. An enabled
+keepalived.service degrades the resource.
+
+The node attributes servers-up.RESOURCE.BACKEND and servers-down.RESOURCE.BACKEND count the real servers of each virtual
+server, and servers.RESOURCE.BACKEND describes them for 'crm backend list'.`,
+  parameters: [
+    conf(
+      "/etc/keepalived/lvs.conf",
+      `Absolute path of a file in the format of keepalived.conf(5). A line that begins with @NODE applies only to the
+cluster node of that name.`,
+    ),
+    binary("keepalived"),
+    pidFile("lvs", "Where keepalived's main process writes its pid."),
+    watchConf(),
+    backendWait(`Seconds that start waits for any real server to enter the kernel's table. With the keyword 'alpha', a server does so
+only after its first health check. Start succeeds even if the time runs out. 0 disables the wait.`),
+    unit("keepalived.service"),
+  ],
+  // keepalived has no connections of its own to drain, so it does not migrate.
+  actions: actions(20),
+};

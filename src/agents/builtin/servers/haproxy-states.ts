@@ -1,0 +1,114 @@
+/**
+ * Applies the `server_states` parameter of the haproxy agent.
+ *
+ * HAProxy forgets runtime changes at every reload, and serves before a command could repeat them. It therefore reads the
+ * launch file, which is the active configuration with the overrides added to the server lines. A running HAProxy is
+ * changed through the master CLI, which needs no stats socket, and also reaches the workers from before a reload.
+ *
+ * Monitor and reload enforce the value that the last start, reload-agent or probe has stored, not their own parameter:
+ * an operation with the previous parameters may still run after reload-agent.
+ */
+import { existsSync } from "node:fs";
+import { parseServerStates } from "../../../core/cib/server-states.js";
+import type { Millis } from "../../../core/model/duration.js";
+import { type AgentCall, waitUntil } from "../agent.js";
+import { configuredSettings, listServers, withOverrides } from "./haproxy-configuration.js";
+import { type HaproxyServer, parseServerTable } from "./haproxy-replies.js";
+import { querySocket } from "./requests.js";
+import { type Server, trySaveState } from "./server.js";
+import { resourceOf } from "./server-attributes.js";
+
+/** The master drops its connections when it executes itself again, shortly after every start and reload. */
+const MASTER_WAIT_MS: Millis = 500;
+/** The bits of srv_admin_state that `set server` controls. */
+const [FORCED_MAINTENANCE, FORCED_DRAIN] = [0x01, 0x08];
+
+export interface Enforcement {
+  /** The servers afterwards. Undefined if the master CLI does not answer. */
+  readonly table: readonly HaproxyServer[] | undefined;
+  readonly hasChanged: boolean;
+  /** Why an override is not in force. */
+  readonly problem?: string;
+  /** A weight needs a reload: algorithms such as `balance source` cannot change it at run time. */
+  readonly needsReload?: boolean;
+}
+
+export function storedStates({ call, settings }: Server): string {
+  return call.loadState("states") ?? settings.server_states ?? "";
+}
+
+/** Makes the parameter the value to enforce, and returns whether it differs. The old one is kept until it is undone. */
+export function storeStates({ call, settings }: Server): boolean {
+  const requested = (settings.server_states ?? "").split(/\s+/).filter(Boolean).join(" ");
+  const previous = call.loadState("states") ?? "";
+  if (requested === previous) return false;
+  if (previous) trySaveState(call, "released", `${call.loadState("released") ?? ""} ${previous}`);
+  trySaveState(call, "states", requested);
+  return true;
+}
+
+/** The content of the launch file. */
+export function launchText(server: Server, text: string): string {
+  return withOverrides(text, parseServerStates(storedStates(server)));
+}
+
+/** Brings the current worker in line with the stored overrides. `configuration` is the active text. */
+export async function enforceStates(server: Server, configuration: string): Promise<Enforcement> {
+  const { call } = server;
+  let table = await readServerTable(call);
+  if (!storedStates(server) && call.loadState("released") === undefined) return { table, hasChanged: false };
+  const commands = table ? planCommands(server, configuration, table) : [];
+  let refusal = "";
+  for (const command of commands) {
+    call.log(command);
+    const reply = await queryMaster(call, `@1 ${command}`);
+    refusal ||= /.+/.exec(reply)?.[0] ?? "";
+  }
+  const hasChanged = commands.length > 0;
+  if (hasChanged) table = await readServerTable(call);
+  if (!table) {
+    const advice = `if this persists, run 'crm resource restart ${resourceOf(call)}'`;
+    return { table, hasChanged, problem: `HAProxy's master socket does not respond: ${advice}` };
+  }
+  const [refused] = hasChanged ? planCommands(server, configuration, table) : [];
+  if (!refused) call.clearState("released");
+  const problem = refused && `HAProxy did not accept '${refused}': ${refusal}`;
+  return { table, hasChanged, ...(problem && { problem, needsReload: refusal.includes("static") }) };
+}
+
+/** Leaves alone whatever the cluster has never overridden. The weight must be right whenever the server is ready. */
+function planCommands(server: Server, configuration: string, table: readonly HaproxyServer[]): string[] {
+  const overrides = parseServerStates(storedStates(server));
+  const released = parseServerStates(server.call.loadState("released"));
+  const configured = listServers(released.size > 0 ? configuration : "");
+  return table.flatMap(({ backend, server: serverName, adminFlags, weight: currentWeight }) => {
+    const name = `${backend}/${serverName}`;
+    const [override, line] = [overrides.get(name), configured.get(name)];
+    const original = line && released.has(name) ? configuredSettings(line) : undefined;
+    const state = override?.state ?? (released.get(name)?.state && (original?.state ?? "ready"));
+    const weight = state === "drain" ? undefined : (override?.weight ?? original?.weight);
+    const currentState = adminFlags & FORCED_MAINTENANCE ? "maint" : adminFlags & FORCED_DRAIN ? "drain" : "ready";
+    const changes = [
+      state && state !== currentState && `set server ${name} state ${state}`,
+      weight !== undefined && weight !== Number(currentWeight) && `set server ${name} weight ${weight}`,
+    ].filter((command) => typeof command === "string");
+    return state === "ready" ? changes.reverse() : changes;
+  });
+}
+
+/** Empty if the master CLI does not answer. */
+export async function queryMaster(call: AgentCall, command: string): Promise<string> {
+  const reply = await querySocket(call.stateFile("sock"), command, call.signal);
+  return typeof reply === "string" ? "" : reply.text;
+}
+
+/** The servers of the current worker. Undefined if the master CLI does not answer. */
+export async function readServerTable(call: AgentCall): Promise<HaproxyServer[] | undefined> {
+  if (!existsSync(call.stateFile("sock"))) return undefined;
+  let reply = "";
+  const isAnswered = await waitUntil(call, MASTER_WAIT_MS, async () => {
+    reply = await queryMaster(call, "@1 show servers state");
+    return reply.includes("be_name");
+  });
+  return isAnswered ? parseServerTable(reply) : undefined;
+}

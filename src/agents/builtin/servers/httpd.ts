@@ -1,0 +1,134 @@
+/**
+ * The Apache HTTP Server (apache2 on Debian).
+ *
+ * The agent sets the pid file with `-c PidFile`, which overrides the configuration, so two instances can share a node.
+ * Like apache2ctl, it first sources the environment file that Debian's configuration needs.
+ */
+import { existsSync } from "node:fs";
+import { isAbsolute, join } from "node:path";
+import { SEARCH_PATH } from "../../agent-files.js";
+import { runProgram } from "../programs.js";
+import { makeDirectory, replaceWorkers, startDaemon } from "./control.js";
+import { HTTPD_DESCRIPTION } from "./descriptions.js";
+import { toPath } from "./files.js";
+import { parseListener } from "./ports.js";
+import { checkCreatable } from "./readiness.js";
+import { errorIn, type Server, type ServerKind } from "./server.js";
+
+/** These directories are gone after a reboot, and Apache does not create them. A test must not either. */
+const DIRECTORIES = ["APACHE_RUN_DIR", "APACHE_LOCK_DIR", "APACHE_LOG_DIR"];
+const PRINT_DIRECTORIES = `printf '\\0%s' ${DIRECTORIES.map((name) => `"$${name}"`).join(" ")}`;
+const AVOID_MISSING_DIRECTORIES = DIRECTORIES.map((name) => `[ -d "\${${name}:-/}" ] || ${name}=/`).join("\n");
+
+export const HTTPD: ServerKind = {
+  description: HTTPD_DESCRIPTION,
+  debianPackage: "apache2",
+  stopSignal: "SIGWINCH",
+
+  async defaults({ environment }, { binary, conf }) {
+    const directories = `${SEARCH_PATH}:${environment.PATH ?? ""}`.split(":");
+    const isInstalled = (name: string) => directories.some((directory) => existsSync(join(directory, name)));
+    const files = ["/etc/apache2/apache2.conf", "/etc/httpd/conf/httpd.conf"] as const;
+    return {
+      binary: binary || ["apache2", "httpd"].find(isInstalled) || "apache2",
+      conf: conf || files.find(existsSync) || files[0],
+    };
+  },
+
+  /** An include stays in place for Apache if it matches no file or contains a variable. */
+  render(server, reader) {
+    const root = new ServerRoot(server);
+    const convert = async (line: string): Promise<string> => {
+      const [directive = "", argument = "", extra] = root.observe(line);
+      const pattern = /^include(optional)?$/.test(directive) && !extra ? await root.resolve(argument) : "";
+      const files = isAbsolute(pattern) && !pattern.includes("$") ? await reader.glob(pattern, true) : [];
+      return files.length > 0 ? reader.expand(files, convert) : `${line}\n`;
+    };
+    return reader.expand([server.settings.conf], convert);
+  },
+
+  async test(server, { file }) {
+    const command = withEnvironment(server, `${AVOID_MISSING_DIRECTORIES}\nexec "$@"`, ...apache(server, file), "-t");
+    const { rc, stdout, stderr } = await runProgram(server.call, command);
+    return rc === 0 ? undefined : errorIn(server, stdout + stderr);
+  },
+
+  /** A syntax error (AH00526) spans two lines. The skipped ones are common warnings. */
+  findError: (lines) =>
+    /^AH00526:.*\n.*/m.exec(lines.join("\n"))?.[0].replace("\n", " ") ??
+    lines.find((line) => !/^AH00(558|112):/.test(line)),
+
+  listeners(text) {
+    let depth = 0;
+    return text.split("\n").flatMap((line) => {
+      const [directive = "", endpoint = ""] = splitWords(line);
+      depth += Number(directive.startsWith("<if")) - Number(directive.startsWith("</if"));
+      return directive === "listen" && depth === 0 ? parseListener(endpoint) : [];
+    });
+  },
+
+  async certificates(server, text) {
+    const [root, files] = [new ServerRoot(server), [] as string[]];
+    for (const line of text.split("\n")) {
+      const [directive, file = ""] = root.observe(line);
+      if (directive === "sslcertificatefile") files.push(await root.resolve(file));
+    }
+    return files;
+  },
+
+  checkHost: ({ call, settings }) => checkCreatable(call, settings.pidfile),
+
+  hasBackends: (text) => /^[ \t]*(ProxyPass|JkMount|SetHandler.*proxy:|RewriteRule.*[[,]P[\],])/im.test(text),
+
+  async launch(server, { file }) {
+    const { call, settings } = server;
+    const { stdout } = await runProgram(call, withEnvironment(server, PRINT_DIRECTORIES));
+    for (const directory of stdout.split("\0").slice(1).filter(Boolean)) await makeDirectory(call, directory);
+    await startDaemon(
+      server,
+      withEnvironment(server, 'exec "$@"', ...apache(server, file), "-k", "start"),
+      settings.pidfile,
+    );
+  },
+
+  reload: (server) => replaceWorkers(server, "SIGUSR1"),
+};
+
+function apache({ settings }: Server, file: string): string[] {
+  return [settings.binary, "-f", file, "-c", `PidFile ${settings.pidfile}`];
+}
+
+/** The command that runs a shell script after the environment file. */
+function withEnvironment({ settings }: Server, script: string, ...args: string[]): string[] {
+  return ["/bin/sh", "-c", `[ ! -r "$0" ] || . "$0"\n${script}`, settings.envfile ?? "", ...args];
+}
+
+/** The directive in lower case, and its arguments without quotes. */
+function splitWords(line: string): string[] {
+  const [directive = "", ...values] = line.match(/"[^"]*"|'[^']*'|[^ \t\r]+/g) ?? [];
+  return [directive.toLowerCase(), ...values.map((value) => value.replace(/["']/g, ""))];
+}
+
+/** The directory at which relative paths start, at one point of a configuration. */
+class ServerRoot {
+  private path: string | undefined;
+
+  constructor(private readonly server: Server) {}
+
+  /** Takes note of the next line, and returns its words. */
+  observe(line: string): string[] {
+    const words = splitWords(line);
+    if (words[0] === "serverroot") this.path = toPath(words[1] ?? "");
+    return words;
+  }
+
+  async resolve(argument: string): Promise<string> {
+    if (isAbsolute(argument)) return toPath(argument);
+    if (this.path === undefined) {
+      // The configuration may be invalid, so the compiled-in default is read without it.
+      const { stdout } = await runProgram(this.server.call, [this.server.settings.binary, "-V", "-f", "/dev/null"]);
+      this.path = /HTTPD_ROOT="(.*)"/.exec(stdout)?.[1] ?? ".";
+    }
+    return `${this.path}/${toPath(argument)}`;
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * nginx. It normally runs from the original file. After a fallback it runs from the active copy until it is stopped.
+ *
+ * nginx rejects a `pid` directive on the command line if the configuration has one. So the agent supplies it only for a
+ * copy, from which it is removed, or if the main file has none.
+ */
+import { dirname, isAbsolute } from "node:path";
+import { type AgentCall, failure, notConfigured } from "../agent.js";
+import { readProcessFile } from "../processes.js";
+import { runProgram } from "../programs.js";
+import { readCopy } from "./configuration.js";
+import { preparePidFile, replaceWorkers, startDaemon } from "./control.js";
+import { NGINX_DESCRIPTION } from "./descriptions.js";
+import { advisory, fromPath, readText, toPath } from "./files.js";
+import { parseListener } from "./ports.js";
+import { requestUrl } from "./requests.js";
+import { type Configuration, errorIn, type Server, type ServerKind } from "./server.js";
+
+const INCLUDE = /^([^#]*?[;{}])??[ \t]*include[ \t]+([^;{}]+?)[ \t]*;/;
+/** A directive up to its argument, if that is a path relative to the configuration's directory. */
+const RELATIVE_PATH =
+  /(^|[ \t;{])(([a-z]+_)?ssl_((client_|trusted_)?certificate(_key)?|crl|dhparam|password_file|session_ticket_key|stapling_file)|auth_basic_user_file)[ \t]+["']?(?![\s"'/$]|[a-z]+:)/g;
+const IN_FOREGROUND = "it contains 'daemon off;': remove that line, because nginx must run in the background";
+
+export const NGINX: ServerKind = {
+  description: NGINX_DESCRIPTION,
+  debianPackage: "nginx",
+  stopSignal: "SIGQUIT",
+
+  async defaults(call, { conf, pidfile }) {
+    if (pidfile || call.loadState("pidfile")) return {};
+    const reading = readPidDirective(call, conf);
+    const directive = await (call.action === "stop" ? advisory(call, `read ${conf}`, reading) : reading);
+    return { pidfile: directive ?? call.stateFile("pid") };
+  },
+
+  async validateSettings({ call, settings: { conf } }) {
+    const directive = await readPidDirective(call, conf);
+    const pidFile = call.parameter("pidfile") || directive || call.stateFile("pid");
+    if (!isAbsolute(conf) || !isAbsolute(pidFile))
+      throw notConfigured(`parameters conf and pidfile: '${conf}' and '${pidFile}' must be absolute paths`);
+    if (directive && directive !== pidFile)
+      throw notConfigured(
+        `parameter pidfile: ${conf} contains 'pid ${directive};', so nginx will not write ${pidFile}`,
+      );
+  },
+
+  render({ settings: { conf } }, reader) {
+    const directory = dirname(conf);
+    const relocate = (text: string) =>
+      `${text.replace(/^[ \t]*pid[ \t]+[^;]+;/, "").replace(RELATIVE_PATH, (start) => `${start}${fromPath(directory)}/`)}\n`;
+    const convert = async (line: string): Promise<string> => {
+      const [all, before = "", argument = ""] = (line.includes("include") && INCLUDE.exec(line)) || [];
+      if (!all) return relocate(line);
+      const name = toPath(argument.replace(/["']/g, ""));
+      const pattern = isAbsolute(name) ? name : `${directory}/${name}`;
+      const files = await reader.glob(pattern);
+      // nginx reports a missing file.
+      const missing = files.length === 0 && !/[*?[]/.test(pattern) ? `include "${fromPath(pattern)}";\n` : "";
+      return (
+        relocate(before) + missing + (await reader.expand(files, convert)) + (await convert(line.slice(all.length)))
+      );
+    };
+    return reader.expand([conf], convert);
+  },
+
+  async test(server, configuration, isRunning) {
+    if (mainDirective("daemon", configuration.text) === "off") return IN_FOREGROUND;
+    const { command } = await planRun(server, configuration);
+    const { rc, stdout, stderr } = await runProgram(server.call, [...command, "-t"]);
+    const problem = rc === 0 ? undefined : errorIn(server, stdout + stderr);
+    // The last step of the test binds the listeners. A standby node does not have the virtual address yet.
+    return !isRunning && /^bind\(\) to .*\(99: /.test(problem ?? "") ? undefined : problem;
+  },
+
+  findError: (lines) => /\[(?:emerg|alert|crit)\] *(?:\d+#\d+: *)?(.*)/.exec(lines.join("\n"))?.[1],
+
+  listeners: (text) =>
+    directives("listen", text)
+      .filter((words) => !words.includes("udp") && !words.includes("quic"))
+      .flatMap(([endpoint = ""]) => parseListener(/^\d+$|:[\d-]+$/.test(endpoint) ? endpoint : `${endpoint}:80`)),
+
+  certificates: async (_server, text) => directives("ssl_certificate", text).map(([file = ""]) => toPath(file)),
+
+  hasBackends: (text) => directives("[a-z]*_pass", text).length > 0,
+
+  async launch(server, configuration) {
+    const { call } = server;
+    if (mainDirective("daemon", configuration.text) === "off") throw failure(IN_FOREGROUND);
+    let { command, pidFile } = await planRun(server, configuration);
+    if (!(await preparePidFile(call, pidFile)) && readCopy(call)) {
+      call.log(`cannot write ${pidFile}: using a copy of the configuration with another pid file`);
+      pidFile = call.stateFile("pid");
+      command = [server.settings.binary, "-c", call.stateFile("active"), "-g", `pid ${pidFile};`];
+    }
+    await startDaemon(server, command, pidFile);
+  },
+
+  backendTest({ call, settings: { url } }) {
+    return url ? async () => Number(await requestUrl(url, call.signal)) < 400 : undefined;
+  },
+
+  reload: (server) => replaceWorkers(server, "SIGHUP"),
+
+  selectOldWorkers: (workers) => workers.filter(({ pid }) => readProcessFile(pid, "cmdline").includes("shutting down")),
+};
+
+async function planRun({ call, settings: { binary, conf } }: Server, { file }: Configuration) {
+  const configured = call.parameter("pidfile") || (await readPidDirective(call, conf));
+  const pidFile = configured ?? call.stateFile("pid");
+  const directive = configured && file === conf ? [] : ["-g", `pid ${pidFile};`];
+  return { command: [binary, "-c", file, ...directive], pidFile };
+}
+
+async function readPidDirective(call: AgentCall, conf: string): Promise<string | undefined> {
+  return toPath(mainDirective("pid", await readText(call, conf)) ?? "") || undefined;
+}
+
+/** The value of the first line that begins with the directive. */
+function mainDirective(name: string, text = ""): string | undefined {
+  return new RegExp(`^[ \\t]*${name}[ \\t]+"?([^;"\\n]*?)"?[ \\t]*;`, "m").exec(text)?.[1];
+}
+
+/** The arguments of each directive whose name matches the pattern. */
+function directives(name: string, text: string): string[][] {
+  const matches = text.replace(/#.*|["']/g, "").matchAll(new RegExp(`(?:^|[;{}])\\s*${name}\\s+([^;{}]*)`, "g"));
+  return [...matches].map(([, values = ""]) => values.trim().split(/\s+/));
+}

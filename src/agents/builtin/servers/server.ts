@@ -1,0 +1,138 @@
+/**
+ * What the agents haproxy, nginx, httpd and lvs have in common: a server that daemonises itself, with a main process that
+ * writes a pid file and leads a process group of workers. A `ServerKind` describes the rest.
+ */
+import { basename } from "node:path";
+import { type AgentCall, AgentFailure } from "../agent.js";
+import type { AgentDescription } from "../description.js";
+import { readParameters } from "../parameters.js";
+import type { ServerProcess } from "../processes.js";
+import type { SourceReader } from "./files.js";
+import type { TrafficLog } from "./traffic-log.js";
+
+/** The parameters, with their defaults. */
+export type Settings = Readonly<Record<string, string> & { conf: string; binary: string; pidfile: string }>;
+
+/** One action's view of a server, which may not be running. */
+export interface Server {
+  readonly kind: ServerKind;
+  readonly call: AgentCall;
+  readonly settings: Settings;
+  /** The name of its processes, which the kernel truncates to 15 characters. */
+  readonly name: string;
+  /** Problems that degrade the resource. */
+  readonly warnings: string[];
+}
+
+/** One action's view of a running server. */
+export interface Inspection extends Server {
+  readonly main: ServerProcess;
+  /** OCF_CHECK_LEVEL. */
+  readonly level: number;
+  /** The text of the configuration that the server has loaded. Empty if it is unknown. */
+  readonly configuration: string;
+  /** The workers that are still draining after a reload, oldest first. */
+  readonly oldWorkers: readonly number[];
+}
+
+/** The administrator's file, or one of the agent's copies. */
+export interface Configuration {
+  readonly file: string;
+  /** With all includes expanded, one character per byte. Undefined if it cannot be read. */
+  readonly text: string | undefined;
+}
+
+/** A TCP listener in a configuration. */
+export interface Listener {
+  /** In canonical form. */
+  readonly address: string;
+  readonly ports: readonly [first: number, last: number];
+  /** The server can bind the address on a node that does not have it. */
+  readonly isTransparent: boolean;
+}
+
+/** The health that a server reports. */
+export interface ServerHealth {
+  /** It has answered a request that involves no backend. */
+  readonly isResponsive: boolean;
+  /** An additional condition for the active configuration to become the last good one. */
+  hasServed(): Promise<boolean>;
+}
+
+/** One kind of server. An instance belongs to one resource. A method reports a problem by throwing an AgentFailure. */
+export interface ServerKind {
+  readonly description: AgentDescription;
+  readonly debianPackage: string;
+  /** Makes the server close its listeners, and exit when its connections have ended. */
+  readonly stopSignal: NodeJS.Signals;
+  readonly traffic?: TrafficLog;
+  /** How long workers get to clean up by themselves after their main process has died. */
+  readonly orphanGraceMs?: number;
+
+  /** The defaults that depend on the node. */
+  defaults?(call: AgentCall, settings: Settings): Promise<Partial<Settings>>;
+  validateSettings?(server: Server): Promise<void>;
+
+  /** Returns the configuration as a single text, from which the server can run in any directory. */
+  render(server: Server, reader: SourceReader): Promise<string>;
+  /** Has the server validate a configuration. Resolves with the problem, if there is one. */
+  test(server: Server, configuration: Configuration, isRunning: boolean): Promise<string | undefined>;
+  /** Extracts the error from the lines that the server has printed. */
+  findError(lines: readonly string[]): string | undefined;
+  /** The TCP listeners, except those that depend on a condition. */
+  listeners(text: string): Listener[];
+  /** The certificate files, and directories of them. */
+  certificates?(server: Server, text: string): Promise<string[]>;
+  /** Checks what a start needs, but the server's own test ignores. */
+  checkHost?(server: Server, text: string): Promise<void>;
+  /** Replaces the check that the server listens on the virtual addresses. */
+  checkAddresses?(server: Server, configuration: Configuration, addresses: readonly string[]): void;
+  /** Whether the configuration passes requests to other servers. The default is that it does. */
+  hasBackends?(text: string): boolean;
+  /** Whether the configuration asks the server to keep accepting connections after the stop signal. */
+  delaysStop?(text: string): boolean;
+
+  /** Starts the server with `startDaemon`. */
+  launch(server: Server, configuration: Configuration): Promise<void>;
+  /** Tests whether a backend is up. Undefined if there is no way to tell. */
+  backendTest?(server: Server, text: string): (() => Promise<boolean>) | undefined;
+  /** Activates `text`, which is already the active copy, or leaves `previous` in force. */
+  reload(server: Server, text: string, previous: string): Promise<void>;
+  /** Applies the parameters that need no reload. Resolves with whether any of them has changed. */
+  applySettings?(server: Server, text: string): Promise<boolean>;
+
+  /** Selects the workers that are draining. `workers` are sorted oldest first. */
+  selectOldWorkers?(workers: readonly ServerProcess[]): readonly ServerProcess[];
+  check?(inspection: Inspection): Promise<ServerHealth>;
+  /** Publishes node attributes after a change of parameters. */
+  report?(inspection: Inspection): Promise<void>;
+}
+
+const MAX_PROCESS_NAME = 15;
+
+/** Throws an AgentFailure that names an invalid parameter. */
+export async function describeServer(kind: ServerKind, call: AgentCall): Promise<Server> {
+  const given = readParameters(call, kind.description) as Settings;
+  const pidfile = call.parameter("pidfile") || (given.pidfile && call.stateFile("pid"));
+  const settings = { ...given, pidfile, ...(await kind.defaults?.(call, { ...given, pidfile })) } as Settings;
+  return { kind, call, settings, name: basename(settings.binary).slice(0, MAX_PROCESS_NAME), warnings: [] };
+}
+
+/** Resolves with the exit reason if the work throws an AgentFailure. */
+export function problemOf(work: Promise<unknown>): Promise<string | undefined> {
+  return work.then(
+    () => undefined,
+    (error) => (error instanceof AgentFailure ? error.message : Promise.reject(error)),
+  );
+}
+
+/** For a value that the server can run without. */
+export function trySaveState(call: AgentCall, key: string, value: string): void {
+  call.tryTo(`remember the ${key}`, () => call.saveState(key, value));
+}
+
+/** The error in a server's output, or else the last line. */
+export function errorIn({ kind, name }: Server, output: string): string {
+  const lines = output.split("\n").filter(Boolean);
+  return kind.findError(lines) ?? lines.at(-1) ?? `${name} has failed without a message`;
+}
