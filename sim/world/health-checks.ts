@@ -1,10 +1,10 @@
 /** The true health of the services that one machine's checks test, and the checks that follow it. */
 
 import { applyAttempt, type CheckProgress, type CheckResult } from "../../src/core/cib/check-results.js";
+import type { CheckRun } from "../../src/core/cib/check-settings.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { ResourceId } from "../../src/core/model/names.js";
 import { publicText } from "../../src/core/model/public-text.js";
-import type { CheckRun } from "../../src/core/protocol/host-io.js";
 import type { Clock } from "./clock.js";
 
 /** `hangs` is `fails`, until the next stop of the resource. */

@@ -218,6 +218,7 @@ export class Daemon {
   ): ExecutorProxy {
     const events: ExecutorEvents = {
       writeAttributes,
+      checkChanged: (resource, result) => loop.input({ kind: "check-changed", resource, result }),
       processGone: (resource) => loop.input({ kind: "process-exited", resource }),
       addressGone: (resource, description) => loop.input({ kind: "address-removed", resource, description }),
       carrierLost: (resource) => loop.input({ kind: "address-lost-carrier", resource }),
@@ -388,6 +389,7 @@ export class Daemon {
       },
       useLeaseGate: (enabled) => components.gate.setEnabled(enabled),
       storeHandoverData: (resource, text) => executor.notify("storeHandoverData", resource, text),
+      setCheck: ({ resource, run, resumes }) => executor.setCheck(resource, run, resumes),
       recordActive: (resource, spec) => executor.notify("recordActive", resource, spec),
       runAlert: (run) => executor.notify("alert", run),
       notifyChanged,

@@ -43,7 +43,7 @@ import type {
   WitnessKeyUpdate,
   WitnessQueryOutcome,
 } from "../core/protocol/host-io.js";
-import type { HostTask, HostTaskResult } from "../core/protocol/host-tasks.js";
+import type { HostTaskResult, HostTaskRun } from "../core/protocol/host-tasks.js";
 import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import type { Preflight } from "../core/protocol/preflight.js";
 import type { Traffic } from "../core/protocol/traffic.js";
@@ -61,7 +61,7 @@ export interface EffectHost {
   /** Resolves with an error message, or undefined on success. Never rejects. */
   readonly persist: (record: DiskRecord) => Promise<string | undefined>;
   readonly runOperation: (operation: OperationRun) => Promise<OperationResult>;
-  readonly runHostTask: (task: HostTask) => Promise<HostTaskResult>;
+  readonly runHostTask: (task: HostTaskRun) => Promise<HostTaskResult>;
   readonly readTraffic: (resource: ResourceId, since: number) => Promise<Traffic | undefined>;
   readonly checkReadiness: (operation: OperationSpec | undefined) => Promise<ReadinessResult>;
   readonly runFileTask: (task: FileTask) => Promise<FileTaskResult>;
@@ -86,6 +86,7 @@ export interface EffectHost {
   readonly useLeaseGate: (enabled: boolean) => void;
   readonly recordActive: (resource: ResourceId, spec: OperationSpec | undefined) => void;
   readonly storeHandoverData: (resource: ResourceId, text: string) => void;
+  readonly setCheck: (effect: Extract<NodeEffect, { kind: "set-check" }>) => void;
   readonly runAlert: (run: AlertRun) => void;
   /** Returns an error message, or undefined on success. */
   readonly controlWatchdog: (action: WatchdogAction, noResourcesRunning: boolean) => string | undefined;
@@ -308,6 +309,7 @@ export class Loop {
         host.useLeaseGate(effect.enabled);
         break;
       case "set-check":
+        host.setCheck(effect);
         break;
       case "record-active":
         host.recordActive(effect.resource, effect.spec);

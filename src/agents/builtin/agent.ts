@@ -34,6 +34,8 @@ export interface AgentHost {
   publishAttributes?(values: Values, isProbe: boolean): void;
   /** Ends the watch on the resource and the renewal of its addresses. Absent outside quorated. */
   endWatch?(): Promise<void>;
+  /** Waits a moment for the first result of the resource's health check, which the host runs. Absent outside quorated. */
+  readonly awaitCheckResult?: () => Promise<void>;
 }
 
 /** Ends an action with an exit code other than success. The message, if any, is the exit reason. */
@@ -86,6 +88,10 @@ export class AgentCall {
     const interval = this.parameter("CRM_meta_interval");
     const isInCluster = Boolean(this.environment.QUORATE_SOCKET || this.parameter("CRM_meta_timeout"));
     return this.action === "monitor" && (interval === "0" || (interval === "" && isInCluster));
+  }
+
+  get awaitCheckResult(): AgentHost["awaitCheckResult"] {
+    return this.host?.awaitCheckResult;
   }
 
   get remainingMs(): Millis {

@@ -17,6 +17,7 @@ import {
   isShortage,
   notConfigured,
 } from "./agent.js";
+import { CHECK_AGENT } from "./checks/check-agent.js";
 import { PROCESS_AGENT } from "./process/process-agent.js";
 import { ROUTED_VIP_AGENT } from "./routed-vip/routed-vip-agent.js";
 import { Haproxy } from "./servers/haproxy.js";
@@ -31,6 +32,8 @@ interface Registration {
 }
 
 const AGENTS: ReadonlyMap<string, Registration> = new Map<string, Registration>([
+  ["check", { create: () => CHECK_AGENT }],
+  ["ping", { create: () => CHECK_AGENT }],
   ["process", { create: () => PROCESS_AGENT }],
   ["routed-vip", { create: () => ROUTED_VIP_AGENT }],
   ["vip", { create: () => new VipAgent() }],

@@ -1,6 +1,7 @@
 /** Finds the metadata of built-in agents, without loading their code or koffi. */
 import type { AgentName } from "../../core/cib/configuration.js";
 import { OWN_PROVIDER } from "../agent-files.js";
+import { CHECK_DESCRIPTION, PING_DESCRIPTION } from "./checks/description.js";
 import type { AgentDescription } from "./description.js";
 import { PROCESS_DESCRIPTION } from "./process/description.js";
 import { ROUTED_VIP_DESCRIPTION } from "./routed-vip/description.js";
@@ -9,10 +10,12 @@ import { VIP_DESCRIPTION } from "./vip/description.js";
 
 const DESCRIPTIONS: readonly AgentDescription[] = [
   // In alphabetical order.
+  CHECK_DESCRIPTION,
   HAPROXY_DESCRIPTION,
   HTTPD_DESCRIPTION,
   LVS_DESCRIPTION,
   NGINX_DESCRIPTION,
+  PING_DESCRIPTION,
   PROCESS_DESCRIPTION,
   ROUTED_VIP_DESCRIPTION,
   VIP_DESCRIPTION,

@@ -44,6 +44,8 @@ export interface Method {
 export interface BusEvents {
   /** Called for the jobs of all units. */
   readonly jobRemoved: (unit: string, result: string) => void;
+  /** Called when the state of a unit has changed, after `watchUnit`. Any client of the bus can cause this. */
+  readonly unitChanged?: () => void;
   /** The connection was lost, possibly while idle. */
   readonly lost: () => void;
 }
@@ -57,6 +59,19 @@ export class SystemdBus {
   async call(method: Method, deadline: number): Promise<unknown> {
     const bus = await withDeadline(this.connection(), deadline);
     return callSystemd(bus, method, deadline);
+  }
+
+  /** Subscribes to the changes of a unit for as long as the connection lasts. Resolves with the unit's object path. */
+  async watchUnit(unit: string, deadline: number): Promise<string> {
+    const bus = await withDeadline(this.connection(), deadline);
+    const path = String(await callSystemd(bus, { member: "LoadUnit", signature: "s", body: [unit] }, deadline));
+    const rule = `type='signal',sender='${SYSTEMD}',member='PropertiesChanged',path='${path}',arg0='${SYSTEMD}.Unit'`;
+    const added = bus.invokeDbus({ member: "AddMatch", signature: "s", body: [rule] }, { timeout: CONNECT_TIMEOUT_MS });
+    await withDeadline(
+      Promise.resolve(added).catch((error) => Promise.reject(toBusFailure(error))),
+      deadline,
+    );
+    return path;
   }
 
   close(): void {
@@ -81,6 +96,7 @@ export class SystemdBus {
   }
 
   private handleMessage({ type, member, interface: from, body = [] }: Message): void {
+    if (type === SIGNAL && member === "PropertiesChanged") this.events.unitChanged?.();
     const [, , unit, result] = body;
     const isJobRemoved = type === SIGNAL && member === "JobRemoved" && from === MANAGER.interface;
     if (isJobRemoved && typeof unit === "string" && typeof result === "string") this.events.jobRemoved(unit, result);

@@ -53,6 +53,18 @@ export interface CheckSettings {
   readonly failsMonitor: boolean;
 }
 
+/** A check as a host runs it. */
+export interface CheckRun {
+  readonly resource: ResourceId;
+  readonly settings: CheckSettings;
+  /** The resource's parameters, for the environment of a command. */
+  readonly params: Values;
+  /** The values that must not appear in the result. */
+  readonly secrets: readonly string[];
+  /** The check keeps its result, and makes no attempts. */
+  readonly isPaused: boolean;
+}
+
 /** `parameter` is the name of the setting that is wrong, and `problem` continues a sentence that begins with it. */
 export type ParsedCheck =
   | { readonly ok: true; readonly settings: CheckSettings }
@@ -215,8 +227,8 @@ class CheckReader {
 
   private count(name: string, byDefault: number, min: number): number {
     const text = this.params[name] || String(byDefault);
-    const isValid = /^\d{1,9}$/.test(text) && Number(text) >= min;
-    return isValid ? Number(text) : this.invalid(name, `a whole number of at least ${min}`);
+    if (!/^\d{1,9}$/.test(text)) this.invalid(name, "a whole number");
+    return Number(text) >= min ? Number(text) : this.invalid(name, `at least ${min}`);
   }
 
   private flag(name: string, byDefault: boolean): boolean {
@@ -224,7 +236,7 @@ class CheckReader {
   }
 
   private invalid(name: string, expected: string): never {
-    throw new InvalidSetting(name, `is '${this.params[name]}', but must be ${expected}`);
+    throw new InvalidSetting(name, `must be ${expected}, not '${this.params[name]}'`);
   }
 }
 

@@ -11,9 +11,8 @@
 import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AddressRepair } from "../cib/address-repair.js";
 import type { CheckResult } from "../cib/check-results.js";
-import type { CheckSettings } from "../cib/check-settings.js";
+import type { CheckRun } from "../cib/check-settings.js";
 import type { MachineFacts } from "../cib/conditions.js";
-import type { Values } from "../cib/configuration.js";
 import type { ClusterKey, Keyring } from "../cib/credentials.js";
 import type { Feature } from "../cib/feature-level.js";
 import type { EtcdOptions, MembershipConfig, WitnessOptions } from "../cib/membership-config.js";
@@ -34,7 +33,7 @@ import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js"
 import type { WitnessRequest, WitnessResponse } from "../witness/messages.js";
 import type { Request, Response } from "./client-api.js";
 import type { FileTask, FileTaskResult } from "./file-tasks.js";
-import type { HostTask, HostTaskResult } from "./host-tasks.js";
+import type { HostTask, HostTaskResult, HostTaskRun } from "./host-tasks.js";
 import type { PeerMessage, StorageHealth, TrafficQuery } from "./peer-messages.js";
 import type { Preflight } from "./preflight.js";
 import type { Traffic } from "./traffic.js";
@@ -146,7 +145,7 @@ export type NodeEffect =
   /** Reads the figures that a proxy's monitor has kept. Answered with `traffic-read`. */
   | { readonly kind: "read-traffic"; readonly query: TrafficQuery }
   /** Answered with `host-task-finished`. */
-  | { readonly kind: "run-host-task"; readonly task: HostTask }
+  | { readonly kind: "run-host-task"; readonly task: HostTaskRun }
   | { readonly kind: "run-fence-agent"; readonly correlationId: number; readonly run: FenceAgentSpec }
   /** Runs `runSchedulerJob`, on any thread. Completed by `scheduler-finished`. */
   | { readonly kind: "run-scheduler"; readonly correlationId: number; readonly job: SchedulerJob }
@@ -310,17 +309,6 @@ export interface DiskState {
 export interface OperationRun extends OperationSpec {
   /** Present if the agent's execution is to be traced. */
   readonly trace?: TraceSettings;
-}
-
-export interface CheckRun {
-  readonly resource: ResourceId;
-  readonly settings: CheckSettings;
-  /** The resource's parameters, for the environment of a command. */
-  readonly params: Values;
-  /** The values that must not appear in the result. */
-  readonly secrets: readonly string[];
-  /** The check keeps its result, and makes no attempts. */
-  readonly isPaused: boolean;
 }
 
 /** What a built-in agent can report about a failure besides its exit code. Decisions use this, not the exit reason. */

@@ -1,8 +1,9 @@
 /**
  * Work on programs that run outside the cluster, for a takeover from keepalived and the way back
- * (docs/internals/keepalived-takeover.md). Only root may request it.
+ * (docs/internals/keepalived-takeover.md). Only root may request it. Running a health check on request works the same way.
  */
 
+import type { CheckRun } from "../cib/check-settings.js";
 import type { NodeName } from "../model/names.js";
 import type { ViewId } from "../model/view-id.js";
 
@@ -12,7 +13,7 @@ export type HostProxy = (typeof HOST_PROXIES)[number];
 export type HostProgram = (typeof HOST_PROGRAMS)[number];
 
 /** The tasks that change nothing. Each returns JSON. */
-export const HOST_QUERIES = ["report", "read-files", "read-script", "find-duplicates"] as const;
+export const HOST_QUERIES = ["report", "read-files", "read-script", "find-duplicates", "run-check"] as const;
 export const HOST_CHANGES = ["retire", "restore", "announce"] as const;
 
 /**
@@ -22,6 +23,7 @@ export const HOST_CHANGES = ["retire", "restore", "announce"] as const;
  * | `read-files`      | An absolute glob          | A list of `{ file, text }`                                   |
  * | `read-script`     | A command                 | The text of its program, or null if there is none            |
  * | `find-duplicates` | Addresses, between spaces | Those that both the node and another machine have. IPv4 only |
+ * | `run-check`       | The id of a health check  | A `CheckAttempt`                                             |
  * | `retire`          | A `HostProgram`           | Records how it runs, and then stops and disables it          |
  * | `restore`         | A `HostProgram`           | Runs it as recorded. Does nothing if it has not been retired |
  * | `announce`        | Addresses, between spaces | Announces those that the node has                            |
@@ -37,6 +39,9 @@ export interface HostTask {
   readonly task: HostTaskName;
   readonly subject: string;
 }
+
+/** A task as the member passes it to its host. `check` belongs to `run-check`. */
+export type HostTaskRun = HostTask & { readonly check?: CheckRun | undefined };
 
 export type HostTaskResult = { readonly kind: "done" | "failed"; readonly message: string };
 

@@ -6,6 +6,7 @@
  */
 
 import { isRepeatable } from "../../agents/agent-process.js";
+import type { CheckRun } from "../../core/cib/check-settings.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import { errorSummary } from "../../core/model/invariant.js";
@@ -19,7 +20,7 @@ import type {
   OperationRun,
   ReadinessResult,
 } from "../../core/protocol/host-io.js";
-import type { HostTask, HostTaskResult } from "../../core/protocol/host-tasks.js";
+import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import type { Logger } from "../log.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";
@@ -33,6 +34,8 @@ export class ExecutorProxy {
   private readonly worker: RestartingWorker<ExecutorService>;
   /** The started fence devices. The worker holds this only in memory, so a replacement gets it from here. */
   private readonly activeDevices = new Set<ResourceId>();
+  /** The health checks, which a replacement resumes. */
+  private readonly checks = new Map<ResourceId, CheckRun>();
 
   constructor(
     private readonly paths: Omit<ExecutorPaths, "tools">,
@@ -72,7 +75,7 @@ export class ExecutorProxy {
   }
 
   /** Never rejects. */
-  runHostTask(task: HostTask): Promise<HostTaskResult> {
+  runHostTask(task: HostTaskRun): Promise<HostTaskResult> {
     return this.worker
       .use((worker) => worker.call("runHostTask", task))
       .catch((error: unknown) => ({ kind: "failed", message: errorSummary(error) }));
@@ -102,6 +105,14 @@ export class ExecutorProxy {
       .catch((error) => ({ ...interrupted(error), output: "" }));
   }
 
+  setCheck(resource: ResourceId, run: CheckRun | undefined, resumes: boolean): void {
+    void this.worker.use((worker) => {
+      if (run) this.checks.set(resource, run);
+      else this.checks.delete(resource);
+      worker.notify("setCheck", resource, run, resumes);
+    });
+  }
+
   readonly notify: Worker["notify"] = (method, ...args) =>
     void this.worker.use((worker) => worker.notify(method, ...args));
 
@@ -110,7 +121,10 @@ export class ExecutorProxy {
     await this.worker.terminate();
   }
 
-  private readonly prepare = (worker: Worker) => worker.call("open", this.paths, this.activeDevices);
+  private readonly prepare = async (worker: Worker) => {
+    await worker.call("open", this.paths, this.activeDevices);
+    for (const [resource, run] of this.checks) worker.notify("setCheck", resource, run, true);
+  };
 }
 
 /** The result of an operation whose worker died: a generic error, because the agent may have done part of its work. */

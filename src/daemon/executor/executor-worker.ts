@@ -25,6 +25,7 @@ export interface ExecutorService
     | "close"
   > {
   open(paths: Omit<ExecutorPaths, "tools">, activeDevices: Set<ResourceId>): void;
+  setCheck: Executor["checks"]["set"];
   alert(run: AlertRun): void;
   probeNetwork: NetworkProber["probe"];
 }
@@ -52,6 +53,7 @@ export function runExecutorWorker(): void {
     storeHandoverData: (resource, text) => requireExecutor().storeHandoverData(resource, text),
     setLeaseDeadline: (resource, deadline) => requireExecutor().setLeaseDeadline(resource, deadline),
     recordActive: (resource, spec) => requireExecutor().recordActive(resource, spec),
+    setCheck: (...args) => requireExecutor().checks.set(...args),
     probeNetwork: (probe) => prober.probe(probe),
     alert: (run) => alerts.run(run),
     close: () => {
@@ -63,6 +65,7 @@ export function runExecutorWorker(): void {
   const alerts = new AlertRunner(logger);
   const events: ExecutorCallbacks = {
     carrierLost: (...args) => main.notify("carrierLost", ...args),
+    checkChanged: (...args) => main.notify("checkChanged", ...args),
     processGone: (...args) => main.notify("processGone", ...args),
     addressGone: (...args) => main.notify("addressGone", ...args),
     handoverData: (...args) => main.notify("handoverData", ...args),

@@ -29,16 +29,18 @@ import { BuiltInAgents, isBuiltIn } from "../../agents/builtin/built-in-agents.j
 import { leaseDeadlineFile } from "../../agents/lease-deadline.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
 import { releasesResource } from "../../core/cib/address-agents.js";
+import type { CheckResult } from "../../core/cib/check-results.js";
+import type { CheckRun } from "../../core/cib/check-settings.js";
 import type { AgentName } from "../../core/cib/configuration.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import { buildMonitorSpec } from "../../core/fencing/device.js";
 import { assertNever, errorSummary } from "../../core/model/invariant.js";
-import type { ResourceId } from "../../core/model/names.js";
+import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
 import type { OperationResult, OperationRun, ReadinessResult } from "../../core/protocol/host-io.js";
-import type { HostTask, HostTaskResult } from "../../core/protocol/host-tasks.js";
+import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import type { InView } from "../files/candidate-view.js";
 import { FileTasks } from "../files/file-tasks.js";
@@ -51,6 +53,7 @@ import { AgentSbin } from "./agent-sbin.js";
 import { exitReason } from "./exit-reason.js";
 import { invokeFenceAgent, runFenceAgent } from "./fence-agent.js";
 import { HandoverFiles } from "./handover-files.js";
+import { HealthChecks } from "./health-checks.js";
 import { runInitScript } from "./init-script.js";
 import { type AgentDirectories, ocfEnvironment, watchFile } from "./ocf-environment.js";
 import { toOutcome } from "./outcome.js";
@@ -83,6 +86,7 @@ export interface ExecutorCallbacks {
   readonly addressesChanged?: (resource: ResourceId, addresses: readonly WatchedAddress[]) => Promise<void>;
   /** Without it, the attributes of built-in agents are not published. */
   readonly writeAttributes?: AttributeWriter;
+  readonly checkChanged?: (resource: ResourceId, result: CheckResult) => void;
   /** A trace or another auxiliary file could not be written. */
   readonly warn: (message: string) => void;
 }
@@ -100,6 +104,7 @@ export interface ExecutorPaths {
 }
 
 export class Executor {
+  readonly checks: HealthChecks;
   private readonly directories: Omit<AgentDirectories, "sbin">;
   private readonly spareSpace: SpareRunSpace;
   private readonly sbin: AgentSbin;
@@ -153,6 +158,12 @@ export class Executor {
     });
     const { temporary, watch, handoverData } = this.directories;
     this.spareSpace = new SpareRunSpace(join(runDirectory, "spare"), [temporary, watch, handoverData], callbacks.warn);
+    this.checks = new HealthChecks({
+      stateDirectory: temporary,
+      environment: (run) => this.checkEnvironment(run),
+      report: (resource, result) => callbacks.checkChanged?.(resource, result),
+      warn: callbacks.warn,
+    });
     this.prepareDirectories();
     this.sbin = new AgentSbin(join(runDirectory, "sbin"));
     setLauncherLockFile(join(runDirectory, "launcher.lock"));
@@ -171,8 +182,8 @@ export class Executor {
   }
 
   /** Never rejects. */
-  runHostTask(task: HostTask): Promise<HostTaskResult> {
-    return runHostTask(task, this.directories);
+  runHostTask(task: HostTaskRun): Promise<HostTaskResult> {
+    return runHostTask(task, this.directories, (run) => this.checks.runNow(run));
   }
 
   readTraffic(resource: ResourceId, since: number): Traffic | undefined {
@@ -238,6 +249,7 @@ export class Executor {
     this.addresses.close();
     this.systemd.close();
     this.builtIns.close();
+    this.checks.close();
     terminateRunningAgents();
   }
 
@@ -252,6 +264,15 @@ export class Executor {
     const { rc } = toOutcome(result);
     if (rc === OcfRc.ok || rc === OcfRc.degraded) return undefined;
     return exitReason(result, timeoutMs) || `${operation.operation} failed with exit code ${rc}`;
+  }
+
+  /** A check's command gets the environment of an agent, so that it can read parameters and call the cluster's tools. */
+  private checkEnvironment({ resource, params }: CheckRun): Readonly<Record<string, string>> {
+    const agent = { class: "ocf", provider: "quorate", type: "check" } as const;
+    const spec = { resource, agent, operation: "monitor", interval: 0, timeoutMs: 0, params };
+    const environment = ocfEnvironment(spec, { ...this.directories, sbin: this.sbin.path() });
+    this.tools?.ensureListening();
+    return environment.ok ? environment.variables : {};
   }
 
   private prepareDirectories(): void {
@@ -344,6 +365,7 @@ export class Executor {
     const { environment, timeoutMs } = run;
     const host: AgentHost = {
       publishAttributes: (values, isProbe) => this.attributes.publish(resource, values, isProbe),
+      awaitCheckResult: () => this.checks.awaitResult(primitiveId(resource)),
       endWatch: () => this.unwatch(resource),
     };
     return this.builtIns.run({ type: agent.type, action: operation, environment, timeoutMs, host });

@@ -4,6 +4,7 @@ import { Network } from "../../agents/builtin/vip/network.js";
 import { parseAddresses } from "../../agents/builtin/vip/settings.js";
 import { configurationPaths, findHostProcesses, readCommand } from "../../agents/host-programs.js";
 import { readMatchingFiles, readScript } from "../../agents/keepalived-files.js";
+import type { CheckRun } from "../../core/cib/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import {
@@ -12,6 +13,7 @@ import {
   type HostReport,
   type HostTask,
   type HostTaskResult,
+  type HostTaskRun,
   type ProgramReport,
 } from "../../core/protocol/host-tasks.js";
 import { announceAddresses, probeNeighbours } from "../../linux/neighbour.js";
@@ -26,9 +28,13 @@ const PROBE_MS: Millis = 300;
 const MAX_LISTENERS_PER_USER = 256;
 
 /** Never rejects. */
-export async function runHostTask(task: HostTask, directories: Directories): Promise<HostTaskResult> {
+export async function runHostTask(
+  task: HostTaskRun,
+  directories: Directories,
+  runCheck: (run: CheckRun) => Promise<unknown>,
+): Promise<HostTaskResult> {
   try {
-    const message = JSON.stringify((await execute(task, directories)) ?? null);
+    const message = JSON.stringify((await (task.check ? runCheck(task.check) : execute(task, directories))) ?? null);
     if (message.length > MAX_RESULT_LENGTH) throw new Error("the files are larger than 1 MiB");
     return { kind: "done", message };
   } catch (error) {
@@ -49,6 +55,8 @@ async function execute({ task, subject }: HostTask, directories: Directories): P
       const targets = held.map(({ link, address }) => ({ index: link.index, address }));
       return (await probeNeighbours(targets, PROBE_MS)).map(({ address }) => address);
     }
+    case "run-check":
+      throw new Error("there is no such check, or its settings are invalid");
     case "retire":
       return retire(parseProgram(subject), directories);
     case "restore":

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
-import { AgentUnderTest, missing } from "../../unit/resource-agents/agent-under-test.js";
+import { AgentUnderTest } from "../../unit/resource-agents/agent-under-test.js";
 
 /** In the reserved network 240.0.0.0/4, so never reachable. */
 const UNREACHABLE = "240.0.0.1";
-const skip = missing("ping");
+const skip = process.getuid?.() === 0 ? false : "needs root";
 
 let ping: AgentUnderTest;
 let updaterLog: string;
@@ -38,7 +38,7 @@ test("publishes the number of reachable hosts, and deletes the attribute on stop
   for (const action of ["start", "monitor", "stop"]) assert.equal((await ping.run(action)).rc, 0, action);
   assert.equal((await ping.run("monitor")).rc, 7);
   assert.deepEqual(readFileSync(updaterLog, "utf8").trim().split("\n"), [
-    "--name pingd --update-both 200 --delay 00ms",
+    "--name pingd --update-both 200 --delay 0ms",
     "--name pingd --update-both 200 --delay 5000ms",
     "--name pingd --delete",
   ]);
@@ -56,18 +56,5 @@ test("unreachable hosts fail the monitor only if failure_score is set", { skip }
   assert.equal((await ping.run("monitor", { host_list, attempts: "1" })).rc, 0);
   const { rc, reason } = await ping.run("monitor", { host_list, attempts: "1", failure_score: "1" });
   assert.equal(rc, 1);
-  assert.match(reason, /pingd=0 is below failure_score=1: 0 reachable among 240.0.0.1/);
-});
-
-test("a host is reachable if any of the attempts succeeds", { skip }, async () => {
-  const flakyPing = join(ping.directory, "tools", "ping");
-  writeFileSync(flakyPing, `#!/bin/sh\necho x >>"${updaterLog}.tries"\n[ "$(wc -l <"${updaterLog}.tries")" -ge 3 ]\n`);
-  chmodSync(flakyPing, 0o755);
-  const values: string[] = [];
-  for (const attempts of ["2", "3"]) {
-    writeFileSync(`${updaterLog}.tries`, "");
-    await ping.run("start", { host_list: "far", attempts });
-    values.push(/update-both (\d+)/.exec(readFileSync(updaterLog, "utf8").trim().split("\n").at(-1) ?? "")?.[1] ?? "");
-  }
-  assert.deepEqual(values, ["0", "100"]);
+  assert.match(reason, /pingd=0 is below failure_score=1: 0 of 1 hosts answer: no reply from 240.0.0.1/);
 });

@@ -52,6 +52,7 @@ function setUp(change: Partial<EffectHost> = {}) {
     announceAddresses: noop,
     probeMachine: () => undefined,
     setLease: noop,
+    setCheck: noop,
     recordActive: noop,
     useLeaseGate: noop,
     storeHandoverData: noop,

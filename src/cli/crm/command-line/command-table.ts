@@ -24,7 +24,7 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
   },
   resource: {
     status: ["show", "list"],
-    ...withoutAliases("locate start stop restart reload promote demote manage unmanage maintenance"),
+    ...withoutAliases("locate check start stop restart reload promote demote manage unmanage maintenance"),
     move: ["migrate"],
     ban: [],
     clear: ["unmove", "unmigrate", "unban"],
@@ -92,7 +92,7 @@ export const SUBLEVELS: AliasTable = { configure: ["cib", "cibstatus", "ra", "as
 const QUERIES: Readonly<Record<string, string>> = {
   "": "status verify report simulate explain why",
   node: "show server",
-  resource: "status locate constraints operations scores explain why",
+  resource: "status locate check constraints operations scores explain why",
   file: "list show diff history",
   backend: "list",
   configure:

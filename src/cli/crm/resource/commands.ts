@@ -34,6 +34,12 @@ export const RESOURCE: Commands = {
     run: status,
   },
   locate: { arguments: "<rsc...>", summary: "Show where resources are running.", run: status },
+  check: {
+    arguments: "[rsc] [node]",
+    summary:
+      "Run the health checks of a resource now, or all checks, and show each node's result. Exits with 1 if one fails.",
+    run: async (call) => (await import("./check.js")).checkCommand(call),
+  },
   start: {
     arguments: "<rsc...>",
     summary: "Start resources (sets target-role=Started).",

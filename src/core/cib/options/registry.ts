@@ -443,6 +443,24 @@ export const PRIMITIVE_META = [
     "Operations for which the agent's execution is traced: all, or a list such as start monitor:10s.",
   ),
   option("trace-directory", TEXT, "", "Directory on each node to which trace files are written."),
+  option(
+    "check",
+    TEXT,
+    "",
+    "A health check of the running resource, written like the target of ocf:quorate:check. While it fails, so does the resource's monitor.",
+  ),
+  option("check-interval", TEXT, "1s", "Time from one attempt of the check to the next, at least 100ms."),
+  option("check-timeout", TEXT, "", "Time after which an attempt fails. The default is 2s, and 10s for a command."),
+  option("check-fall", COUNT, "3", "Number of consecutive failed attempts after which the check fails."),
+  option(
+    "check-start-period",
+    TEXT,
+    "30s",
+    "Time after a start in which the check cannot fail, unless it has passed once.",
+  ),
+  ...(["check-status", "check-expect", "check-host", "check-ca-file", "check-verify", "check-user"] as const).map(
+    (name) => option(name, TEXT, "", `As the parameter ${name.slice(6).replace("-", "_")} of ocf:quorate:check.`),
+  ),
 ];
 
 /** Meta-attributes that groups have in addition to RESOURCE_META. */

@@ -25,6 +25,7 @@ import {
   RESOURCE_META,
 } from "../options/registry.js";
 import type { Path } from "../path.js";
+import { checkHealthChecks } from "./checks.js";
 import { checkConstraint, checkTags, checkTopology, knownNames } from "./constraints.js";
 import { checkCycles } from "./cycles.js";
 import { checkRequirements } from "./fencing.js";
@@ -64,6 +65,7 @@ export function validateConfiguration(configuration: Configuration, context: Val
   for (const template of configuration.templates ?? [])
     checkTemplate(issues, ["templates", template.id], template, nodes);
   for (const resource of configuration.resources) checkResource(issues, ["resources", resource.id], resource, known);
+  checkHealthChecks(issues, configuration);
   checkTags(issues, configuration, known);
   for (const constraint of configuration.constraints) checkConstraint(issues, constraint, known);
   checkSelfColocations(issues, configuration);

@@ -6,15 +6,16 @@
  */
 
 import type { CheckResult, CheckResults } from "../../cib/check-results.js";
+import type { CheckRun } from "../../cib/check-settings.js";
 import { checkAgentType, parseCheck } from "../../cib/check-settings.js";
-import { type ConfiguredCheck, listChecks } from "../../cib/checks.js";
+import { type ConfiguredCheck, findCheck, listChecks } from "../../cib/checks.js";
 import type { Values } from "../../cib/configuration.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { isSecretName } from "../../cib/passwords.js";
+import { withSecretValues } from "../../cib/secret-values.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
-import type { CheckRun } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
 import { checkFailure } from "./monitor-tolerance.js";
 import { restartMonitors } from "./operations.js";
@@ -60,8 +61,14 @@ function runningSpec({ executor }: NodeState, { id, owner }: ConfiguredCheck): O
   return start || isEnding ? undefined : active;
 }
 
+/** The check as it runs here, or else as it is configured. */
+export function findCheckRun(state: NodeState, id: ResourceId): CheckRun | undefined {
+  const check = findCheck(withSecretValues(newestRevision(state)), id);
+  return getOwn(state.executor.checks.runs, id) ?? (check && checkRun(state, check, check.params));
+}
+
 /** Undefined if the settings are invalid. `params` are those of the resource, with the values of its secrets. */
-export function checkRun(state: NodeState, check: ConfiguredCheck, params: Values): CheckRun | undefined {
+function checkRun(state: NodeState, check: ConfiguredCheck, params: Values): CheckRun | undefined {
   const { id: resource, owner, isPaused } = check;
   const parsed = parseCheck(owner, resource, owner === "resource" ? check.params : params, check.monitorMs);
   if (!parsed.ok) return undefined;

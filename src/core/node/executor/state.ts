@@ -1,10 +1,10 @@
 /** State of the resource operations that run on this node. */
 
 import type { CheckResults } from "../../cib/check-results.js";
+import type { CheckRun } from "../../cib/check-settings.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import type { Revision } from "../../cib/revision.js";
 import type { ResourceId } from "../../model/names.js";
-import type { CheckRun } from "../../protocol/host-io.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Quorum } from "../quorum/state.js";

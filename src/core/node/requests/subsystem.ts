@@ -2,6 +2,7 @@
 
 import { replyToClient } from "../context/reply.js";
 import type { Subsystem } from "../context/subsystem.js";
+import { findCheckRun } from "../executor/checks.js";
 import { recordObtained } from "../files/distribution.js";
 import { handleDcRequest } from "./dispatch.js";
 import { relayResponse } from "./forwarding.js";
@@ -19,7 +20,10 @@ export const REQUESTS = {
   messagesFromDc: {
     response: (context, { id, response }) => relayResponse(context, id, response),
     "read-traffic": (context, query) => context.emit({ kind: "read-traffic", query }),
-    "run-host-task": (context, task) => context.emit({ kind: "run-host-task", task }),
+    "run-host-task": (context, task) => {
+      const check = task.task === "run-check" ? findCheckRun(context.state, task.subject) : undefined;
+      context.emit({ kind: "run-host-task", task: { ...task, check } });
+    },
   },
   messagesToDc: {
     "contents-obtained": (context, message, from) => {

@@ -1,0 +1,128 @@
+/**
+ * The agents `check` and `ping`. Within quorated they only record whether the resource is started, because the executor
+ * repeats the attempts (daemon/executor/health-checks.ts). For any other caller, each action makes one attempt.
+ */
+import { join } from "node:path";
+import { applyAttempt, type CheckProgress } from "../../../core/cib/check-results.js";
+import { type CheckSettings, type CheckTarget, parseCheck } from "../../../core/cib/check-settings.js";
+import { parseDuration } from "../../../core/model/duration.js";
+import { primitiveId, type ResourceId } from "../../../core/model/names.js";
+import { OcfRc } from "../../../core/model/ocf.js";
+import {
+  type AgentCall,
+  AgentFailure,
+  type BuiltInAgent,
+  failure,
+  notConfigured,
+  readIfPresent,
+  replaceRunFile,
+} from "../agent.js";
+import { runProgram } from "../programs.js";
+import { CHECK_DESCRIPTION, PING_DESCRIPTION } from "./description.js";
+import { commandProbe, interfaceProbe, NO_SUCH_USER, ProcessProbe, UNPROTECTED, UnitProbe } from "./local-probes.js";
+import { dnsProbe, httpProbe, pingProbe, tcpProbe } from "./network-probes.js";
+import { type Probe, type ProbeContext, runAttempt } from "./probe.js";
+
+export function createProbe(target: CheckTarget, context: ProbeContext): Probe {
+  switch (target.kind) {
+    case "http":
+      return httpProbe(target);
+    case "tcp":
+      return tcpProbe(target);
+    case "dns":
+      return dnsProbe(target, context);
+    case "ping":
+      return pingProbe(target, context);
+    case "systemd":
+      return new UnitProbe(target, context);
+    case "process":
+      return new ProcessProbe(target, context);
+    case "interface":
+      return interfaceProbe(target, context);
+    case "command":
+      return commandProbe(target, context);
+  }
+}
+
+export function progressFile(stateDirectory: string, resource: ResourceId): string {
+  return join(stateDirectory, `check-${resource}.answers`);
+}
+
+/** The agent `notify` reads the first line: `VALUE STREAK ATTRIBUTE`. */
+export function writeProgress(file: string, progress: CheckProgress): void {
+  const { value = "-", name = "-" } = progress.result?.attribute ?? {};
+  replaceRunFile(file, `${value} ${progress.streak?.count ?? 0} ${name}\n${JSON.stringify(progress)}\n`);
+}
+
+/** Undefined if the file is missing or damaged. */
+export function readProgress(file: string): CheckProgress | undefined {
+  try {
+    return JSON.parse(readIfPresent(file).split("\n")[1] ?? "");
+  } catch {
+    return undefined;
+  }
+}
+
+export const CHECK_AGENT: BuiltInAgent = {
+  async run(call) {
+    if (call.action === "stop") return stop(call);
+    if (call.action === "monitor" && call.loadState("started") === undefined) throw new AgentFailure(OcfRc.notRunning);
+    const settings = readSettings(call);
+    if (call.action === "validate-all") return;
+    if (!["start", "monitor", "reload", "reload-agent"].includes(call.action))
+      throw new AgentFailure(OcfRc.unimplemented);
+    if (call.action === "start") {
+      call.makeStateDirectory();
+      call.saveState("started", settings.attribute?.name ?? "");
+    }
+    if (!call.awaitCheckResult) await attemptOnce(call, settings);
+    else if (call.action === "start") await call.awaitCheckResult();
+  },
+  close: () => undefined,
+};
+
+function readSettings(call: AgentCall): CheckSettings {
+  const [owner, { parameters }] =
+    call.type === "ping" ? (["ping", PING_DESCRIPTION] as const) : (["check", CHECK_DESCRIPTION] as const);
+  const params = Object.fromEntries(parameters.map(({ name }) => [name, call.parameter(name)]));
+  const parsed = parseCheck(owner, primitiveId(call.instance), params);
+  if (!parsed.ok) throw notConfigured(`parameter ${parsed.parameter}: ${parsed.problem}`);
+  return parsed.settings;
+}
+
+async function stop(call: AgentCall): Promise<void> {
+  const attribute = call.loadState("started");
+  if (attribute && !call.awaitCheckResult) {
+    await updateAttribute(call, attribute, "--delete");
+    call.clearState("answers");
+  }
+  call.clearState("started");
+}
+
+async function attemptOnce(call: AgentCall, settings: CheckSettings): Promise<void> {
+  const { target, timeoutMs, failsMonitor } = settings;
+  const [file, at] = [call.stateFile("answers"), Date.now()];
+  const probe = createProbe(target, { timeoutMs, environment: call.environment, changed: () => undefined });
+  // Events and sockets of a probe do not keep the process alive, but the timer of the attempt does.
+  const attempt = await runAttempt(probe, timeoutMs, []).finally(() => probe.close?.());
+  const isStart = call.action === "start";
+  const progress = applyAttempt((!isStart && readProgress(file)) || { startedAt: at }, attempt, at, settings);
+  writeProgress(file, progress);
+  const { name = "", value = 0 } = progress.result?.attribute ?? {};
+  const delayMs = call.type === "ping" && !isStart ? parseDuration(call.parameter("dampen") || "5") : 0;
+  await updateAttribute(call, name, "--update-both", String(value), "--delay", `${delayMs ?? 0}ms`);
+  if (attempt.hasPassed) return;
+  const problem = [attempt.reason, attempt.output].filter(Boolean).join(": ");
+  call.log(problem);
+  if (isStart) return;
+  if (failsMonitor)
+    throw failure(`${name}=${value} is below failure_score=${call.parameter("failure_score")}: ${problem}`);
+  if ([NO_SUCH_USER, UNPROTECTED].includes(attempt.reason)) throw new AgentFailure(OcfRc.degraded, problem);
+}
+
+/** Does nothing outside a cluster. */
+async function updateAttribute(call: AgentCall, name: string, ...change: readonly string[]): Promise<void> {
+  if (!call.environment.QUORATE_SOCKET && !call.parameter("CRM_meta_timeout")) return;
+  const { rc } = await runProgram(call, ["attrd_updater", "--name", name, ...change]);
+  if (rc !== 0) call.log(`cannot change the node attribute ${name}`);
+}

@@ -1,0 +1,234 @@
+/** The checks that look at this machine. Those of a unit, a process and an interface also report the kernel's events. */
+import { readFileSync } from "node:fs";
+import { readdir, realpath } from "node:fs/promises";
+import { basename } from "node:path";
+import { setImmediate as yieldToEvents } from "node:timers/promises";
+import type { CheckAttempt } from "../../../core/cib/check-results.js";
+import type { Millis } from "../../../core/model/duration.js";
+import type { Name } from "../../../core/model/names.js";
+import { publicText } from "../../../core/model/public-text.js";
+import { NetworkMonitor } from "../../../linux/netlink/network-monitor.js";
+import { watchExit } from "../../../linux/process.js";
+import { processStartTime } from "../../../linux/process-start-time.js";
+import { executableOf, isSystemUser, runsProgram } from "../../../linux/programs.js";
+import { BusFailure, SystemdBus } from "../../systemd/systemd-bus.js";
+import { unitName } from "../../systemd/unit-name.js";
+import { isShortage } from "../agent.js";
+import { asUser, type Caller, findUser, runProgram, safeFile, type User } from "../programs.js";
+import type { Target } from "./network-probes.js";
+import { type AttemptLimit, failed, type Probe, type ProbeContext, passed, refreshed, timedOut } from "./probe.js";
+
+const USER_AGE_MS: Millis = 10_000;
+/** The time that a command has to exit after its timeout, so that the result can include its output. */
+const EXIT_MS: Millis = 100;
+const SCAN_SLICE = 100;
+/** A search that has found no process is repeated only after this multiple of its duration. */
+const SCAN_PAUSE_FACTOR = 20;
+
+export const NO_SUCH_USER = publicText`not run: the user does not exist`;
+export const UNPROTECTED = publicText`not run as root: the program is missing, or another user can replace it`;
+
+export function interfaceProbe({ name }: Target<"interface">, { changed }: ProbeContext): Probe {
+  let monitor: NetworkMonitor;
+  const listed = new Promise<void>((resolve) => {
+    const onChange = () => {
+      resolve();
+      changed();
+    };
+    // The monitor keeps trying after a failure. Attempts time out until its first listing.
+    monitor = new NetworkMonitor({ changed: onChange, failed: () => undefined });
+  });
+  return {
+    async attempt() {
+      await listed;
+      const state = [...monitor.links.values()].find((link) => link.name === name)?.state;
+      if (state === "up") return passed(publicText`the interface is up`);
+      if (state === undefined) return failed(publicText`the interface does not exist`);
+      return failed(state === "down" ? publicText`the interface is down` : publicText`the interface has no carrier`);
+    },
+    close: () => monitor.close(),
+  };
+}
+
+export class UnitProbe implements Probe {
+  readonly limitMs: Millis;
+  private readonly bus: SystemdBus;
+  /** The unit's object, once this connection receives its signals. */
+  private path: string | undefined;
+  private mainProcess: { readonly pid: number; readonly startTime: string } | undefined;
+
+  constructor(
+    private readonly target: Target<"systemd">,
+    private readonly context: ProbeContext,
+  ) {
+    this.limitMs = context.timeoutMs + EXIT_MS;
+    const lost = () => {
+      this.path = undefined;
+    };
+    this.bus = new SystemdBus({ jobRemoved: () => undefined, unitChanged: context.changed, lost });
+  }
+
+  async attempt(): Promise<CheckAttempt> {
+    try {
+      return await this.query(performance.now() + this.context.timeoutMs);
+    } catch (error) {
+      if (!(error instanceof BusFailure)) throw error;
+      // A reload or restart of systemd or D-Bus does not affect the service.
+      const isAlive = this.mainProcess && processStartTime(this.mainProcess.pid) === this.mainProcess.startTime;
+      return isAlive
+        ? passed(publicText`the unit is active`)
+        : failed(publicText`systemd does not answer`, error.message);
+    }
+  }
+
+  close(): void {
+    this.bus.close();
+  }
+
+  private async query(deadline: number): Promise<CheckAttempt> {
+    const unit = unitName(this.target.unit) ?? "";
+    const path = this.path ?? (await this.bus.watchUnit(unit, deadline));
+    this.path = path;
+    const get = async (kind: string, name: string): Promise<Name> => {
+      const body = [`org.freedesktop.systemd1.${kind}`, name];
+      const method = { member: "Get", interface: "org.freedesktop.DBus.Properties", path, signature: "ss", body };
+      return String(await this.bus.call(method, deadline));
+    };
+    const state = await get("Unit", "ActiveState");
+    if (!["active", "reloading", "refreshing"].includes(state)) {
+      this.mainProcess = undefined;
+      const isMissing = (await get("Unit", "LoadState")) === "not-found";
+      return failed(isMissing ? publicText`the unit does not exist` : publicText`the unit is ${state}`);
+    }
+    const pid = unit.endsWith(".service") ? Number(await get("Service", "MainPID")) : 0;
+    const startTime = pid > 0 ? processStartTime(pid) : undefined;
+    this.mainProcess = startTime === undefined ? undefined : { pid, startTime };
+    return passed(publicText`the unit is active`);
+  }
+}
+
+/** Any user can give a process any name, so only the processes of trusted users count (linux/programs.ts). */
+export class ProcessProbe implements Probe {
+  private readonly users: () => Promise<readonly User[]>;
+  private watched: { readonly pid: number; readonly cancel: () => void } | undefined;
+  private nextScanAt = 0;
+
+  constructor(
+    private readonly target: Target<"process">,
+    private readonly context: ProbeContext,
+  ) {
+    this.users = userLookup(target.user, context);
+  }
+
+  async attempt(limit: AttemptLimit): Promise<CheckAttempt> {
+    const { program: configured, user } = this.target;
+    const users = await this.users();
+    const isUser = user ? (uid: number) => users.some((each) => each.uid === uid) : isSystemUser;
+    const program = configured.includes("/") ? await realpath(configured).catch(() => configured) : configured;
+    const matches = (pid: number) => isProgram(pid, program, isUser);
+    if ((this.watched && matches(this.watched.pid)) || (await this.search(matches, limit)))
+      return passed(publicText`the process is running`);
+    return failed(
+      user ? publicText`the user runs no such process` : publicText`no such process of root or a system user`,
+    );
+  }
+
+  close(): void {
+    this.watched?.cancel();
+    this.watched = undefined;
+  }
+
+  /** Other users decide how many processes there are, so the search lets other work run, and limits its share of time. */
+  private async search(matches: (pid: number) => boolean, limit: AttemptLimit): Promise<boolean> {
+    this.close();
+    if (performance.now() < this.nextScanAt) return false;
+    const startedAt = performance.now();
+    const pids = (await readdir("/proc")).map(Number).filter(Number.isInteger);
+    for (const [index, pid] of pids.sort((a, b) => a - b).entries()) {
+      if (index % SCAN_SLICE === 0) await yieldToEvents();
+      if (limit.hasEnded) return false;
+      if (matches(pid) && this.watch(pid)) return true;
+    }
+    const pauseMs = SCAN_PAUSE_FACTOR * (performance.now() - startedAt);
+    if (pids.length > 10 * SCAN_SLICE) this.nextScanAt = performance.now() + pauseMs;
+    return false;
+  }
+
+  /** False if the process has exited meanwhile. */
+  private watch(pid: number): boolean {
+    try {
+      this.watched = { pid, cancel: watchExit(pid, this.context.changed) };
+    } catch (error) {
+      return (error as NodeJS.ErrnoException).code !== "ESRCH";
+    }
+    return true;
+  }
+}
+
+/** A path must be the executable. A name may also be that of the process, as with a script or a link to the program. */
+function isProgram(pid: number, program: string, isUser: (uid: number) => boolean): boolean {
+  const executable = executableOf(pid);
+  if (executable === undefined) return false;
+  const isNamed = program.includes("/")
+    ? executable === program
+    : basename(executable) === program || nameOf(pid) === program;
+  return isNamed && runsProgram(pid, executable, isUser);
+}
+
+function nameOf(pid: number): string | undefined {
+  try {
+    return readFileSync(`/proc/${pid}/comm`, "utf8").slice(0, -1);
+  } catch (error) {
+    if (isShortage(error)) throw error;
+    return undefined;
+  }
+}
+
+export function commandProbe({ command, user, isSecure }: Target<"command">, context: ProbeContext): Probe {
+  const { timeoutMs } = context;
+  const caller = callerOf(context);
+  const hasUser = user !== undefined && user !== "root";
+  const users = userLookup(hasUser ? user : undefined, context);
+  return {
+    limitMs: timeoutMs + EXIT_MS,
+    async attempt() {
+      const found = await users();
+      if (hasUser && found.length === 0) return failed(NO_SUCH_USER, `user ${user} does not exist`);
+      const unsafe = isSecure && !found[0]?.uid ? await findUnprotected(caller, command) : undefined;
+      if (unsafe) return failed(UNPROTECTED, `check 'namei -l ${unsafe}'`);
+      // The command is not an argument, because a `pgrep -f` or `ps | grep` in it would find it there.
+      const shell = asUser(found[0], ["sh", "-c", 'exec 2>&1; eval "$QUORATE_COMMAND"']);
+      const environment = { QUORATE_COMMAND: command, LC_ALL: context.environment.LC_ALL };
+      const { rc, stdout, stderr, timedOut: isLate } = await runProgram(caller, shell, { timeoutMs, environment });
+      if (isLate) return timedOut(timeoutMs, stdout);
+      return rc === 0 ? passed(publicText`exit code 0`) : failed(publicText`exit code ${rc}`, stdout + stderr);
+    },
+  };
+}
+
+/** The command's program, or the script that it passes to an interpreter, if another user can replace it. */
+async function findUnprotected(caller: Caller, command: string): Promise<string | undefined> {
+  const words = command.trim().split(/\s+/, 2);
+  const [program = "", script = ""] = words.map((word) => word.replace(/^["']|["']$/g, ""));
+  for (const path of /^(sh|bash|dash|perl|python.*)$/.test(basename(program)) ? [program, script] : [program])
+    if (path.startsWith("/") && (await safeFile(caller, "trusted", path)).rc !== 0) return path;
+  return undefined;
+}
+
+/** Looks up those of the space-separated users that exist. */
+function userLookup(names: string | undefined, context: ProbeContext): () => Promise<readonly User[]> {
+  if (!names) return async () => [];
+  return refreshed(USER_AGE_MS, async () => {
+    const found = await Promise.all(
+      names
+        .trim()
+        .split(/\s+/)
+        .map((name) => findUser(callerOf(context), name)),
+    );
+    return found.filter((user) => user !== undefined);
+  });
+}
+
+function callerOf({ environment, timeoutMs }: ProbeContext): Caller {
+  return { environment, remainingMs: Math.max(timeoutMs, 2000) };
+}

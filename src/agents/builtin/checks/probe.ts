@@ -1,0 +1,143 @@
+/** What the kinds of health check have in common: the time limit of an attempt, and the form of its reason and output. */
+import type { CheckAttempt } from "../../../core/cib/check-results.js";
+import { OBSCURED } from "../../../core/cib/passwords.js";
+import type { Millis } from "../../../core/model/duration.js";
+import { errorSummary } from "../../../core/model/invariant.js";
+import type { Name } from "../../../core/model/names.js";
+import { type PublicText, publicText } from "../../../core/model/public-text.js";
+import { getOwn } from "../../../core/model/records.js";
+import { timerDelay } from "../../../core/model/timer-delay.js";
+import { type Environment, isShortage } from "../agent.js";
+
+/** Tests one target. It lives across attempts, which the caller makes one at a time. */
+export interface Probe {
+  /** A rejection is a failed attempt. It registers with `limit` whatever must end when the attempt does. */
+  attempt(limit: AttemptLimit): Promise<CheckAttempt>;
+  /** The time that an attempt may take, if the probe applies the timeout by itself. */
+  readonly limitMs?: Millis;
+  close?(): void;
+}
+
+export interface ProbeContext {
+  readonly timeoutMs: Millis;
+  /** For commands. */
+  readonly environment: Environment;
+  /** Reports an event after which an attempt may have another outcome. */
+  readonly changed: () => void;
+}
+
+/** Like an AbortSignal, which would cost a fifth of an HTTP check. */
+export class AttemptLimit {
+  hasEnded = false;
+  private cleanUp: (() => void) | undefined;
+
+  onEnd(cleanUp: () => void): void {
+    if (this.hasEnded) cleanUp();
+    else this.cleanUp = cleanUp;
+  }
+
+  end(): void {
+    this.hasEnded = true;
+    this.cleanUp?.();
+  }
+}
+
+const MAX_OUTPUT_LINES = 3;
+const MAX_OUTPUT_LENGTH = 300;
+/** A timer that is this late shows that this process was paused, which says nothing about the target. */
+const PAUSE_MS: Millis = 250;
+
+const ERRORS: Readonly<Record<string, PublicText>> = {
+  ECONNREFUSED: publicText`connection refused`,
+  ECONNRESET: publicText`connection closed without a complete reply`,
+  EHOSTUNREACH: publicText`host unreachable`,
+  ENETUNREACH: publicText`network unreachable`,
+  ENOTFOUND: publicText`the name does not exist`,
+  ENODATA: publicText`the name has no record of that type`,
+  ESERVFAIL: publicText`DNS status SERVFAIL`,
+  EREFUSED: publicText`DNS status REFUSED`,
+};
+
+export function passed(reason: PublicText): CheckAttempt {
+  return { hasPassed: true, reason };
+}
+
+export function failed(reason: PublicText, output?: string): CheckAttempt {
+  return { hasPassed: false, reason, output };
+}
+
+export function timedOut(timeoutMs: Millis, output?: string): CheckAttempt {
+  return failed(publicText`timed out after ${timeoutMs / 1000} s`, output);
+}
+
+/** Makes one attempt within the time limit. Rejects only with a shortage (`isShortage`), which is no verdict. */
+export async function runAttempt(probe: Probe, timeoutMs: Millis, secrets: readonly string[]): Promise<CheckAttempt> {
+  const limit = new AttemptLimit();
+  let timer: NodeJS.Timeout | undefined;
+  try {
+    const attempt = await new Promise<CheckAttempt>((resolve, reject) => {
+      const limitMs = probe.limitMs ?? timeoutMs;
+      const due = performance.now() + limitMs;
+      // Deferred, so that a reply that has already arrived is seen first.
+      const expire = () => setImmediate(() => resolve(timedOut(timeoutMs)));
+      timer = setTimeout(() => {
+        if (performance.now() - due < PAUSE_MS) expire();
+        else timer = setTimeout(expire, timerDelay(limitMs));
+      }, timerDelay(limitMs));
+      probe.attempt(limit).then(resolve, reject);
+    }).catch(describeError);
+    return attempt.output ? { ...attempt, output: cleanOutput(attempt.output, secrets) } : attempt;
+  } finally {
+    clearTimeout(timer);
+    limit.end();
+  }
+}
+
+/** The codes of errors are constants of Node.js and OpenSSL. Their messages can quote the target or its reply. */
+function describeError(error: unknown): CheckAttempt {
+  if (isShortage(error)) throw error;
+  const code: Name = /^[A-Z\d_]{1,60}$/.exec((error as NodeJS.ErrnoException).code ?? "")?.[0] ?? "unknown";
+  const known = getOwn(ERRORS, code);
+  if (known) return failed(known);
+  if (code.startsWith("HPE_")) return failed(publicText`the reply is not valid HTTP (${code})`);
+  const isTls = /CERT|SSL|TLS|SIGNATURE|EPROTO$/.test(code);
+  return failed(isTls ? publicText`TLS error ${code}` : publicText`error ${code}`, errorSummary(error));
+}
+
+/** The last lines as one, without secrets, colours or control characters. */
+function cleanOutput(text: string, secrets: readonly string[]): string {
+  const masked = secrets.filter(Boolean).reduce((rest, secret) => rest.replaceAll(secret, OBSCURED), text);
+  const lines = masked
+    .replace(/\p{Cc}\[[\d;]*m/gu, "")
+    .split("\n")
+    .map((line) => line.replace(/[\s\p{Cc}\p{Cf}]+/gu, " ").trim());
+  const characters = [...lines.filter(Boolean).slice(-MAX_OUTPUT_LINES).join(" | ")];
+  return characters.length > MAX_OUTPUT_LENGTH
+    ? `…${characters.slice(1 - MAX_OUTPUT_LENGTH).join("")}`
+    : characters.join("");
+}
+
+/** Wraps a slow lookup. A value is used while its successor is being looked up, and if that lookup fails. */
+export function refreshed<T>(maxAgeMs: Millis, lookUp: () => Promise<T>): () => Promise<T> {
+  let value: Promise<T> | undefined;
+  let pending: Promise<T> | undefined;
+  let staleAt = 0;
+  return () => {
+    if (value && (pending || performance.now() < staleAt)) return value;
+    if (pending) return pending;
+    const next = lookUp();
+    pending = next;
+    staleAt = performance.now() + maxAgeMs;
+    void next
+      .then(
+        () => {
+          value = next;
+        },
+        () => undefined,
+      )
+      .then(() => {
+        pending = undefined;
+      });
+    return value ?? next;
+  };
+}
