@@ -1,9 +1,9 @@
 #!/bin/bash
-# release.sh --key KEY [--output DIRECTORY] [--fast] [ARCHIVE...]: builds a release of the last commit, with the Node.js
-# in each ARCHIVE (default: all that are pinned), and signs it with this GnuPG key. Publishes nothing. Does not need root.
+# release.sh [--output DIRECTORY] [--fast] [ARCHIVE...]: builds a release of the last commit, with the Node.js in each
+# ARCHIVE (default: all that are pinned). Does not need root. DIRECTORY/VERSION gets a .deb, an .rpm and an SBOM for each
+# architecture, and SHA256SUMS.
 #
-#   DIRECTORY/VERSION   a .deb, an .rpm and an SBOM for each architecture, SHA256SUMS and its signature
-#   DIRECTORY/apt       the apt repository. If it exists, the packages are added to it
+# The build runs the code of npm packages, so it refuses to run beside a secret key. release/sign.sh signs the result.
 #
 # DIRECTORY is dist/release by default. --fast compresses less, for tests. See docs/internals/releasing.md.
 set -euo pipefail
@@ -11,7 +11,7 @@ caller=${INIT_CWD:-$PWD}
 cd "$(dirname "$0")/.."
 . scripts/package/runtime.sh
 
-USAGE='usage: release.sh --key KEY [--output DIRECTORY] [--fast] [ARCHIVE...]'
+USAGE='usage: release.sh [--output DIRECTORY] [--fast] [ARCHIVE...]'
 
 fail() {
   echo "release.sh: $*" >&2
@@ -21,12 +21,12 @@ fail() {
 absolute() { (cd "$caller" && realpath -m "$1"); }
 manifest() { node -p "require('./package.json').$1"; }
 
-key='' output=$PWD/dist/release fast='' archives=()
+output=$PWD/dist/release fast='' archives=()
 while [ $# -gt 0 ]; do
   case $1 in
-    --key | --output)
+    --output)
       [ $# -ge 2 ] || fail "$1 needs a value; $USAGE"
-      if [ "$1" = --key ]; then key=$2; else output=$(absolute "$2"); fi
+      output=$(absolute "$2")
       shift
       ;;
     --fast) fast=yes ;;
@@ -38,11 +38,11 @@ done
 
 check_prerequisites() {
   local tool
-  [ -n "$key" ] || fail "a signing key is required; $USAGE"
-  for tool in apt-ftparchive:apt-utils dpkg-deb:dpkg git:git gpg:gnupg readelf:binutils rpmbuild:rpm xz:xz-utils; do
+  [ -z "$(gpg --list-secret-keys --with-colons 2>/dev/null)" ] ||
+    fail "GnuPG has a secret key, which any npm package could read; build in a container, or as a user without keys"
+  for tool in dpkg-deb:dpkg git:git readelf:binutils rpmbuild:rpm xz:xz-utils; do
     command -v "${tool%:*}" >/dev/null || fail "${tool%:*} not found (as root: apt-get install ${tool#*:})"
   done
-  gpg --list-secret-keys "$key" >/dev/null 2>&1 || fail "GnuPG has no secret key '$key'; see gpg --list-secret-keys"
   [ -z "$(git status --porcelain --untracked-files=no)" ] || fail "commit your changes first: the last commit is released"
   [ ! -e "$output/$version" ] || fail "$output/$version exists; change the version in package.json, or remove it"
   [[ ! $(date -u -d "@$SOURCE_DATE_EPOCH" +%F) > $(manifest bundledNodejs.endOfLife) ]] ||
@@ -98,7 +98,6 @@ for architecture in x64 arm64; do
   fi
 done
 (cd "$files" && sha256sum quorate* | LC_ALL=C sort -k 2 >SHA256SUMS)
-gpg --quiet --local-user "$key" --armor --detach-sign "$files/SHA256SUMS"
-scripts/release/apt-repository.sh "$output/apt" "$key" "$files"/*.deb
+mkdir -p "$output"
 mv "$files" "$output/$version"
-printf '%s\n' "$output/$version"/* "$output/apt"
+printf '%s\n' "$output/$version"/*

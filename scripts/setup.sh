@@ -63,6 +63,8 @@ test_packages=(
   "ansible-core ansible-playbook"
   "openssh-server sshd"
   "man-db man"
+  "apt-utils apt-ftparchive"
+  "gnupg gpg"
 )
 [ "$(uname -m)" != x86_64 ] || test_packages+=("user-mode-linux linux.uml")
 systemd_packages=("debootstrap debootstrap" "binutils readelf")

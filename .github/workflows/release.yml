@@ -18,11 +18,11 @@ jobs:
       command: ${{ matrix.command }}
       micromamba: true
 
+  # This job runs the code of npm packages, so it has no access to the environment with the signing key.
   build:
     needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    environment: release
     container: node:24-bookworm
     steps:
       - uses: actions/checkout@v5
@@ -41,15 +41,45 @@ jobs:
         run: |
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
           apt-get update -q
-          scripts/apt-install.sh apt-utils binutils gnupg rpm xz-utils
-      - name: Import the signing key
+          scripts/apt-install.sh binutils rpm xz-utils
+      - name: Build
+        run: scripts/release.sh
+      - uses: actions/upload-artifact@v4
+        with:
+          name: unsigned
+          path: dist/release
+          if-no-files-found: error
+
+  # A fresh machine, on which npm never runs.
+  sign:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    environment: release
+    container: debian:bookworm
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      # Outside the checkout, so that the build cannot replace the scripts that see the key.
+      - uses: actions/download-artifact@v5
+        with:
+          name: unsigned
+          path: /tmp/unsigned
+      - name: Install the signing tools
+        run: |
+          apt-get update -q
+          scripts/apt-install.sh apt-utils gnupg gpgv
+      - name: Sign
         env:
           SIGNING_KEY: ${{ secrets.RELEASE_SIGNING_KEY }}
-        run: printenv SIGNING_KEY | gpg --batch --import
-      - name: Build
         run: |
+          version=${GITHUB_REF_NAME#v}
+          mkdir -p dist/release
+          mv "/tmp/unsigned/$version" dist/release
+          printenv SIGNING_KEY | gpg --batch --import
           key=$(gpg --list-secret-keys --with-colons | awk -F : '$1 == "fpr" { print $10; exit }')
-          scripts/release.sh --key "$key"
+          scripts/release/sign.sh "$key" "dist/release/$version" dist/release/apt
       - uses: actions/upload-artifact@v4
         with:
           name: quorate-${{ github.ref_name }}

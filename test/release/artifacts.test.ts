@@ -5,7 +5,7 @@ import { appendFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSyn
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
-import { commit, KEY, pin, preparedReleases, run } from "./support/releases.js";
+import { commit, KEY, pin, preparedReleases, run, WITHOUT_KEYS } from "./support/releases.js";
 
 const { source, runtimes, first, second } = preparedReleases();
 const deb = (architecture: string) => `quorate_${first.version}_${architecture}.deb`;
@@ -31,7 +31,7 @@ test("another directory, time, umask, time zone and locale give the same bytes",
   const clone = cloneFirstRelease(context);
   writeFileSync(join(clone, "docs/untracked.md"), "This file must not be packaged.\n");
   const script = 'umask 077; TZ=Asia/Tokyo LC_ALL=C exec scripts/release.sh "$@"';
-  run(clone, "sh", "-c", script, "sh", "--key", KEY, "--fast", ...runtimes);
+  run(clone, "env", WITHOUT_KEYS, "sh", "-c", script, "sh", "--fast", ...runtimes);
   const checksums = (directory: string) => readFileSync(join(directory, "SHA256SUMS"), "utf8");
   assert.equal(checksums(join(clone, "dist/release", first.version)), checksums(first.files));
 });
@@ -81,13 +81,12 @@ test("lintian has no complaints, except for those in deploy/debian/lintian-overr
 
 test("a runtime that is not pinned or not supported is refused, and so are uncommitted changes", (context) => {
   const clone = cloneFirstRelease(context);
-  const release = (...args: string[]) => run(clone, "scripts/release.sh", "--fast", "--key", KEY, ...args);
+  const release = (...args: string[]) => run(clone, "env", WITHOUT_KEYS, "scripts/release.sh", "--fast", ...args);
   const directory = temporaryDirectory(context);
   const archive = join(directory, "node.tar");
   cpSync(runtimes[0], archive);
   appendFileSync(archive, "\0");
   assert.throws(() => release(archive), /node\.tar is not pinned/);
-  assert.throws(() => release("--key", "nobody"), /no secret key 'nobody'/);
   assert.throws(() => release(runtimes[0], runtimes[0]), /second runtime for x64/);
 
   pin(clone, archive);

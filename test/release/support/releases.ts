@@ -20,6 +20,8 @@ import { PROJECT } from "../../../lab/common/project.js";
 
 const VARIABLE = "QUORATE_TEST_RELEASES";
 export const KEY = "Throwaway test key";
+/** An argument for env(1) that hides the key, because the build refuses to run beside one. */
+export const WITHOUT_KEYS = "GNUPGHOME=/dev/null";
 
 interface Release {
   readonly version: string;
@@ -61,8 +63,9 @@ export function prepareReleases(): void {
   const output = join(directory, "output");
   const release = (archives: readonly string[]): Release => {
     commit(source);
-    run(source, "scripts/release.sh", "--key", KEY, "--output", output, "--fast", ...archives);
+    run(source, "env", WITHOUT_KEYS, "scripts/release.sh", "--output", output, "--fast", ...archives);
     const { version } = JSON.parse(readFileSync(join(source, "package.json"), "utf8"));
+    run(source, "scripts/release/sign.sh", KEY, join(output, version), join(output, "apt"));
     const repository = join(directory, `apt-${version}`);
     cpSync(join(output, "apt"), repository, { recursive: true });
     return { version, files: join(output, version), repository };
