@@ -10,7 +10,7 @@ const STICKY = 0o1000;
 export async function ensurePrivateDirectory(path: string, mode: number): Promise<void> {
   await mkdir(path, { recursive: true, mode });
   const [link, directory] = await Promise.all([lstat(path), stat(path)]);
-  const foreign = [link, directory].find(({ uid }) => uid !== 0 && uid !== process.getuid?.());
+  const foreign = [link, directory].find(({ uid }) => uid !== 0 && uid !== process.geteuid?.());
   if (foreign) throw new Error(`${path} belongs to uid ${foreign.uid}: check its contents, then chown it to this user`);
   if ((directory.mode & WRITABLE_BY_OTHERS) === 0) return;
   if (directory.mode & STICKY) throw new Error(`${path} is shared with other users: configure a dedicated directory`);

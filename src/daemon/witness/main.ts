@@ -14,6 +14,7 @@ import {
   StartupError,
 } from "../program.js";
 import { checkWitnessStateFormat } from "../store/state-format.js";
+import { userIds } from "../system/accounts.js";
 import { setRealtimePriority } from "../system/priority.js";
 import { CorruptRevisionsFile } from "./revisions-file.js";
 import { WitnessServer, type WitnessSettings } from "./server.js";
@@ -22,6 +23,7 @@ const DEFAULT_CONFIG = "/etc/quorate/witness.yaml";
 interface Options {
   readonly config: string;
   readonly check?: boolean;
+  readonly user?: string;
 }
 
 const PROGRAM = "quorate-witness";
@@ -30,8 +32,10 @@ export async function quorateWitness(argv: readonly string[]): Promise<number> {
   const command = new Command(PROGRAM)
     .description("Provide a tie-breaking vote to one or more Quorate clusters.")
     .option("--config <file>", "The configuration file, with the listen address and the clusters.", DEFAULT_CONFIG)
+    .option("--user <name>", "Run as this user. Root is used only to take the port, even from another user.")
     .option("--check", "Validate the configuration and the keys, then exit.");
   return runProgram<Options>(command, argv, async (options) => {
+    const uid = options.user === undefined ? undefined : await actAs(options.user);
     const config = await readConfig(options.config);
     const keys = await readKeys(config, options.config);
     await checkWitnessStateFormat(config.stateDir).catch((error: Error) => {
@@ -39,8 +43,30 @@ export async function quorateWitness(argv: readonly string[]): Promise<number> {
     });
     if (options.check)
       process.stdout.write(`${options.config}: valid; serves these clusters: ${[...keys.keys()].join(", ")}\n`);
-    else await run(config, keys);
+    else await run(config, keys, uid);
   });
+}
+
+/** Changes the groups and the effective user, so that root opens no file of that user. Returns the user's id. */
+async function actAs(user: string): Promise<number> {
+  try {
+    const account = await userIds(user);
+    if (!account) throw new Error("there is no such user; create it with useradd --system");
+    if (process.geteuid?.() !== 0) throw new Error("only root can use --user");
+    (process as unknown as { initgroups(user: string, group: number): void }).initgroups(user, account.gid);
+    process.setgid?.(account.gid);
+    process.seteuid?.(account.uid);
+    return account.uid;
+  } catch (error) {
+    throw new StartupError(ExitCode.system, `${PROGRAM}: cannot run as ${user}: ${(error as Error).message}`);
+  }
+}
+
+/** Suspends the effect of `actAs`, if `uid` is its result. */
+async function asRoot<T>(uid: number | undefined, action: () => Promise<T>): Promise<T> {
+  if (uid === undefined) return action();
+  process.seteuid?.(0);
+  return action().finally(() => process.seteuid?.(uid));
 }
 
 async function readConfig(file: string): Promise<WitnessConfig> {
@@ -60,21 +86,28 @@ async function readKeys(config: WitnessConfig, file: string): Promise<ReadonlyMa
   return new Map(results.flatMap(({ name, key }) => (key.ok ? [[name, key.key] as const] : [])));
 }
 
-async function run(config: WitnessConfig, keys: WitnessSettings["keys"]): Promise<void> {
+async function run(config: WitnessConfig, keys: WitnessSettings["keys"], uid: number | undefined): Promise<void> {
   const log = openLog(config.logLevel, {});
-  const priorityWarning = setRealtimePriority();
+  const priorityWarning = await asRoot(uid, async () => setRealtimePriority());
   if (priorityWarning) log.logger.warn(priorityWarning);
   const onFatal = (error: unknown) => failStop(log, error);
   handleUncaught(log.logger, onFatal);
   const { listen, port, longestLeaseMs, stateDir } = config;
   const settings = { listen, port, longestLeaseMs, stateDir, keys };
-  const witness = await WitnessServer.open(settings, log.logger).catch((error: NodeJS.ErrnoException) => {
-    if (error instanceof CorruptRevisionsFile) throw new StartupError(ExitCode.configuration, error.message);
-    throw new StartupError(
-      ExitCode.system,
-      `quorate-witness: cannot start: ${error.message}${hintFor(error.code, port)}`,
-    );
-  });
+  const witness = await WitnessServer.open(settings, log.logger, (bind) => asRoot(uid, bind)).catch(
+    (error: NodeJS.ErrnoException) => {
+      if (error instanceof CorruptRevisionsFile) throw new StartupError(ExitCode.configuration, error.message);
+      throw new StartupError(
+        ExitCode.system,
+        `quorate-witness: cannot start: ${error.message}${hintFor(error.code, port)}`,
+      );
+    },
+  );
+  // With an effective user of root, this also sets the real and saved users, and clears the capabilities of all threads.
+  if (uid !== undefined) {
+    process.seteuid?.(0);
+    process.setuid?.(uid);
+  }
   log.logger.info({ port, clusters: [...keys.keys()] }, `starting quorate-witness ${await programVersion()}`);
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => void shutDown(witness, log));
   process.on("SIGHUP", () => undefined);

@@ -61,8 +61,12 @@ export class WitnessServer {
     );
   }
 
-  /** Rejects if the address cannot be bound or the state directory is unusable. */
-  static async open(settings: WitnessSettings, logger: Logger): Promise<WitnessServer> {
+  /** Rejects if the address cannot be bound or the state directory is unusable. `privileged` wraps the binding. */
+  static async open(
+    settings: WitnessSettings,
+    logger: Logger,
+    privileged = (bind: () => Promise<PskListener>) => bind(),
+  ): Promise<WitnessServer> {
     const revisionsFile = await RevisionsFile.open(settings.stateDir);
     const keys = await WitnessKeyStore.open(settings.stateDir, settings.keys);
     const witness = new WitnessServer(settings, revisionsFile, keys, logger);
@@ -70,7 +74,7 @@ export class WitnessServer {
       keyFor: ({ cluster, keyId }) => keys.find(cluster, keyId),
       accept: (socket, identity) => witness.accept(socket, identity),
     };
-    witness.listener = await PskListener.open(settings.listen, settings.port, host, logger);
+    witness.listener = await privileged(() => PskListener.open(settings.listen, settings.port, host, logger));
     return witness;
   }
 
