@@ -4,6 +4,7 @@ import { dirname, isAbsolute, join, resolve } from "node:path";
 import { compilePattern } from "../core/model/pattern.js";
 import type { ReadScript } from "../formats/keepalived/script-analysis.js";
 import type { TextFile } from "../formats/keepalived/statements.js";
+import { findUntrustedComponent } from "../linux/root-controlled.js";
 
 const MAX_FILE_BYTES = 1024 * 1024;
 const SEARCH_PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
@@ -40,13 +41,22 @@ export function readMatchingFiles(pattern: string): readonly TextFile[] {
   });
 }
 
-function expandGlob(pattern: string): readonly string[] {
+/** Returns a path through which another user can change the files that match an absolute glob, or add to them. */
+export function findUntrustedMatch(pattern: string): string | undefined {
+  const searched: string[] = [];
+  const matches = expandGlob(pattern, (folder) => searched.push(folder || "/"));
+  return [...searched, ...matches].map(findUntrustedComponent).find((path) => path !== undefined);
+}
+
+function expandGlob(pattern: string, onSearch?: (folder: string) => void): readonly string[] {
   const [first = "", ...components] = pattern.split("/");
+  const expand = (folder: string, component: string) => {
+    if (!/[*?[]/.test(component)) return [`${folder}/${component}`];
+    onSearch?.(folder);
+    return matchingEntries(folder, component);
+  };
   return components.reduce(
-    (folders: readonly string[], component) =>
-      folders.flatMap((folder) =>
-        /[*?[]/.test(component) ? matchingEntries(folder, component) : [`${folder}/${component}`],
-      ),
+    (folders: readonly string[], component) => folders.flatMap((folder) => expand(folder, component)),
     [first],
   );
 }

@@ -143,6 +143,26 @@ await inSystemdLab(import.meta.url, () => {
       await expectKeepalived();
     });
 
+    test("the plan shows the commands, and a configuration that another user can change is refused", async () => {
+      const lb1 = cluster.node("lb1");
+      const plan = "setup from-keepalived --dry-run";
+      await lb1.sh("chown nobody /etc/haproxy/haproxy.cfg");
+      await expectCrm(plan, 0, /another user can change \/etc\/haproxy\/haproxy.cfg on lb1, so the cluster will not/);
+      await lb1.sh("chown root /etc/haproxy/haproxy.cfg");
+      await expectCrm(
+        `${plan} --proxy none`,
+        0,
+        /or else root: \/usr\/bin\/systemctl is-active --quiet haproxy\n.*lb1, to restore keepalived, as root: systemctl start keepalived.service/,
+      );
+      await lb1.sh("chmod o+w /etc/keepalived/conf.d");
+      await expectCrm(
+        "setup from-keepalived --yes --force",
+        107,
+        /lb1.*another user can change \/etc\/keepalived\/conf.d:/,
+      );
+      await lb1.sh("chmod o-w /etc/keepalived/conf.d");
+    });
+
     test("a failed check rolls the takeover back", async (context) => {
       // The running HAProxy keeps a port that its file no longer has.
       const lb1 = cluster.node("lb1");

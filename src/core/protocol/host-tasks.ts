@@ -20,7 +20,7 @@ export const HOST_CHANGES = ["retire", "restore", "announce"] as const;
  * | Task              | Subject                   | Result                                                       |
  * |-------------------|---------------------------|--------------------------------------------------------------|
  * | `report`          |                           | `HostReport`                                                 |
- * | `read-files`      | An absolute glob          | A list of `{ file, text }`                                   |
+ * | `read-files`      | An absolute glob          | A list of `{ file, text }`. Fails unless only root can write |
  * | `read-script`     | A command                 | The text of its program, or null if there is none            |
  * | `find-duplicates` | Addresses, between spaces | Those that both the node and another machine have. IPv4 only |
  * | `run-check`       | The id of a health check  | A `CheckAttempt`                                             |
@@ -60,6 +60,10 @@ export interface ProgramReport {
   readonly isEnabled: boolean;
   /** Present while the program is retired: the command line that it ran with. */
   readonly retiredCommand?: readonly string[] | undefined;
-  /** The TCP listeners of all processes of that name, as `ADDRESS:PORT`. */
+  /** The command with which `restore` would start the program: its own, or one that starts its systemd unit. */
+  readonly restoreCommand?: readonly string[] | undefined;
+  /** A file or directory through which another user can change one of `configurations`. */
+  readonly untrustedPath?: string | undefined;
+  /** The TCP listeners of root's processes of the program, as `ADDRESS:PORT`. */
   readonly listeners: readonly string[];
 }

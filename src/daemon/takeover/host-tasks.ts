@@ -1,9 +1,10 @@
 /** Runs the tasks of core/protocol/host-tasks.ts on this machine. */
 import { readdirSync, statSync } from "node:fs";
+import { isAbsolute } from "node:path";
 import { Network } from "../../agents/builtin/vip/network.js";
 import { parseAddresses } from "../../agents/builtin/vip/settings.js";
 import { configurationPaths, findHostProcesses, readCommand } from "../../agents/host-programs.js";
-import { readMatchingFiles, readScript } from "../../agents/keepalived-files.js";
+import { findUntrustedMatch, readMatchingFiles, readScript } from "../../agents/keepalived-files.js";
 import type { CheckRun } from "../../core/cib/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
@@ -16,10 +17,20 @@ import {
   type HostTaskRun,
   type ProgramReport,
 } from "../../core/protocol/host-tasks.js";
+import type { TextFile } from "../../formats/keepalived/statements.js";
 import { announceAddresses, probeNeighbours } from "../../linux/neighbour.js";
 import { listTcpSockets } from "../../linux/netlink/tcp-sockets.js";
 import { socketsOf } from "../../linux/programs.js";
-import { type Directories, findUnmanaged, isUnitEnabled, readRecord, restore, retire } from "./retirement.js";
+import { findUntrustedComponent } from "../../linux/root-controlled.js";
+import {
+  type Directories,
+  findUnmanaged,
+  isUnitEnabled,
+  readRecord,
+  restore,
+  restoreCommand,
+  retire,
+} from "./retirement.js";
 
 /** A result must fit into one peer message. */
 const MAX_RESULT_LENGTH = 1024 * 1024;
@@ -47,7 +58,7 @@ async function execute({ task, subject }: HostTask, directories: Directories): P
     case "report":
       return report(directories);
     case "read-files":
-      return readMatchingFiles(subject);
+      return readTrustedFiles(subject);
     case "read-script":
       return readScript(subject);
     case "find-duplicates": {
@@ -74,17 +85,25 @@ function parseProgram(name: string): HostProgram {
   return program;
 }
 
-function report(directories: Directories): HostReport {
+/** keepalived's configuration names commands that root runs. */
+function readTrustedFiles(pattern: string): readonly TextFile[] {
+  const path = findUntrustedMatch(pattern);
+  if (path === undefined) return readMatchingFiles(pattern);
+  throw new Error(`another user can change ${path}: check the files, and let only root own and write to it`);
+}
+
+async function report(directories: Directories): Promise<HostReport> {
   const sockets = listTcpSockets({ states: ["listening"], maxPerUser: MAX_LISTENERS_PER_USER });
-  const describe = (program: HostProgram): ProgramReport => {
+  const describe = async (program: HostProgram): Promise<ProgramReport> => {
     const inodes = new Set(findHostProcesses(program).flatMap((pid) => [...socketsOf(pid)]));
     const listeners = sockets.filter(({ inode }) => inodes.has(inode));
     const commands = findUnmanaged(program, directories).map(readCommand);
+    const paths = commands.flatMap((each) => configurationPaths(program, each));
     return {
       commands,
-      configurations: commands
-        .flatMap((each) => configurationPaths(program, each))
-        .filter((path) => !isEmptyDirectory(path)),
+      configurations: paths.filter((path) => !isEmptyDirectory(path)),
+      untrustedPath: paths.filter(isAbsolute).flatMap(withEntries).map(findUntrustedComponent).find(Boolean),
+      restoreCommand: await restoreCommand(program, directories),
       isEnabled: isUnitEnabled(`${program}.service`),
       retiredCommand: readRecord(program, directories)?.command,
       listeners: [...new Set(listeners.map(({ local }) => `${local.address}:${local.port}`))],
@@ -92,8 +111,18 @@ function report(directories: Directories): HostReport {
   };
   return {
     addresses: new Network().addresses.map(({ address }) => address),
-    programs: { keepalived: describe("keepalived"), haproxy: describe("haproxy"), nginx: describe("nginx") },
+    programs: {
+      keepalived: await describe("keepalived"),
+      haproxy: await describe("haproxy"),
+      nginx: await describe("nginx"),
+    },
   };
+}
+
+/** HAProxy reads the files in a directory. */
+function withEntries(path: string): string[] {
+  const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory();
+  return [path, ...(isDirectory ? readdirSync(path).map((name) => `${path}/${name}`) : [])];
 }
 
 /** Some distributions start HAProxy with a second `-f`, for a directory that is empty at first. */

@@ -13,11 +13,12 @@ import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { readIfPresent } from "../../agents/builtin/agent.js";
-import { readProcess, readProcessFile, sendSignal } from "../../agents/builtin/processes.js";
+import { readProcess, sendSignal } from "../../agents/builtin/processes.js";
 import { isWantedUnit } from "../../agents/builtin/servers/competitors.js";
 import { findHostProcesses, findMainProcesses, readCommand } from "../../agents/host-programs.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { HostProgram } from "../../core/protocol/host-tasks.js";
+import { unitOf } from "../../linux/programs.js";
 import type { AgentDirectories } from "../executor/ocf-environment.js";
 import { replaceFile } from "../store/durable-file.js";
 
@@ -84,8 +85,17 @@ export async function restore(program: HostProgram, directories: Directories): P
   rmSync(recordPath(program, directories), { force: true });
 }
 
+/** What `restore` would run, now or after `retire`. Undefined if the program is neither retired nor running. */
+export async function restoreCommand(program: HostProgram, directories: Directories) {
+  const [main] = findUnmanaged(program, directories);
+  // The process may exit while it is described.
+  const running = async () => (main ? describeProcess(program, main).catch(() => undefined) : undefined);
+  const record = readRecord(program, directories) ?? (await running());
+  return record?.unit ? ["systemctl", "start", record.unit] : record?.command;
+}
+
 async function describeProcess(program: HostProgram, pid: number): Promise<Retirement> {
-  const owner = /\/([^/\n]+\.service)$/m.exec(readProcessFile(pid, "cgroup"))?.[1];
+  const owner = unitOf(pid);
   const isOwner = async (unit: string) =>
     unit === `${program}.service` || Number(await systemctl("show", "--value", "--property=MainPID", unit)) === pid;
   const unit = owner !== undefined && hasSystemd() && (await isOwner(owner)) ? owner : undefined;

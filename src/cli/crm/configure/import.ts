@@ -78,6 +78,9 @@ async function importKeepalivedFiles(call: Invocation, files: readonly InputFile
   printNotes(session, notes);
   const text = printWithSources(configuration, (path) => sources.find(path));
   if (call.options.apply) {
+    const { describeCommands } = await import("../../../formats/keepalived/planned-commands.js");
+    const commands = describeCommands(configuration, managedFiles).map((line) => `  ${line}`);
+    if (commands.length > 0) session.print(["Commands that the nodes will run:", ...commands]);
     if (!(await confirmDifferences(session, notes))) return reportDeclined(session);
     const exitCode = await loadText(call, text, { method: "replace", checkAgents: !session.options.force });
     if (exitCode === ExitCode.ok && managedFiles.length > 0) await commitWithFiles(call, managedFiles);

@@ -14,6 +14,7 @@ import { ExitCode } from "../../../common/exit-codes.js";
 import { formatChanges } from "../../../operations/change-lines.js";
 import type { Invocation } from "../../command.js";
 import {
+  describeRestores,
   type Host,
   importFromHosts,
   inspectHost,
@@ -48,6 +49,12 @@ export async function returnToKeepalived({ session, line: comment }: Invocation)
   const restart = (list: readonly Host[]) =>
     `Start and enable ${retired.toReversed().join(" and ")} on ${nodesOf(list).join(", ")}.`;
   const configuration = withoutTakeover(current);
+  const restores = hosts.flatMap((host) =>
+    describeRestores(
+      [host],
+      retired.filter((program) => host.programs[program].retiredCommand),
+    ),
+  );
   session.print([
     ...(session.options.dryRun ? [] : section("Changes to the configuration:", formatChanges(current, configuration))),
     ...section("Steps:", [
@@ -61,6 +68,7 @@ export async function returnToKeepalived({ session, line: comment }: Invocation)
       `Stop the resources on ${last.node}, and delete them.`,
       restart([last]),
     ]),
+    ...section("Commands that the nodes will run:", restores),
   ]);
   const send = await session.approveSteps(
     [{ kind: "replace-configuration", configuration, base, comment }],

@@ -4,8 +4,9 @@ import { configurationPaths } from "../../../../agents/host-programs.js";
 import { buildSchedulerInput } from "../../../../client/scheduler-input.js";
 import { clusterProperty } from "../../../../core/cib/options/registry.js";
 import { type NodeName, sortedKeys } from "../../../../core/model/names.js";
+import { shellLine } from "../../../../core/model/shell.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
-import type { HOST_QUERIES, HostReport } from "../../../../core/protocol/host-tasks.js";
+import type { HOST_QUERIES, HostProgram, HostReport } from "../../../../core/protocol/host-tasks.js";
 import { currentView } from "../../../../core/scheduler/current.js";
 import { formatProblem } from "../../../../formats/common/problem.js";
 import type { TextFile } from "../../../../formats/keepalived/statements.js";
@@ -14,7 +15,7 @@ import {
   type ImportedCluster,
   importKeepalived,
 } from "../../../../formats/keepalived/translation.js";
-import { CommandError, usageError } from "../../../common/command-error.js";
+import { CommandError, RequestError, usageError } from "../../../common/command-error.js";
 import { ExitCode } from "../../../common/exit-codes.js";
 import { ALERT_AGENTS } from "../../../common/installation.js";
 import type { Session } from "../../../operations/session.js";
@@ -56,6 +57,16 @@ export function offlineNodes({ membership, status }: ClusterState): NodeName[] {
 
 export async function inspectHost(session: Session, node: NodeName): Promise<Host> {
   return { node, ...(await query<HostReport>(session, node, "report", "")) };
+}
+
+/** One line for each command with which a node would start one of these programs again. */
+export function describeRestores(hosts: readonly Host[], programs: readonly HostProgram[]): string[] {
+  return hosts.flatMap((host) =>
+    programs.flatMap((program) => {
+      const { restoreCommand } = host.programs[program];
+      return restoreCommand ? `${host.node}, to restore ${program}, as root: ${shellLine(restoreCommand)}` : [];
+    }),
+  );
 }
 
 /** Leaves out the nodes that are offline. */
@@ -123,5 +134,10 @@ function splitName(name: string): readonly [node: NodeName, path: string] {
 }
 
 async function query<T>(session: Session, node: NodeName, task: (typeof HOST_QUERIES)[number], subject: string) {
-  return JSON.parse(await session.request({ kind: "inspect-host", node, task, subject })) as T;
+  const answer = await session.request({ kind: "inspect-host", node, task, subject }).catch((error) => {
+    // Files are read only while a command plans.
+    const hasFailed = error instanceof RequestError && error.exitCode === ExitCode.error;
+    throw hasFailed && task === "read-files" ? refusal(error.message) : error;
+  });
+  return JSON.parse(answer) as T;
 }

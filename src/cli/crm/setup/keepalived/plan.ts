@@ -131,6 +131,8 @@ function findProxyObstacle(hosts: readonly Host[], program: HostProxy): string |
   if (hosts.length === 1) return `no other node can serve while ${program} restarts`;
   for (const { node, programs } of hosts) {
     const { length } = programs[program].commands;
+    const { untrustedPath } = programs[program];
+    if (untrustedPath) return `another user can change ${untrustedPath} on ${node}`;
     if (length !== 1)
       return `${program} has ${length === 0 ? "no" : "more than one"} master process of root on ${node}`;
   }

@@ -11,6 +11,7 @@ import { OcfRc } from "../../../../core/model/ocf.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import { formatImportNotes } from "../../../../formats/common/import-notes.js";
 import { problemText } from "../../../../formats/common/problem.js";
+import { describeCommands } from "../../../../formats/keepalived/planned-commands.js";
 import { CommandError } from "../../../common/command-error.js";
 import { ExitCode } from "../../../common/exit-codes.js";
 import { formatChanges } from "../../../operations/change-lines.js";
@@ -21,6 +22,7 @@ import { runHostChecks } from "../host-checks.js";
 import { describeMode } from "../mode.js";
 import { giveBack } from "./give-back.js";
 import {
+  describeRestores,
   findDuplicates,
   inspectHost,
   inspectHosts,
@@ -58,6 +60,10 @@ export async function takeOver(call: Invocation): Promise<number> {
     ...section(`Mode: ${mode.name}`, mode.explanation),
     ...(session.options.dryRun ? [] : section("Changes to the configuration:", formatChanges(current, configuration))),
     ...section("Steps:", describeSteps(takeover)),
+    ...section("Commands that the nodes will run:", [
+      ...describeCommands(takeover.additions),
+      ...describeRestores(takeover.hosts, ["keepalived", ...(takeover.proxy ? [takeover.proxy.program] : [])]),
+    ]),
   ]);
   const send = await session.approveSteps(
     [{ kind: "replace-configuration", configuration, base, comment }],
