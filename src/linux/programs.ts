@@ -55,12 +55,16 @@ export function userOf(pid: number): number | undefined {
 
 /** The system service that contains the process. Cgroups below a service or a user's manager have arbitrary names. */
 export function unitOf(pid: number): string | undefined {
-  const cgroup = (each: number) => /(?:^|\n)\d+:(?:name=systemd)?:([^\n]*)/.exec(readFile(each, "cgroup"))?.[1] ?? "";
-  // In a container without a cgroup namespace, systemd's tree is not at the top.
-  const top = cgroup(1).replace(/\/(init\.scope)?$/, "");
-  const path = cgroup(pid);
-  if (!path.startsWith(`${top}/`)) return undefined;
-  const names = path.slice(top.length + 1).split("/");
+  return unitInCgroups(readFile(pid, "cgroup"), readFile(1, "cgroup"));
+}
+
+/** Like `unitOf`, for the contents of /proc/PID/cgroup (cgroups(7)). The kernel allows no line feed in a cgroup's name. */
+export function unitInCgroups(ofProcess: string, ofInit: string): string | undefined {
+  // systemd's own scope shows which hierarchy it manages, and where its tree begins in a container.
+  const tops = ofInit.split("\n").flatMap((line) => /^(\d+:(?:name=systemd)?:.*)init\.scope$/.exec(line)?.[1] ?? []);
+  const [names = []] = ofProcess
+    .split("\n")
+    .flatMap((line) => tops.filter((top) => line.startsWith(top)).map((top) => line.slice(top.length).split("/")));
   const unit = names.find((name) => !name.endsWith(".slice"));
   return unit?.endsWith(".service") && !unit.startsWith("user@") ? unit : undefined;
 }

@@ -16,7 +16,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { listTcpSockets } from "../../../src/linux/netlink/tcp-sockets.js";
-import { findProcesses, isSystemUser, runsProgram, socketsOf } from "../../../src/linux/programs.js";
+import { findProcesses, isSystemUser, runsProgram, socketsOf, unitInCgroups } from "../../../src/linux/programs.js";
 import { findUntrustedComponent } from "../../../src/linux/root-controlled.js";
 
 const NEEDS_ROOT = { skip: process.getuid?.() !== 0 && "needs root" };
@@ -60,6 +60,15 @@ test("the program counts only for the users that the caller accepts", NEEDS_ROOT
   const { server, start } = installServer(context);
   const [service] = [await start(server, { uid: 33 }), await start(server, { uid: NOBODY })];
   assert.deepEqual([findProcesses(server), findProcesses(server, isSystemUser)], [[], [service]]);
+});
+
+test("only a system service counts as the unit of a process", () => {
+  const unit = (path: string, top = "") =>
+    unitInCgroups(`9:name=systemd:/\n0::${top}${path}\n`, `9:name=systemd:/\n0::${top}/init.scope\n`);
+  assert.equal(unit("/system.slice/haproxy.service"), "haproxy.service");
+  assert.equal(unit("/web.slice/web-a.slice/a@1.service/b.service", "/container.service"), "a@1.service");
+  assert.equal(unit("/user.slice/user-1000.slice/user@1000.service/system.slice/haproxy.service"), undefined);
+  assert.equal(unit("/user.slice/user-1000.slice/session-1.scope"), undefined);
 });
 
 test("a listener is matched to its process", async (context) => {
