@@ -91,21 +91,28 @@ export class CheckResources {
     return clone;
   }
 
-  private noteDifferences({ probe, from, isSecure }: Check): void {
+  private noteDifferences(check: Check): void {
+    const { probe, from, isSecure } = check;
     if (probe.kind === "command") noteCommandDifferences(probe.target, probe.from, this.builder, this.readScript);
     if (probe.kind === "command" && isSecure) {
       const message = "if another user can replace the program, keepalived ignores the check, and Quorate fails it";
       this.builder.addNote("unneeded", probe.from, message);
     }
+    if (probe.kind === "program") {
+      const message = "assuming that root or a system account runs the program: other users' processes do not count";
+      this.builder.addNote("assumed", probe.from, message);
+    }
     if (probe.kind === "program" && (probe.from.values.length > 1 || lastStatement(from.block ?? [], "param_match")))
       this.builder.addDifference(probe.from, "compares each argument", "matches the command line with `pgrep -f`");
     if (
       probe.kind === "program" &&
+      probe.from.keyword === "process" &&
       !usesCommandLine(probe.from.values, from.block ?? []) &&
       !isProcessName(probe.target)
     ) {
       const reason = `a process name has no directory and at most ${MAX_PROCESS_NAME} characters`;
-      this.builder.addNote("assumed", probe.from, `this check will find no process, because ${reason}: shorten it`);
+      const subject = isPlainProcess(check) ? "unlike Quorate, keepalived" : "this check";
+      this.builder.addNote("assumed", probe.from, `${subject} will find no process, because ${reason}: shorten it`);
     }
     for (const keyword of probe.kind === "command" ? ["interval", "timeout"] : []) {
       const statement = lastStatement(from.block ?? [], keyword);
@@ -122,7 +129,7 @@ export class CheckResources {
 function checkParams(check: Check): Values {
   const { probe, rise, fall, interval, timeout, user, isSecure } = check;
   return defined({
-    command: checkCommand(check),
+    ...checkSubject(check),
     rise: rise > 1 ? String(rise) : undefined,
     fall: fall > 1 ? String(fall) : undefined,
     // Without `timeout`, keepalived terminates a script after its interval, which is at least a second.
@@ -130,6 +137,14 @@ function checkParams(check: Check): Values {
     user: user === "root" ? undefined : user,
     secure: isSecure ? "true" : undefined,
   });
+}
+
+/** Only what no built-in kind of check covers becomes a command. */
+function checkSubject(check: Check): Values {
+  const { kind, target } = check.probe;
+  if (isPlainProcess(check)) return { target: `process:${target}` };
+  if (kind === "interface" && /^[^/\s:]{1,15}$/.test(target)) return { target: `interface:${target}` };
+  return { command: checkCommand(check) };
 }
 
 function checkCommand({ probe: { kind, target, from }, from: { block = [] } }: Check): string {
@@ -148,7 +163,18 @@ function usesCommandLine(words: readonly string[], block: readonly Statement[]):
   return words.length > 1 || ["param_match", "full_command"].some((keyword) => lastStatement(block, keyword));
 }
 
-/** `words` are the program and its arguments. See keepalived.conf(5), "VRRP track processes". */
+/** Whether the check asks only that a program runs, so that it needs no command. */
+function isPlainProcess({ probe: { kind, target, from }, from: { block = [] } }: Check): boolean {
+  const isCounted = ["quorum", "quorum_max"].some((keyword) => lastStatement(block, keyword));
+  return (
+    kind === "program" && /^([^/\s]+|(\/[^/]+)+)$/.test(target) && !isCounted && !usesCommandLine(from.values, block)
+  );
+}
+
+/**
+ * `words` are the program and its arguments. See keepalived.conf(5), "VRRP track processes". Any user can choose those,
+ * so the command counts only processes of system accounts, and not a set-user-ID program that has made itself root.
+ */
 function processCommand(words: readonly string[], block: readonly Statement[]): string {
   const pattern = words.join(" ").replace(/[\\.*+?^$()[\]{}|]/g, "\\$&");
   const match = lastStatement(block, "param_match");
@@ -160,7 +186,7 @@ function processCommand(words: readonly string[], block: readonly Statement[]): 
   const [min, max] = ["quorum", "quorum_max"].map(
     (keyword) => /^\d+$/.exec(lastStatement(block, keyword)?.values[0] ?? "")?.[0],
   );
-  if (min === undefined && max === undefined) return `pgrep ${selection}`;
-  const atLeast = `[ $n -ge ${min ?? (max === "0" ? 0 : 1)} ]`;
-  return `n=$(pgrep -c ${selection}); ${atLeast}${max === undefined ? "" : ` && [ $n -le ${max} ]`}`;
+  const isGenuine = "[ ! -u /proc/$p/exe ] && [ -e /proc/$p/exe ]";
+  const count = `n=0; for p in $(pgrep -U $(seq -s, 0 999) ${selection}); do ${isGenuine} && n=$((n+1)); done`;
+  return `${count}; [ $n -ge ${min ?? (max === "0" ? 0 : 1)} ]${max === undefined ? "" : ` && [ $n -le ${max} ]`}`;
 }

@@ -1,6 +1,5 @@
 /** Decides which checks count for a failover unit on one node, and with which weight, as keepalived 2.2.7 does. */
 
-import { shellQuote } from "../../core/model/shell.js";
 import type { ImportBuilder } from "./builder.js";
 import { commandText } from "./commands.js";
 import type { Definition } from "./failover-units.js";
@@ -100,7 +99,11 @@ function replacementForStop(
   const processCheck = {
     ...settings,
     name: `${program}-runs`,
-    probe: { ...probe, target: `pidof ${shellQuote(program)}` },
+    probe: {
+      kind: "program",
+      target: program,
+      from: { ...probe.from, values: probe.from.values.slice(0, 1) },
+    } as const,
     rise: 1,
     fall: RESTART_ATTEMPTS,
   };

@@ -40,12 +40,6 @@ function importText(text: string, nodes = ["lb1", "lb2"]) {
 
 describe("translated without a difference", () => {
   const cases: readonly (readonly [name: string, text: string, present: RegExp, absent?: RegExp])[] = [
-    [
-      "a process without a weight is mandatory",
-      trackedProcess("process appd"),
-      /pgrep -x appd.*-INFINITY and: - \{ attribute: app,/,
-    ],
-    ["process quorums", trackedProcess("process appd\nquorum 2\nquorum_max 3"), /pgrep -c -x appd.*-ge 2.*-le 3/],
     ["a script is never replaced", tracked("/srv/ready.sh"), /command: \/srv\/ready.sh/, /quorate:haproxy/],
     [
       "a proxy whose unit is checked stays with systemd",
@@ -162,4 +156,12 @@ describe("reported as a difference", () => {
       /as long as any one node is up.*without quorum/,
     );
   });
+});
+
+test("a tracked process is mandatory without a weight, and counts only if root or a system account runs it", () => {
+  const { yaml, differences } = importText(trackedProcess("process appd"));
+  assert.match(yaml, /target: "?process:appd.*-INFINITY and: - \{ attribute: app,/);
+  assert.match(differences, /other users' processes do not count/);
+  const counted = importText(trackedProcess("process appd\nquorum 2\nquorum_max 3")).yaml;
+  assert.match(counted, /pgrep -U .* -x appd.*! -u \/proc.*-ge 2.*-le 3/);
 });
