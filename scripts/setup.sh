@@ -63,6 +63,7 @@ test_packages=(
   "ansible-core ansible-playbook"
   "openssh-server sshd"
   "man-db man"
+  "sudo sudo"
   "apt-utils apt-ftparchive"
   "gnupg gpg"
 )

@@ -50,12 +50,15 @@ test("sbd without a watchdog is reported as such", async (context) => {
 });
 
 test("a process with the name and title of sbd is not sbd, even if it is root's", async (context) => {
-  const link = `${machineWithSbd(context).root}/sbd`;
+  const { root, remove } = machineWithSbd(context);
+  const link = `${root}/sbd`;
   symlinkSync("/bin/sh", link);
   const impostor = spawn(link, [], { argv0: "sbd: inquisitor" });
   context.after(() => impostor.kill());
   await once(impostor, "spawn");
-  assert.equal(await new SbdFinder().find(), undefined);
+  for (const pid of [20, 21, 22]) remove(`/proc/${pid}`);
+  symlinkSync(`/proc/${impostor.pid}`, `${root}/proc/${impostor.pid}`);
+  assert.equal(await new SbdFinder(root).find(), undefined);
 });
 
 test("an sbd that has ended counts only while its watchdog is running", async (context) => {
