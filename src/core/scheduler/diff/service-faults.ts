@@ -17,7 +17,7 @@ import { memoize } from "../../model/records.js";
 import { INFINITY } from "../../model/score.js";
 import type { Model } from "../compile/model.js";
 import type { ServiceFault } from "../graph.js";
-import { activityOn, instanceAt } from "./lookup.js";
+import { activityOn, findSteps, instanceAt } from "./lookup.js";
 import type { LifeCycleStep, Plan } from "./plan.js";
 
 /** Why the service that the instance belongs to is not sound on the node. Undefined if it is sound. */
@@ -61,11 +61,26 @@ export function failedDrains(model: Model, { steps }: Plan): Drain[] {
     const target = at(steps, index).find(({ operation }) => operation === "start")?.node;
     const isRecovering = fault !== undefined && (fault.kind === "resource" || target !== undefined);
     const leavesFor = target === undefined || activityOn(instance, target) ? undefined : target;
-    const obstructs = (node: number) => danglingSources.includes(node) || (leavesFor ?? node) !== node;
+    // A revalidation sees the address where it was before the move, which is the draining node.
+    const obstructs = (node: number) =>
+      danglingSources.includes(node) || ((leavesFor ?? node) !== node && !activityOn(instance, node));
+    const hasFailed = (node: number) => {
+      const kind = serviceFault(model, index, node)?.kind;
+      return kind === "resource" || (kind === "check" && !stopsSoundProxy(model, steps, node));
+    };
     return model.settings.nodes
       .filter(({ attributes }) => attributes[HELD_CONNECTIONS_ATTRIBUTE + resource.id] !== undefined)
-      .filter(({ index: node }) => serviceFault(model, index, node) || (isRecovering && obstructs(node)))
+      .filter(({ index: node }) => hasFailed(node) || (isRecovering && obstructs(node)))
       .map(({ name }) => ({ resource: resource.id, node: name }));
+  });
+}
+
+/** A proxy closes its listeners in a graceful stop. A check of it then fails, although its connections are served. */
+function stopsSoundProxy(model: Model, steps: Plan["steps"], node: number): boolean {
+  return model.observation.instances.some((instance) => {
+    if (!waitsForDrain(instance.resource.agent) || serviceFault(model, instance.index, node)) return false;
+    const isPlanned = findSteps(steps, [instance.index], "stop").some((step) => step.node === node);
+    return isPlanned || activityOn(instance, node)?.pending === "stop";
   });
 }
 
