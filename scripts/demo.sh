@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 scripts/setup.sh
-npm run --silent build
+npm run --silent build:unchecked
 # An ordinary user's PATH lacks the directories of haproxy and nft.
 PATH=$PATH:/usr/sbin:/sbin
 # Exit if npm is killed.

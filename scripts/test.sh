@@ -7,7 +7,8 @@ case $1 in
   vm | release) scripts/setup.sh "--$1" ;;
   *) scripts/setup.sh ;;
 esac
-npm run --silent build
+# Checking the types would take most of the build's time. npm run check does it.
+npm run --silent build:unchecked
 # An ordinary user's PATH lacks the directories of haproxy and nft.
 PATH=$PATH:/usr/sbin:/sbin
 # A larger young generation saves a tenth of the CPU time of the simulator.

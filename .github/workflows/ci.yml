@@ -23,6 +23,12 @@ jobs:
       node: ${{ matrix.node }}
       command: bash .ci/run
 
+  # .ci/run runs npm test as root on a minimal system. This is the opposite case.
+  ordinary-user:
+    uses: ./.github/workflows/debian.yml
+    with:
+      command: scripts/setup.sh --test && chown -R node . && runuser -u node -- npm test
+
   workflows:
     runs-on: ubuntu-24.04
     timeout-minutes: 10

@@ -25,7 +25,8 @@ jobs:
     timeout-minutes: 120
     container:
       image: node:${{ inputs.node }}-bookworm
-      # The labs create namespaces, cgroups and overlays. An overlay cannot write to the container's own file system.
+      # The labs and the minimal root create namespaces, cgroups and overlays. An overlay cannot write to the
+      # container's own file system.
       options: --privileged --init --volume /tmp --volume /var/cache/quorate-lab
     steps:
       - uses: actions/checkout@v5

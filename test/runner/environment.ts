@@ -30,6 +30,7 @@ function hideHost(): void {
     QUORATE_SYSTEMD_RUN: join(directory, "systemd"),
     QUORATE_SOCKET: join(directory, "quorated.sock"),
     DBUS_SYSTEM_BUS_ADDRESS: `unix:path=${join(directory, "bus")}`,
+    CIB_shadow_dir: join(directory, "shadows"),
     XDG_CONFIG_HOME: join(directory, "config"),
     XDG_STATE_HOME: join(directory, "state"),
   });
