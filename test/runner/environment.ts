@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { constants, getPriority, setPriority, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { isComputation, isLabTest, suiteOf } from "./suites.js";
+import { isComputation, suiteOf } from "./suites.js";
 
 /** Leaves a computation a quarter of a busy core. At the lowest priority, any other load would stall `npm test`. */
 const FAST_COMPUTATION_NICENESS = 5;
@@ -15,7 +15,7 @@ export function prepareTestFile(file: string): void {
   // The runner overlaps computations with all other files, which must not be delayed by them.
   if (isComputation(file))
     setPriority(Math.max(getPriority(), isFast ? FAST_COMPUTATION_NICENESS : constants.priority.PRIORITY_LOW));
-  if (isFast && !isLabTest(file)) hideHost();
+  if (/^test\/(unit|cli)\//.test(file)) hideHost();
 }
 
 /** Points every search path at the fixtures or at nothing, so that it makes no difference what the host has installed. */

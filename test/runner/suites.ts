@@ -4,12 +4,39 @@ import { relative, resolve } from "node:path";
 
 const FAST = ["test/unit/", "test/cli/", "test/lab/cluster.test.ts", "test/lab/two-node.test.ts"];
 
+/** Files in those folders that are too slow for `npm test`: most commands on a simulated cluster, and long searches. */
+const SLOW = [
+  "test/cli/automatic-tickets.test.ts",
+  "test/cli/backend.test.ts",
+  "test/cli/changes.test.ts",
+  "test/cli/cib-file.test.ts",
+  "test/cli/cibadmin.test.ts",
+  "test/cli/confirmations.test.ts",
+  "test/cli/crm-mon-background.test.ts",
+  "test/cli/etcd.test.ts",
+  "test/cli/ha-cluster-role.test.ts",
+  "test/cli/import-placement.test.ts",
+  "test/cli/public-view.test.ts",
+  "test/cli/readiness.test.ts",
+  "test/cli/third-party-calls.test.ts",
+  "test/cli/tickets.test.ts",
+  "test/unit/core/impact/predict.test.ts",
+  "test/unit/core/scheduler/any-cib.test.ts",
+  "test/unit/core/scheduler/properties.test.ts",
+  "test/unit/core/scheduler/verify/mutants.test.ts",
+  "test/unit/formats/round-trip.test.ts",
+  "test/unit/sim/fuzz/shrink.test.ts",
+];
+
 /** These start first, so that a run does not end with one long file and an idle core. */
 const LONGEST =
   /\/(scenarios|ansible|examples|life-cycles|handover-failures|systemd-maintenance|sbd|two-sites[a-z-]*)\.test\.ts$/;
 
 /** These only compute. They wait for no process, socket or timer, so a slow run cannot make them fail. */
 const COMPUTATIONS = [
+  "test/unit/cli/crm/",
+  "test/unit/cli/crm-mon/",
+  "test/unit/cli/stonith-admin/",
   "test/unit/core/",
   "test/unit/formats/",
   "test/unit/sim/",
@@ -41,7 +68,7 @@ export function suiteFiles(suite: Suite): string[] {
 export function suiteOf(file: string): Suite {
   if (file.startsWith("test/vm/")) return "vm";
   if (file.startsWith("test/release/")) return "release";
-  return FAST.some((prefix) => file.startsWith(prefix)) ? "fast" : "full";
+  return FAST.some((prefix) => file.startsWith(prefix)) && !SLOW.includes(file) ? "fast" : "full";
 }
 
 export function isLabTest(file: string): boolean {

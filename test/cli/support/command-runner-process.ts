@@ -2,8 +2,10 @@
  * The child process of command-runner.ts. It runs commands one after another, without restarting Node.js. A command's
  * bundle is evaluated again for each run, so nothing that one command keeps in a module reaches the next.
  */
-import { readFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { closeSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { compileFunction } from "node:vm";
@@ -11,6 +13,7 @@ import { COMMANDS, currentBundle, END_OF_OUTPUT, ROOT } from "./commands.js";
 
 /** The shell's exit code for an unknown command. */
 const NOT_FOUND = 127;
+const INPUT_FILE = join(tmpdir(), `quorate-input-${randomUUID()}`);
 
 export interface CommandRequest {
   readonly tool: string;
@@ -31,14 +34,24 @@ process.on("message", async ({ tool, argv, input = "", context }: CommandRequest
     for (const name of Object.keys(process.env)) delete process.env[name];
     Object.assign(process.env, context.env);
   }
-  const stdin = Readable.from([Buffer.from(input)], { objectMode: false });
-  Object.defineProperty(process, "stdin", { value: stdin, configurable: true });
+  replaceStandardInput(input);
   const exitCode = await run(tool, argv);
   // Each command adds a listener for EPIPE.
   process.stdout.removeAllListeners("error");
   for (const stream of [process.stdout, process.stderr]) stream.write(END_OF_OUTPUT);
   process.send?.(exitCode);
 });
+
+/** Commands read either the stream or the descriptor. */
+function replaceStandardInput(input: string): void {
+  const stream = Readable.from([Buffer.from(input)], { objectMode: false });
+  Object.defineProperty(process, "stdin", { value: stream, configurable: true });
+  writeFileSync(INPUT_FILE, input, { flag: "wx" });
+  // A new descriptor gets the lowest free number.
+  closeSync(0);
+  if (openSync(INPUT_FILE, "r") !== 0) throw new Error("cannot replace standard input");
+  rmSync(INPUT_FILE);
+}
 
 async function run(tool: string, argv: readonly string[]): Promise<number> {
   const [, name, value] = /^(\w+)=(.*)$/.exec(tool) ?? [];

@@ -12,7 +12,7 @@ import { parseScenario, type ScenarioStep } from "../../../sim/scenario/syntax.j
 const FOLDER = join(process.env.QUORATE_ROOT ?? process.cwd(), "test", "scenario");
 
 /** Most of the simulator's work is heartbeats, so a scenario's cost follows the time that it simulates. */
-const MAX_SHORT_MS = 60_000;
+const MAX_SHORT_MS = 30_000;
 
 /** Defines a test for each scenario of this length: it must produce the output recorded in its file. */
 export function testScenarios(length: "short" | "long"): void {
