@@ -13,6 +13,7 @@ import { mapValues } from "../../src/core/model/records.js";
 import { INFINITY } from "../../src/core/model/score.js";
 import type { FaultInjector } from "../faults/injector.js";
 import type { World } from "../world/world.js";
+import { assessmentProblems } from "./assessment.js";
 import {
   convergenceProblems,
   dcStates,
@@ -78,6 +79,7 @@ function converge<State>(
       ...(isIdle ? [] : ["the cluster never becomes idle"]),
       ...membershipProblems(world),
       ...convergenceProblems(world),
+      ...assessmentProblems(world),
       ...differingHistories(world),
       ...differingJournals(world),
       ...fileProblems(world),

@@ -89,7 +89,7 @@ export function clusterStep(cluster: DrawnCluster, seed: number): string {
   return [
     "cluster",
     ...nodes,
-    `seed=${seed} token=${tokenMs}ms boot=${bootMs}ms`,
+    `seed=${seed} token=${tokenMs}ms boot=${Number.isFinite(bootMs) ? `${bootMs}ms` : "never"}`,
     ...quorum,
     ...(links > 1 ? [`links=${links}`] : []),
     ...(watchdogMs === undefined ? [] : [`watchdog=${watchdogMs}ms`]),

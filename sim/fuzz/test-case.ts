@@ -3,6 +3,7 @@ import { formatDuration, type Millis } from "../../src/core/model/duration.js";
 import { Random, type Weighted } from "../random.js";
 import { clusterStep, type DrawnCluster, drawCluster, drawNodeCount } from "./cluster.js";
 import { type DrawnConfiguration, drawConfiguration, drawProperties, loadBalancer } from "./configuration.js";
+import { drawCheck, drawLastingFault } from "./health-checks.js";
 import type { FuzzOptions } from "./options.js";
 import { drawFocus, drawTimeline, type TimedStep } from "./timeline.js";
 
@@ -24,6 +25,7 @@ type Draw = (random: Random, nodeCount: number, durationMs: Millis) => Setup & P
 
 const DEFAULT_DURATION_MS: Millis = 20_000;
 const LOAD_BALANCER_SHARE = 0.2;
+const HEALTH_CHECK_SHARE = 0.15;
 
 export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): TestCase {
   const random = new Random(seed, "test case");
@@ -35,6 +37,7 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): TestCase {
     [nodeCount > 2 ? 2 : 0, checkOnly("sound-majority")],
     [nodeCount > 1 ? 2 : 0, checkOnly("resumed-node")],
     [nodeCount === 2 ? 2 : 0, availabilityCheck],
+    [nodeCount > 1 ? 6 : 0, assessmentCheck],
   ];
   const durationMs = minutes === undefined ? DEFAULT_DURATION_MS : minutes * 60_000;
   const { cluster, configuration, steps } = random.pickWeighted(draws)(random, nodeCount, durationMs);
@@ -54,12 +57,37 @@ function randomEvents(random: Random, nodeCount: number, durationMs: Millis): Re
   const { cluster, configuration } = drawSetup(random, nodeCount);
   const { services } = configuration;
   const focus = drawFocus(random, cluster, services);
-  const steps = drawTimeline(random, cluster, services, focus, durationMs);
+  const timeline = drawTimeline(random, cluster, services, focus, durationMs);
   // A fault matters most on the node that runs the resource.
   const home = random.chance(0.7) ? [`location home ${focus.service.id} 10: ${focus.node}`] : [];
-  const lines = [...configuration.lines, ...home];
+  const hasCheck = random.chance(HEALTH_CHECK_SHARE);
+  const lines = [...configuration.lines, ...home, ...(hasCheck ? drawCheck(random, "alive", services) : [])];
+  const changes = timeline.flatMap(({ at }) => {
+    if (!hasCheck || random.chance(0.5)) return [];
+    const node = random.chance(0.5) ? focus.node : random.pick(cluster.nodes);
+    const text = `health alive ${random.pick(["fails", "fails", "passes"])} ${node}`;
+    return { at: Math.max(0, Math.round(at + random.between(-3000, 1000))), text };
+  });
+  const steps = [...timeline, ...changes].sort((a, b) => a.at - b.at);
   const at = (steps.at(-1)?.at ?? 0) + Math.round(random.between(0, 6000));
   return { cluster, configuration: { services, lines }, steps: [...steps, { at, text: "check convergence" }] };
+}
+
+/** The lost node stays off, or it could serve again and hide a wrong prediction. */
+function assessmentCheck(random: Random, nodeCount: number): ReturnType<Draw> {
+  const { cluster, configuration } = drawSetup(random, nodeCount);
+  const { services } = configuration;
+  const checks = ["alive", "uplink"].slice(0, random.pick([0, 1, 1, 2]));
+  const lines = [...configuration.lines, ...checks.flatMap((id) => drawCheck(random, id, services))];
+  const faults = Array.from({ length: random.integer(4) }, (_, index) => ({
+    at: 8000 * (index + 1),
+    text: drawLastingFault(random, cluster, services, checks),
+  }));
+  return {
+    cluster: { ...cluster, bootMs: Number.POSITIVE_INFINITY },
+    configuration: { services, lines },
+    steps: [...faults, { at: faults.at(-1)?.at ?? 0, text: "check assessment" }],
+  };
 }
 
 /** These checks draw their own faults. */
