@@ -78,7 +78,8 @@ function assessmentCheck(random: Random, nodeCount: number): ReturnType<Draw> {
   const { cluster, configuration } = drawSetup(random, nodeCount);
   const { services } = configuration;
   const checks = ["alive", "uplink"].slice(0, random.pick([0, 1, 1, 2]));
-  const lines = [...configuration.lines, ...checks.flatMap((id) => drawCheck(random, id, services))];
+  const checkLines = checks.flatMap((id) => drawCheck(random, id, services));
+  const lines = [...configuration.lines, ...checkLines, "property stonith-action=off"];
   const faults = Array.from({ length: random.integer(4) }, (_, index) => ({
     at: 8000 * (index + 1),
     text: drawLastingFault(random, cluster, services, checks),

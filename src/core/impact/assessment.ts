@@ -184,8 +184,6 @@ function lossPredictor(
       if (hasQuorum && moving.some((each) => !allowsFailover(protectionOf(view, each, node))))
         return fails(`${node} cannot be fenced`);
     }
-    // Without quorum no lease is renewed, whatever `no-quorum-policy` tells the scheduler.
-    if (!hasQuorum && primitives.some(({ requires }) => requires === "lease")) return fails(NO_QUORUM);
     if (!isAffordable) return { node, outcome: "unknown", reason: "the losses of nodes were not simulated" };
     try {
       if (!hasThrown) future ??= afterLoss(withPassingChecks(state, node, primaries), node, checks, view.input.now);
@@ -194,14 +192,13 @@ function lossPredictor(
     }
     if (!future) return fails("the scheduler fails");
     const { nodes, faults } = locate(service, future.view);
-    if (nodes.length === 0) return fails(hasQuorum ? findObstacle(service, faults, future, others, view) : NO_QUORUM);
+    if (nodes.length === 0)
+      return fails(hasQuorum ? findObstacle(service, faults, future, others, view) : "quorum would be lost");
     const primary = checksOf(view, service.parts).find((check) => primaries.includes(check));
     if (primary) return { node, outcome: "conditional", reason: `${primary.id} then passes on another node` };
     return { node, outcome: "survives", nodes };
   };
 }
-
-const NO_QUORUM = "quorum would be lost";
 
 /** Assumes that the services behind these checks fail over by themselves, so that other obstacles show. */
 function withPassingChecks(state: ClusterState, lost: NodeName, checks: readonly ConfiguredCheck[]): ClusterState {

@@ -81,6 +81,8 @@ function activityState(
   const { presence, unclean } = at(view.observation.nodes, node);
   if (failure || (failureIgnored && hasFailingMonitor(view, instance, node))) return "failed";
   if (unclean || presence === "awaited" || pending === "start" || pending === "stop") return "stopped";
+  // Without quorum no lease is renewed, whatever `no-quorum-policy` tells the scheduler.
+  if (instance.resource.requires === "lease" && !view.input.quorate) return "stopped";
   if (presence === "offline") return "unobserved";
   const { migration } = instance;
   // A migration serves from the node that is working on it. If neither is, nobody knows where the resource runs.

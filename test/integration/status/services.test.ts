@@ -152,6 +152,11 @@ for (const lines of [
   });
 }
 
+test("a leased address is not up without quorum, although the policy leaves it alone", () => {
+  const { model } = simulate([...ADDRESS, "property no-quorum-policy=freeze"], "crash b c");
+  assert.equal(buildOverview(model).verdict.service.text, "Not serving here: a has no quorum");
+});
+
 test("a failure that on-fail=ignore hides from the scheduler is not hidden from the verdict", () => {
   const app = ["primitive app ocf:test:Dummy op monitor interval=1s on-fail=ignore", "property stonith-enabled=false"];
   const { model } = simulate([...app, "location home app 10: a"], "kill-resource app on a silent");
