@@ -21,7 +21,7 @@ import { allowsFailover, protectionOf } from "../scheduler/protection.js";
 import type { PrimitiveSettings } from "../scheduler/resolve/settings.js";
 import { findServices, isHelper, type Service } from "../scheduler/services.js";
 import { ABSENCES, checkFaults, checksOf, describeFaults, type Fault, faultsOn, isAbsence, isFatal } from "./faults.js";
-import { afterLoss, type FailedCheck } from "./forecast.js";
+import { afterLoss, type FailedCheck, locations } from "./forecast.js";
 import { hasQuorumAfter } from "./node-events.js";
 import { passiveResources } from "./passive-resources.js";
 
@@ -45,7 +45,7 @@ export interface ServiceAssessment extends Service {
 
 export type NodeLoss = { readonly node: NodeName } & (
   | { readonly outcome: "survives"; readonly nodes: readonly NodeName[] }
-  /** `conditional`: it survives if the checked service fails over by itself. `unknown`: the loss was not simulated. */
+  /** `conditional`: it depends on the service's own failover or agent. `unknown`: the loss was not simulated. */
   | { readonly outcome: "fails" | "conditional" | "unknown"; readonly reason: string }
 );
 
@@ -192,12 +192,23 @@ function lossPredictor(
     }
     if (!future) return fails("the scheduler fails");
     const { nodes, faults } = locate(service, future.view);
+    const awaited = faults.find(
+      ({ kind, resource }) => kind === "unpromoted" && hasNewInstance(resource, view, future?.view),
+    );
+    if (awaited)
+      return { node, outcome: "conditional", reason: `a new instance of ${awaited.resource} can then be promoted` };
     if (nodes.length === 0)
       return fails(hasQuorum ? findObstacle(service, faults, future, others, view) : "quorum would be lost");
     const primary = checksOf(view, service.parts).find((check) => primaries.includes(check));
     if (primary) return { node, outcome: "conditional", reason: `${primary.id} then passes on another node` };
     return { node, outcome: "survives", nodes };
   };
+}
+
+/** An agent sets a promotion score only where it runs, so the scheduler cannot foresee the promotion of a new instance. */
+function hasNewInstance(id: ResourceId, before: ClusterView, after = before): boolean {
+  const [earlier = [], later = []] = [before, after].map((view) => locations(view).get(id)?.active);
+  return later.some((node) => !earlier.includes(node));
 }
 
 /** Assumes that the services behind these checks fail over by themselves, so that other obstacles show. */

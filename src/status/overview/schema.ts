@@ -52,7 +52,7 @@ const NODE_LOSS = z.object({
   node: z.string(),
   outcome: z
     .enum(["survives", "fails", "conditional", "unknown"])
-    .describe("`conditional`: it survives only if the checked service fails over by itself."),
+    .describe("`conditional`: it depends on the service's own failover, or on its agent."),
   nodes: STRINGS.optional().describe("Where the service would survive."),
   reason: z.string().optional(),
 });

@@ -115,6 +115,8 @@ test("a promotable clone survives only if another node may be promoted", () => {
     "property stonith-enabled=false",
   ];
   assert.equal(verdict(clone)[2], SURVIVES);
+  const single = clone.map((line) => line.replace("promotable=true", "promotable=true clone-max=1"));
+  assert.equal(verdict(single)[2], "Would survive losing a only if a new instance of db can then be promoted");
   const confined = [...clone, "location only dbs rule $role=Promoted -inf: #uname ne a"];
   assert.equal(verdict(confined)[2], "Would not survive losing a: no other node can promote db");
 });
