@@ -25,7 +25,8 @@ type Draw = (random: Random, nodeCount: number, durationMs: Millis) => Setup & P
 
 const DEFAULT_DURATION_MS: Millis = 20_000;
 const LOAD_BALANCER_SHARE = 0.2;
-const HEALTH_CHECK_SHARE = 0.15;
+const ASSESSMENT_SHARE = 0.08;
+const HEALTH_CHECK_SHARE = 0.12;
 
 export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): TestCase {
   const random = new Random(seed, "test case");
@@ -37,10 +38,13 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): TestCase {
     [nodeCount > 2 ? 2 : 0, checkOnly("sound-majority")],
     [nodeCount > 1 ? 2 : 0, checkOnly("resumed-node")],
     [nodeCount === 2 ? 2 : 0, availabilityCheck],
-    [nodeCount > 1 ? 6 : 0, assessmentCheck],
   ];
   const durationMs = minutes === undefined ? DEFAULT_DURATION_MS : minutes * 60_000;
-  const { cluster, configuration, steps } = random.pickWeighted(draws)(random, nodeCount, durationMs);
+  const checks = new Random(seed, "health checks");
+  const draw = nodeCount > 1 && checks.chance(ASSESSMENT_SHARE) ? assessmentCheck : random.pickWeighted(draws);
+  const drawn = draw(random, nodeCount, durationMs);
+  const hasCheck = draw === randomEvents && checks.chance(HEALTH_CHECK_SHARE);
+  const { cluster, configuration, steps } = hasCheck ? withHealthCheck(checks, drawn) : drawn;
   return { cluster: clusterStep(cluster, seed), configuration: configuration.lines, steps };
 }
 
@@ -57,20 +61,23 @@ function randomEvents(random: Random, nodeCount: number, durationMs: Millis): Re
   const { cluster, configuration } = drawSetup(random, nodeCount);
   const { services } = configuration;
   const focus = drawFocus(random, cluster, services);
-  const timeline = drawTimeline(random, cluster, services, focus, durationMs);
+  const steps = drawTimeline(random, cluster, services, focus, durationMs);
   // A fault matters most on the node that runs the resource.
   const home = random.chance(0.7) ? [`location home ${focus.service.id} 10: ${focus.node}`] : [];
-  const hasCheck = random.chance(HEALTH_CHECK_SHARE);
-  const lines = [...configuration.lines, ...home, ...(hasCheck ? drawCheck(random, "alive", services) : [])];
-  const changes = timeline.flatMap(({ at }) => {
-    if (!hasCheck || random.chance(0.5)) return [];
-    const node = random.chance(0.5) ? focus.node : random.pick(cluster.nodes);
-    const text = `health alive ${random.pick(["fails", "fails", "passes"])} ${node}`;
-    return { at: Math.max(0, Math.round(at + random.between(-3000, 1000))), text };
-  });
-  const steps = [...timeline, ...changes].sort((a, b) => a.at - b.at);
+  const lines = [...configuration.lines, ...home];
   const at = (steps.at(-1)?.at ?? 0) + Math.round(random.between(0, 6000));
   return { cluster, configuration: { services, lines }, steps: [...steps, { at, text: "check convergence" }] };
+}
+
+/** Adds a check whose service fails and recovers shortly before other events. */
+function withHealthCheck(random: Random, { cluster, configuration, steps }: ReturnType<Draw>): ReturnType<Draw> {
+  const { services } = configuration;
+  const changes = steps.flatMap(({ at }) => {
+    const text = `health alive ${random.pick(["fails", "fails", "passes"])} ${random.pick(cluster.nodes)}`;
+    return random.chance(0.5) ? { at: Math.max(0, at - 1 - random.integer(3000)), text } : [];
+  });
+  const lines = [...configuration.lines, ...drawCheck(random, "alive", services)];
+  return { cluster, configuration: { services, lines }, steps: [...changes, ...steps].sort((a, b) => a.at - b.at) };
 }
 
 /** The lost node stays off, or it could serve again and hide a wrong prediction. */
