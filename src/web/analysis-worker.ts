@@ -37,7 +37,7 @@ function analyse({ kind, subject, state, time }: AnalysisJob): object {
     return { ...explain(input, subject), actions: resourceActions(subject, model).map(toCommand) };
   const unrecovered = risksOfLosing(subject, assessmentOf(model)).flatMap(({ id: resource, outcome, reason }) => {
     if (outcome === "unknown") return [];
-    return { resource, reason: outcome === "fails" ? reason : `only if ${reason}` };
+    return { resource, reason, ...(outcome === "conditional" && { isConditional: true }) };
   });
   return {
     ...simulateFailure(input, state, subject),

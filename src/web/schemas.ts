@@ -55,7 +55,13 @@ export const FAILURE_SIMULATION = z.object({
     }),
   ),
   unrecovered: z
-    .array(z.object({ resource: z.string(), reason: z.string() }))
+    .array(
+      z.object({
+        resource: z.string(),
+        reason: z.string(),
+        isConditional: z.boolean().optional().describe("It recovers if `reason` comes true."),
+      }),
+    )
     .describe("The services that would stay down, also considering quorum, fence devices, readiness and checks."),
   steps: z.array(z.string()).describe("The changes as text."),
   lines: z.array(z.string()).describe("The changes with their reasons, as text."),

@@ -6,9 +6,10 @@ import type { FailureSimulation } from "../schemas.js";
 export function describeConsequences({ outages, unrecovered }: FailureSimulation): Label[] {
   const known = new Set(unrecovered.map(({ resource }) => resource));
   const stopped = outages.filter(({ resource, duration }) => duration === "indefinite" && !known.has(resource));
-  const losses = [...new Set(unrecovered.map(({ reason }) => reason))].map(
-    (reason) => `${listNames(unrecovered.filter((each) => each.reason === reason))} would not be recovered: ${reason}.`,
-  );
+  const losses = [...new Set(unrecovered.map(({ reason }) => reason))].map((reason) => {
+    const alike = unrecovered.filter((each) => each.reason === reason);
+    return `${listNames(alike)} would ${alike[0]?.isConditional ? "be recovered only if" : "not be recovered:"} ${reason}.`;
+  });
   if (stopped.length > 0) losses.push(`${listNames(stopped)} would stay down.`);
   // The scheduler's estimates assume that fencing and starts succeed, so they are left out if that is in doubt.
   if (losses.length > 0) return losses.map((text) => ({ tone: "bad", text }));
