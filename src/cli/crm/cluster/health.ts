@@ -198,11 +198,13 @@ function checkServices(state: ClusterState): HealthCheck[] {
   if (essentialServices(services).length === 0) return [];
   const problems = serviceProblems(model, services).map(({ text, advice }) => (advice ? `${text}; ${advice}` : text));
   const { text, tone } = describeRedundancy(model, services);
-  const failover = text.replace(/^(Would|Survives|Unknown|Only|No)\b/, (word) => word.toLowerCase());
+  const failover = text.replace(/^(Would|Survives|Unknown)\b/, (word) => word.toLowerCase());
   const isUp = essentialServices(services).every((service) => service.state === "up");
   return [
     { subject: "services", problems, okText: isUp ? "up" : "not visible from this node" },
-    { subject: "failover", problems: tone === "warning" ? [failover] : [], okText: failover },
+    ...(isUp || tone === "warning"
+      ? [{ subject: "failover", problems: tone === "warning" ? [failover] : [], okText: failover }]
+      : []),
   ];
 }
 

@@ -37,9 +37,13 @@ async function whyCommand({ args, session }: Invocation): Promise<number> {
   const resource = requireResourceOrHistory(state, args[0] ?? "");
   const { explainChecks, explainProtection, explainState } = await import("../../../core/scheduler/explain/explain.js");
   const run = await scheduleCurrentState(state);
-  session.print(
-    explanationLines([explainState, explainChecks, explainProtection].flatMap((explain) => explain(run, resource))),
-  );
+  const paragraphs = explainState(run, resource);
+  const said = new Set(paragraphs.flatMap(({ points }) => points.map(({ text }) => text)));
+  const checks = explainChecks(run, resource).map(({ heading, points }) => ({
+    heading,
+    points: points.filter(({ text }) => !said.has(text)),
+  }));
+  session.print(explanationLines([...paragraphs, ...checks, ...explainProtection(run, resource)]));
   session.print(missingVotesLines(state));
   return ExitCode.ok;
 }
