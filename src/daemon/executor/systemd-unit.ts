@@ -34,7 +34,7 @@ export interface UnitResult {
   readonly pids: readonly number[];
 }
 
-type UnitAction = (unit: string, deadline: number) => Promise<UnitResult>;
+type UnitAction = (unit: string, deadline: number, params: OperationSpec["params"]) => Promise<UnitResult>;
 
 export class SystemdExecutor {
   private readonly units = new SystemdUnits();
@@ -43,11 +43,11 @@ export class SystemdExecutor {
     stop: (unit, deadline) => this.stop(unit, deadline),
     monitor: (unit, deadline) => this.monitor(unit, deadline),
     reload: (unit, deadline) => this.reload(unit, deadline),
-    ready: (unit, deadline) => this.ready(unit, deadline),
+    ready: (unit, deadline, params) => this.ready(unit, deadline, params.CRM_meta_standby === "true"),
   };
 
   /** Never rejects. */
-  async run({ agent, operation, timeoutMs }: OperationSpec): Promise<UnitResult> {
+  async run({ agent, operation, timeoutMs, params }: OperationSpec): Promise<UnitResult> {
     const unit = unitName(agent.type);
     if (unit === undefined) return notRun("EINVAL", `${JSON.stringify(agent.type)} is not a valid unit name`);
     const action = getOwn(this.actions, operation);
@@ -55,7 +55,7 @@ export class SystemdExecutor {
     if (!isSystemdRunning()) return missingUnitResult(operation, "systemd is not running on this machine");
     const deadline = performance.now() + timeoutMs;
     try {
-      return await withReconnect(() => action(unit, deadline), deadline);
+      return await withReconnect(() => action(unit, deadline, params), deadline);
     } catch (error) {
       return errorResult(unit, error, timeoutMs);
     }
@@ -65,12 +65,17 @@ export class SystemdExecutor {
     this.units.close();
   }
 
-  private async ready(unit: string, deadline: number): Promise<UnitResult> {
-    const { load, fileState } = await this.units.state(unit, deadline);
+  /** `isStandby`: the cluster has not started the unit here. */
+  private async ready(unit: string, deadline: number, isStandby: boolean): Promise<UnitResult> {
+    const { load, fileState, active } = await this.units.state(unit, deadline);
     if (load === "not-found") return missingUnitResult("ready", `unit ${unit} not found`);
     if (load === "masked") return exited(OcfRc.notInstalled, `${unit} is masked: run 'systemctl unmask ${unit}'`);
     if (load !== "loaded")
       return exited(OcfRc.error, `${unit} cannot be loaded (${load}): see 'systemctl status ${unit}'`);
+    if (isStandby && RUNNING.includes(active)) {
+      const command = `systemctl ${fileState === "enabled" ? "disable --now" : "stop"} ${unit}`;
+      return exited(OcfRc.degraded, `${unit} is running outside the cluster's control: run '${command}'`);
+    }
     if (fileState !== "enabled") return exited(OcfRc.ok);
     return exited(
       OcfRc.degraded,

@@ -7,7 +7,7 @@
 import { isAddress, preventsStart, type ReadinessProblem, WHOLE_NODE } from "../../cib/readiness.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
-import type { ResourceId } from "../../model/names.js";
+import { primitiveId, type ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { answersReliably } from "../availability/gateway.js";
 import type { Check, StepContext } from "./state.js";
@@ -21,6 +21,8 @@ const PROBLEM_INTERVAL_MS: Millis = 10_000;
 const BLOCKED_INTERVAL_MS: Millis = 1000;
 /** Limits the checks of blocked resources to ten per second, so that all of them get a turn. */
 const BLOCKED_SPACING_MS: Millis = 100;
+/** Limits the additional checks of stopped units to two per second. */
+const UNIT_SPACING_MS: Millis = 500;
 /** Network events come in bursts. */
 const NETWORK_SETTLE_MS: Millis = 50;
 
@@ -107,20 +109,38 @@ export function runDueChecks(context: StepContext): void {
     // An agent could mistake its own server for an obstacle. The first check runs anyway, to learn the method.
     const isAgent = state.readiness.plan?.targets[resource]?.spec.agent.class === "ocf";
     if (isAgent && active.has(resource) && check.method && !check.problem)
-      updateCheck(context, resource, { due: nextDue(context, undefined) });
+      updateCheck(context, resource, { due: nextDue(context, resource, undefined) });
     else startCheck(context, resource);
   }
 }
 
 export function startCheck(context: StepContext, resource: ResourceId): void {
   const correlationId = context.allocateCorrelationId();
-  const operation = resource === WHOLE_NODE ? undefined : context.state.readiness.plan?.targets[resource]?.spec;
+  const spec = resource === WHOLE_NODE ? undefined : context.state.readiness.plan?.targets[resource]?.spec;
+  const isStandby = spec && isUnit(context, resource) && isKnownStopped(context, resource);
+  const operation = isStandby ? { ...spec, params: { ...spec.params, CRM_meta_standby: "true" } } : spec;
   updateCheck(context, resource, { running: correlationId, due: Infinity });
   context.emit({ kind: "check-readiness", correlationId, ...(operation && { operation }) });
 }
 
-export function nextDue(context: StepContext, problem: ReadinessProblem | undefined): number {
-  const intervalMs = context.state.readiness.plan?.intervalMs ?? Infinity;
+function isUnit({ state }: StepContext, resource: ResourceId): boolean {
+  return ["systemd", "service"].includes(getOwn(state.readiness.plan?.targets, resource)?.spec.agent.class ?? "");
+}
+
+/** Whether the resource has been probed here, and the cluster has neither found nor started it. */
+function isKnownStopped({ state, self }: StepContext, id: ResourceId): boolean {
+  const records = Object.values(state.status.nodes[self]?.operations ?? {}).filter(
+    ({ resource }) => primitiveId(resource) === id,
+  );
+  return records.length > 0 && records.every(({ outcome }) => outcome !== "pending") && !activeResources(state).has(id);
+}
+
+export function nextDue(context: StepContext, resource: ResourceId, problem: ReadinessProblem | undefined): number {
+  const { plan, checks } = context.state.readiness;
+  // Anyone can start a unit on a standby, and no monitor would notice.
+  const isWatched = isUnit(context, resource) && (problem || !activeResources(context.state).has(resource));
+  const unitMs = isWatched ? Math.max(PROBLEM_INTERVAL_MS, Object.keys(checks).length * UNIT_SPACING_MS) : Infinity;
+  const intervalMs = Math.min(plan?.intervalMs ?? Infinity, unitMs);
   if (!problem || problem.state === "warning") return context.now.mono + intervalMs;
   const backoffMs = problem.state === "blocked" ? blockedBackoff(context, problem) : Infinity;
   return context.now.mono + Math.min(intervalMs, PROBLEM_INTERVAL_MS, backoffMs);

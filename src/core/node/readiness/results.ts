@@ -97,7 +97,7 @@ export function handleCheckResult(context: StepContext, correlationId: number, r
   let problem: ReadinessProblem | undefined = verdict && { ...verdict, since };
   if (problem?.state === "unready" && isBlocked) problem = { ...problem, state: "blocked" };
   else if (problem?.state === "unready" && isDisproved) problem = undefined;
-  const due = Math.min(check.due, nextDue(context, problem), isBlocked && problem ? block.until : Infinity);
+  const due = Math.min(check.due, nextDue(context, resource, problem), isBlocked && problem ? block.until : Infinity);
   const recoveredAt = preventsStart(check.problem) && !preventsStart(problem) ? now.mono : check.recoveredAt;
   updateCheck(context, resource, { running: undefined, method: result.method, due, block, recoveredAt });
   setProblem(context, resource, check, problem);
