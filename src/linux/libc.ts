@@ -44,6 +44,20 @@ export function systemCall<Args extends readonly unknown[]>(prototype: string): 
   return Object.assign(direct, { inThread });
 }
 
+/** Like `systemCall`, but the function returns undefined if the call would have had to wait. */
+export function nonBlockingCall<Args extends readonly unknown[]>(
+  prototype: string,
+): (...args: Args) => number | undefined {
+  const call = libc.func(prototype);
+  return (...args) => {
+    const result: number = call(...args);
+    if (result >= 0) return result;
+    // This is the normal case, and creating an error object would cost more than the call.
+    if (koffi.errno() === EAGAIN || koffi.errno() === EINPROGRESS) return undefined;
+    throw new SystemError(koffi.errno());
+  };
+}
+
 export const SOCK_DGRAM = 2;
 export const SOCK_RAW = 3;
 export const SOCK_CLOEXEC = 0x80000;
@@ -59,22 +73,21 @@ export const sendto = systemCall<
 const setsockopt = systemCall<[fd: number, level: number, name: number, value: Int32Array, length: number]>(
   "int setsockopt(int, int, int, const void *, uint)",
 );
-const recv = libc.func("long recv(int, void *, size_t, int)");
+const recv = nonBlockingCall<[fd: number, data: Buffer, length: number, flags: number]>(
+  "long recv(int, void *, size_t, int)",
+);
 
 export function setSocketOption(fd: number, level: number, name: number, value: number): void {
   setsockopt(fd, level, name, Int32Array.of(value), 4);
 }
 
 const EAGAIN = 11;
+const EINPROGRESS = 115;
 const MSG_TRUNC = 0x20;
 
 /** Receives a datagram without waiting. Returns its full length, which may exceed the buffer, or undefined if none. */
 export function receive(fd: number, buffer: Buffer): number | undefined {
-  const length: number = recv(fd, buffer, buffer.length, MSG_DONTWAIT | MSG_TRUNC);
-  if (length >= 0) return length;
-  // An empty queue is the normal case, and creating an error object would cost more than the call.
-  if (koffi.errno() === EAGAIN) return undefined;
-  throw new SystemError(koffi.errno());
+  return recv(fd, buffer, buffer.length, MSG_DONTWAIT | MSG_TRUNC);
 }
 
 export interface DescriptorWatch {
@@ -87,13 +100,21 @@ export interface DescriptorWatch {
  * alive.
  */
 export function watchReadable(fd: number, onReadable: () => void): DescriptorWatch {
+  return watchDescriptor(fd, { readable: true }, onReadable);
+}
+
+export function watchDescriptor(
+  fd: number,
+  events: { readable: true } | { writable: true },
+  onReady: () => void,
+): DescriptorWatch {
   let isOpen = true;
   const callback = () => {
-    onReadable();
+    onReady();
     // libuv stops polling a descriptor that has reported an error, as a netlink socket does when it overflows.
-    if (isOpen) handle.start({ readable: true }, callback);
+    if (isOpen) handle.start(events, callback);
   };
-  const handle = koffi.node.poll(fd, { readable: true }, callback);
+  const handle = koffi.node.poll(fd, events, callback);
   handle.unref();
   return {
     close: () => {

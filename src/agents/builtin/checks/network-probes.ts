@@ -2,20 +2,21 @@
 import { promises as dns, type LookupAddress } from "node:dns";
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { type IncomingMessage, request } from "node:http";
-import { connect, isIP, type Socket } from "node:net";
-import { connect as connectTls, createSecureContext } from "node:tls";
+import { isIP } from "node:net";
 import type { CheckAttempt } from "../../../core/cib/check-results.js";
 import type { CheckTarget } from "../../../core/cib/check-settings.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { publicText } from "../../../core/model/public-text.js";
 import { linkIndex } from "../../../linux/netlink/links.js";
 import { ping } from "../../../linux/ping.js";
-import { type AttemptLimit, failed, type Probe, type ProbeContext, passed, refreshed } from "./probe.js";
+import { type ReplyListener, sendRequest } from "../../../linux/tcp-client.js";
+import { parseHttpReply } from "./http-reply.js";
+import { type AttemptLimit, CUT_OFF, failed, type Probe, type ProbeContext, passed, refreshed } from "./probe.js";
 
 export type Target<Kind> = Extract<CheckTarget, { readonly kind: Kind }>;
 
 const MAX_REPLY_BYTES = 1024 * 1024;
+const NOT_CONNECTED = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH", "EADDRNOTAVAIL", "EAFNOSUPPORT"];
 const LOOKUP_AGE_MS: Millis = 10_000;
 const CA_AGE_MS: Millis = 60_000;
 /** The host's trusted certificates, on Debian and on Red Hat. Node.js would use a list of its own. */
@@ -29,80 +30,97 @@ function addressesOf(host: string): () => Promise<LookupAddress[]> {
     : refreshed(LOOKUP_AGE_MS, () => dns.lookup(host, { all: true }));
 }
 
-/** Returns a function that connects to the first of the host's addresses that accepts. */
-function connector(host: string, port: number): (limit: AttemptLimit) => Promise<Socket> {
-  const lookUp = addressesOf(host);
-  return async (limit) => {
-    const addresses = await lookUp();
-    const socket = connect({ host, port, autoSelectFamily: true, lookup: (_, __, done) => done(null, addresses) });
-    limit.onEnd(() => socket.destroy());
-    return new Promise((resolve, reject) => socket.on("error", reject).on("connect", () => resolve(socket)));
-  };
+/** Sends a request to one address. Returns a function that closes the connection. */
+type Transport = (address: string, listener: ReplyListener) => () => void;
+
+/** Tries the addresses in turn, until one accepts the connection. `judge` gets the reply so far. */
+async function ask(
+  addresses: readonly LookupAddress[],
+  transport: Transport,
+  limit: AttemptLimit,
+  judge: (reply: string, hasEnded: boolean) => CheckAttempt | undefined,
+): Promise<CheckAttempt> {
+  const [first, ...others] = addresses;
+  try {
+    return await new Promise<CheckAttempt>((resolve, reject) => {
+      let reply = "";
+      const evaluate = (hasEnded: boolean) => {
+        const attempt = judge(reply, hasEnded);
+        if (attempt) resolve(attempt);
+      };
+      const received = (text: string) => {
+        reply += text;
+        evaluate(text === "");
+      };
+      limit.onEnd(transport(first?.address ?? "", { sent: () => evaluate(false), received, failed: reject }));
+    });
+  } catch (error) {
+    if (others.length === 0 || !NOT_CONNECTED.includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
+    return ask(others, transport, limit, judge);
+  }
 }
 
 export function tcpProbe({ host, port }: Target<"tcp">): Probe {
-  const open = connector(host, port);
-  return { attempt: (limit) => open(limit).then(() => passed(publicText`connected`)) };
+  const lookUp = addressesOf(host);
+  const transport: Transport = (address, listener) => sendRequest(address, port, Buffer.alloc(0), listener);
+  return { attempt: async (limit) => ask(await lookUp(), transport, limit, () => passed(publicText`connected`)) };
 }
 
 /** Redirects are not followed. */
 export function httpProbe(target: Target<"http">): Probe {
   const url = new URL(target.url);
   const isTls = url.protocol === "https:";
-  const host = url.hostname.replace(/^\[|\]$/g, "");
-  const open = connector(host, Number(url.port) || (isTls ? 443 : 80));
-  const secure = isTls ? tlsStarter(target, target.host?.replace(/:\d+$/, "") ?? host) : undefined;
-  const credentials = url.username && Buffer.from(unescape(`${url.username}:${url.password}`), "latin1");
-  const headers = [
-    ...["Host", target.host ?? url.host, "User-Agent", "quorate-check", "Accept", "*/*", "Connection", "close"],
-    ...(credentials ? ["Authorization", `Basic ${credentials.toString("base64")}`] : []),
+  const [host, port] = [url.hostname.replace(/^\[|\]$/g, ""), Number(url.port) || (isTls ? 443 : 80)];
+  const credentials = url.username && btoa(unescape(`${url.username}:${url.password}`));
+  const header = [
+    `GET ${url.pathname}${url.search} HTTP/1.1`,
+    ...[`Host: ${target.host ?? url.host}`, "User-Agent: quorate-check", "Accept: */*", "Connection: close"],
+    ...(credentials ? [`Authorization: Basic ${credentials}`] : []),
   ];
-  const path = url.pathname + url.search;
-  return {
-    async attempt(limit) {
-      const plain = await open(limit);
-      const socket = (await secure?.(plain)) ?? plain;
-      return new Promise((resolve, reject) => {
-        request({ path, headers: headers as never, createConnection: () => socket })
-          .on("error", reject)
-          .on("response", (response) => judgeReply(response.on("error", reject), target, resolve))
-          .end();
-      });
-    },
-  };
+  const request = Buffer.from(`${header.join("\r\n")}\r\n\r\n`);
+  const plain: Transport = (address, listener) => sendRequest(address, port, request, listener);
+  const secure = isTls ? tlsTransport(target, target.host?.replace(/:\d+$/, "") ?? host, port, request) : undefined;
+  const lookUp = addressesOf(host);
+  const judge = (reply: string, hasEnded: boolean) => judgeReply(reply, hasEnded, target);
+  return { attempt: async (limit) => ask(await lookUp(), secure ? await secure() : plain, limit, judge) };
 }
 
-function tlsStarter({ caFile, verify }: Target<"http">, host: string): (socket: Socket) => Promise<Socket> {
-  const context = refreshed(caFile ? CA_AGE_MS : 60 * CA_AGE_MS, async () => {
+/** The certificate must be valid for `name`. */
+function tlsTransport(
+  { caFile, verify }: Target<"http">,
+  name: string,
+  port: number,
+  request: Buffer,
+): () => Promise<Transport> {
+  return refreshed(caFile ? CA_AGE_MS : 60 * CA_AGE_MS, async (): Promise<Transport> => {
+    const { connect, createSecureContext, checkServerIdentity } = await import("node:tls");
     const file = verify && (caFile ?? SYSTEM_CA_FILES.find(existsSync));
-    return createSecureContext({ ca: file ? await readFile(file) : [] });
+    const secureContext = createSecureContext({ ca: file ? await readFile(file) : [] });
+    const options = { port, secureContext, rejectUnauthorized: verify, ...(!isIP(name) && { servername: name }) };
+    return (host, { received, failed }) => {
+      const socket = connect({ ...options, host, checkServerIdentity: (_, peer) => checkServerIdentity(name, peer) });
+      socket.on("secureConnect", () => socket.write(request));
+      socket
+        .setEncoding("latin1")
+        .on("data", received)
+        .on("end", () => received(""))
+        .on("error", failed);
+      return () => socket.destroy();
+    };
   });
-  const options = { host, rejectUnauthorized: verify, ...(!isIP(host) && { servername: host }) };
-  return async (socket) => {
-    const secure = connectTls({ ...options, socket, secureContext: await context() });
-    return new Promise((resolve, reject) => secure.on("error", reject).on("secureConnect", () => resolve(secure)));
-  };
 }
 
-/** Reads the whole body even if no text is expected, because a server that cannot finish a reply is not sound. */
-function judgeReply(
-  response: IncomingMessage,
-  { statuses, expect }: Target<"http">,
-  done: (attempt: CheckAttempt) => void,
-) {
-  const status = response.statusCode ?? 0;
+/** Waits for the whole body even if no text is expected, because a server that cannot finish a reply is not sound. */
+function judgeReply(text: string, hasEnded: boolean, { statuses, expect }: Target<"http">): CheckAttempt | undefined {
+  if (text.length > MAX_REPLY_BYTES) return failed(publicText`the reply is larger than 1 MiB`);
+  const reply = parseHttpReply(text, hasEnded);
+  if (reply.kind === "invalid") return failed(publicText`the reply is not HTTP`);
+  const { status } = reply;
   const reason = publicText`HTTP status ${status}`;
-  if (!statuses.some(([first, last]) => first <= status && status <= last)) return done(failed(reason));
-  const wanted = Buffer.from(expect ?? "");
-  let [size, isFound, tail] = [0, !expect, Buffer.alloc(0)];
-  response.on("data", (chunk: Buffer) => {
-    size += chunk.length;
-    if (size > MAX_REPLY_BYTES) return done(failed(publicText`the reply is larger than 1 MiB`));
-    if (isFound) return;
-    tail = Buffer.concat([tail.subarray(-wanted.length), chunk]);
-    isFound = tail.includes(wanted);
-  });
-  response.on("end", () => done(isFound ? passed(reason) : failed(publicText`${reason} without the expected text`)));
+  if (status && !statuses.some(([first, last]) => first <= status && status <= last)) return failed(reason);
+  if (reply.kind === "incomplete") return hasEnded ? failed(CUT_OFF) : undefined;
+  const isFound = !expect || Buffer.from(reply.body, "latin1").includes(expect);
+  return isFound ? passed(reason) : failed(publicText`${reason} without the expected text`);
 }
 
 export function dnsProbe({ server, name, type, expect }: Target<"dns">, { timeoutMs }: ProbeContext): Probe {

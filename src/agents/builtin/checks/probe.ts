@@ -26,19 +26,19 @@ export interface ProbeContext {
   readonly changed: () => void;
 }
 
-/** Like an AbortSignal, which would cost a fifth of an HTTP check. */
+/** A cheaper AbortSignal. */
 export class AttemptLimit {
   hasEnded = false;
-  private cleanUp: (() => void) | undefined;
+  private readonly cleanUps: (() => void)[] = [];
 
   onEnd(cleanUp: () => void): void {
     if (this.hasEnded) cleanUp();
-    else this.cleanUp = cleanUp;
+    else this.cleanUps.push(cleanUp);
   }
 
   end(): void {
     this.hasEnded = true;
-    this.cleanUp?.();
+    for (const cleanUp of this.cleanUps) cleanUp();
   }
 }
 
@@ -47,9 +47,10 @@ const MAX_OUTPUT_LENGTH = 300;
 /** A timer that is this late shows that this process was paused, which says nothing about the target. */
 const PAUSE_MS: Millis = 250;
 
+export const CUT_OFF = publicText`connection closed without a complete reply`;
 const ERRORS: Readonly<Record<string, PublicText>> = {
   ECONNREFUSED: publicText`connection refused`,
-  ECONNRESET: publicText`connection closed without a complete reply`,
+  ECONNRESET: CUT_OFF,
   EHOSTUNREACH: publicText`host unreachable`,
   ENETUNREACH: publicText`network unreachable`,
   ENOTFOUND: publicText`the name does not exist`,
@@ -99,7 +100,6 @@ function describeError(error: unknown): CheckAttempt {
   const code: Name = /^[A-Z\d_]{1,60}$/.exec((error as NodeJS.ErrnoException).code ?? "")?.[0] ?? "unknown";
   const known = getOwn(ERRORS, code);
   if (known) return failed(known);
-  if (code.startsWith("HPE_")) return failed(publicText`the reply is not valid HTTP (${code})`);
   const isTls = /CERT|SSL|TLS|SIGNATURE|EPROTO$/.test(code);
   return failed(isTls ? publicText`TLS error ${code}` : publicText`error ${code}`, errorSummary(error));
 }
