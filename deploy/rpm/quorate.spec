@@ -19,7 +19,7 @@ Requires: %{libraries}
 Requires: gawk, iproute, nftables, util-linux
 Requires: perl-interpreter, perl(constant), perl(Cwd), perl(Errno), perl(Fcntl), perl(POSIX), perl(Socket)
 Requires(posttrans): coreutils, findutils, shadow-utils
-Suggests: iputils, procps-ng, resource-agents
+Suggests: procps-ng, resource-agents
 Conflicts: corosync, crmsh, pacemaker, pacemaker-cli
 Provides: bundled(nodejs) = %{node_version}
 

@@ -22,7 +22,7 @@ function importSetup({ files, scripts }: ClassicSetup): Configuration {
 }
 
 describe("imported keepalived setups fail over as keepalived does", { skip: skipWithoutArticles }, () => {
-  const failAndRecover = (check: string) => [`attribute lb1 ${check} 0`, `attribute lb1 ${check} 1`];
+  const failAndRecover = (check: string) => [`health ${check} fails lb1`, `health ${check} passes lb1`];
 
   test("haproxy without failback: a proxy that the script cannot restart moves the address for good", () => {
     const configuration = importSetup(haproxyWithoutFailback());
@@ -34,7 +34,7 @@ describe("imported keepalived setups fail over as keepalived does", { skip: skip
   test("MySQL proxy: the notify scripts control haproxy, and the address does not fail back when a node returns", () => {
     const configuration = importSetup(mysqlProxy());
     // Only notify_master starts haproxy, so the check fails on a node that has just booted.
-    const boot = (node: string) => `boot ${node}\nrun for=10s\nattribute ${node} chk_haproxy 0`;
+    const boot = (node: string) => `health chk_haproxy fails ${node}\nboot ${node}`;
     assert.equal(
       simulateHolders(configuration, "VI_1", "crash lb2", boot("lb2"), "crash lb1", boot("lb1")),
       "lb2 lb1 lb1 lb2 lb2",

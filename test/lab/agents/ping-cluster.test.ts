@@ -24,7 +24,7 @@ await inLab(import.meta.url, () => {
   });
 
   for (const [agent, prefix, skipReason] of [
-    ["ocf:quorate:ping", "lb", noPing],
+    ["ocf:quorate:ping", "lb", false],
     [PACEMAKER_PING, "pm", noPing || noAgent],
   ] as const) {
     test(`${agent}: a service leaves a node without connectivity, and stops when no node has any`, {

@@ -24,9 +24,9 @@ describe("failback", () => {
 
   test("preempt_delay postpones failback", () => {
     const delayed = pair("priority 100\npreempt_delay 60", "priority 90\npreempt_delay 60");
-    const steps = ["crash lb1", "boot lb1", "attribute lb1 back-for-60s 1"];
+    const steps = ["crash lb1", "boot lb1", "run for=20s"];
     assert.equal(simulateHolders(delayed, "VI", ...steps), "lb1 lb2 lb2 lb1");
-    assert.equal(simulateHolders(delayed, "VI", "attribute lb2 back-for-60s 1"), "lb1 lb1");
+    assert.equal(simulateHolders(delayed, "VI", "run for=20s"), "lb1 lb1");
   });
 
   test("the address leaves a crashed haproxy, which is restarted however often it crashes", () => {
@@ -42,11 +42,11 @@ describe("failback", () => {
   test("each node has its own weights", () => {
     const weighted = (weight: number) => `track_interface {\neth1 weight ${weight}\n}`;
     const configuration = pair(`priority 100\n${weighted(-5)}`, `priority 103\n${weighted(-1)}`);
-    assert.equal(simulateHolders(configuration, "VI", "attribute lb2 link-eth1 0"), "lb2 lb2");
+    assert.equal(simulateHolders(configuration, "VI", "health link-eth1 fails lb2"), "lb2 lb2");
   });
 
   test("with nopreempt on all nodes, only a check without a weight moves the address", () => {
-    const killHaproxy = ["attribute lb1 chk 0", "attribute lb1 chk 1"];
+    const killHaproxy = ["health chk fails lb1", "health chk passes lb1"];
     const withoutPreemption = (check: string) => pair("priority 100\nnopreempt", "priority 90\nnopreempt", check);
     assert.equal(simulateHolders(withoutPreemption("weight -20"), "VI", ...killHaproxy), "lb1 lb1 lb1");
     assert.equal(simulateHolders(withoutPreemption(""), "VI", ...killHaproxy), "lb1 lb2 lb2");
