@@ -38,9 +38,6 @@ OCF_RUNNING_PROMOTED=8
 OCF_FAILED_PROMOTED=9
 OCF_DEGRADED=190
 
-newline='
-'
-
 # Use this instead of `node`. The packages carry their own Node.js, and only a checkout takes it from PATH.
 ocf_nodejs=${self%/*}/../bin/node
 [ -x "$ocf_nodejs" ] || ocf_nodejs=node
@@ -64,15 +61,10 @@ fail() {
   exit "$1"
 }
 
-# add_warning TEXT, exit_with_warnings: collect the problems that do not keep a resource from working, and report them.
+# add_warning TEXT: collects the problems that do not keep a resource from working.
 warnings=
 add_warning() {
   warnings="${warnings:+$warnings; }$1"
-}
-
-exit_with_warnings() {
-  [ -z "$warnings" ] || fail "$OCF_DEGRADED" "$warnings"
-  exit "$OCF_SUCCESS"
 }
 
 # fail_configured MESSAGE: the parameters are invalid on every node. Such a resource cannot have started, so stop
@@ -242,15 +234,6 @@ wait_until() {
   done
 }
 
-# limit_to_operation_timeout TIME: sets $cs to TIME, capped at the operation's timeout minus 3 s.
-limit_to_operation_timeout() {
-  parse_centiseconds "$1"
-  is_integer "${OCF_RESKEY_CRM_meta_timeout:-}" || return 0
-  limit_cs=$((OCF_RESKEY_CRM_meta_timeout / 10 - 300))
-  [ "$limit_cs" -gt 0 ] || limit_cs=0
-  [ "$cs" -le "$limit_cs" ] || cs=$limit_cs
-}
-
 # --- files
 
 make_state_dir() {
@@ -262,14 +245,9 @@ make_state_dir() {
 # Paths from parameters may be in another user's directory, so they are only written through this program.
 safe_file=${self%/*}/lib/safe-file
 
-# is_own_file FILE: true if FILE is in one of the cluster's directories, where no other user can plant a link.
+# is_own_file FILE: true if FILE is in the state directory, where no other user can plant a link.
 is_own_file() {
-  [ "${1%/*}" = "$ocf_state_dir" ] || [ "$1" = "${QUORATE_WATCH:-}" ]
-}
-
-# create_private FILE: creates FILE with mode 600 if it is missing. Lock files need this: any reader can lock a file.
-create_private() {
-  [ -e "$1" ] || (umask 077 && : >>"$1")
+  [ "${1%/*}" = "$ocf_state_dir" ]
 }
 
 remove_file() {
@@ -285,22 +263,11 @@ replace_file() {
   fi
 }
 
-# save_state KEY VALUE, load_state KEY, clear_state KEY: one-line values kept between actions. Monitor and stop use them
-# instead of rereading a configuration that may have been edited since the start. load_state sets $state_value, and
-# returns 1 if nothing is stored.
-save_state() {
-  write_state "$1" "$2" ||
-    fail "$OCF_ERR_PERM" "cannot write to $ocf_state_dir: make it writable, or set HA_RSCTMP to another directory"
-}
-
-# try_save_state KEY VALUE: for values that the resource can run without.
+# try_save_state KEY VALUE, load_state KEY, clear_state KEY: one-line values kept between actions, which only root can
+# read. load_state sets $state_value, and returns 1 if nothing is stored.
 try_save_state() {
-  write_state "$1" "$2" || log_message "cannot write to $ocf_state_dir"
-}
-
-# Only root may read the file: a value can be an error message that quotes a configuration file.
-write_state() {
-  (umask 077 && replace_file "$ocf_state_dir/${0##*/}-$ocf_instance.$1" "$2")
+  (umask 077 && replace_file "$ocf_state_dir/${0##*/}-$ocf_instance.$1" "$2") ||
+    log_message "cannot write to $ocf_state_dir"
 }
 
 load_state() {
@@ -310,20 +277,6 @@ load_state() {
 
 clear_state() {
   rm -f "$ocf_state_dir/${0##*/}-$ocf_instance.$1"
-}
-
-# write_watch_file LINES: tells quorated what to watch between monitors. Each line is a pid or `address NIC ADDRESS
-# PREFIX`.
-write_watch_file() {
-  [ -n "${QUORATE_WATCH:-}" ] || return 0
-  watched=
-  if [ -f "$QUORATE_WATCH" ]; then
-    while IFS= read -r line; do
-      watched="$watched${watched:+$newline}$line"
-    done <"$QUORATE_WATCH"
-  fi
-  [ "$watched" = "$1" ] || replace_file "$QUORATE_WATCH" "$1" ||
-    log_message "cannot write the watch file $QUORATE_WATCH"
 }
 
 # True if a cluster runs the agent, false if it is run manually.
@@ -354,17 +307,6 @@ set_promotion_score() {
 
 have_command() {
   command -v "$1" >/dev/null 2>&1
-}
-
-# require_program NAME-OR-PATH PARAMETER PACKAGE
-require_program() {
-  have_command "$1" ||
-    fail "$OCF_ERR_INSTALLED" \
-      "$1 was not found on this node: install the package $3 or set the parameter $2 to its path"
-}
-
-require_file() {
-  [ -r "$2" ] || fail "$OCF_ERR_INSTALLED" "parameter $1: cannot read $2 on this node"
 }
 
 exit_unimplemented() {
