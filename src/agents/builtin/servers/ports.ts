@@ -43,9 +43,9 @@ async function describeConflict(server: Server, text: string, main?: ServerProce
   const [socket] = withoutOwn(() => listOverlapping(listeners), main);
   if (!socket) return undefined;
   const owner = findOwner(socket);
-  // The server that a proposed one replaces is stopped first.
-  const program = owner && basename(executableOf(owner.pid) ?? "").replace("apache2", "httpd");
-  if (program && program === replaced && isRoot(socket.uid)) return undefined;
+  // The server that a proposed one replaces is stopped first. Other users can make the search for the owner give up.
+  const program = owner ? basename(executableOf(owner.pid) ?? "").replace("apache2", "httpd") : replaced;
+  if (replaced && program === replaced && isRoot(socket.uid)) return undefined;
   return `${formatSocket(socket)} is already in use by ${describeOwner(owner)}`;
 }
 
