@@ -11,7 +11,7 @@ import type { SourceReader } from "./files.js";
 import type { TrafficLog } from "./traffic-log.js";
 
 /** The parameters, with their defaults. */
-export type Settings = Readonly<Record<string, string> & { conf: string; binary: string; pidfile: string }>;
+type Settings = Readonly<Record<string, string> & { conf: string; binary: string; pidfile: string }>;
 
 /** One action's view of a server, which may not be running. */
 export interface Server {
