@@ -93,7 +93,7 @@ $ crm resource failcount g-web show lb1
 exit 64
 $ crm resource failcount haproxy set lb1 INFINITY start
 ! WARNING: vip, haproxy will move from lb1 to lb2; sessions will end
-! WARNING: haproxy will no longer fail over if lb2 is lost: constraints allow no other node
+! WARNING: vip, haproxy will no longer fail over if lb2 is lost: haproxy has failed on lb1
 > {"kind":"set-status-attributes","node":"lb1","set":{"fail-count-haproxy#start_0":"INFINITY"},"remove":["fail-count-haproxy#monitor_10000","last-failure-haproxy#monitor_10000"]}
 $ crm resource failcount haproxy set lb1 0
 > {"kind":"set-status-attributes","node":"lb1","set":{},"remove":["fail-count-haproxy#monitor_10000","last-failure-haproxy#monitor_10000"]}
