@@ -20,7 +20,7 @@ import { Violation } from "./violation.js";
 const SETTLE_MS: Millis = 30_000;
 const IDLE_MS: Millis = 120_000;
 
-export function assess<State>(world: World<State>, state: ClusterState): ServiceAssessment[] {
+function assess<State>(world: World<State>, state: ClusterState): ServiceAssessment[] {
   return assessServices(state, currentView(extractSchedulerInput(state, world.machine(state.self).wall)));
 }
 

@@ -124,6 +124,7 @@ test("the interactive shell shows prompts, completes words, asks about pending c
   // Ctrl-C interrupts the running command without ending the shell.
   shell.type("fence test lb2 -y\r");
   await shell.expect("fence-lb1: responding");
+  await shell.expect("will no longer fail over");
   shell.type("\u0003");
   await shell.expect("interrupted; requests already sent to the cluster will still be carried out");
   await shell.expect("crm(live/lb1)# ");

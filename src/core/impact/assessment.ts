@@ -43,7 +43,7 @@ export interface ServiceAssessment extends Service {
   readonly losses: readonly NodeLoss[];
 }
 
-export type NodeLoss = { readonly node: NodeName } & (
+type NodeLoss = { readonly node: NodeName } & (
   | { readonly outcome: "survives"; readonly nodes: readonly NodeName[] }
   /** `conditional`: it depends on the service's own failover or agent. `unknown`: the loss was not simulated. */
   | { readonly outcome: "fails" | "conditional" | "unknown"; readonly reason: string }
