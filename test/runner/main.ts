@@ -112,7 +112,8 @@ await runFiles(releaseFiles, 1);
 clearInterval(progress);
 if (interruption.signal.aborted) console.log("Interrupted: the counts are incomplete");
 report.addWarnings(readFileSync(warningsFile, { encoding: "utf8", flag: "a+" }));
-// scripts/test.sh replaces itself with this process, so the CPU time includes the build.
+// scripts/test.sh replaces itself with this process, so the CPU time includes the compiler. It lacks
+// esbuild's process, for which nothing waits.
 report.printSummary(readUsage(usageLog), usedCpuMs(), performance.now());
 if (process.env.TEST_USAGE) copyFileSync(usageLog, process.env.TEST_USAGE);
 rmSync(directory, { recursive: true });

@@ -8,7 +8,8 @@ import type { CommandRequest } from "./command-runner-process.js";
 import { END_OF_OUTPUT } from "./commands.js";
 
 const CHILD_SCRIPT = fileURLToPath(new URL("./command-runner-process.js", import.meta.url));
-const TIMEOUT_MS = 60_000;
+/** Only detects hangs: on an overloaded machine, a command may wait a minute for the CPU. */
+const TIMEOUT_MS = 300_000;
 const STOP_DELAY_MS = 2000;
 
 export interface ToolResult {

@@ -139,7 +139,7 @@ test("the environment of an agent", () => {
     PATH: [AGENT_TOOLS, SEARCH_PATH, ...(SEARCH_PATH.split(":").includes(node) ? [] : [node])].join(":"),
     HA_SBIN_DIR: "/run/q/sbin",
     LC_ALL: "C",
-    OCF_ROOT: "/usr/lib/ocf",
+    OCF_ROOT: process.env.OCF_ROOT ?? "/usr/lib/ocf",
     OCF_RA_VERSION_MAJOR: "1",
     OCF_RA_VERSION_MINOR: "1",
     OCF_RESOURCE_INSTANCE: "vip",
