@@ -1,22 +1,14 @@
 /** PostgreSQL under PAF's agent. A client records its commits, and none is lost in a switchover or a power cut. */
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import { SOCKET } from "../cluster/cluster-node.js";
-import { LabError } from "../common/command.js";
-import { monotonicMs } from "../common/monotonic.js";
 import { PROJECT } from "../common/project.js";
-import type { Machine } from "../namespaces/machine.js";
+import { AS_POSTGRES, checkRows, createSchema, createSocketDirectory, PASSWORD, Writer } from "./postgresql-client.js";
 import type { Setup, Site } from "./site.js";
 
-const VIP = "198.18.0.100";
 const BASE = "/var/lib/pgcluster";
-const PASSWORD = "secret";
 const TIMEOUT_MS = 120_000;
-const AS_POSTGRES = ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", "env", "--chdir=/"];
-const SCHEMA = `SET synchronous_commit = local; CREATE ROLE app LOGIN PASSWORD '${PASSWORD}';
-CREATE TABLE orders (id int PRIMARY KEY); GRANT ALL ON orders TO app`;
 
 export const postgresql: Setup = {
   name: "postgresql",
@@ -26,8 +18,7 @@ export const postgresql: Setup = {
   resources: "resources.crm",
   servers: [],
   needsRoot: true,
-  // Debian creates this directory at boot, through tmpfiles.d.
-  boot: async (machine) => void (await machine.runOrFail(["install", "-d", "-o", "postgres", "/run/postgresql"])),
+  boot: createSocketDirectory,
   beforeLoad: createDatabases,
   run,
 };
@@ -40,7 +31,7 @@ async function createDatabases(site: Site): Promise<void> {
     });
   const primary = site.machine("lb1");
   await create("lb1", "primary");
-  await primary.runOrFail([...AS_POSTGRES, "psql", "--command", SCHEMA]);
+  await createSchema(primary);
   await Promise.all(["lb2", "lb3"].map((node) => create(node, "standby", primary.address)));
   await primary.runOrFail([...AS_POSTGRES, `${BASE}/bin/pg_ctl`, "stop", `--pgdata=${BASE}/data`]);
 }
@@ -81,49 +72,4 @@ async function waitForStandbys(site: Site, nodes: readonly NodeName[]): Promise<
       ),
     TIMEOUT_MS,
   );
-}
-
-async function checkRows(site: Site, writer: Writer, event: string): Promise<void> {
-  await writer.waitForCommits();
-  const committed = [...writer.committed];
-  const stored = new Set((await site.client.runOrFail(psql("SELECT id FROM orders"))).split("\n").map(Number));
-  const lost = committed.filter((id) => !stored.has(id));
-  site.expect(`rows lost after the ${event}, of ${committed.length} committed`, lost.length, 0);
-}
-
-function psql(statement: string): string[] {
-  const target = `host=${VIP} user=app password=${PASSWORD} dbname=postgres connect_timeout=3 tcp_user_timeout=3000`;
-  return ["psql", "--no-psqlrc", "--no-align", "--tuples-only", "--command", statement, `${target} keepalives_idle=1`];
-}
-
-/** Inserts numbered rows through the VIP, and records those whose commit was confirmed. */
-class Writer {
-  readonly committed: number[] = [];
-  private isStopped = false;
-  private readonly finished: Promise<void>;
-
-  constructor(private readonly machine: Machine) {
-    this.finished = this.write();
-  }
-
-  /** Waits for several more commits, so that they cannot all have been in flight before the call. */
-  async waitForCommits(): Promise<void> {
-    const wanted = this.committed.length + 5;
-    for (const deadline = monotonicMs() + TIMEOUT_MS; this.committed.length < wanted; await delay(50)) {
-      if (monotonicMs() > deadline) throw new LabError(`the database at ${VIP} does not accept writes`);
-    }
-  }
-
-  stop(): Promise<void> {
-    this.isStopped = true;
-    return this.finished;
-  }
-
-  private async write(): Promise<void> {
-    for (let id = 1; !this.isStopped; id++) {
-      const { code } = await this.machine.run(psql(`INSERT INTO orders VALUES (${id})`));
-      if (code === 0) this.committed.push(id);
-      await delay(code === 0 ? 20 : 200);
-    }
-  }
 }

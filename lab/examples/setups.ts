@@ -4,12 +4,14 @@ import { labToolsMissing } from "../common/tools.js";
 import type { Lab } from "../lab.js";
 import { whyLabUnavailable } from "../namespaces/isolation.js";
 import { bgpAnycast } from "./bgp-anycast.js";
+import { dnsPair } from "./dns-pair.js";
 import type { Example } from "./example.js";
 import { haproxyAsCrmLines } from "./haproxy-as-crm-lines.js";
 import { haproxyMysql } from "./haproxy-mysql.js";
 import { haproxyTwoInstances } from "./haproxy-two-instances.js";
 import { haproxyWithoutFailback } from "./haproxy-without-failback.js";
 import { nginxTwoAddresses } from "./nginx-two-addresses.js";
+import { patroni } from "./patroni.js";
 import { postgresql } from "./postgresql.js";
 import { router } from "./router.js";
 import type { Setup } from "./site.js";
@@ -20,6 +22,8 @@ export const SETUPS: readonly Example[] = [
   ...[haproxyAsCrmLines, haproxyWithoutFailback, haproxyMysql, haproxyTwoInstances, nginxTwoAddresses, postgresql].map(
     onOneSite,
   ),
+  onOneSite(dnsPair),
+  onOneSite(patroni),
   onOneSite(bgpAnycast),
   onOneSite(router),
   twoSites,

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { NodeName } from "../../src/core/model/names.js";
+import { type NodeName, sortedKeys } from "../../src/core/model/names.js";
 import type { StatusModel } from "../../src/status/model.js";
 import { activeNode, Cluster, isMember } from "../cluster/cluster.js";
 import { LabError } from "../common/command.js";
@@ -156,6 +156,14 @@ export class Site {
 
   async waitForMove(resource: string, to: NodeName): Promise<void> {
     await this.cluster.waitFor(`${resource} is on ${to}`, (model) => activeNode(model, resource) === to, TIMEOUT_MS);
+  }
+
+  /** Waits until the check passes on exactly these nodes, which must be in sorted order. */
+  async waitForCheck(check: string, passing: readonly NodeName[]): Promise<void> {
+    await this.cluster.waitFor(`${check} passes on ${passing.join(" and ") || "no node"}`, ({ state }) => {
+      const { nodes } = state.status;
+      return String(sortedKeys(nodes).filter((node) => nodes[node]?.attributes[check] === "1")) === String(passing);
+    });
   }
 
   otherNode(node: NodeName): NodeName {

@@ -6,7 +6,7 @@ export interface ProbeResult {
   readonly dueMs: Millis;
   readonly sentMs: Millis;
   readonly endedMs: Millis;
-  /** The name of the web server that responded. Absent if the request failed. */
+  /** The name of the web server that responded. Absent if the request failed, and for DNS. */
   readonly servedBy?: string;
   /** A one-line error. Absent if the request succeeded. */
   readonly error?: string;

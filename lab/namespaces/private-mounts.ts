@@ -10,8 +10,10 @@ import type { Machine } from "./machine.js";
 /** The directories that the examples write to. */
 const WRITABLE_DIRECTORIES = [
   "etc/conntrackd",
+  "etc/dnsmasq.d",
   "etc/haproxy",
   "etc/nginx",
+  "etc/patroni",
   "etc/quorate",
   "etc/rsyslog.d",
   "var/lib/nginx",

@@ -1,15 +1,21 @@
 /**
  * `prober.js HOST PORT RATE TIMEOUT_MS` requests a page RATE times per second, each over a new connection, until
- * standard input ends.
+ * standard input ends. On port 53, it asks for the address of www.example.test over UDP instead.
  *
  * The load is open-loop: requests are sent on schedule even if earlier ones are pending. A request succeeds if a
  * complete 200 response arrives in time. After a stall, overdue requests are sent at once and their results show the
  * delay.
  */
+import { Resolver } from "node:dns";
 import { connect } from "node:net";
 import { timerDelay } from "../../src/core/model/timer-delay.js";
 import { monotonicMs } from "../common/monotonic.js";
 import type { ProbeResult } from "../measure/probe-result.js";
+
+type Outcome = Pick<ProbeResult, "servedBy" | "error">;
+
+const DNS_PORT = "53";
+const DNS_NAME = "www.example.test";
 
 const [host = "", port = "80", rate = "200", timeoutMs = "1000"] = process.argv.slice(2);
 const periodMs = 1000 / Number(rate);
@@ -24,18 +30,23 @@ function sendDueRequests(): void {
 
 function probe(dueMs: number): void {
   const sentMs = monotonicMs();
-  let response = "";
   let finished = false;
-  const finish = (outcome: Pick<ProbeResult, "servedBy" | "error">) => {
+  const finish = (outcome: Outcome) => {
     if (finished) return;
     finished = true;
     clearTimeout(timer);
-    socket.destroy();
+    close();
     const result: ProbeResult = { dueMs, sentMs, endedMs: monotonicMs(), ...outcome };
     process.stdout.write(`${JSON.stringify(result)}\n`);
   };
-  const socket = connect(Number(port), host);
+  const close = (port === DNS_PORT ? queryDns : requestPage)(finish);
   const timer = setTimeout(() => finish({ error: `no response within ${timeoutMs} ms` }), Number(timeoutMs));
+}
+
+/** Returns a function that closes the socket. */
+function requestPage(finish: (outcome: Outcome) => void): () => void {
+  let response = "";
+  const socket = connect(Number(port), host);
   socket.setEncoding("latin1");
   socket.on("connect", () => socket.write(`GET / HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`));
   socket.on("data", (text: string) => {
@@ -43,9 +54,18 @@ function probe(dueMs: number): void {
   });
   socket.on("error", (error) => finish({ error: error.message }));
   socket.on("close", () => finish(parseResponse(response)));
+  return () => socket.destroy();
 }
 
-function parseResponse(response: string): Pick<ProbeResult, "servedBy" | "error"> {
+/** Sends one datagram, and accepts a reply only from the address that it asked. Returns a function that cancels it. */
+function queryDns(finish: (outcome: Outcome) => void): () => void {
+  const resolver = new Resolver({ timeout: Number(timeoutMs), tries: 1 });
+  resolver.setServers([host]);
+  resolver.resolve4(DNS_NAME, (error) => finish(error ? { error: error.message } : {}));
+  return () => resolver.cancel();
+}
+
+function parseResponse(response: string): Outcome {
   if (response === "") return { error: "connection closed without a response" };
   const [head = "", body = ""] = response.split("\r\n\r\n", 2);
   const status = /^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1];

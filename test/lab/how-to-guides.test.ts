@@ -28,9 +28,9 @@ const SECTIONS: readonly Section[] = [
     "Move a resource once",
     "Keep a resource on or off a node",
     "Prefer a node",
-    "Follow network connectivity",
     "Find out why a resource is where it is",
   ),
+  ...sections("health-checks.md", "Add a check", "Require a check, or prefer it", "See the results"),
   ...sections(
     "change-configuration.md",
     "Change one object",
@@ -87,12 +87,13 @@ is_served() { on client curl -fsm 1 http://198.18.0.100/ >/dev/null; }
 is_sound() { is_served && ! on lb1 crm_mon -s | grep -E 'CRIT|fenc'; }
 `;
 
-/** The files and the resource that the guides assume. */
+/** The files, the service and the resource that the guides assume. */
 const EXAMPLES = `
 on lb1 sh -ec 'cd /etc/haproxy; mkdir certs; echo "example.com servers" >hosts.map
   openssl req -x509 -newkey ed25519 -nodes -subj /CN=site -keyout certs/a.pem -out site.pem; cat certs/a.pem >>site.pem
   cp site.pem certs/a.pem'
 { cat examples/three-nodes/haproxy.cfg; echo '# {{node}} {{address}}:{{port}}'; } >"$LAB/copy.cfg"
+for node in lb1 lb2 lb3; do on $node setsid -f node dist/lab/programs/web-server.js $node 8080 >/dev/null 2>&1; done
 printf /run/app.state >"$LAB/password.txt"
 on lb1 crm configure primitive app ocf:quorate:Dummy meta requires=quorum
 `;
