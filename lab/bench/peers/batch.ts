@@ -17,6 +17,7 @@ import { Keepalived } from "./keepalived.js";
 import type { Outcome, ScenarioName } from "./outcome.js";
 import { Pacemaker } from "./pacemaker.js";
 import { Quorate } from "./quorate.js";
+import { QuorateWithChecks } from "./quorate-checks.js";
 import { SCENARIOS } from "./scenarios.js";
 import type { Stack, StackSettings } from "./stack.js";
 import { Testbed } from "./testbed.js";
@@ -41,6 +42,7 @@ const { directory, contender, scenarios, soakMs, deadlineMs }: BatchSettings = J
 
 function makeStack(settings: StackSettings): Stack {
   if (contender.stack === "quorate") return new Quorate(settings, contender);
+  if (contender.stack === "quorate-checks") return new QuorateWithChecks(settings, contender.checks);
   return contender.stack === "keepalived" ? new Keepalived(settings, contender) : new Pacemaker(settings);
 }
 
@@ -60,9 +62,10 @@ function report(outcome: Omit<Outcome, "contender">): void {
 }
 
 /** Returns whether the run succeeded. */
-async function run(testbed: Promise<Testbed>, scenario: ScenarioName): Promise<boolean> {
+async function run(testbed: Promise<Testbed>, scenario: ScenarioName, index: number): Promise<boolean> {
+  const phase = (index + 0.5) / scenarios.length;
   try {
-    report({ scenario, metrics: await SCENARIOS[scenario](await testbed, soakMs) });
+    report({ scenario, metrics: await SCENARIOS[scenario](await testbed, { soakMs, phase }) });
     return true;
   } catch (error) {
     report({ scenario, metrics: {}, error: (error as Error).message });
@@ -74,9 +77,10 @@ onShutdownRequest(() => process.exit(1));
 const testbed = prepare();
 if (scenarios.includes("idle")) {
   const startAfter = (delayMs: Millis) => testbed.then((ready) => delay(IDLE_WARM_UP_MS + delayMs, ready));
-  await Promise.all(scenarios.map((scenario, index) => run(startAfter(index * IDLE_SPACING_MS), scenario)));
+  await Promise.all(scenarios.map((scenario, index) => run(startAfter(index * IDLE_SPACING_MS), scenario, index)));
 } else {
-  for (const scenario of scenarios) if (!(await run(testbed, scenario)) || monotonicMs() > deadlineMs) break;
+  for (const [index, scenario] of scenarios.entries())
+    if (!(await run(testbed, scenario, index)) || monotonicMs() > deadlineMs) break;
 }
 // Exiting also kills all remaining processes of the lab.
 process.exit(0);

@@ -1,9 +1,12 @@
 /** The contenders of the comparison. A contender is a stack with its settings. Plain data. */
 import type { Millis } from "../../../src/core/model/duration.js";
 
+export type CheckKind = "http" | "process";
+
 export type Contender = { readonly name: string; readonly isPair?: true } & (
   | { readonly stack: "quorate"; readonly timing: string; readonly hasManyAddresses?: true }
-  | { readonly stack: "keepalived"; readonly advertSeconds: number }
+  | { readonly stack: "quorate-checks"; readonly checks: readonly CheckKind[] }
+  | { readonly stack: "keepalived"; readonly advertSeconds: number; readonly hasHttpCheck?: true }
   | { readonly stack: "pacemaker" }
 );
 
@@ -16,6 +19,20 @@ export const KEEPALIVED_TUNED: Contender = { ...KEEPALIVED, name: "keepalived, 0
 export const KEEPALIVED_LIMIT: Contender = { ...KEEPALIVED, name: "keepalived, 0.01 s adverts", advertSeconds: 0.01 };
 export const QUORATE_PAIR: Contender = { ...QUORATE, name: "Quorate, two nodes", isPair: true };
 export const KEEPALIVED_PAIR: Contender = { ...KEEPALIVED, name: "keepalived, two nodes", isPair: true };
+export const QUORATE_HTTP: Contender = { name: "Quorate, HTTP check", stack: "quorate-checks", checks: ["http"] };
+export const QUORATE_PROCESS: Contender = { ...QUORATE_HTTP, name: "Quorate, process check", checks: ["process"] };
+export const QUORATE_NO_CHECK: Contender = { ...QUORATE_HTTP, name: "Quorate, no check", checks: [] };
+export const QUORATE_TEN_CHECKS: Contender = {
+  ...QUORATE_HTTP,
+  name: "Quorate, 10 HTTP checks",
+  checks: Array.from({ length: 10 }, () => "http"),
+};
+export const KEEPALIVED_HTTP: Contender = { ...KEEPALIVED, name: "keepalived, curl", hasHttpCheck: true };
+export const KEEPALIVED_TUNED_HTTP: Contender = {
+  ...KEEPALIVED_TUNED,
+  name: "keepalived, curl, 0.1 s adverts",
+  hasHttpCheck: true,
+};
 
 export function quorateWithToken(tokenMs: Millis): Contender {
   return { name: `Quorate, ${tokenMs} ms token`, stack: "quorate", timing: `${tokenMs}ms` };

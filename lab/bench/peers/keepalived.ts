@@ -3,7 +3,7 @@
  * and is not restarted until the address has moved.
  *
  * With one advertisement per second it uses VRRPv2, and a failed check costs two priority points. With more, it uses
- * VRRPv3 and checks every second, and a failed check faults the instance.
+ * VRRPv3. With those or with an HTTP check, it checks every second, and a failed check faults the instance.
  */
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,10 +14,12 @@ import { holdsAddress } from "../../measure/address-watch.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { SITE_ADDRESS } from "../../services/site.js";
 import type { Contender } from "./contenders.js";
-import { MACHINE_NAMES, type Stack, type StackSettings } from "./stack.js";
+import { isRunning, MACHINE_NAMES, type Stack, type StackSettings, startMissingProxy } from "./stack.js";
 
 const TIMEOUT_MS = 40_000;
 const POLL_MS = 50;
+
+type KeepalivedContender = Extract<Contender, { stack: "keepalived" }>;
 
 export class Keepalived implements Stack {
   readonly machines: readonly Machine[];
@@ -26,12 +28,13 @@ export class Keepalived implements Stack {
 
   constructor(
     private readonly settings: StackSettings,
-    { advertSeconds, isPair }: Extract<Contender, { stack: "keepalived" }>,
+    contender: KeepalivedContender,
   ) {
-    this.checkPeriodMs = advertSeconds < 1 ? 1000 : 2000;
+    const { isPair } = contender;
+    this.checkPeriodMs = hasFastCheck(contender) ? 1000 : 2000;
     this.machines = MACHINE_NAMES.slice(0, isPair ? 2 : undefined).map((name) => settings.lab.addMachine(name, "node"));
     for (const [index, machine] of this.machines.entries()) {
-      writeFileSync(configFile(machine), keepalivedConf(advertSeconds, index));
+      writeFileSync(configFile(machine), keepalivedConf(contender, index));
       machine.boot = () => this.startMissingDaemons(machine);
     }
   }
@@ -61,11 +64,8 @@ export class Keepalived implements Stack {
   }
 
   private async startMissingDaemons(machine: Machine): Promise<void> {
-    const isRunning = (program: string) => machine.processes().some(({ name }) => name === program);
-    if (!isRunning("haproxy")) {
-      await machine.runOrFail(["haproxy", "-W", "-D", "-f", this.settings.haproxyFile, "-p", "/run/haproxy.pid"]);
-    }
-    if (!isRunning("keepalived")) {
+    await startMissingProxy(machine, this.settings);
+    if (!isRunning(machine, "keepalived")) {
       const log = openSync(join(machine.disk, "keepalived.log"), "a");
       const argv = ["keepalived", "--dont-fork", "--log-console", "--log-detail", "-f", configFile(machine)];
       machine.spawn(argv, ["ignore", log, log]);
@@ -78,14 +78,19 @@ function configFile(machine: Machine): string {
   return join(machine.disk, "keepalived.conf");
 }
 
-function keepalivedConf(advertSeconds: number, index: number): string {
-  const tuned = advertSeconds < 1;
+function hasFastCheck({ advertSeconds, hasHttpCheck }: KeepalivedContender): boolean {
+  return hasHttpCheck ?? advertSeconds < 1;
+}
+
+function keepalivedConf(contender: KeepalivedContender, index: number): string {
+  const { advertSeconds, hasHttpCheck } = contender;
+  const tuned = hasFastCheck(contender);
   return `global_defs {
   script_user root
-  enable_script_security${tuned ? "\n  vrrp_version 3" : ""}
+  enable_script_security${advertSeconds < 1 ? "\n  vrrp_version 3" : ""}
 }
 vrrp_script proxy_runs {
-  script "/usr/bin/pgrep -x haproxy"
+  script "${hasHttpCheck ? "/usr/bin/curl -fsm 1 -o /dev/null http://127.0.0.1/" : "/usr/bin/pgrep -x haproxy"}"
   ${tuned ? "interval 1\n  fall 1\n  rise 1" : "interval 2\n  weight 2"}
 }
 vrrp_instance site {

@@ -19,19 +19,32 @@ import type { BatchSettings } from "./batch.js";
 import {
   type Contender,
   KEEPALIVED,
+  KEEPALIVED_HTTP,
   KEEPALIVED_LIMIT,
   KEEPALIVED_PAIR,
   KEEPALIVED_TUNED,
+  KEEPALIVED_TUNED_HTTP,
   PACEMAKER,
   QUORATE,
   QUORATE_FAST,
+  QUORATE_HTTP,
   QUORATE_MANY,
+  QUORATE_NO_CHECK,
   QUORATE_PAIR,
+  QUORATE_PROCESS,
+  QUORATE_TEN_CHECKS,
   quorateWithToken,
 } from "./contenders.js";
 import { parseOptions } from "./options.js";
 import { type Outcome, PAIR_FAULTS, type PairFault, type ScenarioName } from "./outcome.js";
-import { formatComparison, formatOverview, formatPairComparison, formatTokenSearch, isStable } from "./report.js";
+import {
+  formatCheckComparison,
+  formatComparison,
+  formatOverview,
+  formatPairComparison,
+  formatTokenSearch,
+  isStable,
+} from "./report.js";
 
 const BATCH_PROGRAM = fileURLToPath(new URL("./batch.js", import.meta.url));
 /** No run starts after this time, so that the benchmark ends within 12 minutes. */
@@ -56,6 +69,14 @@ async function compare(): Promise<void> {
   for (const each of [QUORATE_FAST, KEEPALIVED_LIMIT, QUORATE_MANY]) await runStage([each], repeat(["power-cut"]));
   await runStage([PACEMAKER, QUORATE, QUORATE_FAST, KEEPALIVED_TUNED, KEEPALIVED_LIMIT], repeat(["idle"]));
   await runStage([PACEMAKER, KEEPALIVED], repeat(FAULTS));
+}
+
+/** One idle run takes as long as all the faults, and varies little. */
+async function compareChecks(): Promise<void> {
+  await runStage([QUORATE_PROCESS], repeat(["proxy-crash"]));
+  await runStage([QUORATE_HTTP], repeat(["crash-between-checks"]));
+  await runStage([KEEPALIVED_HTTP, KEEPALIVED_TUNED_HTTP], repeat(["crash-between-checks"]));
+  await runStage([QUORATE_NO_CHECK, QUORATE_TEN_CHECKS], ["idle"]);
 }
 
 async function searchToken(tokens: readonly number[]): Promise<void> {
@@ -125,6 +146,10 @@ async function measure(): Promise<{ section: string; tables: string }> {
   if (options.pair) {
     await runStage([QUORATE_PAIR, KEEPALIVED_PAIR], repeat(Object.keys(PAIR_FAULTS) as PairFault[]));
     return { section: "pair", tables: formatPairComparison(outcomes) };
+  }
+  if (options.checks) {
+    await compareChecks();
+    return { section: "checks", tables: formatCheckComparison(outcomes) };
   }
   await compare();
   return { section: "comparison", tables: formatComparison(outcomes) };

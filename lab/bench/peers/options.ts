@@ -10,6 +10,8 @@ export interface PeersOptions {
   readonly tokens?: readonly number[];
   /** Compares two nodes of Quorate and of keepalived instead. */
   readonly pair?: true;
+  /** Measures the health checks instead. */
+  readonly checks?: true;
   readonly soakSeconds: number;
   readonly publish?: true;
 }
@@ -20,6 +22,12 @@ export function parseOptions(args: readonly string[]): PeersOptions {
     .option("--runs <count>", "runs per scenario and contender", parsePositiveInteger, 5)
     .option("--only <pattern>", "run only the contenders whose names match", (text) => new RegExp(text, "i"))
     .addOption(new Option("--pair", "instead, compare two nodes with keepalived in eight faults").conflicts("tokens"))
+    .addOption(
+      new Option("--checks", "instead, measure the death of a checked service, and the cost of checks").conflicts([
+        "pair",
+        "tokens",
+      ]),
+    )
     .option("--tokens <ms,...>", "instead, find the shortest of these tokens that is stable, and its outage", (text) =>
       text.split(",").map((each) => parsePositiveInteger(each)),
     )

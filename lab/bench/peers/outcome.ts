@@ -13,7 +13,7 @@ export const PAIR_FAULTS = {
 } as const;
 
 export type PairFault = keyof typeof PAIR_FAULTS;
-export type ScenarioName = PairFault | "planned-move" | "idle" | "soak";
+export type ScenarioName = PairFault | "planned-move" | "crash-between-checks" | "idle" | "soak";
 
 /** Each scenario reports a subset. */
 export interface Metrics {

@@ -4,7 +4,7 @@ import { LabError } from "../../common/command.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { SITE_ADDRESS } from "../../services/site.js";
 import type { Contender } from "./contenders.js";
-import type { Stack, StackSettings } from "./stack.js";
+import { isRunning, type Stack, type StackSettings } from "./stack.js";
 
 const TIMEOUT_MS = 40_000;
 /** A killed daemon is not restarted during a run, because keepalived is not either. */
@@ -54,7 +54,8 @@ export class Quorate implements Stack {
     if (this.hasMoveConstraint) await cluster.crm("resource", "clear", "lb-vip");
     this.hasMoveConstraint = false;
     await cluster.crm("resource", "cleanup", "lb-proxy");
-    await cluster.waitFor("HAProxy runs on every node", () => this.machines.every(runsProxy), TIMEOUT_MS);
+    const runsEverywhere = () => this.machines.every((machine) => isRunning(machine, "haproxy"));
+    await cluster.waitFor("HAProxy runs on every node", runsEverywhere, TIMEOUT_MS);
     await cluster.waitUntilSettled(TIMEOUT_MS);
   }
 
@@ -76,10 +77,6 @@ export class Quorate implements Stack {
     if (!this.cluster) throw new LabError("the cluster was not started");
     return this.cluster;
   }
-}
-
-function runsProxy(machine: Machine): boolean {
-  return machine.processes().some(({ name }) => name === "haproxy");
 }
 
 /** Gives the machine an address in the subnet of MANY_ADDRESSES, now and at every boot. */

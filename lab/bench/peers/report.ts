@@ -3,14 +3,20 @@ import { formatMarkdownTable, type Summary, summarize } from "../series.js";
 import {
   type Contender,
   KEEPALIVED,
+  KEEPALIVED_HTTP,
   KEEPALIVED_LIMIT,
   KEEPALIVED_PAIR,
   KEEPALIVED_TUNED,
+  KEEPALIVED_TUNED_HTTP,
   PACEMAKER,
   QUORATE,
   QUORATE_FAST,
+  QUORATE_HTTP,
   QUORATE_MANY,
+  QUORATE_NO_CHECK,
   QUORATE_PAIR,
+  QUORATE_PROCESS,
+  QUORATE_TEN_CHECKS,
 } from "./contenders.js";
 import { type Metrics, type Outcome, PAIR_FAULTS, type PairFault, type ScenarioName } from "./outcome.js";
 
@@ -18,6 +24,7 @@ type Outcomes = readonly Outcome[];
 type Figure = readonly [Pick<Contender, "name">, ScenarioName, keyof Metrics];
 type Columns = Partial<Record<keyof Metrics, string>>;
 
+const GOAL_HEADER = ["Goal", "Measured", "At most", "Result"];
 const FAULT_COLUMNS: Columns = {
   outageMs: "Outage, ms",
   failedRequests: "Failed requests",
@@ -70,16 +77,42 @@ const GOALS: readonly (readonly [string, Figure, Figure | undefined, number])[] 
 
 export function formatComparison(outcomes: Outcomes): string {
   return [
-    formatMarkdownTable(
-      ["Goal", "Measured", "At most", "Result"],
-      [...checkGoals(outcomes), ...checkConflicts(outcomes)],
-    ),
+    formatMarkdownTable(GOAL_HEADER, [...checkGoals(outcomes), ...checkConflicts(outcomes)]),
     formatScenario(outcomes, "power-cut", "Power cut of the holder", FAULT_COLUMNS),
     formatScenario(outcomes, "proxy-crash", "HAProxy killed on the holder", FAULT_COLUMNS),
     formatScenario(outcomes, "planned-move", "Planned move", {
       ...FAULT_COLUMNS,
       brokenConnections: "Broken connections, of 10",
     }),
+    formatScenario(outcomes, "idle", "Idle", IDLE_COLUMNS),
+    ...formatErrors(outcomes),
+  ].join("\n\n");
+}
+
+export function formatCheckComparison(outcomes: Outcomes): string {
+  const ratioTo = (theirs: Contender) =>
+    divide(outcomes, outage(QUORATE_HTTP, "crash-between-checks"), outage(theirs, "crash-between-checks"));
+  const [withChecks, without] = [QUORATE_TEN_CHECKS, QUORATE_NO_CHECK].map(
+    (each) => summarizeFigure(outcomes, [each, "idle", "holderCpu"])?.median,
+  );
+  const addedCpu = withChecks === undefined || without === undefined ? undefined : withChecks - without;
+  const goals = [
+    formatGoal("Outage with an HTTP check / keepalived's", ratioTo(KEEPALIVED_HTTP), 0.6),
+    formatGoal("The same / keepalived's with 0.1 s adverts", ratioTo(KEEPALIVED_TUNED_HTTP), 0.6),
+    formatGoal(
+      "Outage with a process check, ms",
+      summarizeFigure(outcomes, outage(QUORATE_PROCESS, "proxy-crash"))?.median,
+      150,
+    ),
+    formatGoal("CPU that ten HTTP checks per second add to the holder, ms/s", addedCpu, 10),
+  ];
+  // The process check has no phase, so its runs belong to another scenario.
+  const crashes = outcomes.map((each) =>
+    each.scenario === "crash-between-checks" ? { ...each, scenario: "proxy-crash" as const } : each,
+  );
+  return [
+    formatMarkdownTable(GOAL_HEADER, [...goals, ...checkConflicts(outcomes)]),
+    formatScenario(crashes, "proxy-crash", "The checked service dies", FAULT_COLUMNS),
     formatScenario(outcomes, "idle", "Idle", IDLE_COLUMNS),
     ...formatErrors(outcomes),
   ].join("\n\n");
@@ -149,9 +182,13 @@ export function isStable({ error, metrics }: Outcome): boolean {
 function checkGoals(outcomes: Outcomes): readonly string[][] {
   return GOALS.map(([description, figure, divisor, limit]) => {
     const value = divisor ? divide(outcomes, figure, divisor) : summarizeFigure(outcomes, figure)?.median;
-    if (value === undefined) return [description, "", String(limit), "not measured"];
-    return [description, String(Number(value.toFixed(2))), String(limit), verdict(value <= limit)];
+    return formatGoal(description, value, limit);
   });
+}
+
+function formatGoal(description: string, value: number | undefined, limit: number): string[] {
+  if (value === undefined) return [description, "", String(limit), "not measured"];
+  return [description, String(Number(value.toFixed(2))), String(limit), verdict(value <= limit)];
 }
 
 /** A single conflict misses the goal, so this is no median. */

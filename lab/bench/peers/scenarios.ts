@@ -1,7 +1,9 @@
 /** The faults and workloads of the comparison. */
+import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../src/core/model/duration.js";
 import { LabError } from "../../common/command.js";
+import { monotonicMs } from "../../common/monotonic.js";
 import { HeldConnections } from "../../measure/held-connections.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { measureIdleCost } from "./idle-cost.js";
@@ -15,10 +17,17 @@ const REACTION_MS: Millis = 7000;
 /** Both stacks have a single holder again by then. */
 const HEAL_MS: Millis = 3000;
 
-export const SCENARIOS: Record<ScenarioName, (testbed: Testbed, soakMs: Millis) => Promise<Metrics>> = {
+interface RunSettings {
+  readonly soakMs: Millis;
+  /** From 0 to 1. The phases of a batch's runs are evenly spaced. */
+  readonly phase: number;
+}
+
+export const SCENARIOS: Record<ScenarioName, (testbed: Testbed, settings: RunSettings) => Promise<Metrics>> = {
   "power-cut": (testbed) => testbed.measureFault((holder) => holder.cutPower()),
   "proxy-crash": (testbed) =>
     testbed.measureFault(async (holder) => void holder.signalByName("haproxy", "SIGKILL"), testbed.stack.checkPeriodMs),
+  "crash-between-checks": crashBetweenChecks,
   "pulled-cable": (testbed) => testbed.measureFault((holder) => testbed.lab.network.unplug(holder.name)),
   split: (testbed) =>
     testbed.measureFault(async () => {
@@ -33,6 +42,27 @@ export const SCENARIOS: Record<ScenarioName, (testbed: Testbed, soakMs: Millis) 
   idle: (testbed) => measureIdleCost(testbed.holder(), testbed.standbys()),
   soak,
 };
+
+/**
+ * Kills HAProxy at a given phase of the HTTP check's interval. The wait for the next check is most of the outage, so a
+ * few runs at random phases would compare the luck of the contenders.
+ */
+function crashBetweenChecks(testbed: Testbed, { phase }: RunSettings): Promise<Metrics> {
+  return testbed.measureFault(async (holder) => {
+    await waitForLoopbackTraffic(holder);
+    await delay(phase * testbed.stack.checkPeriodMs);
+    holder.signalByName("haproxy", "SIGKILL");
+  }, 0);
+}
+
+/** Only the check uses the loopback interface. */
+async function waitForLoopbackTraffic({ initPid, name }: Machine): Promise<void> {
+  const readBytes = () => /^\s*lo:\s*(\d+)/m.exec(readFileSync(`/proc/${initPid}/net/dev`, "utf8"))?.[1];
+  const before = readBytes();
+  for (const deadline = monotonicMs() + REACTION_MS; readBytes() === before; await delay(2)) {
+    if (monotonicMs() > deadline) throw new LabError(`no HTTP check runs on ${name}`);
+  }
+}
 
 async function healLater({ lab }: Testbed): Promise<void> {
   await delay(REACTION_MS);
@@ -86,9 +116,9 @@ async function plannedMove(testbed: Testbed): Promise<Metrics> {
   return { ...metrics, brokenConnections: HELD_CONNECTIONS - responding };
 }
 
-async function soak(testbed: Testbed, durationMs: Millis): Promise<Metrics> {
+async function soak(testbed: Testbed, { soakMs }: RunSettings): Promise<Metrics> {
   const epochBefore = await testbed.stack.viewEpoch?.();
-  const metrics = await testbed.observe(() => delay(durationMs));
+  const metrics = await testbed.observe(() => delay(soakMs));
   const epochAfter = await testbed.stack.viewEpoch?.();
   if (epochBefore === undefined || epochAfter === undefined) return metrics;
   return { ...metrics, viewChanges: epochAfter - epochBefore };

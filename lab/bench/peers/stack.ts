@@ -36,3 +36,13 @@ export interface StackSettings {
   /** The path of the HAProxy configuration, which all stacks share. */
   readonly haproxyFile: string;
 }
+
+export function isRunning(machine: Machine, program: string): boolean {
+  return machine.processes().some(({ name }) => name === program);
+}
+
+/** Starts HAProxy for a stack that does not manage it. */
+export async function startMissingProxy(machine: Machine, { haproxyFile }: StackSettings): Promise<void> {
+  if (!isRunning(machine, "haproxy"))
+    await machine.runOrFail(["haproxy", "-W", "-D", "-f", haproxyFile, "-p", "/run/haproxy.pid"]);
+}

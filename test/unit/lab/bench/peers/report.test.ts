@@ -2,13 +2,22 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
   type Contender,
+  KEEPALIVED_HTTP,
   KEEPALIVED_PAIR,
   KEEPALIVED_TUNED,
   QUORATE_FAST,
+  QUORATE_HTTP,
+  QUORATE_NO_CHECK,
   QUORATE_PAIR,
+  QUORATE_TEN_CHECKS,
 } from "../../../../../lab/bench/peers/contenders.js";
 import type { Metrics, Outcome } from "../../../../../lab/bench/peers/outcome.js";
-import { formatComparison, formatPairComparison, isStable } from "../../../../../lab/bench/peers/report.js";
+import {
+  formatCheckComparison,
+  formatComparison,
+  formatPairComparison,
+  isStable,
+} from "../../../../../lab/bench/peers/report.js";
 import { replaceSection } from "../../../../../lab/bench/publishing.js";
 
 function powerCuts({ name }: Contender, ...runs: readonly Metrics[]): Outcome[] {
@@ -42,6 +51,18 @@ test("a pair misses its goal with a longer outage, unless no request failed", ()
   assert.equal(result({ outageMs: 90, failedRequests: 18 }), "met");
   assert.equal(result({ outageMs: 110, failedRequests: 22 }), "**missed**");
   assert.equal(result({ outageMs: 110, failedRequests: 0 }), "met");
+});
+
+test("the cost of checks is the difference from a cluster without any", () => {
+  const report = formatCheckComparison([
+    { contender: QUORATE_TEN_CHECKS.name, scenario: "idle", metrics: { holderCpu: 31 } },
+    { contender: QUORATE_NO_CHECK.name, scenario: "idle", metrics: { holderCpu: 20 } },
+    { contender: QUORATE_HTTP.name, scenario: "crash-between-checks", metrics: { outageMs: 500 } },
+    { contender: KEEPALIVED_HTTP.name, scenario: "crash-between-checks", metrics: { outageMs: 1000 } },
+  ]);
+  assert.match(report, /^\| CPU that ten .* \| 11 \| 10 \| \*\*missed\*\* \|$/m);
+  assert.match(report, /^\| Outage with an HTTP check .* \| 0\.5 \| 0\.6 \| met \|$/m);
+  assert.match(report, /^\| keepalived, curl \| 1000 \|/m);
 });
 
 test("a token is unstable if the membership changed, even if no client noticed", () => {
