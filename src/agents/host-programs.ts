@@ -1,4 +1,6 @@
 /** Finds keepalived and proxies that run outside the cluster, and reads their command lines. */
+import { existsSync, realpathSync } from "node:fs";
+import { basename, join } from "node:path";
 import type { HostProgram } from "../core/protocol/host-tasks.js";
 import { findProcesses, isOnHost } from "../linux/programs.js";
 import { readProcess, readProcessFile } from "./builtin/processes.js";
@@ -15,11 +17,20 @@ const CONFIGURATION_OPTIONS: Readonly<Record<HostProgram, readonly string[]>> = 
   nginx: ["-c"],
 };
 
+export const SEARCH_PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
+
 const NGINX_TITLE = "nginx: master process ";
 
-/** Root's processes of the program, except those in containers. Another user's could choose a command that root runs. */
-export function findHostProcesses(program: HostProgram | "sbd"): number[] {
-  return findProcesses(program).filter(isOnHost);
+/**
+ * Root's processes of the program, except those in containers. Another user's could choose a command that root runs. The
+ * installed program may be a link to an executable with a longer name, such as `haproxy-3.0`.
+ */
+export function findHostProcesses(program: HostProgram | "sbd", searchPath = SEARCH_PATH): number[] {
+  const installed = searchPath.map((folder) => join(folder, program)).filter(existsSync);
+  const others = installed
+    .map((path) => realpathSync(path))
+    .filter((path) => basename(path) !== program && basename(path).startsWith(program));
+  return [program, ...new Set(others)].flatMap((each) => findProcesses(each)).filter(isOnHost);
 }
 
 export function findMainProcesses(program: HostProgram): number[] {

@@ -5,9 +5,9 @@ import { compilePattern } from "../core/model/pattern.js";
 import type { ReadScript } from "../formats/keepalived/script-analysis.js";
 import type { TextFile } from "../formats/keepalived/statements.js";
 import { findUntrustedComponent } from "../linux/root-controlled.js";
+import { SEARCH_PATH } from "./host-programs.js";
 
 const MAX_FILE_BYTES = 1024 * 1024;
-const SEARCH_PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
 /**
  * Reads from copies of /etc/keepalived. The folder of each main file stands for /etc/keepalived, in that file and in all

@@ -31,3 +31,15 @@ test("a process with another name is found by its program, even after an upgrade
   rmSync(folder, { recursive: true });
   assert.ok(findHostProcesses("keepalived").includes(child.pid ?? 0));
 });
+
+test("a program that is installed as a link is found by the link's target", async (context) => {
+  const folder = mkdtempSync(join(tmpdir(), "programs-"));
+  context.after(() => rmSync(folder, { recursive: true }));
+  copyFileSync("/bin/sh", join(folder, "haproxy-3.0"));
+  symlinkSync("haproxy-3.0", join(folder, "haproxy"));
+  const child = spawn(join(folder, "haproxy"));
+  context.after(() => child.kill());
+  await once(child, "spawn");
+  const isFound = (searchPath: string[]) => findHostProcesses("haproxy", searchPath).includes(child.pid ?? 0);
+  assert.deepEqual([isFound([folder]), isFound([])], [true, false]);
+});
