@@ -77,7 +77,7 @@ export interface SharedState {
 }
 
 /** What a node at rest need not compute again. See rest.ts. */
-export interface Rest {
+interface Rest {
   /** The subsystems whose hooks are skipped. Bit N stands for the subsystem at index N of subsystems.ts. */
   readonly skipped: number;
   /** The earliest deadline of the skipped subsystems. */
