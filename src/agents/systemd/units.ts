@@ -10,6 +10,7 @@ import { timerDelay } from "../../core/model/timer-delay.js";
 import { DAEMON_UNIT, JobOrder } from "./job-order.js";
 import { SystemdBus, withDeadline } from "./systemd-bus.js";
 
+const SIGKILL = 9;
 const POLL_INTERVAL_MS = 1000;
 /** Enough for a machine with thousands of units. */
 const RELOAD_TIMEOUT_MS = 90_000;
@@ -123,6 +124,16 @@ export class SystemdUnits {
       return isIdle(state);
     };
     return this.wait(unit, isFinished, deadline, "StopUnit");
+  }
+
+  /** Kills the unit's processes after half of the time. systemd would wait 90 s by default, and the stop would fail. */
+  async stopOrKill(unit: string, deadline: number): Promise<JobOutcome> {
+    const outcome = await this.stop(unit, (performance.now() + deadline) / 2).catch(() => undefined);
+    if (outcome?.finished) return outcome;
+    // systemd refuses if the last process has just exited. The second stop shows the result in any case.
+    const kill = { member: "KillUnit", signature: "ssi", body: [unit, "all", SIGKILL] };
+    await this.bus.call(kill, deadline).catch(() => undefined);
+    return this.stop(unit, deadline);
   }
 
   /** Like `systemctl reload`. Rejects if the unit has no reload command. */

@@ -40,7 +40,7 @@ export class SystemdExecutor {
   private readonly units = new SystemdUnits();
   private readonly actions: Readonly<Record<string, UnitAction>> = {
     start: (unit, deadline) => this.start(unit, deadline),
-    stop: (unit, deadline) => this.stop(unit, deadline),
+    stop: (unit, deadline, params) => this.stop(unit, deadline, params.CRM_meta_check_failed === "true"),
     monitor: (unit, deadline) => this.monitor(unit, deadline),
     reload: (unit, deadline) => this.reload(unit, deadline),
     ready: (unit, deadline, params) => this.ready(unit, deadline, params.CRM_meta_standby === "true"),
@@ -122,12 +122,12 @@ export class SystemdExecutor {
     );
   }
 
-  private async stop(unit: string, deadline: number): Promise<UnitResult> {
+  private async stop(unit: string, deadline: number, mayHang: boolean): Promise<UnitResult> {
     const initialState = await this.units.state(unit, deadline);
     const isStopped = isIdle(initialState) && NOT_RUNNING.includes(initialState.active);
     const outcome = isStopped
       ? { state: initialState, finished: true, result: undefined }
-      : await this.units.stop(unit, deadline);
+      : await (mayHang ? this.units.stopOrKill(unit, deadline) : this.units.stop(unit, deadline));
     if (!outcome.finished) return stillPending(unit, outcome.state);
     if (!NOT_RUNNING.includes(outcome.state.active))
       return exited(OcfRc.error, `${unit} is ${outcome.state.active} after stop${formatJobResult(outcome)}`);

@@ -44,7 +44,7 @@ export function executeOperation(
   adjust = (spec: OperationSpec) => spec,
 ): void {
   const { callId, expectedRc, digest } = message;
-  const spec = adjust(withActiveParams(context, message.operation));
+  const spec = adjust(withFailedCheck(context, withActiveParams(context, message.operation)));
   if (CANCELS_MONITORS.has(spec.operation)) stopMonitors(context, spec.resource);
   const call: Call = { callId, spec, expectedRc, digest, isRepeat: false };
   const delayMs = spec.interval > 0 ? firstRunDelayMs(spec, context.now.wall) : 0;
@@ -79,6 +79,12 @@ function withActiveParams({ state }: StepContext, spec: OperationSpec): Operatio
   const isMeta = ([name]: readonly [string, string]) => name.startsWith("CRM_meta_");
   const instanceParams = Object.entries(active.params).filter((param) => !isMeta(param));
   return { ...spec, params: Object.fromEntries([...instanceParams, ...Object.entries(spec.params).filter(isMeta)]) };
+}
+
+/** Tells a stop that the resource may hang, and may therefore never react to a signal. */
+function withFailedCheck({ state }: StepContext, spec: OperationSpec): OperationSpec {
+  if (spec.operation !== "stop" || !checkFailure(state.executor.checks, spec.resource)) return spec;
+  return { ...spec, params: { ...spec.params, CRM_meta_check_failed: "true" } };
 }
 
 export function highestCallId({ calls, recurring }: ExecutionState): number {
