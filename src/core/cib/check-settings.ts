@@ -7,7 +7,7 @@ import { type AgentName, formatAgent, type Values } from "./configuration.js";
 /** `check` and `ping` are the agents of those names. `resource` is any other primitive with the meta-attribute `check`. */
 export type CheckOwner = "check" | "ping" | "resource";
 
-export const DNS_TYPES = ["A", "AAAA", "CNAME", "MX", "NS", "PTR", "SOA", "SRV", "TXT"] as const;
+const DNS_TYPES = ["A", "AAAA", "CNAME", "MX", "NS", "PTR", "SOA", "SRV", "TXT"] as const;
 
 /** Hosts are names or IP addresses, without brackets. */
 export type CheckTarget =
@@ -165,6 +165,9 @@ class CheckReader {
   private hostList(): CheckTarget {
     const hosts = (this.params.host_list ?? "").split(/[\s,]+/).filter(Boolean);
     if (hosts.length === 0) throw new InvalidSetting("host_list", "is required and names no host");
+    const { dampen } = this.params;
+    if (dampen && parseDuration(dampen) === undefined)
+      throw new InvalidSetting("dampen", `'${dampen}' is not a duration, such as 5s`);
     const invalid = hosts.find((host) => !HOST.test(host));
     if (invalid) throw new InvalidSetting("host_list", `'${invalid}' is neither a name nor an address`);
     const required = Math.ceil(this.count("failure_score", 0, 0) / Math.max(1, this.count("multiplier", 1, 0)));

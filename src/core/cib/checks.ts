@@ -40,7 +40,7 @@ export interface ConfiguredCheck {
 }
 
 /** A primitive with a location rule that reads the check's attribute. The rule may name its group, clone or tag. */
-export interface CheckDependent {
+interface CheckDependent {
   readonly resource: ResourceId;
   /** `required`: the rule can ban the resource. Otherwise it is a weight. */
   readonly kind: "required" | "preference";

@@ -86,8 +86,9 @@ function readSettings(call: AgentCall): CheckSettings {
     call.type === "ping" ? (["ping", PING_DESCRIPTION] as const) : (["check", CHECK_DESCRIPTION] as const);
   const params = Object.fromEntries(parameters.map(({ name }) => [name, call.parameter(name)]));
   const parsed = parseCheck(owner, primitiveId(call.instance), params);
-  if (!parsed.ok) throw notConfigured(`parameter ${parsed.parameter}: ${parsed.problem}`);
-  return parsed.settings;
+  if (parsed.ok) return parsed.settings;
+  const separator = parsed.problem.startsWith("is required") ? " " : ": ";
+  throw notConfigured(`parameter ${parsed.parameter}${separator}${parsed.problem}`);
 }
 
 async function stop(call: AgentCall): Promise<void> {
