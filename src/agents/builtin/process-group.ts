@@ -13,11 +13,20 @@ import { type AgentCall, failure, waitUntil } from "./agent.js";
 import { listChildren, readProcess, type ServerProcess, sendSignal } from "./processes.js";
 
 const KILL_WAIT_MS: Millis = 5000;
-/** Usually enough for the parent to reap a process that has just exited. */
-const REAP_MS: Millis = 2;
+/** How long the parent gets to reap a member that has exited. */
+const REAP_MS: Millis = 10;
 const MAX_REMEMBERED = 1000;
 /** Other agents run between batches of this many processes. */
 const SCAN_BATCH = 2000;
+
+/** By group. An outdated entry is harmless, because each process is checked before it counts. */
+const lastSeen = new Map<number, readonly number[]>();
+
+/** A monitor notes the children of a running leader, so that the recovery from its crash need not search for them. */
+export function noteChildren(leader: number, children: readonly number[]): void {
+  if (lastSeen.size >= MAX_REMEMBERED) lastSeen.clear();
+  lastSeen.set(leader, children.slice(0, MAX_REMEMBERED));
+}
 
 export class ProcessGroup {
   private members: number[];
@@ -27,12 +36,12 @@ export class ProcessGroup {
     readonly id: number,
     private readonly accept: (member: ServerProcess) => boolean = () => true,
   ) {
-    this.members = [id];
+    this.members = [id, ...(lastSeen.get(id) ?? [])];
   }
 
   /** Remembers the leader's descendants, which cannot be found through it once it has exited. */
   rememberMembers(): void {
-    const found = new Set([this.id, ...this.members].filter((pid) => this.isMember(pid)));
+    const found = new Set([this.id, ...this.members].filter((pid) => processGroupOf(pid) === this.id));
     for (const pid of found) if (found.size < MAX_REMEMBERED) for (const child of listChildren(pid)) found.add(child);
     this.members = [...found];
   }
@@ -45,7 +54,8 @@ export class ProcessGroup {
   async isAlive(): Promise<boolean> {
     if (!sendSignal(-this.id, 0)) return false;
     if (this.members.some((pid) => this.isMember(pid))) return true;
-    await delay(REAP_MS);
+    const hasZombie = () => this.members.some((pid) => processGroupOf(pid) === this.id);
+    for (let waitedMs = 0; waitedMs < REAP_MS && hasZombie(); waitedMs++) await delay(1);
     if (!sendSignal(-this.id, 0)) return false;
     this.members = [];
     for (const [index, pid] of (await readdir("/proc")).map(Number).entries()) {

@@ -12,8 +12,8 @@ import { OcfRc } from "../../../core/model/ocf.js";
 import { removeFile, replaceFile } from "../../safe-path.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, failure, notConfigured, waitUntil } from "../agent.js";
 import { readParameters, timeToMs } from "../parameters.js";
-import { ProcessGroup } from "../process-group.js";
-import { readProcess } from "../processes.js";
+import { noteChildren, ProcessGroup } from "../process-group.js";
+import { listChildren, readProcess } from "../processes.js";
 import { asUser, DISK_PROBLEM, findUser, runProgram, SAFE_FILE, safeFile, startDetached } from "../programs.js";
 import { checkUnit } from "../servers/competitors.js";
 import { PROCESS_DESCRIPTION } from "./description.js";
@@ -99,6 +99,7 @@ async function monitor(call: AgentCall, settings: Settings): Promise<void> {
   if (state.kind === "suspended")
     throw failure(`process ${pid} is suspended by a signal: resume it with 'kill -CONT ${pid}'`);
   call.writeWatchFile([String(pid)]);
+  noteChildren(pid, listChildren(pid));
   if (settings.check) {
     const command = await shell(call, settings, settings.check);
     const { rc, stdout } = await runProgram(call, command, { environment: PROGRAM_ENVIRONMENT });

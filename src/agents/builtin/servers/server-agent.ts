@@ -9,6 +9,7 @@ import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, failure, notConfigured, waitUntil } from "../agent.js";
 import { timeToMs } from "../parameters.js";
+import { noteChildren } from "../process-group.js";
 import { readProcess, type ServerProcess, sendSignal } from "../processes.js";
 import { hasProgram } from "../programs.js";
 import { checkUnit } from "./competitors.js";
@@ -163,7 +164,12 @@ async function validate(server: Server): Promise<void> {
 }
 
 function inspect(server: Server, main: ServerProcess, configuration: string, level: number): Inspection {
-  const oldWorkers = server.kind.selectOldWorkers?.(listWorkers(main)).map(({ pid }) => pid) ?? [];
+  const workers = listWorkers(main);
+  noteChildren(
+    main.pid,
+    workers.map(({ pid }) => pid),
+  );
+  const oldWorkers = server.kind.selectOldWorkers?.(workers).map(({ pid }) => pid) ?? [];
   return { ...server, main, level, configuration, oldWorkers };
 }
 
