@@ -29,8 +29,8 @@ const FILE_TIMEOUT_MS = 900_000;
 /** A computation gets almost no CPU time while other tests use all cores. */
 const COMPUTATION_TIMEOUT_MS = 3_600_000;
 const CORES = availableParallelism();
-/** A lab uses about half a core. */
-const CONCURRENT_LABS = Number(process.env.TEST_LABS) || Math.min(CORES + 1, 4);
+/** Labs have real token timeouts, so each needs a core at times. */
+const CONCURRENT_LABS = Math.min(Math.max(CORES, 2), 4);
 const SHARED_PROCESS = fileURLToPath(new URL("./shared-process.js", import.meta.url));
 
 const command = createCommand("scripts/test.sh", "Run a test suite, or only the given test files.")
