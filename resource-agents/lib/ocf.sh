@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# The OCF 1.1 interface shared by all agents: exit codes, messages, parameters, metadata and action dispatch.
+# The OCF 1.1 interface shared by the agents in shell: exit codes, messages, parameters, metadata and action dispatch.
 #
 # An agent sources this file, describes itself in three functions and ends with `ocf_main "$@"`:
 #   about          calls: agent NAME SHORTDESC LONGDESC
@@ -8,17 +8,14 @@
 #
 # Each action is a function:
 #   required       agent_validate agent_start agent_stop agent_monitor
-#   optional       agent_reload agent_promote agent_demote agent_notify agent_migrate_to agent_migrate_from
-#   not in OCF     agent_announce (run by quorated when the network recovers)
-#                  agent_ready (could the resource start on this node? No side effects. Exits with 0 if so, with
-#                  OCF_DEGRADED and an exit reason to warn, and with any other code and an exit reason if not)
+#   optional       agent_reload agent_promote agent_demote agent_notify
 #
 # The meta-data action prints the parameter table. Every other action validates against it and fills in defaults, so
 # each OCF_RESKEY_name is then either empty or of the declared type. Descriptions go into the XML unescaped: write &lt;
 # and &amp;.
 #
-# Never: fork unnecessarily. Start time adds to every outage, so the shell reads time and state from /proc itself, and
-# functions return results in global variables rather than through $( ).
+# Never: fork unnecessarily. Start time adds to every outage, so functions return results in global variables rather
+# than through $( ).
 #
 # The agents set $self and use the variables defined here:
 # shellcheck disable=SC2034,SC2154
@@ -31,16 +28,9 @@ OCF_SUCCESS=0
 OCF_ERR_GENERIC=1
 OCF_ERR_UNIMPLEMENTED=3
 OCF_ERR_PERM=4
-OCF_ERR_INSTALLED=5
 OCF_ERR_CONFIGURED=6
 OCF_NOT_RUNNING=7
 OCF_RUNNING_PROMOTED=8
-OCF_FAILED_PROMOTED=9
-OCF_DEGRADED=190
-
-# Use this instead of `node`. The packages carry their own Node.js, and only a checkout takes it from PATH.
-ocf_nodejs=${self%/*}/../bin/node
-[ -x "$ocf_nodejs" ] || ocf_nodejs=node
 
 ocf_instance=${OCF_RESOURCE_INSTANCE:-default}
 ocf_state_dir=${HA_RSCTMP:-/run/quorate/agents}
@@ -50,21 +40,10 @@ log_message() {
   printf '%s: %s\n' "$ocf_instance" "$1" >&2
 }
 
-# set_exit_reason TEXT: shown in the cluster status for failed actions, and in the journal for all actions.
-set_exit_reason() {
-  printf 'ocf_exit_reason:%s\n' "$1" >&2
-}
-
 # fail EXIT-CODE MESSAGE: exits with an exit reason. Do not call it inside $( ), where only the subshell would exit.
 fail() {
-  set_exit_reason "$2"
+  printf 'ocf_exit_reason:%s\n' "$2" >&2
   exit "$1"
-}
-
-# add_warning TEXT: collects the problems that do not keep a resource from working.
-warnings=
-add_warning() {
-  warnings="${warnings:+$warnings; }$1"
 }
 
 # fail_configured MESSAGE: the parameters are invalid on every node. Such a resource cannot have started, so stop
@@ -214,26 +193,6 @@ meta_data() {
   echo '</resource-agent>'
 }
 
-# --- time
-
-# Sets $now to the centiseconds since boot, which clock changes do not affect.
-now() {
-  IFS=' ' read -r now _ </proc/uptime
-  now=$((${now%.*} * 100 + 1${now#*.} - 100))
-}
-
-# wait_until CENTISECONDS COMMAND...: retries COMMAND every 20 ms until it succeeds. Returns 1 on timeout.
-wait_until() {
-  now
-  wait_end=$((now + $1))
-  shift
-  until "$@"; do
-    now
-    [ "$now" -lt "$wait_end" ] || return 1
-    sleep 0.02
-  done
-}
-
 # --- files
 
 make_state_dir() {
@@ -263,34 +222,9 @@ replace_file() {
   fi
 }
 
-# try_save_state KEY VALUE, load_state KEY, clear_state KEY: one-line values kept between actions, which only root can
-# read. load_state sets $state_value, and returns 1 if nothing is stored.
-try_save_state() {
-  (umask 077 && replace_file "$ocf_state_dir/${0##*/}-$ocf_instance.$1" "$2") ||
-    log_message "cannot write to $ocf_state_dir"
-}
-
-load_state() {
-  state_value=
-  { read -r state_value <"$ocf_state_dir/${0##*/}-$ocf_instance.$1"; } 2>/dev/null
-}
-
-clear_state() {
-  rm -f "$ocf_state_dir/${0##*/}-$ocf_instance.$1"
-}
-
 # True if a cluster runs the agent, false if it is run manually.
 in_cluster() {
   [ -n "${QUORATE_SOCKET:-}${OCF_RESKEY_CRM_meta_timeout:-}" ]
-}
-
-# A probe is a monitor with interval 0. A cluster may also omit the interval.
-is_probe() {
-  case $ocf_action,${OCF_RESKEY_CRM_meta_interval:-} in
-    monitor,0) ;;
-    monitor,) in_cluster ;;
-    *) return 1 ;;
-  esac
 }
 
 # set_promotion_score [SCORE]: sets this instance's promotion score, or deletes it. Does nothing outside a cluster.
@@ -312,7 +246,7 @@ have_command() {
 exit_unimplemented() {
   [ -z "$1" ] || log_message "this agent does not support the action '$1'"
   optional_actions=
-  for action in promote demote notify migrate_to migrate_from announce ready; do
+  for action in promote demote notify; do
     ! have_command "agent_$action" || optional_actions="$optional_actions|$action"
   done
   ! have_command agent_reload || optional_actions="$optional_actions|reload|reload-agent"
@@ -329,9 +263,7 @@ ocf_main() {
       ;;
     start | stop | monitor | validate-all) ;;
     reload | reload-agent) have_command agent_reload || exit_unimplemented "$ocf_action" ;;
-    promote | demote | notify | migrate_to | migrate_from | announce | ready)
-      have_command "agent_$ocf_action" || exit_unimplemented "$ocf_action"
-      ;;
+    promote | demote | notify) have_command "agent_$ocf_action" || exit_unimplemented "$ocf_action" ;;
     *) exit_unimplemented "$ocf_action" ;;
   esac
   case $ocf_instance in
@@ -344,21 +276,10 @@ ocf_main() {
       make_state_dir
       agent_start
       ;;
-    stop) agent_stop ;;
-    monitor) agent_monitor ;;
     validate-all) agent_validate ;;
-    ready)
-      agent_validate
-      agent_ready
-      ;;
     reload | reload-agent)
       agent_validate
       agent_reload
-      ;;
-    migrate_to | migrate_from | announce)
-      agent_validate
-      make_state_dir
-      "agent_$ocf_action"
       ;;
     *) "agent_$ocf_action" ;;
   esac

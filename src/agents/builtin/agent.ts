@@ -23,7 +23,7 @@ export interface BuiltInAgent {
   /** Resolves on success, and otherwise rejects with an AgentFailure. Must end soon after `call.signal` aborts. */
   run(call: AgentCall): Promise<void>;
   /** Ends the work that continues in the background after an action. */
-  close(): void;
+  close?(): void;
   /** The figures that the monitors have collected, with the history after `since` (milliseconds since 1970). */
   readTraffic?(since: number): Traffic | undefined;
 }
@@ -83,11 +83,15 @@ export class AgentCall {
     return this.environment[`OCF_RESKEY_${name}`] ?? "";
   }
 
+  /** False if the agent is run by hand. */
+  get isInCluster(): boolean {
+    return Boolean(this.environment.QUORATE_SOCKET || this.parameter("CRM_meta_timeout"));
+  }
+
   /** A probe is a monitor with interval 0. A cluster may also omit the interval. */
   get isProbe(): boolean {
     const interval = this.parameter("CRM_meta_interval");
-    const isInCluster = Boolean(this.environment.QUORATE_SOCKET || this.parameter("CRM_meta_timeout"));
-    return this.action === "monitor" && (interval === "0" || (interval === "" && isInCluster));
+    return this.action === "monitor" && (interval === "0" || (interval === "" && this.isInCluster));
   }
 
   get awaitCheckResult(): AgentHost["awaitCheckResult"] {

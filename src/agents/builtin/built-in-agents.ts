@@ -18,6 +18,7 @@ import {
   notConfigured,
 } from "./agent.js";
 import { CHECK_AGENT } from "./checks/check-agent.js";
+import { NOTIFY_AGENT } from "./notify/notify-agent.js";
 import { PROCESS_AGENT } from "./process/process-agent.js";
 import { ROUTED_VIP_AGENT } from "./routed-vip/routed-vip-agent.js";
 import { Haproxy } from "./servers/haproxy.js";
@@ -27,20 +28,17 @@ import { NGINX } from "./servers/nginx.js";
 import { ServerAgent } from "./servers/server-agent.js";
 import { VipAgent } from "./vip/vip-agent.js";
 
-interface Registration {
-  readonly create: () => BuiltInAgent;
-}
-
-const AGENTS: ReadonlyMap<string, Registration> = new Map<string, Registration>([
-  ["check", { create: () => CHECK_AGENT }],
-  ["ping", { create: () => CHECK_AGENT }],
-  ["process", { create: () => PROCESS_AGENT }],
-  ["routed-vip", { create: () => ROUTED_VIP_AGENT }],
-  ["vip", { create: () => new VipAgent() }],
-  ["haproxy", { create: () => new ServerAgent(new Haproxy()) }],
-  ["lvs", { create: () => new ServerAgent(new Lvs()) }],
-  ["nginx", { create: () => new ServerAgent(NGINX) }],
-  ["httpd", { create: () => new ServerAgent(HTTPD) }],
+const AGENTS = new Map<string, () => BuiltInAgent>([
+  ["check", () => CHECK_AGENT],
+  ["ping", () => CHECK_AGENT],
+  ["notify", () => NOTIFY_AGENT],
+  ["process", () => PROCESS_AGENT],
+  ["routed-vip", () => ROUTED_VIP_AGENT],
+  ["vip", () => new VipAgent()],
+  ["haproxy", () => new ServerAgent(new Haproxy())],
+  ["lvs", () => new ServerAgent(new Lvs())],
+  ["nginx", () => new ServerAgent(NGINX)],
+  ["httpd", () => new ServerAgent(HTTPD)],
 ]);
 
 /** These wait for a shortage to pass. A failed stop would get the node fenced. */
@@ -92,7 +90,7 @@ export class BuiltInAgents {
   }
 
   close(): void {
-    for (const agent of this.instances.values()) agent.close();
+    for (const agent of this.instances.values()) agent.close?.();
     this.instances.clear();
   }
 
@@ -115,7 +113,7 @@ export class BuiltInAgents {
 
   private instanceOf({ type, instance }: AgentCall): BuiltInAgent {
     const key = `${type} ${instance}`;
-    const agent = this.instances.get(key) ?? AGENTS.get(type)?.create();
+    const agent = this.instances.get(key) ?? AGENTS.get(type)?.();
     if (!agent) throw new AgentFailure(OcfRc.notInstalled, `there is no built-in agent ${type}`);
     this.instances.set(key, agent);
     return agent;

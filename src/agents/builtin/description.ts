@@ -10,13 +10,23 @@ export interface AgentDescription {
   readonly actions: readonly { readonly name: string; readonly timeout: number; readonly interval?: number }[];
 }
 
+type Flag = "required" | "unique" | "reloadable";
+
 export interface ParameterDescription {
   readonly name: string;
   readonly type: "string" | "integer" | "boolean" | "time";
   readonly default?: string;
-  readonly flags?: readonly ("required" | "unique" | "reloadable")[];
+  readonly flags?: readonly Flag[];
   readonly summary: string;
   readonly description: string;
+}
+
+export function parameter(
+  [name, type, byDefault, ...flags]: [string, ParameterDescription["type"], string, ...Flag[]],
+  summary: string,
+  description: string,
+): ParameterDescription {
+  return { name, type, default: byDefault, flags, summary, description };
 }
 
 export function actionsOf({ actions }: AgentDescription): AgentDescription["actions"] {

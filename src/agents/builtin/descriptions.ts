@@ -3,6 +3,7 @@ import type { AgentName } from "../../core/cib/configuration.js";
 import { OWN_PROVIDER } from "../agent-files.js";
 import { CHECK_DESCRIPTION, PING_DESCRIPTION } from "./checks/description.js";
 import type { AgentDescription } from "./description.js";
+import { NOTIFY_DESCRIPTION } from "./notify/description.js";
 import { PROCESS_DESCRIPTION } from "./process/description.js";
 import { ROUTED_VIP_DESCRIPTION } from "./routed-vip/description.js";
 import { HAPROXY_DESCRIPTION, HTTPD_DESCRIPTION, LVS_DESCRIPTION, NGINX_DESCRIPTION } from "./servers/descriptions.js";
@@ -15,6 +16,7 @@ const DESCRIPTIONS: readonly AgentDescription[] = [
   HTTPD_DESCRIPTION,
   LVS_DESCRIPTION,
   NGINX_DESCRIPTION,
+  NOTIFY_DESCRIPTION,
   PING_DESCRIPTION,
   PROCESS_DESCRIPTION,
   ROUTED_VIP_DESCRIPTION,

@@ -103,7 +103,7 @@ export async function startDetached(
   caller: Caller,
   command: readonly string[],
   environment: Environment,
-  record: (pid: number) => void | Promise<void>,
+  record?: (pid: number) => void | Promise<void>,
 ): Promise<{ readonly pid: number; exitCode(): number | undefined }> {
   caller.trace?.(`starting ${command.join(" ")}`);
   const args = ["-c", 'read -r _ && exec "$@" </dev/null', "sh", ...command];
@@ -115,7 +115,7 @@ export async function startDetached(
   child.stdin.on("error", () => undefined);
   try {
     await once(child, "spawn");
-    await record(child.pid as number);
+    await record?.(child.pid as number);
     await new Promise((resolve) => child.stdin.write("\n", resolve));
   } finally {
     child.stdin.destroy();

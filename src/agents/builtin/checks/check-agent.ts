@@ -78,7 +78,6 @@ export const CHECK_AGENT: BuiltInAgent = {
     if (!call.awaitCheckResult) await attemptOnce(call, settings);
     else if (call.action === "start") await call.awaitCheckResult();
   },
-  close: () => undefined,
 };
 
 function readSettings(call: AgentCall): CheckSettings {
@@ -123,7 +122,7 @@ async function attemptOnce(call: AgentCall, settings: CheckSettings): Promise<vo
 
 /** Does nothing outside a cluster. */
 async function updateAttribute(call: AgentCall, name: string, ...change: readonly string[]): Promise<void> {
-  if (!call.environment.QUORATE_SOCKET && !call.parameter("CRM_meta_timeout")) return;
+  if (!call.isInCluster) return;
   const { rc } = await runProgram(call, ["attrd_updater", "--name", name, ...change]);
   if (rc !== 0) call.log(`cannot change the node attribute ${name}`);
 }

@@ -207,7 +207,7 @@ export function commandProbe({ command, user, isSecure }: Target<"command">, con
 }
 
 /** The command's program, or the script that it passes to an interpreter, if another user can replace it. */
-async function findUnprotected(caller: Caller, command: string): Promise<string | undefined> {
+export async function findUnprotected(caller: Caller, command: string): Promise<string | undefined> {
   const words = command.trim().split(/\s+/, 2);
   const [program = "", script = ""] = words.map((word) => word.replace(/^["']|["']$/g, ""));
   for (const path of /^(sh|bash|dash|perl|python.*)$/.test(basename(program)) ? [program, script] : [program])

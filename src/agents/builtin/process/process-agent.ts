@@ -46,7 +46,6 @@ export const PROCESS_AGENT: BuiltInAgent = {
     if (call.action === "start") await start(call, settings);
     if (call.action === "ready") await checkReadiness(call, settings);
   },
-  close() {},
 };
 
 async function readState(call: AgentCall): Promise<State> {

@@ -62,7 +62,6 @@ export const ROUTED_VIP_AGENT: BuiltInAgent = {
         throw new AgentFailure(OcfRc.unimplemented);
     }
   },
-  close() {},
 };
 
 function readSettings(call: AgentCall) {

@@ -1,15 +1,5 @@
 /** The metadata of haproxy, nginx, httpd and lvs. */
-import type { AgentDescription, ParameterDescription } from "../description.js";
-
-type Flag = NonNullable<ParameterDescription["flags"]>[number];
-
-function parameter(
-  [name, type, byDefault, flag]: [string, ParameterDescription["type"], string, Flag?],
-  summary: string,
-  description: string,
-): ParameterDescription {
-  return { name, type, default: byDefault, flags: flag ? [flag] : [], summary, description };
-}
+import { type AgentDescription, parameter } from "../description.js";
 
 const conf = (path: string, text: string) => parameter(["conf", "string", path], "Configuration", text);
 const binary = (name: string, text = `The ${name} program: a name in PATH or an absolute path.`) =>

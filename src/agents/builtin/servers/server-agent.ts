@@ -48,8 +48,6 @@ export class ServerAgent implements BuiltInAgent {
     return this.kind.traffic?.read(since);
   }
 
-  close(): void {}
-
   /** Warnings degrade only the actions that get `server` itself. */
   private async dispatch(server: Server): Promise<void> {
     const withoutWarnings = { ...server, warnings: [] };

@@ -1,0 +1,125 @@
+/**
+ * ocf:quorate:notify: runs commands when this node's role for a service changes, like keepalived's notify scripts.
+ *
+ * It is a promotable clone whose promoted instance follows the service. The stored state is the last one reported:
+ * MASTER while promoted, otherwise FAULT or BACKUP. A command never fails an action, so it cannot move the service.
+ */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import type { Millis } from "../../../core/model/duration.js";
+import { errorSummary } from "../../../core/model/invariant.js";
+import { OcfRc } from "../../../core/model/ocf.js";
+import { type AgentCall, AgentFailure, type BuiltInAgent, readIfPresent, waitUntil } from "../agent.js";
+import { findUnprotected } from "../checks/local-probes.js";
+import { readParameters } from "../parameters.js";
+import { asUser, findUser, runProgram, startDetached, type User } from "../programs.js";
+import { resourceOf } from "../servers/server-attributes.js";
+import { Network } from "../vip/network.js";
+import { NOTIFY_DESCRIPTION } from "./description.js";
+
+/** Waiting keeps consecutive events in order. A command that takes longer continues in the background. */
+const WAIT_MS: Millis = 10_000;
+
+export const NOTIFY_AGENT: BuiltInAgent = {
+  async run(call) {
+    const { priority = "" } = readParameters(call, NOTIFY_DESCRIPTION);
+    const state = call.loadState("state");
+    const enter = (next: string) => (next === state ? undefined : enterState(call, next, priority));
+    const standBy = () => enter(checksPass(call) ? "BACKUP" : "FAULT");
+    if (state === undefined && ["monitor", "promote", "demote"].includes(call.action))
+      throw new AgentFailure(
+        OcfRc.notRunning,
+        call.action === "promote" ? "cannot promote: the resource is not running" : "",
+      );
+    switch (call.action) {
+      case "start":
+        call.makeStateDirectory();
+        if (state === undefined) await standBy();
+        return setPromotionScore(call, "--update", "1");
+      case "stop":
+        await setPromotionScore(call, "--delete");
+        if (state !== undefined) await enter("STOP");
+        return call.tryTo("forget the state", () => call.clearState("state"));
+      case "promote":
+        return enter("MASTER");
+      case "demote":
+        return standBy();
+      case "monitor":
+        // After a restart of the daemon, the instance is found running, and has lost its score.
+        if (call.isProbe) await setPromotionScore(call, "--update", "1");
+        else if (state !== "MASTER") await standBy();
+        return reportRole(state === "MASTER", call.loadState("warnings"));
+      // Reloadable parameters are read each time they are used.
+      case "reload":
+      case "reload-agent":
+      case "validate-all":
+        return;
+      default:
+        throw new AgentFailure(OcfRc.unimplemented);
+    }
+  },
+};
+
+function reportRole(isPromoted: boolean, warnings: string | undefined): void {
+  if (warnings) throw new AgentFailure(isPromoted ? OcfRc.degradedPromoted : OcfRc.degraded, warnings);
+  if (isPromoted) throw new AgentFailure(OcfRc.promoted);
+}
+
+async function enterState(call: AgentCall, state: string, priority: string): Promise<void> {
+  call.tryTo("save the state", () => call.saveState("state", state));
+  const subject = words(call.parameter("subject") || `INSTANCE ${resourceOf(call)}`);
+  const warnings: string[] = [];
+  const start = (event: string, ...args: string[]) =>
+    startCommand(call, event, args).catch(
+      (error) => void warnings.push(`the ${event} command is not run: ${errorSummary(error)}`),
+    );
+  const commands = [await start(state.toLowerCase()), await start("any", ...subject, state, priority)];
+  call.tryTo("save the warnings", () => call.saveState("warnings", warnings.join("; ")));
+  if (!(await waitUntil(call, WAIT_MS, () => commands.every((each) => !each || each.exitCode() !== undefined))))
+    call.log(`the commands for ${state} continue in the background`);
+}
+
+/** Undefined if the event has no command. Rejects with the reason if the command cannot run. */
+async function startCommand(call: AgentCall, event: string, args: readonly string[]) {
+  const command = call.parameter(event);
+  if (!command) return undefined;
+  const user = await selectUser(call, call.parameter(`${event}_user`));
+  const unsafe = user?.uid ? undefined : await findUnprotected(call, command);
+  if (unsafe)
+    throw new Error(
+      `${unsafe} would run as root, but is missing, or another user can replace it: check 'namei -l ${unsafe}'`,
+    );
+  // The command is not an argument, because a `pgrep -f` or `ps | grep` in it would find it there.
+  const shell = asUser(user, ["sh", "-c", 'eval "$NOTIFY_COMMAND"', "notify", ...args]);
+  return startDetached(call, shell, { NOTIFY_COMMAND: args.length > 0 ? `${command} "$@"` : command });
+}
+
+/** The first of the users that exists. Undefined stands for root. */
+async function selectUser(call: AgentCall, users: string): Promise<User | undefined> {
+  for (const name of words(users || "root")) {
+    const user = name === "root" ? undefined : await findUser(call, name);
+    if (user || name === "root") return user;
+  }
+  throw new Error(`user ${users} does not exist`);
+}
+
+/** Reads the files of the checks, because the cluster may not have their results yet. No result is not a failure. */
+function checksPass(call: AgentCall): boolean {
+  return words(call.parameter("checks")).every((condition) => {
+    if (condition.startsWith("link:")) return new Network().link(condition.slice("link:".length))?.state === "up";
+    const [attribute, expected] = condition.split("=");
+    return readdirSync(call.stateDirectory)
+      .filter((file) => /^check-.*\.answers$/.test(file))
+      .map((file) => words(readIfPresent(join(call.stateDirectory, file))))
+      .every(([value, , name]) => name !== attribute || value === expected);
+  });
+}
+
+async function setPromotionScore(call: AgentCall, ...change: readonly string[]): Promise<void> {
+  if (call.isInCluster && (await runProgram(call, ["crm_attribute", "--promotion", ...change])).rc !== 0)
+    call.log("cannot change the promotion score");
+}
+
+function words(text: string): string[] {
+  return text.match(/\S+/g) ?? [];
+}
