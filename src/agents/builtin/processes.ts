@@ -69,6 +69,15 @@ export function isOwnProcess(pid: number): boolean {
   return executable !== undefined && runsProgram(pid, executable);
 }
 
+/**
+ * Identifies the session of a process until the next boot. The kernel reuses the ids of sessions and groups, but gives each
+ * new session an autogroup with a serial number, which its children inherit (sched(7)). Undefined if the process is gone,
+ * or the kernel lacks CONFIG_SCHED_AUTOGROUP.
+ */
+export function sessionSerialOf(pid: number): string | undefined {
+  return /^\/autogroup-(-?\d+)/.exec(readProcessFile(pid, "autogroup"))?.[1];
+}
+
 /** Whether the process catches or blocks the signal, and so would survive it. */
 export function handlesSignal(pid: number, signal: NodeJS.Signals): boolean {
   const masks = [...readProcessFile(pid, "status").matchAll(/\nSig(?:Blk|Cgt):\t(\w+)/g)];

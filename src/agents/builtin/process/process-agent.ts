@@ -13,7 +13,7 @@ import { removeFile, replaceFile } from "../../safe-path.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, failure, notConfigured, waitUntil } from "../agent.js";
 import { readParameters, timeToMs } from "../parameters.js";
 import { noteChildren, ProcessGroup } from "../process-group.js";
-import { listChildren, readProcess } from "../processes.js";
+import { listChildren, readProcess, sessionSerialOf } from "../processes.js";
 import { asUser, DISK_PROBLEM, findUser, runProgram, SAFE_FILE, safeFile, startDetached } from "../programs.js";
 import { checkUnit } from "../servers/competitors.js";
 import { PROCESS_DESCRIPTION } from "./description.js";
@@ -49,10 +49,14 @@ export const PROCESS_AGENT: BuiltInAgent = {
 };
 
 async function readState(call: AgentCall): Promise<State> {
-  const [, pid, startTicks] = (/^(\d+) (\d+)$/.exec(call.loadState("start") ?? "") ?? []).map(Number);
+  const [, leader, startTicks, serial] = /^(\d+) (\d+)(?: (\S+))?$/.exec(call.loadState("start") ?? "") ?? [];
+  const pid = Number(leader);
   if (!pid) return { kind: "stopped" };
-  const [main, group] = [readProcess(pid), new ProcessGroup(pid)];
-  if (main && main.startTicks === startTicks) return { kind: main.isSuspended ? "suspended" : "running", group };
+  // Another group may have got the number while nobody was watching.
+  const group = new ProcessGroup(pid, (member) => !serial || sessionSerialOf(member.pid) === serial);
+  const main = readProcess(pid);
+  if (main && main.startTicks === Number(startTicks))
+    return { kind: main.isSuspended ? "suspended" : "running", group };
   if (!main && (await group.isAlive())) return { kind: "leftover", group };
   // From now on, another user's group can get this number.
   forget(call);
@@ -74,7 +78,7 @@ async function start(call: AgentCall, settings: Settings): Promise<void> {
   const command = [...(await logWrapper(call, settings)), ...(await shell(call, settings, `exec ${settings.command}`))];
   const program = await startDetached(call, command, PROGRAM_ENVIRONMENT, async (pid) => {
     await writePidFile(call, settings, pid);
-    call.saveState("start", `${pid} ${readProcess(pid)?.startTicks}`);
+    call.saveState("start", `${pid} ${readProcess(pid)?.startTicks} ${sessionSerialOf(pid) ?? ""}`);
   });
   const hasExited = () => program.exitCode() !== undefined;
   if (!(await waitUntil(call, timeToMs(settings.grace), hasExited))) return call.writeWatchFile([String(program.pid)]);

@@ -10,7 +10,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { listTcpSockets } from "../../../linux/netlink/tcp-sockets.js";
-import { socketsOf } from "../../../linux/programs.js";
+import { isSystemUser, socketsOf, userOf } from "../../../linux/programs.js";
 import { type AgentCall, failure, isShortage, readIfPresent, waitUntil } from "../agent.js";
 import { ProcessGroup } from "../process-group.js";
 import {
@@ -21,6 +21,7 @@ import {
   readProcess,
   type ServerProcess,
   sendSignal,
+  sessionSerialOf,
 } from "../processes.js";
 import { runProgram, SAFE_FILE, safeFile } from "../programs.js";
 import { listDrainedAddresses } from "../vip/handover/routes.js";
@@ -35,6 +36,7 @@ const GRACEFUL_STOP_MS: Millis = 5000;
 const TERMINATE_MS: Millis = 2000;
 const SECOND: Millis = 1000;
 const DRAIN_POLL_MS: Millis = 200;
+const NOBODY = 65534;
 
 /** The configuration may have been edited since the start, which therefore records the path. */
 export function pidFileOf({ call, settings }: Server): string {
@@ -47,14 +49,23 @@ export function findMain(server: Server): ServerProcess | undefined {
   return main?.name === server.name && isOwnProcess(main.pid) ? main : undefined;
 }
 
-/** The group in which a dead main process may have left workers. The kernel reuses a pid only once its group is empty. */
-export function findOrphans(server: Server): ProcessGroup | undefined {
-  const pid = readPidFile(pidFileOf(server));
-  return pid === undefined || readProcess(pid) ? undefined : groupOf(server, pid);
+/** Saves what `findOrphans` needs to tell the server's workers from a later group with the same number. */
+export function rememberSession({ call }: Server, { pid, group }: ServerProcess): void {
+  const serial = group === pid ? sessionSerialOf(pid) : undefined;
+  if (serial && call.loadState("session") !== `${pid} ${serial}`) trySaveState(call, "session", `${pid} ${serial}`);
 }
 
-function groupOf({ name }: Server, pid: number): ProcessGroup {
-  return new ProcessGroup(pid, (member) => member.name === name);
+/** The group in which a dead main process may have left workers. Once that is empty, any user can get its number. */
+export function findOrphans(server: Server): ProcessGroup | undefined {
+  const pid = readPidFile(pidFileOf(server));
+  if (pid === undefined || readProcess(pid)) return undefined;
+  const [leader, serial] = server.call.loadState("session")?.split(" ") ?? [];
+  return new ProcessGroup(pid, (member) => {
+    if (member.name !== server.name) return false;
+    if (Number(leader) === pid) return sessionSerialOf(member.pid) === serial;
+    const uid = userOf(member.pid);
+    return uid !== undefined && (isSystemUser(uid) || uid === NOBODY);
+  });
 }
 
 /** Oldest first, without helpers that run other programs. */
@@ -145,7 +156,7 @@ export async function stopServer(server: Server, configuration: string): Promise
   const pidFile = pidFileOf(server);
   if (dirname(pidFile) === call.stateDirectory) succeeds(() => rmSync(pidFile));
   else if (readPidFile(pidFile)) await runProgram(call, [SAFE_FILE, "remove", pidFile], { timeoutMs: SECOND });
-  succeeds(() => call.clearState("pidfile"));
+  for (const key of ["pidfile", "session"]) succeeds(() => call.clearState(key));
 }
 
 /**
@@ -163,7 +174,7 @@ class Shutdown {
     private readonly main: ServerProcess,
     private readonly configuration: string,
   ) {
-    this.group = groupOf(server, main.pid);
+    this.group = new ProcessGroup(main.pid, ({ name }) => name === server.name);
     this.group.rememberMembers();
     this.processes = [main, ...listWorkers(main)];
   }

@@ -21,7 +21,7 @@ import {
   readLastGood,
   reloadConfiguration,
 } from "./configuration.js";
-import { findMain, findOrphans, killOrphans, listWorkers, pidFileOf, stopServer } from "./control.js";
+import { findMain, findOrphans, killOrphans, listWorkers, pidFileOf, rememberSession, stopServer } from "./control.js";
 import { advisory, canAccess } from "./files.js";
 import { checkHealth, FULL_CHECK_LEVEL } from "./health.js";
 import { PortWatch } from "./ports.js";
@@ -173,7 +173,9 @@ function inspect(server: Server, main: ServerProcess, configuration: string, lev
 
 function watchMain(server: Server): ServerProcess | undefined {
   const main = findMain(server);
-  if (main) server.call.writeWatchFile([String(main.pid)]);
+  if (!main) return undefined;
+  server.call.writeWatchFile([String(main.pid)]);
+  rememberSession(server, main);
   return main;
 }
 
