@@ -53,7 +53,7 @@ test("a server ignores a later group with the same number and name", {
   writeFileSync(conf, `global\n  maxconn 10\nfrontend web\n  timeout client 1s\n  bind ${agent.directory}/web.sock\n`);
   const start = async () => assert.equal((await agent.run("start", { conf })).rc, 0);
   await start();
-  await assertIgnored(agent, await reuseGroup(context, agent, ["pid", "session"]));
+  await assertIgnored(agent, await reuseGroup(context, agent, ["pid", "process"]));
 
   await start();
   const workers = listChildPids(agent.watchedPid());

@@ -3,7 +3,7 @@ import type { AgentDescription } from "../description.js";
 export const PROCESS_DESCRIPTION: AgentDescription = {
   type: "process",
   summary: "Supervises a foreground program",
-  description: "Runs a foreground program in its own session, and stops it together with its child processes.",
+  description: "Runs a foreground program in its own session, and stops it together with its process group.",
   parameters: [
     {
       name: "command",

@@ -1,7 +1,7 @@
 /**
  * Finds, starts, reloads and stops the processes of a server. It is in one of three states:
  *   stopped    no process of its group exists
- *   running    the process in the pid file has the server's name, and no other user can have started it
+ *   running    the process in the pid file has the server's name and is root's, or the last one that did is still alive
  *   orphaned   the main process was killed, but its workers still hold the sockets
  */
 import { closeSync, openSync, rmSync, writeFileSync } from "node:fs";
@@ -43,26 +43,39 @@ export function pidFileOf({ call, settings }: Server): string {
   return call.loadState("pidfile") || settings.pidfile;
 }
 
+/** The saved process counts too, so that a server whose pid file was removed does not look stopped. */
 export function findMain(server: Server): ServerProcess | undefined {
   const pid = readPidFile(pidFileOf(server));
   const main = pid === undefined ? undefined : readProcess(pid);
-  return main?.name === server.name && isOwnProcess(main.pid) ? main : undefined;
+  if (main && hasName(server, main) && isOwnProcess(main.pid)) return main;
+  const saved = loadMain(server);
+  const current = saved && readProcess(saved.pid);
+  return current?.startTicks === saved?.startTicks ? current : undefined;
 }
 
-/** Saves what `findOrphans` needs to tell the server's workers from a later group with the same number. */
-export function rememberSession({ call }: Server, { pid, group }: ServerProcess): void {
-  const serial = group === pid ? sessionSerialOf(pid) : undefined;
-  if (serial && call.loadState("session") !== `${pid} ${serial}`) trySaveState(call, "session", `${pid} ${serial}`);
+/** `binary` may be a script that executes the server under its usual name. */
+function hasName({ name, kind }: Server, candidate: ServerProcess): boolean {
+  return [name, kind.debianPackage, kind.description.type].includes(candidate.name);
+}
+
+export function saveMain({ call }: Server, { pid, group, startTicks }: ServerProcess): void {
+  const value = [pid, startTicks, (group === pid && sessionSerialOf(pid)) || []].flat().join(" ");
+  if (call.loadState("process") !== value) trySaveState(call, "process", value);
+}
+
+function loadMain({ call }: Server) {
+  const [pid, startTicks, serial] = call.loadState("process")?.split(" ") ?? [];
+  return pid ? { pid: Number(pid), startTicks: Number(startTicks), serial } : undefined;
 }
 
 /** The group in which a dead main process may have left workers. Once that is empty, any user can get its number. */
 export function findOrphans(server: Server): ProcessGroup | undefined {
-  const pid = readPidFile(pidFileOf(server));
+  const saved = loadMain(server);
+  const pid = readPidFile(pidFileOf(server)) ?? saved?.pid;
   if (pid === undefined || readProcess(pid)) return undefined;
-  const [leader, serial] = server.call.loadState("session")?.split(" ") ?? [];
   return new ProcessGroup(pid, (member) => {
-    if (member.name !== server.name) return false;
-    if (Number(leader) === pid) return sessionSerialOf(member.pid) === serial;
+    if (!hasName(server, member)) return false;
+    if (saved?.pid === pid && saved.serial) return sessionSerialOf(member.pid) === saved.serial;
     const uid = userOf(member.pid);
     return uid !== undefined && (isSystemUser(uid) || uid === NOBODY);
   });
@@ -156,7 +169,7 @@ export async function stopServer(server: Server, configuration: string): Promise
   const pidFile = pidFileOf(server);
   if (dirname(pidFile) === call.stateDirectory) succeeds(() => rmSync(pidFile));
   else if (readPidFile(pidFile)) await runProgram(call, [SAFE_FILE, "remove", pidFile], { timeoutMs: SECOND });
-  for (const key of ["pidfile", "session"]) succeeds(() => call.clearState(key));
+  for (const key of ["pidfile", "process"]) succeeds(() => call.clearState(key));
 }
 
 /**
@@ -174,7 +187,7 @@ class Shutdown {
     private readonly main: ServerProcess,
     private readonly configuration: string,
   ) {
-    this.group = new ProcessGroup(main.pid, ({ name }) => name === server.name);
+    this.group = new ProcessGroup(main.pid, ({ name }) => name === main.name);
     this.group.rememberMembers();
     this.processes = [main, ...listWorkers(main)];
   }

@@ -2,7 +2,7 @@
  * nginx. It normally runs from the original file. After a fallback it runs from the active copy until it is stopped.
  *
  * nginx rejects a `pid` directive on the command line if the configuration has one. So the agent supplies it only for a
- * copy, from which it is removed, or if the main file has none.
+ * copy, from which it is removed, or if the configuration has none.
  */
 import { dirname, isAbsolute } from "node:path";
 import { type AgentCall, failure, notConfigured } from "../agent.js";
@@ -106,10 +106,14 @@ export const NGINX: ServerKind = {
 };
 
 async function planRun({ call, settings: { binary, conf } }: Server, { file }: Configuration) {
-  const configured = call.parameter("pidfile") || (await readPidDirective(call, conf));
-  const pidFile = configured ?? call.stateFile("pid");
-  const directive = configured && file === conf ? [] : ["-g", `pid ${pidFile};`];
-  return { command: [binary, "-c", file, ...directive], pidFile };
+  const inMainFile = await readPidDirective(call, conf);
+  const pidFile = call.parameter("pidfile") || inMainFile || call.stateFile("pid");
+  const [plain, directive] = [[binary, "-c", file], ["-g", `pid ${pidFile};`]];
+  const isInIncludedFile = async () =>
+    call.parameter("pidfile") !== "" &&
+    (await runProgram(call, [...plain, ...directive, "-t"])).stderr.includes('"pid" directive is duplicate');
+  const hasDirective = file === conf && (inMainFile !== undefined || (await isInIncludedFile()));
+  return { command: hasDirective ? plain : [...plain, ...directive], pidFile };
 }
 
 async function readPidDirective(call: AgentCall, conf: string): Promise<string | undefined> {

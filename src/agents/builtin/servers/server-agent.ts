@@ -21,7 +21,7 @@ import {
   readLastGood,
   reloadConfiguration,
 } from "./configuration.js";
-import { findMain, findOrphans, killOrphans, listWorkers, pidFileOf, rememberSession, stopServer } from "./control.js";
+import { findMain, findOrphans, killOrphans, listWorkers, pidFileOf, saveMain, stopServer } from "./control.js";
 import { advisory, canAccess } from "./files.js";
 import { checkHealth, FULL_CHECK_LEVEL } from "./health.js";
 import { PortWatch } from "./ports.js";
@@ -175,7 +175,7 @@ function watchMain(server: Server): ServerProcess | undefined {
   const main = findMain(server);
   if (!main) return undefined;
   server.call.writeWatchFile([String(main.pid)]);
-  rememberSession(server, main);
+  saveMain(server, main);
   return main;
 }
 
