@@ -13,6 +13,7 @@ import { getSystemErrorName } from "node:util";
 import type { Millis } from "../core/model/duration.js";
 import { FrameReader, frame } from "../wire/framing.js";
 import { PACKAGE_ROOT } from "./agent-files.js";
+import { sendSignal } from "./builtin/processes.js";
 import { trySpawn } from "./try-spawn.js";
 
 const PROGRAM = join(PACKAGE_ROOT, "bin", "agent-launcher");
@@ -168,20 +169,11 @@ class Launcher {
       clearTimeout(startTimer);
       if (startTimer) events.failed(code);
       else if (group !== undefined) {
-        signalGroup(group, "SIGKILL");
+        sendSignal(-group, "SIGKILL");
         events.exited({ signal: "SIGKILL", launcherDied: true });
       }
       events.closed();
     }
-  }
-}
-
-/** Signals a process group. Does nothing if the group is empty. */
-export function signalGroup(group: number, signal: NodeJS.Signals): void {
-  try {
-    process.kill(-group, signal);
-  } catch {
-    // The group has no members left.
   }
 }
 

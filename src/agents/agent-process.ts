@@ -8,8 +8,9 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { timerDelay } from "../core/model/timer-delay.js";
 import type { FailureDetails } from "../core/protocol/host-io.js";
-import { type ExitStatus, type LaunchEvents, launch, signalGroup } from "./agent-launcher.js";
+import { type ExitStatus, type LaunchEvents, launch } from "./agent-launcher.js";
 import { BoundedOutput } from "./bounded-output.js";
+import { sendSignal } from "./builtin/processes.js";
 
 const KILL_GRACE_MS = 1000;
 /** How long to wait for remaining output after the program exits. */
@@ -85,7 +86,7 @@ function runOnce(run: AgentRun): Promise<AgentResult> {
 
 /** Sends SIGTERM to all running agents. Called when the daemon exits and can no longer process their results. */
 export function terminateRunningAgents(): void {
-  for (const group of runningGroups) signalGroup(group, "SIGTERM");
+  for (const group of runningGroups) sendSignal(-group, "SIGTERM");
 }
 
 class RunningAgent implements LaunchEvents {
@@ -163,13 +164,13 @@ class TimeLimit {
     this.hasExited = true;
     clearTimeout(this.timer);
     // Kill any process in the group that ignored SIGTERM.
-    if (this.reached) signalGroup(this.group, "SIGKILL");
+    if (this.reached) sendSignal(-this.group, "SIGKILL");
   }
 
   private terminate(): void {
     if (this.hasExited) return;
     this.reached = true;
-    signalGroup(this.group, "SIGTERM");
-    this.timer = setTimeout(() => signalGroup(this.group, "SIGKILL"), KILL_GRACE_MS);
+    sendSignal(-this.group, "SIGTERM");
+    this.timer = setTimeout(() => sendSignal(-this.group, "SIGKILL"), KILL_GRACE_MS);
   }
 }

@@ -2,8 +2,9 @@
  * Runs an agent to get its metadata or to validate parameters, with limits on time and output. On hitting a limit, the
  * whole process group is killed. Cluster operations use agent-process.ts instead.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { timerDelay } from "../core/model/timer-delay.js";
+import { sendSignal } from "./builtin/processes.js";
 import { trySpawn } from "./try-spawn.js";
 
 export interface AgentRun {
@@ -33,7 +34,7 @@ export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<Ru
       resolve(result);
     };
     const abort = (reason: string) => {
-      killGroup(child);
+      if (child.pid) sendSignal(-child.pid, "SIGKILL");
       child.stdout.destroy();
       child.stderr.destroy();
       finish({ kind: "failed", reason });
@@ -56,15 +57,4 @@ export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<Ru
 
 function decodeUtf8(chunks: readonly Buffer[]): string {
   return Buffer.concat(chunks).toString("utf8");
-}
-
-/** Kills the agent and its descendants. */
-function killGroup({ pid }: ChildProcess): void {
-  if (pid === undefined) return;
-  try {
-    process.kill(-pid, "SIGKILL");
-  } catch (error) {
-    // ESRCH: the group has already exited.
-    if (!(error instanceof Error && "code" in error && error.code === "ESRCH")) throw error;
-  }
 }

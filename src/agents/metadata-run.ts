@@ -33,8 +33,7 @@ export async function readAgentMetadata(agent: AgentName, timeLimitMs = TIME_LIM
 
 /** Init scripts have no metadata action and take no parameters. */
 function initScriptMetadata({ type }: AgentName): AgentMetadata {
-  const actions = ["start", "stop", "monitor"].map((name) => ({ name }));
-  return { name: type, shortDescription: `init script ${type}`, longDescription: "", parameters: [], actions };
+  return { name: type, shortDescription: `init script ${type}`, longDescription: "", parameters: [], actions: ACTIONS };
 }
 
 /** The unparsed XML, as the agent prints it. */

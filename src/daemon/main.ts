@@ -6,6 +6,7 @@ import { Command } from "commander";
 import { formatProblem } from "../formats/common/problem.js";
 import { DEFAULT_PATHS, type QuorateConfig } from "../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../formats/node-config/quorate-yaml.js";
+import { processStartTime } from "../linux/process-start-time.js";
 import { readClusterKey } from "./config/cluster-key.js";
 import { findLocalNode, thisMachine } from "./config/local-node.js";
 import { checkNode, repairAddresses } from "./config/offline-commands.js";
@@ -25,7 +26,6 @@ import { StateFormatError } from "./store/state-format.js";
 import { findLockHolder, StateDirectoryInUse } from "./store/state-lock.js";
 import { StateDirectoryError } from "./store/state-owner.js";
 import { lockProgram, setRealtimePriority } from "./system/priority.js";
-import { isRunning } from "./system/process-status.js";
 import { witnessKey } from "./witness/tls.js";
 
 /** The bytes of bytecode that a function runs before it is optimized. V8's default is 67,584. */
@@ -89,7 +89,7 @@ async function stopRunningDaemon({ stateDir }: QuorateConfig, signal: NodeJS.Sig
   if (pid === undefined) return;
   process.kill(pid, signal);
   // The lock is released earlier, while a service manager would still consider the daemon running.
-  while (isRunning(pid)) await delay(STOP_POLL_MS);
+  while (processStartTime(pid) !== undefined) await delay(STOP_POLL_MS);
 }
 
 function formatWitnessKey({ config, clusterKey }: DaemonSettings): string {

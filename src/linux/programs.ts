@@ -103,7 +103,7 @@ export function findSocketOwner({ inode, uid }: { readonly inode: number; readon
   return others.find((pid) => !isLate() && socketsOf(pid).has(inode));
 }
 
-function listPids(): number[] {
+export function listPids(): number[] {
   return readdirSync("/proc")
     .map(Number)
     .filter(Number.isInteger)

@@ -58,6 +58,11 @@ export function notConfigured(reason: string): AgentFailure {
   return new AgentFailure(OcfRc.notConfigured, reason);
 }
 
+/** This node lacks something that the resource needs. */
+export function notInstalled(reason: string): AgentFailure {
+  return new AgentFailure(OcfRc.notInstalled, reason);
+}
+
 export class AgentCall {
   /** The action's messages, as a program would write them to standard error. */
   stderr = "";
@@ -218,7 +223,7 @@ export function readIfPresent(file: string): string {
 }
 
 /** Replaces a file in one of the agents' own directories atomically. They are in memory, so nothing is synced. */
-export function replaceRunFile(file: string, text: string): void {
+export function replaceRunFile(file: string, text: string | Buffer): void {
   writeFileSync(`${file}.new`, text, { mode: 0o600 });
   renameSync(`${file}.new`, file);
 }

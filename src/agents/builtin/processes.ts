@@ -1,7 +1,7 @@
 /** Reads single processes in /proc (proc(5)). Their owners choose their names, which may contain any character. */
 import { closeSync, constants, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
 import { constants as osConstants } from "node:os";
-import { executableOf, runsProgram } from "../../linux/programs.js";
+import { executableOf, listPids, runsProgram } from "../../linux/programs.js";
 
 export interface ServerProcess {
   readonly pid: number;
@@ -91,10 +91,6 @@ export function sendSignal(pid: number, signal: NodeJS.Signals | number): boolea
   } catch {
     return false;
   }
-}
-
-function listPids(): number[] {
-  return readdirSync("/proc").map(Number).filter(Number.isInteger);
 }
 
 /** Other errors, such as a lack of descriptors, must not make a running server look stopped. */

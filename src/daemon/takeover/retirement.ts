@@ -12,6 +12,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync,
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
+import { SEARCH_PATH } from "../../agents/agent-files.js";
 import { readIfPresent } from "../../agents/builtin/agent.js";
 import { readProcess, sendSignal } from "../../agents/builtin/processes.js";
 import { isWantedUnit } from "../../agents/builtin/servers/competitors.js";
@@ -39,7 +40,6 @@ const TIMEOUT_MS: Millis = 20_000;
 const POLL_MS: Millis = 20;
 /** A program that rejects its configuration has exited by then. */
 const STARTUP_MS: Millis = 300;
-const SEARCH_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 /** Makes a stop kill only the main process, because scripts may have started the proxy within keepalived's unit. */
 const KILL_SETTINGS = "[Service]\nExecStop=\nKillMode=process\nKillSignal=SIGKILL\nSuccessExitStatus=SIGKILL\n";
 

@@ -1,5 +1,4 @@
 /** The checks that look at this machine. Those of a unit, a process and an interface also report the kernel's events. */
-import { readFileSync } from "node:fs";
 import { readdir, realpath } from "node:fs/promises";
 import { basename } from "node:path";
 import { setImmediate as yieldToEvents } from "node:timers/promises";
@@ -13,7 +12,7 @@ import { processStartTime } from "../../../linux/process-start-time.js";
 import { executableOf, isSystemUser, runsProgram } from "../../../linux/programs.js";
 import { BusFailure, SystemdBus } from "../../systemd/systemd-bus.js";
 import { unitName } from "../../systemd/unit-name.js";
-import { isShortage } from "../agent.js";
+import { readProcessFile } from "../processes.js";
 import { asUser, type Caller, findUser, runProgram, safeFile, type User } from "../programs.js";
 import type { Target } from "./network-probes.js";
 import { type AttemptLimit, failed, type Probe, type ProbeContext, passed, refreshed, timedOut } from "./probe.js";
@@ -171,17 +170,8 @@ function isProgram(pid: number, program: string, isUser: (uid: number) => boolea
   if (executable === undefined) return false;
   const isNamed = program.includes("/")
     ? executable === program
-    : basename(executable) === program || nameOf(pid) === program;
+    : basename(executable) === program || readProcessFile(pid, "comm") === `${program}\n`;
   return isNamed && runsProgram(pid, executable, isUser);
-}
-
-function nameOf(pid: number): string | undefined {
-  try {
-    return readFileSync(`/proc/${pid}/comm`, "utf8").slice(0, -1);
-  } catch (error) {
-    if (isShortage(error)) throw error;
-    return undefined;
-  }
 }
 
 export function commandProbe({ command, user, isSecure }: Target<"command">, context: ProbeContext): Probe {

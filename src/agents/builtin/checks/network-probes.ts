@@ -10,6 +10,7 @@ import { publicText } from "../../../core/model/public-text.js";
 import { linkIndex } from "../../../linux/netlink/links.js";
 import { ping } from "../../../linux/ping.js";
 import { type ReplyListener, sendRequest } from "../../../linux/tcp-client.js";
+import { SYSTEM_AUTHORITIES } from "../servers/requests.js";
 import { parseHttpReply } from "./http-reply.js";
 import { type AttemptLimit, CUT_OFF, failed, type Probe, type ProbeContext, passed, refreshed } from "./probe.js";
 
@@ -19,8 +20,6 @@ const MAX_REPLY_BYTES = 1024 * 1024;
 const NOT_CONNECTED = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH", "EADDRNOTAVAIL", "EAFNOSUPPORT"];
 const LOOKUP_AGE_MS: Millis = 10_000;
 const CA_AGE_MS: Millis = 60_000;
-/** The host's trusted certificates, on Debian and on Red Hat. Node.js would use a list of its own. */
-const SYSTEM_CA_FILES = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"];
 
 /** All lookups share a few threads, so an attempt must not wait for one each time. */
 function addressesOf(host: string): () => Promise<LookupAddress[]> {
@@ -94,7 +93,7 @@ function tlsTransport(
 ): () => Promise<Transport> {
   return refreshed(caFile ? CA_AGE_MS : 60 * CA_AGE_MS, async (): Promise<Transport> => {
     const { connect, createSecureContext, checkServerIdentity } = await import("node:tls");
-    const file = verify && (caFile ?? SYSTEM_CA_FILES.find(existsSync));
+    const file = verify && (caFile ?? SYSTEM_AUTHORITIES.find(existsSync));
     const secureContext = createSecureContext({ ca: file ? await readFile(file) : [] });
     const options = { port, secureContext, rejectUnauthorized: verify, ...(!isIP(name) && { servername: name }) };
     return (host, { received, failed }) => {

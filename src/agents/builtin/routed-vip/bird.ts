@@ -8,7 +8,7 @@ import { connect } from "node:net";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { hostPrefix } from "../../../linux/inet.js";
 import { descriptorOf, peerCredentials } from "../../../linux/socket.js";
-import { type AgentCall, AgentFailure, failure, isShortage } from "../agent.js";
+import { type AgentCall, AgentFailure, failure, isShortage, notInstalled } from "../agent.js";
 
 const LAST_LINE = /(^|\n)\d{4} [^\n]*\n$/;
 
@@ -151,8 +151,4 @@ function parseChannels(reply: string): Channel[] {
       return { name, type, version, isUp: state === "UP", neighbor, detail };
     });
   });
-}
-
-function notInstalled(reason: string): AgentFailure {
-  return new AgentFailure(OcfRc.notInstalled, reason);
 }

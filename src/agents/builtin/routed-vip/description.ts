@@ -1,4 +1,4 @@
-import type { AgentDescription } from "../description.js";
+import { type AgentDescription, parameter } from "../description.js";
 import { VIP_DESCRIPTION } from "../vip/description.js";
 
 export const ROUTED_VIP_DESCRIPTION: AgentDescription = {
@@ -14,47 +14,34 @@ only while the proxy is healthy. With requires=lease, a node that is frozen or h
 A planned move announces the addresses on the new node before the old node withdraws them. TCP connections that a
 router moves to another node are reset.`,
   parameters: [
-    {
-      name: "ip",
-      type: "string",
-      flags: ["required", "unique"],
-      summary: "IP addresses",
-      description: `One or more IPv4 or IPv6 addresses without a prefix length, separated by spaces or commas. They must be outside
+    parameter(
+      ["ip", "string", "", "required", "unique"],
+      "IP addresses",
+      `One or more IPv4 or IPv6 addresses without a prefix length, separated by spaces or commas. They must be outside
 the networks of the nodes.`,
-    },
-    {
-      name: "socket",
-      type: "string",
-      default: "/run/bird/bird.ctl",
-      flags: ["reloadable"],
-      summary: "BIRD's control socket",
-      description: "BIRD's control socket",
-    },
-    {
-      name: "protocols",
-      type: "string",
-      flags: ["reloadable"],
-      summary: "BGP protocols",
-      description: `The names of the BGP protocols in bird.conf that should export the addresses, separated by spaces or commas.
+    ),
+    parameter(
+      ["socket", "string", "/run/bird/bird.ctl", "reloadable"],
+      "BIRD's control socket",
+      "BIRD's control socket",
+    ),
+    parameter(
+      ["protocols", "string", "", "reloadable"],
+      "BGP protocols",
+      `The names of the BGP protocols in bird.conf that should export the addresses, separated by spaces or commas.
 Defaults to all. The resource fails if none of them does, and is degraded if only some do.`,
-    },
-    {
-      name: "bfd",
-      type: "boolean",
-      default: "true",
-      flags: ["reloadable"],
-      summary: "Expect BFD",
-      description: "Whether the resource is degraded while a BGP session has no working BFD session.",
-    },
-    {
-      name: "convergence_time",
-      type: "time",
-      default: "500ms",
-      flags: ["reloadable"],
-      summary: "Convergence time",
-      description: `How long the routers take to apply a change. A planned move waits this long between announcing and withdrawing.
+    ),
+    parameter(
+      ["bfd", "boolean", "true", "reloadable"],
+      "Expect BFD",
+      "Whether the resource is degraded while a BGP session has no working BFD session.",
+    ),
+    parameter(
+      ["convergence_time", "time", "500ms", "reloadable"],
+      "Convergence time",
+      `How long the routers take to apply a change. A planned move waits this long between announcing and withdrawing.
 The old node, or a stopping clone instance, keeps answering for this long after it has withdrawn its routes.`,
-    },
+    ),
   ],
   actions: VIP_DESCRIPTION.actions.map((action) => (action.interval ? { ...action, interval: 2 } : action)),
 };

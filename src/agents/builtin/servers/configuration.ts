@@ -8,10 +8,10 @@
  *   rejected    valid, but the start or reload failed. It is not tried again until the file changes
  * A start that fails with the configuration file is repeated with the last good copy.
  */
-import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, statSync } from "node:fs";
 import { mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { type AgentCall, AgentFailure, failure, isShortage } from "../agent.js";
+import { type AgentCall, AgentFailure, failure, isShortage, replaceRunFile } from "../agent.js";
 import { isTrue } from "../parameters.js";
 import { advisory, onDisk, readText, SourceReader, stampOf, statFile } from "./files.js";
 import { findPortConflict } from "./ports.js";
@@ -65,8 +65,7 @@ export function writeCopy(call: AgentCall, key: string, text: string | undefined
   const file = call.stateFile(key);
   try {
     if (text === undefined) return void rmSync(file, { force: true });
-    writeFileSync(`${file}.new`, text, { encoding: "latin1", mode: 0o600 });
-    renameSync(`${file}.new`, file);
+    replaceRunFile(file, Buffer.from(text, "latin1"));
     return file;
   } catch (error) {
     if (isShortage(error)) throw error;

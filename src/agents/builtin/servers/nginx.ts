@@ -108,7 +108,10 @@ export const NGINX: ServerKind = {
 async function planRun({ call, settings: { binary, conf } }: Server, { file }: Configuration) {
   const inMainFile = await readPidDirective(call, conf);
   const pidFile = call.parameter("pidfile") || inMainFile || call.stateFile("pid");
-  const [plain, directive] = [[binary, "-c", file], ["-g", `pid ${pidFile};`]];
+  const [plain, directive] = [
+    [binary, "-c", file],
+    ["-g", `pid ${pidFile};`],
+  ];
   const isInIncludedFile = async () =>
     call.parameter("pidfile") !== "" &&
     (await runProgram(call, [...plain, ...directive, "-t"])).stderr.includes('"pid" directive is duplicate');

@@ -8,7 +8,7 @@ import { isShortage } from "../agent.js";
 
 const TIME_LIMIT_MS: Millis = 1000;
 /** Node.js has its own list, which lacks the authorities that the administrator has added. */
-const SYSTEM_AUTHORITIES = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"];
+export const SYSTEM_AUTHORITIES = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"];
 
 export type NoReply = "refused" | "timeout" | "invalid";
 

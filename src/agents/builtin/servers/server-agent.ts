@@ -7,7 +7,15 @@
 import { constants } from "node:fs";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
-import { type AgentCall, AgentFailure, type BuiltInAgent, failure, notConfigured, waitUntil } from "../agent.js";
+import {
+  type AgentCall,
+  AgentFailure,
+  type BuiltInAgent,
+  failure,
+  notConfigured,
+  notInstalled,
+  waitUntil,
+} from "../agent.js";
 import { timeToMs } from "../parameters.js";
 import { noteChildren } from "../process-group.js";
 import { readProcess, type ServerProcess, sendSignal } from "../processes.js";
@@ -151,7 +159,6 @@ export class ServerAgent implements BuiltInAgent {
 
 async function validate(server: Server): Promise<void> {
   const { call, kind, settings } = server;
-  const notInstalled = (reason: string) => new AgentFailure(OcfRc.notInstalled, reason);
   if (!(await hasProgram(call, settings.binary)))
     throw notInstalled(
       `${settings.binary} was not found on this node: install the package ${kind.debianPackage} or set the parameter binary to its path`,

@@ -1,5 +1,5 @@
 import { DEFAULT_DRAIN_TIMEOUT_MS } from "../../../core/handover/settings.js";
-import type { AgentDescription } from "../description.js";
+import { type AgentDescription, parameter } from "../description.js";
 
 export const VIP_DESCRIPTION: AgentDescription = {
   type: "vip",
@@ -18,50 +18,32 @@ and their deadline, from the node attributes held-connections.RESOURCE and drain
 When a node fails, the new holder resets that node's connections, so that clients reconnect without waiting for a
 timeout.`,
   parameters: [
-    {
-      name: "ip",
-      type: "string",
-      flags: ["required", "unique"],
-      summary: "IP addresses",
-      description: "One or more IPv4 or IPv6 addresses without a prefix length, separated by spaces or commas.",
-    },
-    {
-      name: "cidr_netmask",
-      type: "integer",
-      summary: "Prefix length",
-      description:
-        "Defaults to the prefix length of the local network that contains the address, or else to 32 (IPv4) or 128 (IPv6).",
-    },
-    {
-      name: "nic",
-      type: "string",
-      summary: "Interface",
-      description: "Defaults to the interface whose network contains the address.",
-    },
-    {
-      name: "label",
-      type: "string",
-      summary: "Label",
-      description: "The label of the IPv4 addresses, such as eth0:web. It must begin with the interface name.",
-    },
-    {
-      name: "conflict_wait",
-      type: "time",
-      default: "10ms",
-      flags: ["reloadable"],
-      summary: "Conflict detection time",
-      description:
-        "How long to wait for another host to answer for an address before adding it. If one answers, start fails. 0 disables the check.",
-    },
-    {
-      name: "drain_timeout",
-      type: "time",
-      default: String(DEFAULT_DRAIN_TIMEOUT_MS / 1000),
-      flags: ["reloadable"],
-      summary: "Drain timeout",
-      description:
-        "Seconds that connections may continue on the old node after a planned move. The stop of haproxy, nginx or httpd on that node waits for them. Lowering it also shortens a drain that is in progress. 0 disables the handover.",
-    },
+    parameter(
+      ["ip", "string", "", "required", "unique"],
+      "IP addresses",
+      "One or more IPv4 or IPv6 addresses without a prefix length, separated by spaces or commas.",
+    ),
+    parameter(
+      ["cidr_netmask", "integer", ""],
+      "Prefix length",
+      "Defaults to the prefix length of the local network that contains the address, or else to 32 (IPv4) or 128 (IPv6).",
+    ),
+    parameter(["nic", "string", ""], "Interface", "Defaults to the interface whose network contains the address."),
+    parameter(
+      ["label", "string", ""],
+      "Label",
+      "The label of the IPv4 addresses, such as eth0:web. It must begin with the interface name.",
+    ),
+    parameter(
+      ["conflict_wait", "time", "10ms", "reloadable"],
+      "Conflict detection time",
+      "How long to wait for another host to answer for an address before adding it. If one answers, start fails. 0 disables the check.",
+    ),
+    parameter(
+      ["drain_timeout", "time", String(DEFAULT_DRAIN_TIMEOUT_MS / 1000), "reloadable"],
+      "Drain timeout",
+      "Seconds that connections may continue on the old node after a planned move. The stop of haproxy, nginx or httpd on that node waits for them. Lowering it also shortens a drain that is in progress. 0 disables the handover.",
+    ),
   ],
   actions: [
     { name: "start", timeout: 20 },

@@ -11,6 +11,7 @@ import { processStartTime } from "../../../../linux/process-start-time.js";
 import { PACKAGE_ROOT } from "../../../agent-files.js";
 import { trySpawn } from "../../../try-spawn.js";
 import { type AgentCall, readIfPresent, replaceRunFile } from "../../agent.js";
+import { sendSignal } from "../../processes.js";
 import { readSettings } from "../settings.js";
 import { handoverStateFile } from "./moves.js";
 
@@ -81,7 +82,7 @@ function findProcess(call: AgentCall): number | undefined {
 async function endProcess(call: AgentCall): Promise<void> {
   const pid = findProcess(call);
   if (pid === undefined) return;
-  killGroup(pid);
+  sendSignal(-pid, "SIGKILL");
   for (const end = performance.now() + EXIT_TIMEOUT_MS; findProcess(call) && performance.now() < end; ) await delay(1);
 }
 
@@ -100,14 +101,6 @@ function startUnlessRunning(call: AgentCall): void {
     if (pid) replaceRunFile(call.stateFile("drainer"), `${pid} ${processStartTime(pid)}\n`);
   } catch {
     // A process that is not recorded could not be paused.
-    if (pid) killGroup(pid);
-  }
-}
-
-function killGroup(leader: number): void {
-  try {
-    process.kill(-leader, "SIGKILL");
-  } catch {
-    // The group has no members left.
+    if (pid) sendSignal(-pid, "SIGKILL");
   }
 }
