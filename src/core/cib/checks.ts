@@ -6,7 +6,6 @@ import { compilePattern } from "../model/pattern.js";
 import { memoize } from "../model/records.js";
 import type { Role } from "../model/role.js";
 import { INFINITY } from "../model/score.js";
-import type { CheckResults } from "./check-results.js";
 import { type CheckOwner, checkAgentType, checkParameters } from "./check-settings.js";
 import type { Condition, Configuration, LocationSubject, Primitive, Resource, Values } from "./configuration.js";
 import { allResources, descendantsOf, primitivesOf } from "./configuration.js";
@@ -59,21 +58,10 @@ export function findCheck(configuration: Configuration, id: ResourceId): Configu
   return listChecks(configuration).find((check) => check.id === id);
 }
 
-/** A primitive that needs a check, which has been failing since the wall-clock time `since`. */
-export interface FailedDependency {
-  readonly resource: ResourceId;
-  readonly check: ResourceId;
-  readonly since: number;
-}
-
-/** The primitives that are not sound on a node with these results. A managed resource needs its own check. */
-export function failedDependencies(configuration: Configuration, results: CheckResults): FailedDependency[] {
-  return Object.entries(results).flatMap(([id, { state, since }]) => {
-    const check = state === "failing" ? findCheck(configuration, id) : undefined;
-    if (!check || check.isTimer) return [];
-    const resources = check.owner === "resource" ? [id] : check.dependents.map(({ resource }) => resource);
-    return resources.map((resource) => ({ resource, check: id, since }));
-  });
+/** Whether the primitive is unsound where the check fails. A rule for the promoted role binds only a promoted instance. */
+export function isNeededBy(check: ConfiguredCheck, primitive: ResourceId, isPromoted: boolean) {
+  const binds = ({ resource, role }: CheckDependent) => resource === primitive && (role !== "Promoted" || isPromoted);
+  return check.owner === "resource" ? check.id === primitive : !check.isTimer && check.dependents.some(binds);
 }
 
 function configuredCheck(configuration: Configuration, top: Resource, primitive: Primitive) {

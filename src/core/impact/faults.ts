@@ -1,6 +1,6 @@
 /** Faults: the reasons why a node does not provide a service, or provides it only in part. */
 import { backendsIn, hasNoServerUp } from "../cib/backend-attributes.js";
-import { type ConfiguredCheck, listChecks } from "../cib/checks.js";
+import { type ConfiguredCheck, isNeededBy, listChecks } from "../cib/checks.js";
 import { isFailedOperation } from "../cib/operation-result.js";
 import { operationKey } from "../cib/status.js";
 import { at } from "../model/collections.js";
@@ -46,10 +46,9 @@ export function faultsOn(view: ClusterView, parts: readonly ServicePart[], node:
 
 /** The checks of these primitives, and the checks that their rules read in the role that they need. */
 export function checksOf({ input }: ClusterView, parts: readonly ServicePart[]): ConfiguredCheck[] {
-  const isUsed = ({ id, dependents }: ConfiguredCheck, part: ServicePart) =>
-    id === part.id ||
-    dependents.some(({ resource, role }) => resource === part.id && (role !== "Promoted" || part.mustBePromoted));
-  return listChecks(input.configuration).filter((check) => !check.isTimer && parts.some((part) => isUsed(check, part)));
+  return listChecks(input.configuration).filter((check) =>
+    parts.some(({ id, mustBePromoted }) => isNeededBy(check, id, mustBePromoted)),
+  );
 }
 
 /** A check without a result is no fault. */

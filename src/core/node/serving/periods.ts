@@ -8,7 +8,7 @@ import {
   hasNoServerUp,
   newServerChange,
 } from "../../cib/backend-attributes.js";
-import { type FailedDependency, failedDependencies } from "../../cib/checks.js";
+import { isNeededBy, listChecks } from "../../cib/checks.js";
 import { constraintReferences } from "../../cib/editing/references.js";
 import { isFailedOperation, withoutDegraded } from "../../cib/operation-result.js";
 import { idleStatus, isLastFailureKey, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
@@ -17,6 +17,7 @@ import { addressState, heldLeases, isLease } from "../../lease/state.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
+import { getOwn } from "../../model/records.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { resourcesNamed } from "../../scheduler/compile/context.js";
 import { primitivesIn } from "../../scheduler/resolve/settings.js";
@@ -58,21 +59,23 @@ export function updatePeriods(context: StepContext): void {
   const records = latestRecords(ownStatus);
   const backends = backendsIn(ownStatus.attributes);
   const earlierAttributes = before.ownStatus?.attributes ?? ownStatus.attributes;
-  const failed = failedDependencies(revision.configuration, ownStatus.conditions?.checks ?? {});
   for (const service of services) {
     const parts = service.parts.map((part) => {
       const found = partState(context, part, records.get(part.id), backends);
       return withServerChange(found, newServerChange(earlierAttributes, ownStatus.attributes, part.id), now.wall);
     });
-    updatePeriod(context, service, [...checkStates(service, failed), ...parts], ownStatus);
+    updatePeriod(context, service, [...checkStates(context, service, ownStatus), ...parts], ownStatus);
   }
 }
 
 /** The service ended with the first failed attempt, before `fall` was reached. */
-function checkStates({ parts }: Service, failed: readonly FailedDependency[]): PartState[] {
-  return failed
-    .filter(({ resource }) => parts.some(({ id }) => id === resource))
-    .map(({ check, since }) => ({ kind: "down", end: { time: since, reason: "check-failed", resource: check } }));
+function checkStates({ state }: StepContext, { parts }: Service, { conditions }: NodeStatus): PartState[] {
+  return listChecks(newestRevision(state).configuration).flatMap((check) => {
+    const result = getOwn(conditions?.checks, check.id);
+    if (result?.state !== "failing" || !parts.some((part) => isNeededBy(check, part.id, part.mustBePromoted)))
+      return [];
+    return { kind: "down", end: { time: result.since, reason: "check-failed", resource: check.id } } as const;
+  });
 }
 
 /** A service that depends on a ticket may run at another site, so this cluster cannot tell whether it is down. */

@@ -7,13 +7,13 @@
  * makes no difference whether the check is required or a preference, or whether it passes on one node by design.
  */
 import { implementsLease } from "../../cib/address-agents.js";
-import { failedDependencies } from "../../cib/checks.js";
+import { isNeededBy, listChecks } from "../../cib/checks.js";
 import type { AgentName } from "../../cib/configuration.js";
 import { isStateless } from "../../cib/stateless-agents.js";
 import { HELD_CONNECTIONS_ATTRIBUTE, waitsForDrain } from "../../handover/settings.js";
 import { append, at } from "../../model/collections.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
-import { memoize } from "../../model/records.js";
+import { getOwn, memoize } from "../../model/records.js";
 import { INFINITY } from "../../model/score.js";
 import type { Model } from "../compile/model.js";
 import type { ServiceFault } from "../graph.js";
@@ -99,11 +99,13 @@ const faultsByNode = memoize((model: Model) =>
 function ownFaults(model: Model, node: number): Map<number, ServiceFault> {
   const faults = new Map<number, ServiceFault>();
   const { checks } = at(model.settings.nodes, node).conditions;
-  for (const { check, resource } of failedDependencies(model.input.configuration, checks))
-    for (const index of model.instancesOf(resource)) faults.set(index, { kind: "check", id: check });
+  const failing = listChecks(model.input.configuration).filter(({ id }) => getOwn(checks, id)?.state === "failing");
   for (const instance of model.observation.instances) {
     const { index, resource } = instance;
-    if (activityOn(instance, node)?.failure && !implementsLease(resource.agent) && !faults.has(index))
+    const activity = activityOn(instance, node);
+    const check = failing.find((each) => isNeededBy(each, resource.id, activity?.role === "Promoted"));
+    if (check) faults.set(index, { kind: "check", id: check.id });
+    else if (activity?.failure && !implementsLease(resource.agent))
       faults.set(index, { kind: "resource", id: resource.id });
   }
   return faults;
