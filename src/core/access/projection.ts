@@ -295,7 +295,7 @@ function projectEvent(event: JournalEvent, projection: Projection): Public<Journ
       };
     case "check":
       return {
-        ...pick(event, "kind", "check", "node", "isPassing", "since", "reason", "passesOnOne"),
+        ...pick(event, "kind", "check", "node", "isPassing", "since", "reason", "passesOnOne", "hasStopped"),
         ...(event.output !== undefined && { output: output(event.output, EMPTY) }),
       };
     case "retry":

@@ -138,8 +138,10 @@ function eventFields(event: AlertEvent): Values {
       return { kind, node: event.node, ...operationFields(event.record) };
     case "check": {
       // Agents that were written for Pacemaker know no other kind, so a check appears as an operation.
-      const { node, check, isPassing, reason } = event;
-      const result = isPassing ? { rc: "0", desc: "passing" } : { rc: "1", desc: `failing: ${reason}` };
+      const { node, check, isPassing, hasStopped, reason } = event;
+      const result = isPassing
+        ? { rc: "0", desc: hasStopped ? "stopped" : "passing" }
+        : { rc: "1", desc: `failing: ${reason}` };
       return {
         kind: "resource",
         node,

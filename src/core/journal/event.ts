@@ -131,6 +131,8 @@ export type JournalEvent =
       readonly output?: string;
       /** The check is meant to pass on one node only, so a failure that lasts is no fault. */
       readonly passesOnOne: boolean;
+      /** The failure has ended only because the check no longer runs on the node. `isPassing` is then true. */
+      readonly hasStopped?: boolean;
     }
   /** The daemon of `peer` exited but its machine is up. It has `forMs` to restart before the node counts as lost. */
   | { readonly kind: "awaited"; readonly peer: NodeName; readonly forMs: Millis; readonly announced?: boolean }

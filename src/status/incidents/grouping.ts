@@ -67,7 +67,10 @@ class Grouping {
     const { event, node } = entry;
     switch (event.kind) {
       case "view":
-        for (const group of this.groups) group.supersededAt ??= entry.time;
+        for (const group of this.groups) {
+          group.supersededAt ??= entry.time;
+          group.members = event.members;
+        }
         this.#members = event.members;
         this.#waiting.clear();
         // A DC that already has quorum records no change when a minority joins it.

@@ -149,20 +149,24 @@ function describeFencing({ kind, entries }: EntryGroup, phases: readonly Inciden
   ];
 }
 
-function describeEnd({ kind, entries, quorumRegainedAt }: EntryGroup): string[] {
+function describeEnd(group: EntryGroup): string[] {
+  const { kind, entries, quorumRegainedAt } = group;
   if (quorumRegainedAt !== undefined) return ["quorum regained"];
   if (kind === "fault" && entries.some(endsFault)) return ["working again"];
-  if (kind === "check-failure" && failingChecks(entries).length === 0) return ["the check passes again"];
+  const checks = kind === "check-failure" ? latestChecks(group) : [];
+  if (checks.length > 0 && checks.every(({ isPassing }) => isPassing))
+    return [checks.every(({ hasStopped }) => hasStopped) ? "the check no longer runs there" : "the check passes again"];
   return entries
     .flatMap(({ event }) => (event.kind === "awaited" && kind !== "fault" ? "daemon exited" : []))
     .slice(0, 1);
 }
 
-/** The failures after which the check has not passed again on that node. */
-function failingChecks(entries: readonly JournalEntry[]): EventOf<"check">[] {
+/** The latest event of each check on each node. A failure on a node that has left counts as stopped. */
+function latestChecks({ entries, members }: EntryGroup): EventOf<"check">[] {
   const results = entries.flatMap(({ event }) => (event.kind === "check" ? event : []));
-  const latest = new Map(results.map((each) => [`${each.check} ${each.node}`, each]));
-  return [...latest.values()].filter(({ isPassing }) => !isPassing);
+  return [...new Map(results.map((each) => [`${each.check} ${each.node}`, each])).values()].map((each) =>
+    each.isPassing || members?.includes(each.node) !== false ? each : { ...each, isPassing: true, hasStopped: true },
+  );
 }
 
 function endsFault({ event }: JournalEntry): boolean {
@@ -192,7 +196,8 @@ function findOutcome(
   if (kind !== "node-loss" && !isFailureGroup(group)) return "completed";
   if (actions.some(({ operation }) => operation === "stop")) return "unresolved";
   if (actions.length > 0) return "recovered";
-  if (kind === "check-failure" && failingChecks(entries).every(({ passesOnOne }) => passesOnOne)) return "recovered";
+  if (kind === "check-failure" && latestChecks(group).every((each) => each.isPassing || each.passesOnOne))
+    return "recovered";
   return kind === "node-loss" ? "completed" : "unresolved";
 }
 

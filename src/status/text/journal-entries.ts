@@ -212,7 +212,8 @@ function diskText({ what: subject, condition, detail }: EventOf<"disk">): string
   return `the ${subject} on disk ${conditions[condition]}${detail ? `: ${detail}` : ""}`;
 }
 
-function describeCheckEvent({ check, node, isPassing, reason }: EventOf<"check">): string {
+function describeCheckEvent({ check, node, isPassing, hasStopped, reason }: EventOf<"check">): string {
+  if (hasStopped) return `check ${check} no longer runs on ${node}`;
   return isPassing ? `check ${check} passes on ${node}` : `check ${check} failed on ${node} (${reason})`;
 }
 

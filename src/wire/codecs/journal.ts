@@ -157,6 +157,7 @@ const event = union<JournalEvent>({
     reason: publicText,
     output: optional(text),
     passesOnOne: flag,
+    hasStopped: optional(flag),
   },
   stopping: {},
   serving: { periods: list(servingPeriod) },

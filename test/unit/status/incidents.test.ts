@@ -188,8 +188,37 @@ test("a check that fails on a standby is a warning without an outage", () => {
   assert.deepEqual(incidents.map(outline), [
     "check-failure warning unresolved: check app failed on beta (simulated failure)",
   ]);
-  assert.equal(incidents[0]?.outage, undefined);
+  assert.equal(incidents.find(({ kind }) => kind === "check-failure")?.outage, undefined);
   assert.equal(incidentsAfter(CHECKED, ...steps, "health app passes beta", "run for=5s")[0]?.outcome, "recovered");
+});
+
+for (const step of [
+  "crm node standby alpha",
+  `config\n  ${CHECKED[0]}\n  ${CHECKED[4]}`,
+  "crash alpha",
+  "shutdown alpha",
+])
+  test(`the failure of a check ends with "${step.split("\n")[0]}"`, () => {
+    const incidents = incidentsAfter(CHECKED, "health app fails alpha", "run for=10s", step, "run for=10s");
+    assert.deepEqual(incidents.filter(({ kind }) => kind === "check-failure").map(outline), [
+      "check-failure warning recovered: check app failed on alpha (simulated failure); the check no longer runs there",
+    ]);
+    assert.deepEqual(incidents.filter(({ outcome }) => ["ongoing", "unresolved"].includes(outcome)).map(outline), []);
+  });
+
+test("a check that only the promoted role needs is no failure of a service that uses any instance", () => {
+  const configuration = [
+    ...CHECKED.filter((line) => !line.includes("rule")),
+    "primitive db ocf:test:Stateful meta requires=quorum",
+    "clone dbs db meta promotable=true",
+    "location primary dbs rule role=Promoted -inf: app ne 1",
+    "colocation reader inf: vip dbs",
+    "location away dbs rule role=Promoted -inf: #uname eq gamma",
+  ];
+  const steps = ["health app fails gamma", "run for=10s", "crm node standby gamma", "run for=10s"];
+  const incidents = incidentsAfter(configuration, ...steps);
+  assert.equal(incidents.find(({ kind }) => kind === "check-failure")?.outage, undefined);
+  assert.match(incidents.at(-1)?.result ?? "", /vip migrated to/);
 });
 
 test("a check that fails everywhere is one incident, which lasts until the service is back", () => {

@@ -684,7 +684,7 @@ const journalEvent = oneOf<JournalEvent>({
       reason: text.map(assumePublic),
       passesOnOne: fc.boolean(),
     },
-    { output: text },
+    { output: text, hasStopped: fc.boolean() },
   ),
   stopping: fc.record({}),
   serving: fc.record({

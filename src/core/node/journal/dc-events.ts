@@ -6,7 +6,7 @@
  */
 
 import type { CheckResults } from "../../cib/check-results.js";
-import { listChecks } from "../../cib/checks.js";
+import { findCheck } from "../../cib/checks.js";
 import type { Edit } from "../../cib/editing/edits.js";
 import type { FencingRecord, OperationRecord } from "../../cib/status.js";
 import { fallbackComment } from "../../handover/reports.js";
@@ -137,7 +137,8 @@ export function journalFencing(context: StepContext, record: FencingRecord): voi
 
 /**
  * Records the checks of `node` whose state differs from `before`. A check's first result is recorded only if it is
- * news: it contradicts the journal, or the check should pass on every node and fails.
+ * news: it contradicts the journal, or the check should pass on every node and fails. A failure also ends when
+ * its check stops, except that the check of a managed resource stops in every recovery.
  */
 export function journalCheckResults(
   context: StepContext,
@@ -145,31 +146,30 @@ export function journalCheckResults(
   before: CheckResults,
   after: CheckResults,
 ): void {
-  for (const { id: check, isTimer, passesOn } of listChecks(newestRevision(context.state).configuration)) {
-    const result = getOwn(after, check);
-    const previous = getOwn(before, check);
-    if (!result || isTimer || result.state === previous?.state) continue;
-    const { since, reason, output } = result;
-    const [isPassing, passesOnOne] = [result.state === "passing", passesOn === "one"];
-    if (!previous && isPassing === (wasPassing(context, check, node) ?? !passesOnOne)) continue;
-    appendEntry(context, {
-      kind: "check",
-      check,
-      node,
-      isPassing,
-      since,
-      reason,
-      ...(output && { output }),
-      passesOnOne,
-    });
+  for (const check of Object.keys({ ...before, ...after })) {
+    const configured = findCheck(newestRevision(context.state).configuration, check);
+    const [previous, result] = [getOwn(before, check), getOwn(after, check)];
+    if (configured?.isTimer || result?.state === previous?.state) continue;
+    const last = lastCheckEvent(context, check, node);
+    if (result && configured) {
+      const { since, reason, output } = result;
+      const [isPassing, passesOnOne] = [result.state === "passing", configured.passesOn === "one"];
+      if (!previous && isPassing === (last?.isPassing ?? !passesOnOne)) continue;
+      const event = { kind: "check", check, node, isPassing, since, reason, passesOnOne } as const;
+      appendEntry(context, output ? { ...event, output } : event);
+    } else if (!result && last?.isPassing === false && configured?.owner !== "resource") {
+      const { output: _, ...failure } = last;
+      appendEntry(context, { ...failure, isPassing: true, hasStopped: true });
+    }
   }
 }
 
-function wasPassing({ state }: StepContext, check: ResourceId, node: NodeName): boolean | undefined {
+/** The journaled result of the check, unless the check has stopped since. */
+function lastCheckEvent({ state }: StepContext, check: ResourceId, node: NodeName) {
   const last = state.journal.entries.findLast(
     ({ event }) => event.kind === "check" && event.check === check && event.node === node,
-  );
-  return last?.event.kind === "check" ? last.event.isPassing : undefined;
+  )?.event;
+  return last?.kind === "check" && !last.hasStopped ? last : undefined;
 }
 
 /** Call before executing the request, so that its consequences follow it in the journal. */
