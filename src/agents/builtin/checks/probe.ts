@@ -57,6 +57,8 @@ const ERRORS: Readonly<Record<string, PublicText>> = {
   ENODATA: publicText`the name has no record of that type`,
   ESERVFAIL: publicText`DNS status SERVFAIL`,
   EREFUSED: publicText`DNS status REFUSED`,
+  EBADRESP: publicText`malformed DNS reply`,
+  ERR_TLS_CERT_ALTNAME_INVALID: publicText`the certificate is for another name: set host to that name`,
 };
 
 export function passed(reason: PublicText): CheckAttempt {

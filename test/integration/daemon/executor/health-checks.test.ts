@@ -67,6 +67,27 @@ test("HTTP: the status, the text, the Host header and the credentials", async (c
   assert.match(await attempt({ target: target.replace("127.0.0.1", "localhost") }), /^passed/);
 });
 
+test("a paused check keeps its result and makes no attempt until it is resumed", async (context) => {
+  const { checks, reports } = setUp(context);
+  let [status, pausedRequests] = [200, 0];
+  const address = await serve(context, ({ url }, response) => {
+    if (url === "/paused") pausedRequests++;
+    response.writeHead(status).end();
+  });
+  const run = (path: string) => checkRun({ target: `http://${address}/${path}`, interval: "100ms" });
+  checks.set("app", run("running"), false);
+  await eventually("the check passes", () => reports.length > 0);
+  checks.set("app", { ...run("paused"), isPaused: true }, false);
+  status = 503;
+  checks.set("other", { ...run("other"), resource: "other" }, false);
+  await eventually("another check fails", () => reports.at(-1)?.state === "failing");
+  checks.set("other", undefined, false);
+  reports.length = 0;
+  checks.set("app", run("running"), false);
+  await eventually("the resumed check fails", () => reports.at(-1)?.state === "failing");
+  assert.deepEqual([reports[0]?.state, pausedRequests], ["passing", 0]);
+});
+
 test("HTTP: a reply that is endless, slow or cut off fails, and its connection is closed", async (context) => {
   const { attempt } = setUp(context);
   let open = 0;
@@ -119,7 +140,7 @@ test("HTTPS verifies the certificate, unless told not to", { skip: missing("open
   assert.match(await attempt({ target, ca_file: authority.caFile }), /^passed/);
   assert.match(
     await attempt({ target, ca_file: authority.caFile, host: "other.example" }),
-    /^failed: TLS error.*ALTNAME/,
+    /^failed: the certificate is for another name: set host/,
   );
 });
 
@@ -136,10 +157,11 @@ test("DNS asks the server at every attempt, whatever the lifetime of the answer"
   const { attempt } = setUp(context);
   const server = createSocket("udp4");
   let status: number | undefined = 0;
+  let count = 1;
   server.on("message", (query, { port }) => {
     if (status === undefined) return;
     const question = query.subarray(12, query.indexOf(0, 12) + 5);
-    const header = Buffer.from([...query.subarray(0, 2), 0x81, 0x80 | status, 0, 1, 0, status ? 0 : 1, 0, 0, 0, 0]);
+    const header = Buffer.from([...query.subarray(0, 2), 0x81, 0x80 | status, 0, 1, 0, status ? 0 : count, 0, 0, 0, 0]);
     const answer = status ? [] : [0xc0, 12, 0, 1, 0, 1, 0, 0, 14, 16, 0, 4, 198, 18, 0, 7];
     server.send(Buffer.concat([header, question, Buffer.from(answer)]), port, "127.0.0.1");
   });
@@ -151,6 +173,8 @@ test("DNS asks the server at every attempt, whatever the lifetime of the answer"
     await attempt({ target, expect: "198.18.0.8" }),
     "failed: DNS answer without the expected value [198.18.0.7]",
   );
+  count = 2;
+  assert.equal(await attempt({ target }), "failed: malformed DNS reply");
   status = 3;
   assert.equal(await attempt({ target }), "failed: the name does not exist");
   status = undefined;
