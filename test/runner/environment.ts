@@ -26,6 +26,7 @@ function hideHost(): void {
   Object.assign(process.env, {
     OCF_ROOT: resolve("test/fixtures/ocf"),
     QUORATE_FENCE_DIR: join(directory, "fence-agents"),
+    QUORATE_NODE_ROOT: directory,
     QUORATE_INIT_D: join(directory, "init.d"),
     QUORATE_SYSTEMD_RUN: join(directory, "systemd"),
     QUORATE_SOCKET: join(directory, "quorated.sock"),

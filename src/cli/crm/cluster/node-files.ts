@@ -8,6 +8,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { type JoinWelcome, keyId } from "../../../client/join-client.js";
+import { mapValues } from "../../../core/model/records.js";
 import { formatProblem } from "../../../formats/common/problem.js";
 import { DEFAULT_PATHS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
@@ -16,7 +17,11 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { isDaemonReachable } from "./service.js";
 import type { SetupStep } from "./steps.js";
 
-const { configFile, keyFile, stateDir } = DEFAULT_PATHS;
+/** Tests hide the files of an installed node by setting `QUORATE_NODE_ROOT` to an empty directory. */
+const { configFile, keyFile, stateDir } = mapValues(
+  DEFAULT_PATHS,
+  (path) => (process.env.QUORATE_NODE_ROOT ?? "") + path,
+) as typeof DEFAULT_PATHS;
 
 /** Parses the local quorate.yaml. Returns undefined if there is none; throws CommandError if it is invalid. */
 export function readNodeConfig(): QuorateConfig | undefined {
