@@ -1,9 +1,13 @@
 /** Connectivity-based placement with Quorate's and Pacemaker's `ping` agents, using a host on a second network. */
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster } from "../../../lab/cluster/cluster.js";
+import { createProbe } from "../../../src/agents/builtin/checks/check-agent.js";
+import { runAttempt } from "../../../src/agents/builtin/checks/probe.js";
+import { parseCheck } from "../../../src/core/cib/check-settings.js";
 import type { StatusModel } from "../../../src/status/model.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
@@ -16,6 +20,21 @@ const noAgent =
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
   let host = "";
+
+  test("a host counts if any of the attempts is answered", { skip: missing("nft") }, async () => {
+    const dropsTwoOfThree = "ip daddr 127.0.0.9 icmp type echo-request numgen inc mod 3 != 2 drop";
+    const table = `table ip lossy { chain in { type filter hook input priority 0; ${dropsTwoOfThree}; }; }`;
+    execFileSync("nft", [table]);
+    const answers = async (attempts: string) => {
+      const parsed = parseCheck("ping", "reach", { host_list: "127.0.0.9", attempts, timeout: "1s" });
+      assert.ok(parsed.ok);
+      const { target, timeoutMs } = parsed.settings;
+      const probe = createProbe(target, { timeoutMs, environment: {}, changed: () => undefined });
+      return (await runAttempt(probe, timeoutMs, [])).answers;
+    };
+    assert.equal(await answers("3"), 1);
+    assert.equal(await answers("2"), 0);
+  });
 
   test("setup: a host that all nodes can reach", async () => {
     const machine = lab().addMachine("host", "client", 2);
