@@ -23,7 +23,9 @@ async function setUp(context: TestContext) {
   server.ensureListening();
   await eventually("the tool server listens", () => existsSync(server.path));
   const call = async (environment: Readonly<Record<string, string>>, name: string, ...args: readonly string[]) => {
-    const env = { ...process.env, QUORATE_SOCKET: daemon.socket, OCF_RESOURCE_INSTANCE: "db", ...environment };
+    // Any CIB_ variable makes a tool run in its own process.
+    const { CIB_shadow_dir: _shadows, ...inherited } = process.env;
+    const env = { ...inherited, QUORATE_SOCKET: daemon.socket, OCF_RESOURCE_INSTANCE: "db", ...environment };
     const requestCount = daemon.requests.length;
     const child = spawn(join(AGENT_TOOLS, name), args, { env, stdio: ["ignore", "pipe", "pipe"] });
     const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
