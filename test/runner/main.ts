@@ -25,7 +25,7 @@ import {
 import { readUsage, USAGE_LOG, usedCpuMs } from "./usage.js";
 
 /** Only detects hangs. It starts with the file's process, so time spent in the queue does not count. */
-const FILE_TIMEOUT_MS = 900_000;
+const FILE_TIMEOUT_MS = 1_800_000;
 /** A computation gets almost no CPU time while other tests use all cores. */
 const COMPUTATION_TIMEOUT_MS = 3_600_000;
 const CORES = availableParallelism();

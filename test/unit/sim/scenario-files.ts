@@ -1,7 +1,7 @@
 /** Divides the scenarios in test/scenario between `npm test` and `npm run test:full`. */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { productionCore } from "../../../sim/node-core.js";
 import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
@@ -11,16 +11,22 @@ import { parseScenario, type ScenarioStep } from "../../../sim/scenario/syntax.j
 
 const FOLDER = join(process.env.QUORATE_ROOT ?? process.cwd(), "test", "scenario");
 
-/** Most of the simulator's work is heartbeats, so a scenario's cost follows the time that it simulates. */
-const MAX_SHORT_MS = 30_000;
+/** `npm test` runs this many scenarios of each folder, which is one subject. */
+const SHORT_PER_FOLDER = 2;
 
 /** Defines a test for each scenario of this length: it must produce the output recorded in its file. */
 export function testScenarios(length: "short" | "long"): void {
-  const files = readdirSync(FOLDER, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".scn"));
-  for (const file of files) {
-    const text = readFileSync(join(FOLDER, file), "utf8");
-    const simulatedMs = parseScenario(text).reduce((sum, step) => sum + minimumDurationMs(step), 0);
-    if (length !== (simulatedMs <= MAX_SHORT_MS ? "short" : "long")) continue;
+  const scenarios = readdirSync(FOLDER, { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".scn"))
+    .map((file) => {
+      const text = readFileSync(join(FOLDER, file), "utf8");
+      return { file, text, simulatedMs: parseScenario(text).reduce((sum, step) => sum + minimumDurationMs(step), 0) };
+    })
+    // Most of the simulator's work is heartbeats, so a scenario's cost follows the time that it simulates.
+    .sort((a, b) => a.simulatedMs - b.simulatedMs || a.file.localeCompare(b.file));
+  for (const [index, { file, text }] of scenarios.entries()) {
+    const shorter = scenarios.slice(0, index).filter((each) => dirname(each.file) === dirname(file));
+    if (length !== (shorter.length < SHORT_PER_FOLDER ? "short" : "long")) continue;
     test(file, () => assert.equal(runScenario(text, productionCore, readConfiguration).text, text));
   }
 }
