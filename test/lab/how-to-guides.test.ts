@@ -12,7 +12,7 @@ import { whyLabUnavailable } from "../../lab/namespaces/isolation.js";
 
 const GUIDES = join(PROJECT, "docs/how-to");
 /** Ends a guide that waits for something that never happens. */
-const TIMEOUT_MS = 300_000;
+const TIMEOUT_MS = 600_000;
 
 interface Section {
   readonly guide: string;

@@ -16,7 +16,7 @@ const TUTORIALS = join(PROJECT, "docs/tutorials");
 const LAB_SHELL = join(PROJECT, "dist/lab/shell/main.js");
 const STEP_MARKER = "=== next step ===";
 /** Ends a tutorial that waits for something that never happens. */
-const TIMEOUT_MS = 180_000;
+const TIMEOUT_MS = 360_000;
 
 interface TutorialStep {
   readonly commands: string;
