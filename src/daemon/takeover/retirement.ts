@@ -85,7 +85,7 @@ export async function restore(program: HostProgram, directories: Directories): P
   rmSync(recordPath(program, directories), { force: true });
 }
 
-/** What `restore` would run, now or after `retire`. Undefined if the program is neither retired nor running. */
+/** The command of `restore`, now or after `retire`. Undefined if the program is neither retired nor running. */
 export async function restoreCommand(program: HostProgram, directories: Directories) {
   const [main] = findUnmanaged(program, directories);
   // The process may exit while it is described.

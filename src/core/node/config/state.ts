@@ -14,7 +14,7 @@ import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Tickets } from "../tickets/state.js";
 
-/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+/** The state visible to this subsystem: its own slices and those of its dependencies. */
 export type NodeState = Tickets & Slice<"config", ConfigSlice> & DcSlice<"config", ConfigDcSlice>;
 export type StepContext = Context<NodeState>;
 export type DcState = StepContext["dc"];

@@ -76,7 +76,7 @@ export interface SharedState {
   readonly stopping: boolean;
 }
 
-/** What a node at rest need not compute again. See rest.ts. */
+/** The set of skipped subsystems and the cached deadlines of a node at rest. See rest.ts. */
 interface Rest {
   /** The subsystems whose hooks are skipped. Bit N stands for the subsystem at index N of subsystems.ts. */
   readonly skipped: number;

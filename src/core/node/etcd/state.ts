@@ -7,7 +7,7 @@ import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Peers } from "../peers/state.js";
 
-/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+/** The state visible to this subsystem: its own slices and those of its dependencies. */
 export type NodeState = Peers & Slice<"etcd", EtcdSlice>;
 export type StepContext = Context<NodeState>;
 

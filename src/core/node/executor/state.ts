@@ -9,7 +9,7 @@ import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Quorum } from "../quorum/state.js";
 
-/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+/** The state visible to this subsystem: its own slices and those of its dependencies. */
 export type NodeState = Quorum & Slice<"executor", ExecutorSlice>;
 export type StepContext = Context<NodeState>;
 

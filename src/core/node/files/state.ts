@@ -15,7 +15,7 @@ import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Readiness } from "../readiness/state.js";
 
-/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+/** The state visible to this subsystem: its own slices and those of its dependencies. */
 export type NodeState = Config & Readiness & Slice<"files", FilesSlice> & DcSlice<"files", FilesDcSlice>;
 export type StepContext = Context<NodeState>;
 

@@ -9,7 +9,7 @@ import type { DiskState } from "../../protocol/host-io.js";
 import type { DcSlice, SharedState, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 
-/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+/** The state visible to this subsystem: its own slices and those of its dependencies. */
 export type NodeState = SharedState & Slice<"journal", JournalSlice> & DcSlice<"journal", JournalDcSlice>;
 export type StepContext = Context<NodeState>;
 

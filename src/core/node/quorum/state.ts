@@ -15,7 +15,7 @@ import type { NodeState as Replication } from "../replication/state.js";
 /** The one read of a later subsystem. Leases need quorum, and the witness must learn of this node's claim. */
 type Leases = Slice<"leases", { readonly holder: HolderState; readonly acks: AckState }>;
 
-/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+/** The state visible to this subsystem: its own slices and those of its dependencies. */
 export type NodeState = Leases & Etcd & Replication & Slice<"quorum", QuorumSlice> & DcSlice<"quorum", QuorumDcSlice>;
 export type StepContext = Context<NodeState>;
 

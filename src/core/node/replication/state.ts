@@ -10,7 +10,7 @@ import type { Continuation } from "../context/continuation.js";
 import type { DcSlice, SharedState, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 
-/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+/** The state visible to this subsystem: its own slices and those of its dependencies. */
 export type NodeState = SharedState &
   Slice<"replication", ReplicationSlice> &
   DcSlice<"replication", ReplicationDcSlice>;

@@ -10,7 +10,7 @@ import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Leases } from "../leases/state.js";
 
-/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+/** The state visible to this subsystem: its own slices and those of its dependencies. */
 export type NodeState = Leases & Slice<"serving", ServingSlice>;
 export type StepContext = Context<NodeState>;
 

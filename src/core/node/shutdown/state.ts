@@ -6,7 +6,7 @@ import type { NodeState as Config } from "../config/state.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 
-/** What this subsystem may read: its own state, and that of the subsystems that it builds on. */
+/** The state visible to this subsystem: its own slices and those of its dependencies. */
 export type NodeState = Config & Slice<"shutdown", ShutdownSlice> & DcSlice<"shutdown", ShutdownDcSlice>;
 export type StepContext = Context<NodeState>;
 
