@@ -27,8 +27,15 @@ const referencePage = (name: string) => readFileSync(`docs/reference/${name}.md`
 
 /** The `--help` output of every program except crm, by name. */
 export function programHelp(): Map<string, string> {
-  const sections = referencePage("programs").matchAll(/^## (\S+)\n\n```text\n(.*?)^```/gms);
-  return new Map([...sections].map(([, name = "", help = ""]) => [name, help]));
+  const page = referencePage("programs");
+  const common = /^## Common options\n\n```text\n(.*?)^```/ms.exec(page)?.[1];
+  const sections = [...page.matchAll(/^## (\S+)\n\n```text\n(.*?)^```(\n\nAlso the \[common options\])?/gms)];
+  return new Map(
+    sections.map(([, name = "", help = "", hasCommon]) => [
+      name,
+      hasCommon ? `${help}\nCommon options:\n${common}` : help,
+    ]),
+  );
 }
 
 export function manPages(programs: ReadonlyMap<string, string>): ManPage[] {

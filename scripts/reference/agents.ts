@@ -1,8 +1,15 @@
 /** The reference page for the agents in resource-agents/, from their metadata. */
 import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
-import { type AgentParameter, parseMetadata } from "../../src/agents/metadata.js";
+import { type AgentMetadata, type AgentParameter, parseMetadata } from "../../src/agents/metadata.js";
 import { code, headingLink, prose, table } from "./markdown.js";
+
+const BASIC_ACTIONS: Readonly<Record<string, string>> = {
+  start: "20s",
+  stop: "20s",
+  "meta-data": "5s",
+  "validate-all": "5s",
+};
 
 export function agentsPage(): string[] {
   const agents = readdirSync("resource-agents", { withFileTypes: true })
@@ -14,6 +21,7 @@ export function agentsPage(): string[] {
     "# Resource agents",
     "These agents come with Quorate. `crm ra info AGENT` shows the same information for any installed agent.",
     "For the other kinds of agent, see [Resources](../concepts/resources.md#agents).",
+    "Every agent has the actions `start`, `stop`, `meta-data` and `validate-all`. Unless stated otherwise, the recommended timeout is 5s for the last two, and 20s for any other action. A *reloadable* parameter can be changed without a restart.",
     table(
       ["Agent", "Purpose"],
       agents.map(({ name, metadata }) => [headingLink(name), prose(metadata.shortDescription)]),
@@ -22,10 +30,7 @@ export function agentsPage(): string[] {
       `## ${name}`,
       prose(metadata.longDescription),
       table(["Parameter", "Type", "Default", "Description"], metadata.parameters.map(parameterRow)),
-      table(
-        ["Action", "Recommended timeout", "Recommended interval"],
-        metadata.actions.map((action) => [code(action.name), action.timeout ?? "", action.interval ?? ""]),
-      ),
+      recommendedTimes(metadata),
     ]),
   ];
 }
@@ -36,6 +41,16 @@ function readMetadata(file: string) {
   return result.metadata;
 }
 
+/** The actions that every agent has are left out, unless their timeout is unusual. */
+function recommendedTimes({ actions }: AgentMetadata): string {
+  const listed = actions.flatMap(({ name, timeout, interval }) => {
+    if (timeout === BASIC_ACTIONS[name]) return [];
+    const times = [interval && `every ${interval}`, timeout !== "20s" && `timeout ${timeout}`].filter(Boolean);
+    return times.length > 0 ? `${code(name)} (${times.join(", ")})` : code(name);
+  });
+  return `Actions: ${listed.join(", ")}.`;
+}
+
 function parameterRow(parameter: AgentParameter): string[] {
   const defaultValue = parameter.defaultValue ? code(parameter.defaultValue) : "";
   const description = prose(parameter.longDescription ?? parameter.shortDescription);
@@ -43,6 +58,6 @@ function parameterRow(parameter: AgentParameter): string[] {
     code(parameter.name),
     parameter.type,
     parameter.required ? "required" : defaultValue,
-    parameter.reloadable ? `${description} Can be changed without a restart.` : description,
+    parameter.reloadable ? `${description} Reloadable.` : description,
   ];
 }

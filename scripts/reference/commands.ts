@@ -6,7 +6,7 @@ import { type Command, commandName } from "../../src/cli/crm/command.js";
 import { LEVELS, TOP_COMMANDS } from "../../src/cli/crm/command-line/command-table.js";
 import { EXAMPLES } from "../../src/cli/crm/command-line/examples.js";
 import { loadLevel, SUPPORTED_LEVELS } from "../../src/cli/crm/command-line/levels.js";
-import { effectiveOption, globalHelp } from "../../src/cli/crm/command-line/parser.js";
+import { DRY_RUN_OPTION, effectiveOption, globalHelp } from "../../src/cli/crm/command-line/parser.js";
 import { unsupportedCommandError } from "../../src/cli/crm/command-line/unsupported.js";
 import { code, codeBlock, headingLink, prose, table } from "./markdown.js";
 
@@ -16,6 +16,7 @@ export async function crmPage(): Promise<string[]> {
     "# crm",
     "`crm` configures and controls the cluster. `crm help LEVEL COMMAND` shows the same information as this page.",
     "See also [exit codes](exit-codes.md) and [the shell](../how-to/change-configuration.md#use-the-shell).",
+    "Every command that changes something also accepts `--dry-run` after its name.",
     codeBlock("text", globalHelp()),
     "## Levels",
     table(
@@ -38,14 +39,16 @@ async function levelBlocks(level: string | undefined): Promise<string[]> {
 function commandBlocks(level: string | undefined, name: string, command: Command): string[] {
   const fullName = commandName(level, name);
   const [summary = "", syntax] = command.summary.split(" Syntax: ");
+  const usage = syntax ?? command.arguments;
   const aliases = (level === undefined ? TOP_COMMANDS : LEVELS[level])?.[name] ?? [];
   const options = (command.options ?? [])
+    .filter((option) => option !== DRY_RUN_OPTION)
     .map((option) => effectiveOption(option, command.arguments !== ""))
     .map((option) => [code(option.flags), prose(option.summary)]);
   const examples = EXAMPLES[[level, name].filter(Boolean).join(" ")];
   return [
     `### ${fullName}`,
-    codeBlock("text", `${fullName} ${syntax ?? command.arguments}`),
+    ...(usage ? [codeBlock("text", `${fullName} ${usage}`)] : []),
     prose(summary),
     ...(aliases.length > 0 ? [`Aliases: ${aliases.map(code).join(", ")}`] : []),
     ...(options.length > 0 ? [table(["Option", "Description"], options)] : []),
@@ -72,9 +75,24 @@ export function programsPage(): string[] {
     "# Programs",
     "The `--help` output of the daemons and of the Pacemaker-compatible tools. [crm](crm.md) has its own page.",
     programs.map((name) => `- ${headingLink(name)}`).join("\n"),
-    ...programs.flatMap((name) => [
-      `## ${name}`,
-      codeBlock("text", execFileSync(process.execPath, ["bin/tool.js", name, "--help"], { encoding: "utf8" })),
-    ]),
+    "## Common options",
+    codeBlock("text", COMMON_OPTIONS),
+    ...programs.flatMap(programBlocks),
   ];
+}
+
+/** The page has these once. scripts/package/man-pages.ts adds them to each program again. */
+const COMMON_OPTIONS = `  --output-as <format>  Output format: text (default) or xml.
+  --output-to <file>    Write the output to a file.
+  -V, --verbose         Ignored.
+  -$, --version         Show the version.
+  -?, --help            Show this help. (Also: --help-all)`;
+
+function programBlocks(name: string): string[] {
+  const help = execFileSync(process.execPath, ["bin/tool.js", name, "--help"], { encoding: "utf8" });
+  const words = (text: string) => text.trim().split(/\s+/).join(" ");
+  const blocks = help.split("\n\n");
+  const own = blocks.filter((block) => words(block) !== `Common options: ${words(COMMON_OPTIONS)}`);
+  const common = own.length < blocks.length ? [`Also the ${headingLink("common options")}.`] : [];
+  return [`## ${name}`, codeBlock("text", own.join("\n\n")), ...common];
 }

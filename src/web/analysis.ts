@@ -1,5 +1,5 @@
 /**
- * Runs everything that needs the scheduler in a thread, one job at a time, so that it cannot delay health checks. The
+ * Runs everything that needs the scheduler in a thread, one job at a time, so that it cannot delay health endpoints. The
  * queue, the thread's heap and the time for each job are bounded.
  */
 import { once } from "node:events";

@@ -1,4 +1,4 @@
-/** Health checks for external load balancers. Each returns the reason why it fails, or undefined if it passes. */
+/** Health endpoints for external load balancers. Each returns the reason why it fails, or undefined if it passes. */
 
 import { describeFaults, faultsOn, isFatal } from "../core/impact/faults.js";
 import { primitiveId } from "../core/model/names.js";

@@ -13,7 +13,7 @@ export interface Route<Query extends z.ZodObject = z.ZodObject> {
   /** In Fastify's syntax, such as `/health/resources/:id`. */
   readonly path: string;
   readonly summary: string;
-  /** A health check needs no token, and also answers OPTIONS, which is HAProxy's default method. */
+  /** A health endpoint needs no token, and also answers OPTIONS, which is HAProxy's default method. */
   readonly isHealthCheck?: boolean;
   /** Without it, the query string is ignored. */
   readonly query?: Query;

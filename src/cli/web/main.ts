@@ -22,7 +22,7 @@ const DEFAULT_STALE_AFTER_SECONDS = 2;
 const QUORATE_WEB: ProgramSpec = {
   name: "quorate-web",
   usage: "[options]",
-  description: "Serve a read-only dashboard, Prometheus metrics, health checks and the cluster status as JSON.",
+  description: "Serve a read-only dashboard, Prometheus metrics, health endpoints and the cluster status as JSON.",
   options: {
     Options: [
       [
@@ -38,7 +38,7 @@ const QUORATE_WEB: ProgramSpec = {
       ["--show-details", "Also serve exit reasons, redacted as in `crm report`, if the account may read them."],
       [
         "--stale-after <seconds>",
-        `Fail health checks if the daemon has not answered for this long (default: ${DEFAULT_STALE_AFTER_SECONDS}).`,
+        `Fail the health endpoints if the daemon has not answered for this long (default: ${DEFAULT_STALE_AFTER_SECONDS}).`,
       ],
       VERSION_OPTION,
       HELP_OPTION,
