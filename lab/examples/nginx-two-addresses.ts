@@ -25,11 +25,12 @@ async function run(site: Site): Promise<void> {
   site.expect("each address is on its preferred node", await holders(), ["lb1", "lb2"]);
 
   const runOnDownFile = (action: string, node: string) => site.machine(node).runOrFail([action, "/etc/quorate/down"]);
-  await site.step("touch /etc/quorate/down on lb1", "planned", async () => {
+  // The file makes a check fail, and a move away from a failing check closes the connections.
+  await site.step("touch /etc/quorate/down on lb1", "unplanned", async () => {
     await runOnDownFile("touch", "lb1");
     await site.waitForMove("vip1", "lb2");
   });
-  await site.step("touch it on lb2 too: the preferred node wins the tie", "planned", async () => {
+  await site.step("touch it on lb2 too: the preferred node wins the tie", "unplanned", async () => {
     await runOnDownFile("touch", "lb2");
     await site.waitForMove("vip1", "lb1");
   });
