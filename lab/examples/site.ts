@@ -21,7 +21,8 @@ import { CLIENT_LINK, NODE_SUBNETS, RoutedNetwork } from "../services/routed-net
 import type { Example } from "./example.js";
 
 const REQUESTS_PER_SECOND = 200;
-const TIMEOUT_MS = 60_000;
+/** Only detects hangs. The first start of a promotable database runs a dozen agent operations in a row. */
+const TIMEOUT_MS = 180_000;
 /** New connections wait during a planned move, which can take more than a second on a busy machine. */
 const REQUEST_TIMEOUT_MS = 4000;
 /** Each step is measured for this long after recovery, to catch a second outage. */

@@ -51,7 +51,7 @@ await inLab(import.meta.url, () => {
       });
       const began = performance.now();
       const command = ["ansible-playbook", "--user", "root", "--inventory", INVENTORY, join(ROLE, "site.yml")];
-      const output = await controller.runOrFail(command, { env: ANSIBLE_ENV, timeoutMs: 400_000 });
+      const output = await controller.runOrFail(command, { env: ANSIBLE_ENV, timeoutMs: 900_000 });
       context.diagnostic(`playbook took ${((performance.now() - began) / 1000).toFixed(1)} s`);
       const recap = [...output.matchAll(/^(\w+) +: ok=\d+ +changed=(\d+)/gm)];
       return Object.fromEntries(recap.map(([, name, changed]) => [name, Number(changed)]));

@@ -6,7 +6,7 @@ import { run } from "../../lab/common/command.js";
 import { SETUPS, whyUnavailable } from "../../lab/examples/setups.js";
 
 const PROGRAM = fileURLToPath(new URL("../../lab/examples/main.js", import.meta.url));
-const TIMEOUT_MS = 360_000;
+const TIMEOUT_MS = 600_000;
 
 for (const setup of SETUPS) {
   const { name, title } = setup;
