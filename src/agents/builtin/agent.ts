@@ -20,7 +20,7 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** One resource's instance of an agent. It lives across actions, which the caller runs one at a time. */
 export interface BuiltInAgent {
-  /** Resolves on success, and otherwise rejects with an AgentFailure. Must end soon after `call.signal` aborts. */
+  /** Gets only the actions in its description. Rejects with an AgentFailure. Must end soon after `call.signal` aborts. */
   run(call: AgentCall): Promise<void>;
   /** Ends the work that continues in the background after an action. */
   close?(): void;

@@ -18,6 +18,9 @@ import {
   notConfigured,
 } from "./agent.js";
 import { CHECK_AGENT } from "./checks/check-agent.js";
+import { actionsOf } from "./description.js";
+import { builtInDescription } from "./descriptions.js";
+import { DUMMY_AGENT, STATEFUL_AGENT } from "./dummy/dummy-agents.js";
 import { NOTIFY_AGENT } from "./notify/notify-agent.js";
 import { PROCESS_AGENT } from "./process/process-agent.js";
 import { ROUTED_VIP_AGENT } from "./routed-vip/routed-vip-agent.js";
@@ -31,6 +34,8 @@ import { VipAgent } from "./vip/vip-agent.js";
 const AGENTS = new Map<string, () => BuiltInAgent>([
   ["check", () => CHECK_AGENT],
   ["ping", () => CHECK_AGENT],
+  ["Dummy", () => DUMMY_AGENT],
+  ["Stateful", () => STATEFUL_AGENT],
   ["notify", () => NOTIFY_AGENT],
   ["process", () => PROCESS_AGENT],
   ["routed-vip", () => ROUTED_VIP_AGENT],
@@ -95,6 +100,9 @@ export class BuiltInAgents {
   }
 
   private async runWithRetries(call: AgentCall): Promise<void> {
+    const description = builtInDescription({ class: "ocf", provider: OWN_PROVIDER, type: call.type });
+    if (description && !actionsOf(description).some(({ name }) => name === call.action))
+      throw new AgentFailure(OcfRc.unimplemented);
     if (call.instance.includes("/"))
       throw notConfigured(
         `OCF_RESOURCE_INSTANCE: '${call.instance}' must not contain '/': it becomes part of a file name`,

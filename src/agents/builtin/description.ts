@@ -29,11 +29,20 @@ export function parameter(
   return { name, type, default: byDefault, flags, summary, description };
 }
 
-export function actionsOf({ actions }: AgentDescription): AgentDescription["actions"] {
-  return [...actions, { name: "meta-data", timeout: 5 }, { name: "validate-all", timeout: 5 }];
+/** `start`, `stop`, `monitor` with this interval, and the other actions, all with the usual timeout. */
+export function actions(interval: number, ...others: readonly string[]): AgentDescription["actions"] {
+  return ["start", "stop", "monitor", ...others].map((name) => ({
+    name,
+    timeout: 20,
+    ...(name === "monitor" && { interval }),
+  }));
 }
 
-/** The output of the `meta-data` action, in the same form as that of resource-agents/lib/ocf.sh. */
+export function actionsOf(agent: AgentDescription): AgentDescription["actions"] {
+  return [...agent.actions, { name: "meta-data", timeout: 5 }, { name: "validate-all", timeout: 5 }];
+}
+
+/** The output of the `meta-data` action. */
 export function formatMetadata(agent: AgentDescription): string {
   const texts = ({ summary, description }: AgentDescription | ParameterDescription) => [
     `<longdesc lang="en">${description}</longdesc>`,

@@ -1,4 +1,4 @@
-/** Reads parameters by the types in an agent's description, with the rules of resource-agents/lib/ocf.sh. */
+/** Reads parameters by the types in an agent's description. */
 import type { Millis } from "../../core/model/duration.js";
 import { type AgentCall, notConfigured } from "./agent.js";
 import type { ParameterDescription } from "./description.js";

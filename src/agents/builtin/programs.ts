@@ -13,7 +13,7 @@ import { timerDelay } from "../../core/model/timer-delay.js";
 import { PACKAGE_ROOT, SEARCH_PATH } from "../agent-files.js";
 import { type AgentResult, runAgent } from "../agent-process.js";
 import { trySpawn } from "../try-spawn.js";
-import type { Environment } from "./agent.js";
+import type { AgentCall, Environment } from "./agent.js";
 
 /** Operates on paths that other users may control. The program describes its actions. */
 export const SAFE_FILE = join(PACKAGE_ROOT, "resource-agents", "lib", "safe-file");
@@ -138,6 +138,12 @@ export function safeFile(
   ...args: readonly string[]
 ): Promise<ProgramResult> {
   return runProgram(caller, [SAFE_FILE, action, path, ...args]);
+}
+
+/** `change` is `--update SCORE` or `--delete`. Does nothing outside a cluster. */
+export async function setPromotionScore(call: AgentCall, ...change: readonly string[]): Promise<void> {
+  if (call.isInCluster && (await runProgram(call, ["crm_attribute", "--promotion", ...change])).rc !== 0)
+    call.log("cannot change the promotion score");
 }
 
 export interface User {

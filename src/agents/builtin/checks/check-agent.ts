@@ -69,8 +69,6 @@ export const CHECK_AGENT: BuiltInAgent = {
     if (call.action === "monitor" && call.loadState("started") === undefined) throw new AgentFailure(OcfRc.notRunning);
     const settings = readSettings(call);
     if (call.action === "validate-all") return;
-    if (!["start", "monitor", "reload", "reload-agent"].includes(call.action))
-      throw new AgentFailure(OcfRc.unimplemented);
     if (call.action === "start") {
       call.makeStateDirectory();
       call.saveState("started", settings.attribute?.name ?? "");

@@ -1,19 +1,11 @@
 /** The metadata of the agents `check` and `ping`. core/cib/check-settings.ts reads their parameters. */
-import { type AgentDescription, parameter } from "../description.js";
+import { type AgentDescription, actions, parameter } from "../description.js";
 
 const INTERVAL = parameter(
   ["interval", "time", "", "reloadable"],
   "Interval",
   "The time from one attempt to the next, at least 100ms. Defaults to the interval of the monitor operation, or without one to 1s.",
 );
-
-const ACTIONS = [
-  { name: "start", timeout: 20 },
-  { name: "stop", timeout: 20 },
-  { name: "monitor", timeout: 20, interval: 10 },
-  { name: "reload", timeout: 20 },
-  { name: "reload-agent", timeout: 20 },
-];
 
 export const CHECK_DESCRIPTION: AgentDescription = {
   type: "check",
@@ -100,7 +92,7 @@ Run it as a clone and use the attribute in a location rule. For example, to keep
       "If true, the command is not run as root while its program is missing or another user can replace it, and counts as failed.",
     ),
   ],
-  actions: ACTIONS,
+  actions: actions(10, "reload", "reload-agent"),
 };
 
 export const PING_DESCRIPTION: AgentDescription = {
@@ -139,5 +131,5 @@ Run it as a clone and use the attribute in a location rule. For example, to keep
       "The check and the monitor fail if the attribute is below this value. Use it to trigger recovery without a location rule.",
     ),
   ],
-  actions: ACTIONS,
+  actions: actions(10, "reload", "reload-agent"),
 };

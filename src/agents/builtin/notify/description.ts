@@ -1,4 +1,4 @@
-import { type AgentDescription, parameter } from "../description.js";
+import { type AgentDescription, actions, parameter } from "../description.js";
 
 const text = (name: string, summary: string, description: string, byDefault = "") =>
   parameter([name, "string", byDefault, "reloadable"], summary, description);
@@ -43,9 +43,5 @@ resource is then reported as degraded.`,
 or link:NIC for an interface with a carrier.`,
     ),
   ],
-  actions: [
-    ...["start", "stop"].map((name) => ({ name, timeout: 20 })),
-    { name: "monitor", timeout: 20, interval: 2 },
-    ...["promote", "demote", "reload", "reload-agent"].map((name) => ({ name, timeout: 20 })),
-  ],
+  actions: actions(2, "promote", "demote", "reload", "reload-agent"),
 };

@@ -12,7 +12,7 @@ import { OcfRc } from "../../../core/model/ocf.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, readIfPresent, waitUntil } from "../agent.js";
 import { findUnprotected } from "../checks/local-probes.js";
 import { readParameters } from "../parameters.js";
-import { asUser, findUser, runProgram, startDetached, type User } from "../programs.js";
+import { asUser, findUser, setPromotionScore, startDetached, type User } from "../programs.js";
 import { resourceOf } from "../servers/server-attributes.js";
 import { Network } from "../vip/network.js";
 import { NOTIFY_DESCRIPTION } from "./description.js";
@@ -49,13 +49,7 @@ export const NOTIFY_AGENT: BuiltInAgent = {
         if (call.isProbe) await setPromotionScore(call, "--update", "1");
         else if (state !== "MASTER") await standBy();
         return reportRole(state === "MASTER", call.loadState("warnings"));
-      // Reloadable parameters are read each time they are used.
-      case "reload":
-      case "reload-agent":
-      case "validate-all":
-        return;
-      default:
-        throw new AgentFailure(OcfRc.unimplemented);
+      // A reload has nothing to do: the parameters are read each time they are used.
     }
   },
 };
@@ -113,11 +107,6 @@ function checksPass(call: AgentCall): boolean {
       .map((file) => words(readIfPresent(join(call.stateDirectory, file))))
       .every(([value, , name]) => name !== attribute || value === expected);
   });
-}
-
-async function setPromotionScore(call: AgentCall, ...change: readonly string[]): Promise<void> {
-  if (call.isInCluster && (await runProgram(call, ["crm_attribute", "--promotion", ...change])).rc !== 0)
-    call.log("cannot change the promotion score");
 }
 
 function words(text: string): string[] {

@@ -1,4 +1,4 @@
-import { type AgentDescription, parameter } from "../description.js";
+import { type AgentDescription, actions, parameter } from "../description.js";
 
 export const PROCESS_DESCRIPTION: AgentDescription = {
   type: "process",
@@ -62,10 +62,5 @@ healthy.`,
 that unit is enabled or active. Set this to 'none' if the unit runs a separate instance on purpose. Defaults to the name of the program.`,
     ),
   ],
-  actions: [
-    { name: "start", timeout: 20 },
-    { name: "stop", timeout: 20 },
-    { name: "monitor", timeout: 20, interval: 10 },
-    { name: "ready", timeout: 20 },
-  ],
+  actions: actions(10, "ready"),
 };

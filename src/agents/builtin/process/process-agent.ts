@@ -41,7 +41,6 @@ export const PROCESS_AGENT: BuiltInAgent = {
     const settings = { ...readParameters(call, PROCESS_DESCRIPTION), pidfile: call.parameter("pidfile") } as Settings;
     if (call.action === "monitor") return monitor(call, settings);
     if (call.action === "stop") return stop(call, settings);
-    if (!["start", "ready", "validate-all"].includes(call.action)) throw new AgentFailure(OcfRc.unimplemented);
     await validate(call, settings);
     if (call.action === "start") await start(call, settings);
     if (call.action === "ready") await checkReadiness(call, settings);

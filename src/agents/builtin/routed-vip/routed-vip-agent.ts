@@ -52,14 +52,8 @@ export const ROUTED_VIP_AGENT: BuiltInAgent = {
         });
       case "migrate_from":
         return start(call, settings, settings.convergenceMs);
-      // BIRD announces the routes again when a session recovers, and reloadable parameters are read when they are used.
-      case "announce":
-      case "reload":
-      case "reload-agent":
-      case "validate-all":
-        return;
-      default:
-        throw new AgentFailure(OcfRc.unimplemented);
+      // The other actions have nothing to do: BIRD announces the routes again when a session recovers, and reloadable
+      // parameters are read when they are used.
     }
   },
 };

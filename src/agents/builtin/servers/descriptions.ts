@@ -1,5 +1,5 @@
 /** The metadata of haproxy, nginx, httpd and lvs. */
-import { type AgentDescription, parameter } from "../description.js";
+import { type AgentDescription, actions, parameter } from "../description.js";
 
 const conf = (path: string, text: string) => parameter(["conf", "string", path], "Configuration", text);
 const binary = (name: string, text = `The ${name} program: a name in PATH or an absolute path.`) =>
@@ -33,11 +33,7 @@ const unit = (byDefault: string) =>
 that unit is enabled or active. Set this to 'none' if the unit runs a separate instance on purpose.${byDefault ? "" : " Defaults to the name of the program."}`,
   );
 
-const actions = (monitorTimeout: number) => [
-  ...["start", "stop"].map((name) => ({ name, timeout: 20 })),
-  { name: "monitor", timeout: monitorTimeout, interval: 5 },
-  ...["ready", "reload", "reload-agent"].map((name) => ({ name, timeout: 20 })),
-];
+const ACTIONS = actions(5, "ready", "reload", "reload-agent");
 
 const MIGRATION = [
   { name: "migrate_to", timeout: 5 },
@@ -89,7 +85,7 @@ disables the wait.`),
     maxOldWorkers("4"),
     unit("haproxy.service"),
   ],
-  actions: [...actions(20), ...MIGRATION],
+  actions: [...ACTIONS, ...MIGRATION],
 };
 
 export const NGINX_DESCRIPTION: AgentDescription = {
@@ -124,7 +120,7 @@ without backends. Start succeeds even if the time runs out, and does not wait if
     maxOldWorkers("32"),
     unit("nginx.service"),
   ],
-  actions: [...actions(20), ...MIGRATION],
+  actions: [...ACTIONS, ...MIGRATION],
 };
 
 export const HTTPD_DESCRIPTION: AgentDescription = {
@@ -158,7 +154,7 @@ apply a valid configuration, and is then restarted with the last good one. If fa
     ),
     unit(""),
   ],
-  actions: [...actions(10), ...MIGRATION],
+  actions: [...ACTIONS.map((action) => (action.interval ? { ...action, timeout: 10 } : action)), ...MIGRATION],
 };
 
 export const LVS_DESCRIPTION: AgentDescription = {
@@ -191,5 +187,5 @@ only after its first health check. Start succeeds even if the time runs out. 0 d
     unit("keepalived.service"),
   ],
   // keepalived has no connections of its own to drain, so it does not migrate.
-  actions: actions(20),
+  actions: ACTIONS,
 };

@@ -80,10 +80,7 @@ export class ServerAgent implements BuiltInAgent {
       case "validate-all": {
         const invalidity = await findInvalidity(server, await readConfiguration(server), false);
         if (invalidity) throw failure(invalidity);
-        return;
       }
-      default:
-        throw new AgentFailure(OcfRc.unimplemented);
     }
   }
 

@@ -1,4 +1,6 @@
 /** The node attributes in which a proxy reports the servers of its backends. */
+
+import { groupBy } from "../../../core/model/collections.js";
 import type { AgentCall } from "../agent.js";
 
 export interface ServerState {
@@ -20,7 +22,7 @@ export function countAttributes<T extends { readonly backend: string }>(
   servers: readonly T[],
   isUp: (server: T) => boolean,
 ): Record<string, string> {
-  const entries = [...byBackend(servers)].flatMap(([backend, all]) => {
+  const entries = [...groupBy(servers, ({ backend }) => backend)].flatMap(([backend, all]) => {
     const up = all.filter(isUp).length;
     return [
       [`servers-up.${resource}.${backend}`, String(up)],
@@ -38,18 +40,8 @@ export function stateAttributes(
 ): Record<string, string> {
   const describe = ({ backend, server, admin, health, weight }: ServerState) =>
     [server, admin, health, weight, sessions.get(`${backend}/${server}`) ?? []].flat().join();
-  const entries = [...byBackend(servers)].map(([backend, all]) => {
+  const entries = [...groupBy(servers, ({ backend }) => backend)].map(([backend, all]) => {
     return [`servers.${resource}.${backend}`, [backend, ...all.map(describe)].join(" ")];
   });
   return Object.fromEntries(entries);
-}
-
-function byBackend<T extends { readonly backend: string }>(servers: readonly T[]): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const server of servers) {
-    const group = groups.get(server.backend);
-    if (group) group.push(server);
-    else groups.set(server.backend, [server]);
-  }
-  return groups;
 }
