@@ -8,7 +8,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { AgentClass, AgentName } from "../core/cib/configuration.js";
 import { isInitScriptPath } from "../core/cib/configuration.js";
-import { assertNever } from "../core/model/invariant.js";
+import { assertNever, unlessThrown } from "../core/model/invariant.js";
 import { sortedNames } from "../core/model/names.js";
 import { GLUE_PROGRAM, glueDirectories, isGluePlugin } from "./glue-plugins.js";
 
@@ -176,10 +176,6 @@ function listExecutables(directory: string): string[] {
 }
 
 function listDirectory(directory: string) {
-  try {
-    return readdirSync(directory, { withFileTypes: true });
-  } catch {
-    // Treat a missing directory as empty.
-    return [];
-  }
+  // Treat a missing directory as empty.
+  return unlessThrown(() => readdirSync(directory, { withFileTypes: true })) ?? [];
 }

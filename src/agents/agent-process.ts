@@ -46,6 +46,11 @@ export type AgentResult =
   | ({ readonly kind: "timed-out"; readonly reason?: string } & AgentOutput)
   | { readonly kind: "not-run"; readonly code: string; readonly reason: string };
 
+/** The result for an operation that is refused before its agent runs. */
+export function notRun(reason: string): AgentResult {
+  return { kind: "not-run", code: "EINVAL", reason };
+}
+
 /** Process groups of running agents, so that they can be terminated when the daemon exits. */
 const runningGroups = new Set<number>();
 

@@ -1,6 +1,7 @@
 /** Reads the files that a keepalived.conf refers to: included files and scripts. */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
+import { unlessThrown } from "../core/model/invariant.js";
 import { compilePattern } from "../core/model/pattern.js";
 import type { ReadScript } from "../formats/keepalived/script-analysis.js";
 import type { TextFile } from "../formats/keepalived/statements.js";
@@ -69,14 +70,14 @@ export function globMatcher(component: string): (name: string) => boolean {
 }
 
 function matchingEntries(folder: string, component: string): readonly string[] {
-  try {
-    return readdirSync(folder || "/")
-      .filter(globMatcher(component))
-      .sort()
-      .map((entry) => `${folder}/${entry}`);
-  } catch {
-    return [];
-  }
+  return (
+    unlessThrown(() =>
+      readdirSync(folder || "/")
+        .filter(globMatcher(component))
+        .sort()
+        .map((entry) => `${folder}/${entry}`),
+    ) ?? []
+  );
 }
 
 /** Returns what `ReadScript` does. For `sh FILE`, that is the text of the file. `root` stands for /etc/keepalived. */

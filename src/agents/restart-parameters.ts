@@ -5,6 +5,7 @@
  */
 import { statSync } from "node:fs";
 import { type AgentName, formatAgent } from "../core/cib/configuration.js";
+import { unlessThrown } from "../core/model/invariant.js";
 import { agentPath } from "./agent-files.js";
 import type { AgentMetadata } from "./metadata.js";
 import { readAgentMetadata } from "./metadata-run.js";
@@ -54,10 +55,6 @@ function restartNames({ actions, parameters }: AgentMetadata): readonly string[]
 
 function modifiedAt(agent: AgentName): number {
   const path = agentPath(agent);
-  try {
-    return path === undefined ? 0 : statSync(path).mtimeMs;
-  } catch {
-    // Missing or unreadable: running the agent reports why.
-    return 0;
-  }
+  // If the file is missing or unreadable, running the agent reports why.
+  return unlessThrown(() => (path === undefined ? 0 : statSync(path).mtimeMs)) ?? 0;
 }

@@ -42,7 +42,6 @@ export interface Backup {
 export class InvalidBackup extends Error {}
 
 const MAGIC = "quorate-backup";
-/** Pre-release builds wrote format 1. */
 const FORMAT_VERSION = 2;
 const ENCRYPTION = "scrypt-aes-256-gcm";
 /** 64 MiB of memory. One of the settings that OWASP's Password Storage Cheat Sheet recommends. */
@@ -91,11 +90,7 @@ export async function parseBackup(text: string, source: PassphraseSource): Promi
   if (version === undefined)
     throw new InvalidBackup(text === "" ? "is empty" : "is not a backup written by `crm cluster backup`");
   if (Number(version) > FORMAT_VERSION) throw tooNew(`format ${version}`);
-  if (Number(version) < FORMAT_VERSION)
-    throw new InvalidBackup(
-      "was written by a pre-release build of Quorate; restore it with that build, and then follow " +
-        '"From a pre-release build" in docs/runbooks/upgrade.md',
-    );
+  if (Number(version) < FORMAT_VERSION) throw new InvalidBackup(`has the unknown format ${version}`);
   if (rest.length === 0 && checksum.length < checksumLine("").length)
     throw new InvalidBackup("is truncated: its checksum is missing; use another copy");
   if (checksum !== checksumLine(`${magic}\n${headerLine}\n${body}\n`) || rest.join("") !== "")

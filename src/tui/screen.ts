@@ -7,6 +7,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { ClusterClient } from "../client/cluster-client.js";
 import { TrafficPoller } from "../client/traffic-poller.js";
+import { errorMessage } from "../core/model/invariant.js";
 import { TRAFFIC_POLL_MS } from "../core/protocol/traffic.js";
 import { runningProxies } from "../status/backends.js";
 import type { DisplayOptions } from "../status/display-options.js";
@@ -125,7 +126,7 @@ class LiveScreen {
             this.followTraffic(this.client),
           ]);
       } catch (error) {
-        this.show(markDisconnected(this.model, error instanceof Error ? error.message : String(error), Date.now()));
+        this.show(markDisconnected(this.model, errorMessage(error), Date.now()));
       }
       this.client?.close();
       this.client = undefined;

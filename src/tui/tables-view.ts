@@ -1,4 +1,6 @@
 /** Shares the rows below the header among the tables, and renders the visible part of each. */
+
+import { sum } from "../core/model/collections.js";
 import { incidentLines } from "./incident-lines.js";
 import type { LiveModel } from "./model.js";
 import { cellSpans, type Item, layOutColumns, MARGIN, type Table } from "./table.js";
@@ -40,10 +42,6 @@ function stackedRows(model: LiveModel, height: number, now: number): Row[] {
     const render = table.name === "incidents" ? incidentRows : itemRows;
     return [...(isSpacious ? [{ spans: [] }] : []), ...render(table, rows - 1, model, now)];
   });
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, each) => total + each, 0);
 }
 
 /** Deals out rows in turn. If not every table gets any, the one with the selection comes first, then the resources. */

@@ -10,6 +10,7 @@
  * objects never reach the core.
  */
 import type { PublicText } from "../core/model/public-text.js";
+import { isObject } from "../core/model/records.js";
 
 /** The message starts with the path of the invalid field, for example `refuse.view.node: `. */
 export class DecodeError extends Error {
@@ -269,8 +270,4 @@ function isFiniteNumber(value: unknown): value is number {
 
 function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
-}
-
-function isObject(value: unknown): value is WireObject {
-  return typeof value === "object" && value !== null;
 }

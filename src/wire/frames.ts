@@ -6,7 +6,6 @@ import { clusterState } from "./codecs/cluster-state.js";
 
 /** The version of all protocols. Compatible versions have the same major, and minors that differ by at most one. */
 export const PROTOCOL = { major: 2, minor: 0 } as const;
-const PRE_RELEASE_MAJOR = 1;
 
 export interface ProtocolVersion {
   readonly major: number;
@@ -17,10 +16,7 @@ export interface ProtocolVersion {
 export function checkProtocolVersion(peer: ProtocolVersion): string | undefined {
   const isCompatible = peer.major === PROTOCOL.major && Math.abs(peer.minor - PROTOCOL.minor) <= 1;
   if (isCompatible) return undefined;
-  const mismatch = `protocol ${formatProtocol(peer)} is incompatible with ${formatProtocol(PROTOCOL)}`;
-  if (peer.major === PRE_RELEASE_MAJOR)
-    return `${mismatch}: that is a pre-release build, which must be stopped; see docs/runbooks/upgrade.md`;
-  return `${mismatch}: upgrade one minor version at a time`;
+  return `protocol ${formatProtocol(peer)} is incompatible with ${formatProtocol(PROTOCOL)}: upgrade one minor version at a time`;
 }
 
 function formatProtocol({ major, minor }: ProtocolVersion): string {

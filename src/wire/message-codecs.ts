@@ -5,6 +5,7 @@
 import protobuf from "protobufjs/minimal.js";
 import { type GeneratedMessage, quorate } from "#messages";
 import type { Heartbeat } from "../core/membership/heartbeat.js";
+import { errorMessage } from "../core/model/invariant.js";
 import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import { type Codec, DecodeError } from "./codec.js";
 import { heartbeat } from "./codecs/heartbeat.js";
@@ -58,7 +59,7 @@ function parse(generated: GeneratedMessage, bytes: Uint8Array, maxFields: number
     if (maxFields !== undefined) limitFields(reader, maxFields);
     return { ok: true, value: generated.decode(reader) };
   } catch (error) {
-    return { ok: false, code: "not-protobuf", reason: error instanceof Error ? error.message : String(error) };
+    return { ok: false, code: "not-protobuf", reason: errorMessage(error) };
   }
 }
 

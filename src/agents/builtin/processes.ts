@@ -1,6 +1,7 @@
 /** Reads single processes in /proc (proc(5)). Their owners choose their names, which may contain any character. */
 import { closeSync, constants, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
 import { constants as osConstants } from "node:os";
+import { unlessThrown } from "../../core/model/invariant.js";
 import { executableOf, listPids, runsProgram } from "../../linux/programs.js";
 
 export interface ServerProcess {
@@ -86,11 +87,7 @@ export function handlesSignal(pid: number, signal: NodeJS.Signals): boolean {
 
 /** Returns false if there is no such process, or it may not be signalled. */
 export function sendSignal(pid: number, signal: NodeJS.Signals | number): boolean {
-  try {
-    return process.kill(pid, signal);
-  } catch {
-    return false;
-  }
+  return unlessThrown(() => process.kill(pid, signal)) ?? false;
 }
 
 /** Other errors, such as a lack of descriptors, must not make a running server look stopped. */

@@ -2,6 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 import { openForWriting } from "../../agents/safe-path.js";
+import { errorMessage } from "../../core/model/invariant.js";
 import { CommandError } from "./command-error.js";
 import { ExitCode } from "./exit-codes.js";
 import { formatOutput } from "./output.js";
@@ -12,7 +13,6 @@ export function fileTerminal(file: string, terminal: Terminal): Terminal {
     const descriptor = openForWriting(file, "truncate");
     return { ...terminal, print: (output) => writeFileSync(descriptor, formatOutput(output)) };
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new CommandError(ExitCode.cannotCreate, `--output-to ${file}: ${reason}`);
+    throw new CommandError(ExitCode.cannotCreate, `--output-to ${file}: ${errorMessage(error)}`);
   }
 }

@@ -1,6 +1,6 @@
 /** Applies the comma-separated section lists of `crm_mon --include` and `--exclude`. */
 
-import { nearestName } from "../../core/model/nearest-name.js";
+import { suggestName } from "../../core/model/nearest-name.js";
 import {
   type DisplayOptions,
   SECTION_GROUPS,
@@ -41,8 +41,7 @@ function parseSection(name: string): readonly Section[] {
   if (group) return group;
   const section = SECTIONS.find((candidate) => candidate === name);
   if (section) return [section];
-  const nearest = nearestName(name, sectionNames);
   throw usageError(
-    `unknown section '${name}'${nearest ? ` (did you mean "${nearest}"?)` : `, known: ${sectionNames.join(", ")}`}`,
+    `unknown section '${name}'${suggestName(name, sectionNames, `, known: ${sectionNames.join(", ")}`)}`,
   );
 }

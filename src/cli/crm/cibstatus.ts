@@ -5,7 +5,7 @@
 import { resolve } from "node:path";
 import { allResources } from "../../core/cib/configuration.js";
 import { parseBoolean } from "../../core/model/boolean.js";
-import { nearestName } from "../../core/model/nearest-name.js";
+import { suggestName } from "../../core/model/nearest-name.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { notSupported, usageError } from "../common/command-error.js";
@@ -104,9 +104,8 @@ async function injectOperation({ args, session }: Invocation): Promise<number> {
   const resource = requireResource(state, rsc);
   const rc = EXIT_CODE_BY_NAME[result] ?? (/^\d{1,3}$/.test(result) ? Number(result) : undefined);
   if (rc === undefined) {
-    const nearest = nearestName(result, Object.keys(EXIT_CODE_BY_NAME));
     throw usageError(
-      `unknown result '${result}'${nearest === undefined ? ": use a number" : ` (did you mean "${nearest}"?)`}`,
+      `unknown result '${result}'${suggestName(result, Object.keys(EXIT_CODE_BY_NAME), ": use a number")}`,
     );
   }
   const [status = "done", nodeName] =

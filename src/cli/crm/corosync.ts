@@ -1,6 +1,6 @@
 /** `crm corosync`: shows and changes link and quorum settings in corosync's terms. quorated provides the data. */
 
-import { nearestName } from "../../core/model/nearest-name.js";
+import { suggestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { corosyncValues, parseCorosyncChange, printCorosyncConf } from "../../formats/corosync/paths.js";
 import { ringStatusLines } from "../../status/text/link-lines.js";
@@ -44,7 +44,7 @@ export const COROSYNC: Commands = {
       const values = corosyncValues(state.cluster, state.membership, currentTiming(state).tokenMs);
       const path = args[0] ?? "";
       const value = values.get(path);
-      if (value === undefined) throw noSuchObject(`unknown path ${path}${formatSuggestion(path, [...values.keys()])}`);
+      if (value === undefined) throw noSuchObject(`unknown path ${path}${suggestName(path, [...values.keys()])}`);
       session.print([value]);
       return ExitCode.ok;
     },
@@ -90,11 +90,6 @@ export const COROSYNC: Commands = {
     },
   },
 };
-
-function formatSuggestion(path: string, known: readonly string[]): string {
-  const name = nearestName(path, known);
-  return name === undefined ? "" : ` (did you mean "${name}"?)`;
-}
 
 function formatStatus(statusType: string, state: ClusterState): readonly string[] {
   if (statusType === "ring") return ringStatusLines(state);

@@ -1,5 +1,5 @@
 /** `crm maintenance`: suspends management of the whole cluster or of one resource. */
-import { nearestName } from "../../core/model/nearest-name.js";
+import { suggestName } from "../../core/model/nearest-name.js";
 import { shellQuote } from "../../core/model/shell.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -24,8 +24,7 @@ async function actionCommand({ args, session }: Invocation): Promise<number> {
   if (transport !== undefined && transport !== "ssh")
     throw usageError(`unexpected argument '${transport}': only ssh may follow the action`);
   if (!ACTIONS.includes(operation)) {
-    const nearest = nearestName(operation, ACTIONS);
-    const hint = nearest === undefined ? `: use one of ${ACTIONS.join(", ")}` : ` (did you mean "${nearest}"?)`;
+    const hint = suggestName(operation, ACTIONS, `: use one of ${ACTIONS.join(", ")}`);
     throw usageError(`unknown action '${operation}'${hint}`);
   }
   const { runForcedOperation } = await import("../operations/forced-operations.js");

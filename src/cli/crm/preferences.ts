@@ -10,7 +10,8 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { removeFile, writePrivateFile } from "../../agents/safe-path.js";
 import { BOOLEAN, checkValue, type OptionSpec, oneOf, TEXT } from "../../core/cib/options/option.js";
-import { nearestName } from "../../core/model/nearest-name.js";
+import { unlessThrown } from "../../core/model/invariant.js";
+import { suggestName } from "../../core/model/nearest-name.js";
 import { usageError } from "../common/command-error.js";
 
 export const DISPLAY_STYLES = ["plain", "color", "color-always"];
@@ -85,9 +86,8 @@ function parseSetting(setting: string): [name: PreferenceName, value: string] {
   const option = PREFERENCES.find(({ name }) => name === givenName);
   if (!option) {
     const names = PREFERENCES.map(({ name }) => name);
-    const nearest = nearestName(givenName || setting, names);
     throw usageError(
-      `unknown option in '${setting}'${nearest ? ` (did you mean "${nearest}"?)` : `, known: ${names.join(" ")}`}`,
+      `unknown option in '${setting}'${suggestName(givenName || setting, names, `, known: ${names.join(" ")}`)}`,
     );
   }
   const problem = checkValue(option.value, value);
@@ -100,20 +100,14 @@ function preferencesPath(): string {
 }
 
 function readPreferencesFile(): PreferenceValues {
-  try {
-    return Object.fromEntries(readFileSync(preferencesPath(), "utf8").split("\n").flatMap(parseLine));
-  } catch {
-    // The file is missing or unreadable.
-    return {};
-  }
+  // The file may be missing or unreadable.
+  return (
+    unlessThrown(() => Object.fromEntries(readFileSync(preferencesPath(), "utf8").split("\n").flatMap(parseLine))) ?? {}
+  );
 }
 
 function parseLine(line: string): [PreferenceName, string][] {
-  try {
-    return [parseSetting(line.replace(/\s*=\s*/, "="))];
-  } catch {
-    return [];
-  }
+  return unlessThrown(() => [parseSetting(line.replace(/\s*=\s*/, "="))]) ?? [];
 }
 
 function writePreferencesFile(values: PreferenceValues): void {

@@ -1,7 +1,7 @@
 /** `crm ra`: lists, describes and validates the resource agents installed on this node. */
 import type { AgentMetadata, AgentParameter } from "../../agents/metadata.js";
 import { type AgentClass, type AgentName, formatAgent, parseAgent, type Values } from "../../core/cib/configuration.js";
-import { nearestName } from "../../core/model/nearest-name.js";
+import { suggestName } from "../../core/model/nearest-name.js";
 import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { parseParameters, runValidation } from "../operations/agent-validation.js";
@@ -85,12 +85,11 @@ async function resolveAgent(text: string): Promise<AgentName> {
   const installed = installedAgents();
   const sameType = text.includes(":") ? undefined : installed.find(({ type }) => type === text);
   if (sameType) return sameType;
-  const nearest = nearestName(
-    agent.type,
-    installed.map(({ type }) => type),
-  );
   throw noSuchObject(
-    `${formatAgent(agent)} is not installed on this node${nearest === undefined ? "" : ` (did you mean "${nearest}"?)`}`,
+    `${formatAgent(agent)} is not installed on this node${suggestName(
+      agent.type,
+      installed.map(({ type }) => type),
+    )}`,
   );
 }
 

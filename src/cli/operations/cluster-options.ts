@@ -5,7 +5,7 @@ import { changeProperties } from "../../core/cib/options/agent-properties.js";
 import { changeOptions, type ValueChanges } from "../../core/cib/options/changes.js";
 import { findOption } from "../../core/cib/options/option.js";
 import { CLUSTER_PROPERTIES, canonicalProperty } from "../../core/cib/options/registry.js";
-import { nearestName } from "../../core/model/nearest-name.js";
+import { suggestName } from "../../core/model/nearest-name.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
@@ -32,10 +32,9 @@ export function applyOptionChanges(
 /** Returns `name`. Throws CommandError if it is not a cluster property. */
 export function requireProperty(name: string): string {
   if (findOption(CLUSTER_PROPERTIES, canonicalProperty(name))) return name;
-  const nearest = nearestName(
+  const hint = suggestName(
     name,
     CLUSTER_PROPERTIES.map((option) => option.name),
   );
-  const hint = nearest === undefined ? "" : ` (did you mean "${nearest}"?)`;
   throw new CommandError(ExitCode.invalidConfiguration, `unknown property '${name}'${hint}`);
 }

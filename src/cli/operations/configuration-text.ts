@@ -1,6 +1,7 @@
 /** Reads a configuration file and detects its format: YAML, crm syntax or CIB XML. */
 import { isUtf8 } from "node:buffer";
 import { readFile, stat } from "node:fs/promises";
+import { errorMessage } from "../../core/model/invariant.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
@@ -25,8 +26,7 @@ export async function readText(file: string): Promise<string> {
     return decode(await readFile(file));
   } catch (error) {
     if (error instanceof CommandError) throw error;
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new CommandError(ExitCode.noInput, `cannot read ${file}: ${reason}`);
+    throw new CommandError(ExitCode.noInput, `cannot read ${file}: ${errorMessage(error)}`);
   }
 }
 

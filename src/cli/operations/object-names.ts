@@ -2,7 +2,7 @@
 import { allResources, type Configuration } from "../../core/cib/configuration.js";
 import { type FenceDevice, fenceDevices } from "../../core/fencing/device.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
-import { nearestName } from "../../core/model/nearest-name.js";
+import { suggestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { type CommandError, noSuchObject } from "../common/command-error.js";
 
@@ -46,6 +46,5 @@ export function unknownObject(id: string, knownNames: readonly string[]): Comman
 }
 
 function notFoundError(text: string, name: string, knownNames: readonly string[]): CommandError {
-  const nearest = nearestName(name, knownNames);
-  return noSuchObject(nearest === undefined ? text : `${text} (did you mean "${nearest}"?)`);
+  return noSuchObject(text + suggestName(name, knownNames));
 }

@@ -2,7 +2,7 @@
 
 import { allResources } from "../../core/cib/configuration.js";
 import { sortedKeys } from "../../core/model/names.js";
-import { nearestName } from "../../core/model/nearest-name.js";
+import { suggestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { DEFAULT_DISPLAY, type DisplayOptions } from "../../status/display-options.js";
 import { filterResources, isNodeShown } from "../../status/filter.js";
@@ -88,6 +88,5 @@ function checkFilters(model: StatusModel, options: DisplayOptions): void {
 }
 
 function unknownNameError(kind: string, name: string, known: readonly string[]): CommandError {
-  const nearest = nearestName(name, known);
-  return noSuchObject(`no ${kind} or tag named '${name}'${nearest ? ` (did you mean "${nearest}"?)` : ""}`);
+  return noSuchObject(`no ${kind} or tag named '${name}'${suggestName(name, known)}`);
 }

@@ -7,6 +7,7 @@ import { buildSchedulerInput } from "../../client/scheduler-input.js";
 import { formatAgent } from "../../core/cib/configuration.js";
 import { ExecutionStatus } from "../../core/cib/status.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { belongsTo } from "../../core/scheduler/compile/policy.js";
 import { nodeReports, type OperationHistory } from "../../core/scheduler/node-reports.js";
 import type { ObservedInstance, ObservedNode } from "../../core/scheduler/observe/observation.js";
 import { element, type XmlElement } from "../../formats/xml/element.js";
@@ -28,7 +29,7 @@ export function listOperations(state: ClusterState, { resource, node, all }: Ope
   const resourceId = resource === undefined ? undefined : requireResource(state, resource);
   const nodeName = node === undefined ? undefined : requireNode(state, node);
   const instances = observation.instances.filter(
-    (instance) => resourceId === undefined || isPartOf(instance, resourceId),
+    (instance) => resourceId === undefined || belongsTo(instance, resourceId),
   );
   const operations = observation.nodes
     .filter(({ name }) => nodeName === undefined || name === nodeName)
@@ -40,10 +41,6 @@ export function listOperations(state: ClusterState, { resource, node, all }: Ope
         .flatMap((instance) => operationsOn(instance, observedNode, records.get(instance.historyId) ?? [], all));
     });
   return { lines: operations.map(formatOperation), xml: [element("operations", {}, operations.map(operationElement))] };
-}
-
-function isPartOf({ resource }: ObservedInstance, id: string): boolean {
-  return [resource.id, resource.group?.id, resource.clone?.id].includes(id);
 }
 
 interface ListedOperation {

@@ -4,6 +4,7 @@ import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { parseJournal } from "../../client/saved-json.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
+import { errorMessage } from "../../core/model/invariant.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
@@ -18,7 +19,7 @@ export function readReportJournal(source: string): readonly JournalEntry[] {
       : extractJournal(source);
     return parseJournal(text);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw new CommandError(ExitCode.noInput, `cannot read the journal from the report ${source}: ${reason}`);
   }
 }

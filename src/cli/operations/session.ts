@@ -14,6 +14,7 @@ import type { Revision, RevisionVersion } from "../../core/cib/revision.js";
 import type { Change } from "../../core/impact/change.js";
 import type { Impact } from "../../core/impact/consequence.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
+import { errorMessage } from "../../core/model/invariant.js";
 import type { Pattern } from "../../core/model/pattern.js";
 import { printable } from "../../core/model/printable.js";
 import { type ClusterState, REQUEST_CLASSES, type Request, type Response } from "../../core/protocol/client-api.js";
@@ -415,8 +416,7 @@ export class Session implements SessionServices {
 
 function connectionError(error: unknown): CommandError {
   if (error instanceof CommandError) return error;
-  const reason = error instanceof Error ? error.message : String(error);
-  return new CommandError(ExitCode.disconnected, `Connection to cluster failed: ${reason}`);
+  return new CommandError(ExitCode.disconnected, `Connection to cluster failed: ${errorMessage(error)}`);
 }
 
 /** The settings of `crm history limit`, `detail` and `exclude`. */

@@ -47,6 +47,11 @@ const COMMON_OPTIONS: readonly OptionSpec[] = [
   HELP_OPTION,
 ];
 
+/** Returns the tool's entry point, for bin/command.js and the tool server. */
+export function defineTool(tool: Tool): (argv: readonly string[], caller?: Caller) => Promise<number> {
+  return (argv, caller) => runTool(tool, argv, caller);
+}
+
 /** Runs a tool and reports its errors. Returns the exit code. */
 export async function runTool(
   tool: Tool,

@@ -8,12 +8,12 @@ import { lastCommand, type ParsedOptions } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import { type Caller, runTool, type Tool, targetNode } from "../operations/tool.js";
+import { defineTool, targetNode } from "../operations/tool.js";
 import { readAttribute } from "./node-attribute.js";
 
 const COMMANDS = ["update", "update-both", "update-delay", "query", "delete", "refresh"] as const;
 
-const ATTRD_UPDATER: Tool = {
+export const attrdUpdater = defineTool({
   name: "attrd_updater",
   usage: "-n NAME {-U VALUE | -Q [-A] | -D} [options]",
   description: "Query and change transient node attributes, which last until the node restarts.",
@@ -44,11 +44,7 @@ const ATTRD_UPDATER: Tool = {
     ],
   },
   run,
-};
-
-export function attrdUpdater(argv: readonly string[], caller?: Caller): Promise<number> {
-  return runTool(ATTRD_UPDATER, argv, caller);
-}
+});
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const command = lastCommand(options, COMMANDS);

@@ -11,11 +11,11 @@ import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { multiLine } from "../common/output.js";
 import type { Session } from "../operations/session.js";
-import { runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 import { CHANGE_COMMANDS, changeCib } from "./cib-xml/change.js";
 import { requireMatches, SECTIONS, selectTargets } from "./cib-xml/selection.js";
 
-const CIBADMIN: Tool = {
+export const cibadmin = defineTool({
   name: "cibadmin",
   usage: "COMMAND [-o SECTION | -A XPATH] [-X XML | -x FILE | -p]",
   description: "Query or change the CIB as XML. Changes are validated like those of crm configure.",
@@ -61,11 +61,7 @@ const CIBADMIN: Tool = {
     ["-S, --show-access [format]", "run `cibadmin --query` as that user"],
   ],
   run,
-};
-
-export function cibadmin(argv: readonly string[]): Promise<number> {
-  return runTool(CIBADMIN, argv);
-}
+});
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const command = selectCommand(options, ["query", "empty", "erase", ...CHANGE_COMMANDS]);

@@ -4,9 +4,9 @@ import { usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import { runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 
-const CFGTOOL: Tool = {
+export const corosyncCfgtool = defineTool({
   name: "corosync-cfgtool",
   usage: "{-s | -n | -R}",
   description: "Show the status of the local node's cluster links.",
@@ -27,11 +27,7 @@ const CFGTOOL: Tool = {
     ["-H, --shutdown", "use `systemctl stop quorated`"],
   ],
   run,
-};
-
-export function corosyncCfgtool(argv: readonly string[]): Promise<number> {
-  return runTool(CFGTOOL, argv);
-}
+});
 
 async function run(options: ParsedOptions, session: Session): Promise<number> {
   session.refuseFile();

@@ -8,12 +8,12 @@ import type { ParsedOptions } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import { currentTiming } from "../operations/timing.js";
-import { runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 
 const CHANGE_ADVICE = "use `crm corosync set` or `crm cluster quorum`";
 const TRACK_ADVICE = "use `corosync-quorumtool -m`";
 
-const CMAPCTL: Tool = {
+export const corosyncCmapctl = defineTool({
   name: "corosync-cmapctl",
   usage: "[PREFIX... | -g KEY...]",
   description: "Show the cluster's name, nodes, members and quorum options under corosync's keys.",
@@ -37,13 +37,9 @@ const CMAPCTL: Tool = {
     ["-C, --clear-statistics", "use `quorate-web` for statistics"],
   ],
   run,
-};
+});
 
 type Entry = readonly [type: "str" | "u8" | "u32", value: string | number];
-
-export function corosyncCmapctl(argv: readonly string[]): Promise<number> {
-  return runTool(CMAPCTL, argv);
-}
 
 async function run(options: ParsedOptions, session: Session): Promise<number> {
   const { operands } = options;

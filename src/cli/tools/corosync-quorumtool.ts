@@ -6,11 +6,11 @@ import { memberLines, quorumToolLines } from "../../status/text/quorum-lines.js"
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import { runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 
 const NOT_QUORATE_EXIT_CODE = 2;
 
-const QUORUMTOOL: Tool = {
+export const corosyncQuorumtool = defineTool({
   name: "corosync-quorumtool",
   usage: "[-s | -l | -m] [-p]",
   description: "Show the quorum status and the members of the cluster.",
@@ -34,11 +34,7 @@ const QUORUMTOOL: Tool = {
     ["-f, --unregister", "remove the witness from the configuration"],
   ],
   run,
-};
-
-export function corosyncQuorumtool(argv: readonly string[]): Promise<number> {
-  return runTool(QUORUMTOOL, argv);
-}
+});
 
 async function run(options: ParsedOptions, session: Session): Promise<number> {
   session.refuseFile();

@@ -18,12 +18,12 @@ import { ExitCode } from "../common/exit-codes.js";
 import { exactValue } from "../common/output.js";
 import { currentValues } from "../operations/current-values.js";
 import type { Environment, Session } from "../operations/session.js";
-import { type Caller, runTool, type Tool, targetNode } from "../operations/tool.js";
+import { defineTool, targetNode } from "../operations/tool.js";
 import { changeAttribute, type Lifetime, readAttribute, readLifetime } from "./node-attribute.js";
 
 const COMMANDS = ["query", "update", "delete"] as const;
 
-const CRM_ATTRIBUTE: Tool = {
+export const crmAttribute = defineTool({
   name: "crm_attribute",
   usage: "{-n NAME | -p [RSC]} [-G | -v VALUE | -D] [options]",
   description: "Query and change node attributes and cluster properties.",
@@ -47,9 +47,9 @@ const CRM_ATTRIBUTE: Tool = {
     ],
   },
   run,
-};
+});
 
-const CRM_MASTER: Tool = {
+export const crmMaster = defineTool({
   name: "crm_master",
   usage: "[-G | -v VALUE | -D] [options]",
   description: "Query and change promotion scores. Like crm_attribute --promotion, but permanent by default.",
@@ -71,15 +71,7 @@ const CRM_MASTER: Tool = {
     const promotion = ["promotion", options.get("resource") ?? ""] as const;
     return run(new ParsedOptions([["lifetime", "forever"], ...options.entries, promotion]), session);
   },
-};
-
-export function crmAttribute(argv: readonly string[], caller?: Caller): Promise<number> {
-  return runTool(CRM_ATTRIBUTE, argv, caller);
-}
-
-export function crmMaster(argv: readonly string[], caller?: Caller): Promise<number> {
-  return runTool(CRM_MASTER, argv, caller);
-}
+});
 
 /** The value to query or change. */
 type AttributeTarget =

@@ -7,11 +7,11 @@ import type { ParsedOptions } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { multiLine } from "../common/output.js";
-import { runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 import { parseXmlInput, readXmlInput } from "./cib-xml/input.js";
 import { applyCibPatch, cibDigest, createCibPatch } from "./cib-xml/versions.js";
 
-const CRM_DIFF: Tool = {
+export const crmDiff = defineTool({
   name: "crm_diff",
   usage: "{-o FILE | -O XML} {-n FILE | -N XML | -p FILE} [-u | -c]",
   description:
@@ -29,11 +29,7 @@ const CRM_DIFF: Tool = {
   },
   unsupported: [["-s, --stdin", "use - as the name of one file"]],
   run,
-};
-
-export function crmDiff(argv: readonly string[]): Promise<number> {
-  return runTool(CRM_DIFF, argv);
-}
+});
 
 async function run(options: ParsedOptions): Promise<CommandOutput> {
   if (options.has("cib") && options.has("no-version")) throw usageError("--cib and --no-version cannot be combined");

@@ -5,9 +5,9 @@ import { usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { exitCodeName, exitCodeText, KNOWN_EXIT_CODES } from "../common/exit-codes.js";
-import { runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 
-const CRM_ERROR: Tool = {
+export const crmError = defineTool({
   name: "crm_error",
   usage: "[options] [-- CODE...]",
   description: "Describe system error numbers or exit codes.",
@@ -21,11 +21,7 @@ const CRM_ERROR: Tool = {
   unsupported: [["-r, --rc", "Quorate never returns the codes of Pacemaker's library; use -X for exit codes"]],
   hasOperands: true,
   run: async (options) => describeCodes(options, options.operands),
-};
-
-export function crmError(argv: readonly string[]): Promise<number> {
-  return runTool(CRM_ERROR, argv);
-}
+});
 
 interface CodeInfo {
   readonly code: number;

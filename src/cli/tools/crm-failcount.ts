@@ -7,9 +7,9 @@ import { ExitCode } from "../common/exit-codes.js";
 import { failCount, failureOperationKey, resolveFailCountResource } from "../operations/fail-counts.js";
 import { requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
-import { type Caller, runTool, type Tool, targetNode } from "../operations/tool.js";
+import { defineTool, targetNode } from "../operations/tool.js";
 
-const CRM_FAILCOUNT: Tool = {
+export const crmFailcount = defineTool({
   name: "crm_failcount",
   usage: "{-G | -D} -r RSC [options]",
   description: "Query or clear the fail count of a resource on a node.",
@@ -28,11 +28,7 @@ const CRM_FAILCOUNT: Tool = {
     ],
   },
   run,
-};
-
-export function crmFailcount(argv: readonly string[], caller?: Caller): Promise<number> {
-  return runTool(CRM_FAILCOUNT, argv, caller);
-}
+});
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const command = lastCommand(options, ["query", "delete"]);

@@ -6,12 +6,12 @@ import { noSuchObject, usageError } from "../common/command-error.js";
 import { lastCommand, type ParsedOptions } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import { type Caller, runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 
 const COMMANDS = ["name", "cluster-id", "list", "partition", "quorum", "name-for-id", "remove"] as const;
 type Command = (typeof COMMANDS)[number];
 
-const CRM_NODE: Tool = {
+export const crmNode = defineTool({
   name: "crm_node",
   usage: "{-n | -i | -l | -p | -q | -N ID | -R NODE} [options]",
   description: "Show node and membership information. If several commands are given, the last one is used.",
@@ -31,11 +31,7 @@ const CRM_NODE: Tool = {
     ],
   },
   run,
-};
-
-export function crmNode(argv: readonly string[], caller?: Caller): Promise<number> {
-  return runTool(CRM_NODE, argv, caller);
-}
+});
 
 async function run(options: ParsedOptions, session: Session): Promise<number> {
   const command = lastCommand(options, COMMANDS);

@@ -13,10 +13,10 @@ import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { readText } from "../operations/configuration-text.js";
 import type { Session } from "../operations/session.js";
-import { runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 import { readDate } from "./iso8601.js";
 
-const CRM_RULE: Tool = {
+export const crmRule = defineTool({
   name: "crm_rule",
   usage: "--check --rule ID [options]",
   description:
@@ -31,11 +31,7 @@ const CRM_RULE: Tool = {
     ],
   },
   run,
-};
-
-export function crmRule(argv: readonly string[]): Promise<number> {
-  return runTool(CRM_RULE, argv);
-}
+});
 
 const IN_EFFECT = { code: ExitCode.ok, text: "is still in effect" };
 const EXPIRED = { code: ExitCode.expired, text: "is expired" };

@@ -12,9 +12,9 @@ import { ExitCode } from "../common/exit-codes.js";
 import { runCrmLine } from "../crm/main.js";
 import { ShadowCib } from "../operations/backends/shadow.js";
 import type { Session } from "../operations/session.js";
-import { runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 
-const CRM_SHADOW: Tool = {
+export const crmShadow = defineTool({
   name: "crm_shadow",
   usage: "COMMAND [options]",
   description: "Manage shadow CIBs: copies of the configuration that can be changed without affecting the cluster.",
@@ -38,11 +38,7 @@ const CRM_SHADOW: Tool = {
     ],
   },
   run,
-};
-
-export function crmShadow(argv: readonly string[]): Promise<number> {
-  return runTool(CRM_SHADOW, argv);
-}
+});
 
 const ACTIVE_SHADOW_COMMANDS = ["which", "display", "diff", "file", "edit"] as const;
 const NAMED_SHADOW_COMMANDS = ["create", "create-empty", "commit", "delete", "reset", "switch"] as const;

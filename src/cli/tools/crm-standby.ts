@@ -8,10 +8,10 @@ import { ExitCode } from "../common/exit-codes.js";
 import { removeAttributeRequests, standbyRequest } from "../operations/node-attributes.js";
 import { requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
-import { runTool, type Tool, targetNode } from "../operations/tool.js";
+import { defineTool, targetNode } from "../operations/tool.js";
 import { changeAttribute, type Lifetime, readAttribute, readLifetime } from "./node-attribute.js";
 
-const CRM_STANDBY: Tool = {
+export const crmStandby = defineTool({
   name: "crm_standby",
   usage: "[-G | -v on|off | -D] [options]",
   description: "Query and change the standby mode of a node. A node in standby runs no resources.",
@@ -29,11 +29,7 @@ const CRM_STANDBY: Tool = {
     ],
   },
   run,
-};
-
-export function crmStandby(argv: readonly string[]): Promise<number> {
-  return runTool(CRM_STANDBY, argv);
-}
+});
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const command = lastCommand(options, ["query", "update", "delete"]) ?? "query";

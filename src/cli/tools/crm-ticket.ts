@@ -16,11 +16,11 @@ import { ExitCode } from "../common/exit-codes.js";
 import { exactValue, multiLine } from "../common/output.js";
 import type { Session } from "../operations/session.js";
 import { changeTicket, describeTicketRisk, requireTicket } from "../operations/tickets.js";
-import { runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 
 const SET_ADVICE = "the attributes of a ticket are not stored in sets; omit the option";
 
-const CRM_TICKET: Tool = {
+export const crmTicket = defineTool({
   name: "crm_ticket",
   usage: "[-t TICKET] COMMAND [options]",
   description: "Query and change the tickets of this site. Several changes in one call are applied together.",
@@ -55,14 +55,10 @@ const CRM_TICKET: Tool = {
     ["-i, --nvpair <id>", SET_ADVICE],
   ],
   run,
-};
+});
 
 const QUERIES = ["info", "details", "raw", "query-xml", "constraints", "get-attr"] as const;
 const CHANGES = ["grant", "revoke", "standby", "activate", "set-attr", "delete-attr", "cleanup"] as const;
-
-export function crmTicket(argv: readonly string[]): Promise<number> {
-  return runTool(CRM_TICKET, argv);
-}
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput> {
   const change = CHANGES.find((name) => options.has(name));

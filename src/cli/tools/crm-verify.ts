@@ -1,6 +1,7 @@
 /** `crm_verify`: validates the live configuration or a CIB. Errors are always printed. See crm_verify(8). */
 
 import { writePrivateFile } from "../../agents/safe-path.js";
+import { errorMessage } from "../../core/model/invariant.js";
 import type { ConfigurationResult } from "../../formats/common/configuration-result.js";
 import { formatProblem, sortedProblems } from "../../formats/common/problem.js";
 import { printXml } from "../../formats/xml/printer.js";
@@ -11,9 +12,9 @@ import { ExitCode } from "../common/exit-codes.js";
 import { findIssues, formatIssue } from "../operations/configuration-issues.js";
 import { readText } from "../operations/configuration-text.js";
 import type { Session } from "../operations/session.js";
-import { runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 
-const CRM_VERIFY: Tool = {
+export const crmVerify = defineTool({
   name: "crm_verify",
   usage: "{-L | -x FILE | -X XML | -p} [options]",
   description:
@@ -31,11 +32,7 @@ const CRM_VERIFY: Tool = {
     ],
   },
   run,
-};
-
-export function crmVerify(argv: readonly string[]): Promise<number> {
-  return runTool(CRM_VERIFY, argv);
-}
+});
 
 interface VerificationResult {
   readonly errors: readonly string[];
@@ -109,7 +106,6 @@ function save(file: string, text: string): void {
   try {
     writePrivateFile(file, text);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new CommandError(ExitCode.cannotCreate, `--save-xml ${file}: ${reason}`);
+    throw new CommandError(ExitCode.cannotCreate, `--save-xml ${file}: ${errorMessage(error)}`);
   }
 }

@@ -7,10 +7,10 @@ import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { requireNode } from "../operations/object-names.js";
-import { runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 import { describeActivity } from "../operations/wait-idle.js";
 
-const CRMADMIN: Tool = {
+export const crmadmin = defineTool({
   name: "crmadmin",
   usage: "{-D | -N [TYPES] | -S NODE | -P} [options]",
   description: "Show the DC, the nodes, or the state of a daemon.",
@@ -29,11 +29,7 @@ const CRMADMIN: Tool = {
     ],
   },
   run: async (options, session) => query(options, await session.state()),
-};
-
-export function crmadmin(argv: readonly string[]): Promise<number> {
-  return runTool(CRMADMIN, argv);
-}
+});
 
 function query(options: ParsedOptions, state: ClusterState): CommandOutput {
   const { dc, version } = state;

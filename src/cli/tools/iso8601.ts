@@ -4,11 +4,11 @@ import { CommandError, usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import { runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 
 const DATE_ADVICE = "use date(1)";
 
-const ISO8601: Tool = {
+export const iso8601 = defineTool({
   name: "iso8601",
   usage: "{-d DATE | -n} [-S]",
   description: "Check an ISO 8601 date as rules read it, and print it in UTC. Exits with 2 if it is invalid.",
@@ -29,11 +29,7 @@ const ISO8601: Tool = {
     ["-W, --week", DATE_ADVICE],
   ],
   run,
-};
-
-export function iso8601(argv: readonly string[]): Promise<number> {
-  return runTool(ISO8601, argv);
-}
+});
 
 async function run(options: ParsedOptions, session: Session): Promise<number> {
   const date = options.get("date");

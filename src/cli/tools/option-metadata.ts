@@ -12,7 +12,7 @@ import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
 import { multiLine } from "../common/output.js";
-import { runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 
 const PROPERTIES: readonly OptionSpec[] = CLUSTER_PROPERTIES;
 const IGNORED: readonly OptionSpec[] = IGNORED_PROPERTIES.map((name) => ({
@@ -41,7 +41,7 @@ export const pacemakerSchedulerd = metadataTool(
 export const pacemakerFenced = metadataTool("pacemaker-fenced", "Parameters of all fence devices", FENCE_DEVICE_PARAMS);
 
 function metadataTool(name: string, summary: string, specs: readonly OptionSpec[]) {
-  const tool: Tool = {
+  return defineTool({
     name,
     usage: "metadata",
     description: `${summary}, as OCF metadata.`,
@@ -58,8 +58,7 @@ function metadataTool(name: string, summary: string, specs: readonly OptionSpec[
       session.print(['<?xml version="1.0"?>', multiLine(printXml(root))]);
       return ExitCode.ok;
     },
-  };
-  return (argv: readonly string[]) => runTool(tool, argv);
+  });
 }
 
 /** pcs shows a parameter only with `--full` if its summary has this prefix. */

@@ -6,9 +6,9 @@ import { AGENT_FEATURE_SET } from "../../agents/agent-environment.js";
 import { notSupported } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
-import { type Caller, runTool, type Tool } from "../operations/tool.js";
+import { defineTool } from "../operations/tool.js";
 
-const PACEMAKERD: Tool = {
+export const pacemakerd = defineTool({
   name: "pacemakerd",
   usage: "{--version | --features}",
   description: "Show the version of Pacemaker whose interfaces Quorate provides. The daemon itself is quorated.",
@@ -19,11 +19,7 @@ const PACEMAKERD: Tool = {
     session.print([versionLine(await packageVersion()), ` Supporting v${AGENT_FEATURE_SET}: cibsecrets systemd`]);
     return ExitCode.ok;
   },
-};
-
-export function pacemakerd(argv: readonly string[], caller?: Caller): Promise<number> {
-  return runTool(PACEMAKERD, argv, caller);
-}
+});
 
 /** Callers read the word after "Pacemaker". */
 function versionLine(quorateVersion: string): string {

@@ -3,6 +3,7 @@
  * a user who resubmitted an ACL-filtered configuration unchanged would otherwise appear to have edited it.
  */
 import { deepEqual } from "../model/deep-equal.js";
+import { isRecord } from "../model/records.js";
 
 /**
  * Restores the original spelling in `filtered`. `roundTripped` is all of `original` after the conversion, and
@@ -36,8 +37,4 @@ function restoreList(
 
 function isList(value: unknown): value is readonly unknown[] {
   return Array.isArray(value);
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -11,20 +11,18 @@
 import { formatDuration } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { nextRandom } from "../model/prng.js";
-import type { Now } from "../model/step.js";
-import { type Cause, cause, causeCode, joinCauses } from "../model/trace.js";
+import { chainStep, type Now } from "../model/step.js";
+import { type Cause, cause, causeCode, joinCauses, trace } from "../model/trace.js";
 import type { FenceAgentResult } from "./agent-call.js";
 import { deviceDelay } from "./delay.js";
 import { type FenceDevice, fenceDevices, maxTries } from "./device.js";
 import { candidateExecutors, isBusy, runOrQueueCommand, withProgress } from "./device-command.js";
 import {
-  chainStep,
   type DeviceCommand,
   type FencerEnvironment,
   type FencerState,
   type FencerStep,
   type FencingAttempt,
-  trace,
   withAttempt,
 } from "./fencer-state.js";
 import {

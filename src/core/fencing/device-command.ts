@@ -6,7 +6,7 @@
 import type { FencingAction } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Now } from "../model/step.js";
-import { cause } from "../model/trace.js";
+import { cause, trace } from "../model/trace.js";
 import { actionLimit, buildAgentSpec, type FenceDevice } from "./device.js";
 import {
   type DeviceCommand,
@@ -14,7 +14,6 @@ import {
   type FencerState,
   type FencerStep,
   type FencingAttempt,
-  trace,
   withAttempt,
 } from "./fencer-state.js";
 import { failAttempt, interruptedAttempts, pendingRecord } from "./outcome.js";

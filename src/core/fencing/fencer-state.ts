@@ -6,7 +6,7 @@ import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { PublicText } from "../model/public-text.js";
 import type { Step } from "../model/step.js";
-import type { Cause, TraceEvent, TraceFields, TraceLevel, TraceName } from "../model/trace.js";
+import type { Cause, TraceEvent } from "../model/trace.js";
 import type { FenceAgentResult, FenceAgentSpec } from "./agent-call.js";
 import type { FencingDelay } from "./race.js";
 import type { DeviceAnswers } from "./targets.js";
@@ -136,14 +136,4 @@ export type FencerStep = Step<FencerState, FencerEffect>;
 
 export function withAttempt(state: FencerState, attempt: FencingAttempt): FencerState {
   return { ...state, attempts: { ...state.attempts, [attempt.request.target]: attempt } };
-}
-
-/** Runs `nextStep` on the state of `result` and concatenates the effects. */
-export function chainStep(result: FencerStep, nextStep: (state: FencerState) => FencerStep): FencerStep {
-  const next = nextStep(result.state);
-  return { state: next.state, effects: [...result.effects, ...next.effects] };
-}
-
-export function trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: string): FencerEffect {
-  return { kind: "trace", event: { name, level, fields, text } };
 }

@@ -15,11 +15,10 @@
 
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
-import type { Now } from "../model/step.js";
-import { cause, storedText } from "../model/trace.js";
+import { chainStep, type Now } from "../model/step.js";
+import { cause, storedText, trace } from "../model/trace.js";
 import { advanceAttempt, handleAgentResult, handleDelayExpired, startQueuedCommands } from "./attempt.js";
 import {
-  chainStep,
   type FenceRequest,
   type FencerEffect,
   type FencerEnvironment,
@@ -28,7 +27,6 @@ import {
   type FencerStep,
   type FencingAttempt,
   newFencer,
-  trace,
   withAttempt,
 } from "./fencer-state.js";
 import { cancelAttempt, pendingRecord, repeatedFencingDelay, retryKey } from "./outcome.js";

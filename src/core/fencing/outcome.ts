@@ -11,7 +11,7 @@ import { formatDuration } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Now } from "../model/step.js";
-import { type Cause, cause, joinCauses } from "../model/trace.js";
+import { type Cause, cause, joinCauses, trace } from "../model/trace.js";
 import { fenceDevices } from "./device.js";
 import type { DeviceCommand } from "./fencer-state.js";
 import {
@@ -20,7 +20,6 @@ import {
   type FencerState,
   type FencerStep,
   type FencingAttempt,
-  trace,
   withAttempt,
 } from "./fencer-state.js";
 import type { FencingDelay } from "./race.js";

@@ -11,15 +11,13 @@
 import { usesWatchdogFencing } from "../cib/options/registry.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
-import type { Now } from "../model/step.js";
-import { type Cause, cause } from "../model/trace.js";
+import { chainStep, type Now } from "../model/step.js";
+import { type Cause, cause, trace } from "../model/trace.js";
 import {
-  chainStep,
   type FencerEnvironment,
   type FencerState,
   type FencerStep,
   type FencingAttempt,
-  trace,
   withAttempt,
 } from "./fencer-state.js";
 import { failAttempt, pendingRecord, succeedAttempt } from "./outcome.js";

@@ -124,7 +124,11 @@ export function isPartOf({ revision }: ClusterState, part: ResourceId, whole: Re
   return primitives(part).some((each) => members.includes(each));
 }
 
-function withConfiguration(state: ClusterState, configuration: Configuration, secrets?: SecretValues): ClusterState {
+export function withConfiguration(
+  state: ClusterState,
+  configuration: Configuration,
+  secrets?: SecretValues,
+): ClusterState {
   return { ...state, revision: { ...state.revision, configuration, ...(secrets && { secrets }) } };
 }
 

@@ -23,7 +23,7 @@ import type { Member } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { type Name, type NodeName, sortedKeys } from "../model/names.js";
 import type { Now } from "../model/step.js";
-import type { TraceEvent, TraceFields, TraceLevel, TraceName } from "../model/trace.js";
+import { type TraceEvent, trace } from "../model/trace.js";
 
 /** Rounds without a heartbeat after which a link is down, if another link still works: 0.4 to 0.6 tokens. */
 const LINK_TIMEOUT_ROUNDS = 3;
@@ -335,10 +335,6 @@ function traceLinkChanges(before: PeerLinks, after: PeerLinks): readonly LinksEf
     const direction = after.receiving[link] ? "outbound" : "inbound";
     return [trace("warn", "links.down", { ...fields, direction }, `${linkText} is down: ${reason}`)];
   });
-}
-
-function trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: string): LinksEffect {
-  return { kind: "trace", event: { name, level, fields, text } };
 }
 
 function withPeers(state: LinksState, peers: readonly PeerLinks[]): LinksState {

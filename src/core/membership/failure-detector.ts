@@ -12,6 +12,7 @@
  */
 import { deepEqual } from "../model/deep-equal.js";
 import type { NodeName } from "../model/names.js";
+import { trace } from "../model/trace.js";
 import { sameViewId } from "../model/view-id.js";
 import { chooseCoordinator, findCandidateView, findSoundMajority } from "./candidate-view.js";
 import type { Heartbeat, OverduePeer } from "./heartbeat.js";
@@ -29,7 +30,6 @@ import {
   type Peer,
   sameMembers,
   silenceMs,
-  trace,
   updateState,
 } from "./state.js";
 import { type Member, memberNames } from "./view.js";

@@ -11,6 +11,7 @@
  * Never: a node is kept out although the others need it. Damping applies only if the rest are a majority of all nodes.
  */
 import type { NodeName } from "../model/names.js";
+import { trace } from "../model/trace.js";
 import {
   type FlapRecord,
   heartbeatIntervalMs,
@@ -18,7 +19,6 @@ import {
   type MembershipState,
   NEVER,
   silenceMs,
-  trace,
   updateState,
 } from "./state.js";
 import { type Member, memberNames, type View } from "./view.js";

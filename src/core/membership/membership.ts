@@ -15,6 +15,7 @@
 
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
+import { chainStep } from "../model/step.js";
 import type { Timing } from "../model/timing.js";
 import { isKeptOut } from "./candidate-view.js";
 import { detectFailures, overduePeers, recordHeartbeat, updateRoster } from "./failure-detector.js";
@@ -23,7 +24,6 @@ import type { Heartbeat } from "./heartbeat.js";
 import { checkIncarnation, handleIncarnationPersisted, isIncarnationStale } from "./own-incarnation.js";
 import {
   buildRoster,
-  chainStep,
   type Exclusions,
   heartbeatIntervalMs,
   type MembershipEffect,

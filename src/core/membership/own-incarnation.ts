@@ -10,8 +10,10 @@
  * Only `unreachable` lists trigger a restart. A higher incarnation in a `reachable` list means that a second daemon is
  * running under this node's name. The two would outbid each other forever, so this one logs an error and stays out.
  */
+
+import { trace } from "../model/trace.js";
 import { hasRank } from "./node-set.js";
-import { type MembershipState, type MembershipStep, scheduleReview, trace, updateState } from "./state.js";
+import { type MembershipState, type MembershipStep, scheduleReview, updateState } from "./state.js";
 import type { Member } from "./view.js";
 
 /** How long peers may still list this daemon's predecessor as reachable. */

@@ -8,7 +8,7 @@
 import { compareNames, type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
 import type { Timing } from "../model/timing.js";
-import type { TraceEvent, TraceFields, TraceLevel, TraceName } from "../model/trace.js";
+import { type TraceEvent, trace } from "../model/trace.js";
 import type { ViewId } from "../model/view-id.js";
 import type { PacketLoss } from "./faults.js";
 import type { Heartbeat, ImpairedPath, OverduePeer } from "./heartbeat.js";
@@ -336,20 +336,6 @@ export function stopActing(
   const next = updateState(state, { acting: false, idleSince: now, candidateStale: true });
   if (!state.acting) return { state: next, effects: [trace("debug", name, fields, reason)] };
   return { state: next, effects: [trace("info", name, fields, reason), { kind: "stopped-acting", reason }] };
-}
-
-export function trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: string): MembershipEffect {
-  return { kind: "trace", event: { name, level, fields, text } };
-}
-
-/** Runs `nextStep` on the state of `result` and concatenates the effects. */
-export function chainStep(
-  result: MembershipStep,
-  nextStep: (state: MembershipState) => MembershipStep,
-): MembershipStep {
-  const next = nextStep(result.state);
-  if (result.effects.length === 0) return next;
-  return { state: next.state, effects: [...result.effects, ...next.effects] };
 }
 
 /** A node's flap count and probation state. */

@@ -8,7 +8,8 @@
 
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
-import type { TraceFields } from "../model/trace.js";
+import { chainStep } from "../model/step.js";
+import { type TraceFields, trace } from "../model/trace.js";
 import { formatViewId, sameViewId, type ViewId } from "../model/view-id.js";
 import { findCandidateView, findSoundMajority, intactView } from "./candidate-view.js";
 import { reachableWithin } from "./failure-detector.js";
@@ -16,7 +17,6 @@ import { countFailedJoins, countFlaps, traceFlapping } from "./flap-damping.js";
 import type { MembershipMessage } from "./messages.js";
 import { markLate } from "./path-quality.js";
 import {
-  chainStep,
   formatMembers,
   HEARTBEATS_PER_TOKEN,
   heartbeatIntervalMs,
@@ -29,7 +29,6 @@ import {
   sameMember,
   scheduleReview,
   stopActing,
-  trace,
   updateState,
   type ViewChangeAttempt,
 } from "./state.js";

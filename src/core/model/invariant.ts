@@ -27,6 +27,19 @@ export function assertNever(value: never): never {
 
 /** The first line of an exception's message, short enough for status and journal. */
 export function errorSummary(error: unknown): string {
-  const message = error instanceof Error ? error.message : String(error);
-  return message.slice(0, 300).split("\n")[0] || "unknown error";
+  return errorMessage(error).slice(0, 300).split("\n")[0] || "unknown error";
+}
+
+/** The whole message of an exception. */
+export function errorMessage(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** The result of an operation, or undefined if it throws. For failures whose reason does not matter. */
+export function unlessThrown<T>(operation: () => T): T | undefined {
+  try {
+    return operation();
+  } catch {
+    return undefined;
+  }
 }

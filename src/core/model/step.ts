@@ -15,3 +15,13 @@ export interface Now {
   /** Milliseconds since 1970-01-01T00:00:00Z. */
   readonly wall: Millis;
 }
+
+/** Runs a further step on the resulting state, and joins the effects. */
+export function chainStep<State, Effect>(
+  result: Step<State, Effect>,
+  nextStep: (state: State) => Step<State, Effect>,
+): Step<State, Effect> {
+  const next = nextStep(result.state);
+  if (result.effects.length === 0) return next;
+  return { state: next.state, effects: [...result.effects, ...next.effects] };
+}

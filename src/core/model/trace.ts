@@ -80,3 +80,13 @@ export function traceCause(tracer: Tracer, cause: Cause): string {
   tracer.trace("debug", "node.cause", { cause }, cause.text);
   return cause.text;
 }
+
+/** The effect with which a state machine reports an event. */
+export function trace(
+  level: TraceLevel,
+  name: TraceName,
+  fields: TraceFields,
+  text: string,
+): { readonly kind: "trace"; readonly event: TraceEvent } {
+  return { kind: "trace", event: { name, level, fields, text } };
+}

@@ -6,6 +6,7 @@
 
 import type { Configuration } from "../cib/configuration.js";
 import { limitIssues } from "../cib/validation/limits.js";
+import { unlessThrown } from "../model/invariant.js";
 import { type ClusterView, currentView } from "./current.js";
 import type { ScheduleInput } from "./input.js";
 
@@ -28,9 +29,5 @@ export function checkedView(snapshot: ScheduleInput): ClusterView {
 
 /** Like `checkedView`, but returns undefined on error. The DC's scheduler run hits the same error and reports it. */
 export function tryView(snapshot: ScheduleInput): ClusterView | undefined {
-  try {
-    return checkedView(snapshot);
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => checkedView(snapshot));
 }

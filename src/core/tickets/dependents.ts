@@ -8,7 +8,7 @@ import { withoutDegraded } from "../cib/operation-result.js";
 import { fenceDevices, longestFencingMs } from "../fencing/device.js";
 import { findTopologyLevels } from "../fencing/topology.js";
 import { watchdogTimeout } from "../fencing/watchdog.js";
-import { append } from "../model/collections.js";
+import { append, sum } from "../model/collections.js";
 import { type Millis, parseDuration } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
@@ -130,10 +130,6 @@ function longest(durations: readonly Millis[]): Millis {
   return durations.reduce((a, b) => Math.max(a, b), 0);
 }
 
-function total(durations: readonly Millis[]): Millis {
-  return durations.reduce((a, b) => a + b, 0);
-}
-
 function firstDefined<T>(items: readonly T[], find: (item: T) => string | undefined): string | undefined {
   return items.map(find).find((found) => found !== undefined);
 }
@@ -180,7 +176,7 @@ function stopChainMs(context: CompileContext, resources: readonly PrimitiveSetti
     const isSequential = clone && (isSerialized || clone.ordered);
     return deactivationMs(resource) * (isSequential ? clone.cloneMax : 1);
   };
-  const sumMs = total(resources.map(ownMs));
+  const sumMs = sum(resources.map(ownMs));
   if (isSerialized) return sumMs;
   const chains = new Map<PrimitiveSettings, Millis>();
   const chainMs = (resource: PrimitiveSettings): Millis => {
@@ -198,7 +194,7 @@ function stopChainMs(context: CompileContext, resources: readonly PrimitiveSetti
 function deactivationMs(resource: PrimitiveSettings): Millis {
   const notificationsMs = resource.clone?.notify ? 2 * operationMs(resource, "notify") : 0;
   const actions = resource.clone?.promotable ? ["demote", "stop"] : ["stop"];
-  return total(actions.map((action) => operationMs(resource, action) + notificationsMs));
+  return sum(actions.map((action) => operationMs(resource, action) + notificationsMs));
 }
 
 /** A stop waits for the operation that is running, and for both halves of a migration. */
@@ -242,7 +238,7 @@ function deviceFencingMs(configuration: Configuration, node: string): Millis {
     longest(devices.flatMap((device) => (device.id === id ? longestFencingMs(device, configuration, node) : [])));
   const levels = findTopologyLevels(configuration, node);
   if (!levels) return longest(devices.map((device) => longestFencingMs(device, configuration, node)));
-  return total(levels.flatMap((level) => level.devices.map(timeOf)));
+  return sum(levels.flatMap((level) => level.devices.map(timeOf)));
 }
 
 // --- Whether the site would stop ---

@@ -6,6 +6,7 @@
  */
 import type { EtcdEntry } from "../etcd/messages.js";
 import type { Millis } from "../model/duration.js";
+import { unlessThrown } from "../model/invariant.js";
 
 /** A site's promise to its successor. */
 export interface Guarantee {
@@ -141,11 +142,7 @@ function parseSite(text: string): SiteRecord | undefined {
 }
 
 function parseObject(text: string): Readonly<Record<string, unknown>> {
-  try {
-    return fieldsOf(JSON.parse(text));
-  } catch {
-    return {};
-  }
+  return unlessThrown(() => fieldsOf(JSON.parse(text))) ?? {};
 }
 
 function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {

@@ -17,7 +17,7 @@ import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Step } from "../model/step.js";
-import { storedText, type TraceEvent, type TraceFields, type TraceLevel, type TraceName } from "../model/trace.js";
+import { storedText, type TraceEvent, trace } from "../model/trace.js";
 import { sameViewId, type ViewId } from "../model/view-id.js";
 import type { WitnessRequest, WitnessResponse } from "./messages.js";
 
@@ -355,8 +355,4 @@ function sendRequest(
   };
   const inFlight = { number, at: now, leaseMs: request.leaseMs, ...(view ? requestSubject(view, change) : {}) };
   return { state: { ...state, number, inFlight }, effects: [{ kind: "ask", witness, request }] };
-}
-
-function trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: string): WitnessClientEffect {
-  return { kind: "trace", event: { name, level, fields, text } };
 }

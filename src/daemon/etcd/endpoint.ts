@@ -4,6 +4,7 @@ import https from "node:https";
 import { createSecureContext } from "node:tls";
 import type { EtcdOptions } from "../../core/cib/membership-config.js";
 import type { EtcdRequest, EtcdSuccess } from "../../core/etcd/messages.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 import type { EtcdCredentials } from "./credentials.js";
 import {
   AuthenticationDisabledError,
@@ -145,7 +146,7 @@ export class Endpoint {
     connectedLimitMs?: number,
   ): Promise<unknown> {
     const { status, text } = await this.post(call, token, deadline + GRACE_MS - performance.now(), connectedLimitMs);
-    const json = parseJson(text);
+    const json = unlessThrown(() => JSON.parse(text));
     const message = decodeError(json) ?? (status === 400 ? text : undefined);
     if (message !== undefined && message !== "Not Found") throw serverError(message, this.url, this.options);
     if (status !== 200 || json === undefined) throw invalidResponse(this.url, `HTTP status ${status}`);
@@ -202,13 +203,5 @@ export class Endpoint {
 
   timeoutError(): EtcdError {
     return new EtcdError("timeout", `etcd at ${this.url} did not respond in time`, true);
-  }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
   }
 }

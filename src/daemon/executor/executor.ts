@@ -22,7 +22,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { agentPath, isInstalled, ocfAgentPath, PACKAGE_ROOT } from "../../agents/agent-files.js";
 import { setLauncherLockFile } from "../../agents/agent-launcher.js";
-import { type AgentResult, type AgentRun, terminateRunningAgents } from "../../agents/agent-process.js";
+import { type AgentResult, type AgentRun, notRun, terminateRunningAgents } from "../../agents/agent-process.js";
 import type { AgentHost } from "../../agents/builtin/agent.js";
 import { replaceRunFile } from "../../agents/builtin/agent.js";
 import { BuiltInAgents, isBuiltIn } from "../../agents/builtin/built-in-agents.js";
@@ -469,10 +469,6 @@ async function monitorDevice(spec: OperationSpec): Promise<AgentResult> {
 
 function isFileName(id: ResourceId): boolean {
   return id !== "" && id !== "." && id !== ".." && !/[/\0]/.test(id);
-}
-
-function notRun(message: string): AgentResult {
-  return { kind: "not-run", code: "EINVAL", reason: message };
 }
 
 /** False for systemd units, which are controlled over D-Bus. */

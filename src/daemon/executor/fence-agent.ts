@@ -4,7 +4,7 @@
  */
 
 import { fenceAgentPath, SEARCH_PATH } from "../../agents/agent-files.js";
-import { type AgentResult, runAgent } from "../../agents/agent-process.js";
+import { type AgentResult, notRun, runAgent } from "../../agents/agent-process.js";
 import { GLUE_PROGRAM, glueCall, isGluePlugin } from "../../agents/glue-plugins.js";
 import type { Values } from "../../core/cib/configuration.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
@@ -79,8 +79,4 @@ async function invokeProgram(path: string, spec: Omit<FenceAgentSpec, "device">)
 function fenceInput(spec: { readonly action: string; readonly params: Values }): string | undefined {
   const lines = Object.entries({ ...spec.params, action: spec.action }).map(([name, value]) => `${name}=${value}`);
   return lines.some((line) => /[\n\r\0]/.test(line)) ? undefined : `${lines.join("\n")}\n`;
-}
-
-function notRun(reason: string): AgentResult {
-  return { kind: "not-run", code: "EINVAL", reason };
 }

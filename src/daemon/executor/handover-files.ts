@@ -4,6 +4,7 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { unlessThrown } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 
 /** Longer data is truncated. The largest offer of the vip agent (core/handover/offer.ts) fits. */
@@ -24,11 +25,8 @@ export class HandoverFiles {
 
   write(resource: ResourceId, text: string): void {
     this.lastContent.set(resource, text);
-    try {
-      writeFileSync(join(this.directory, resource), text, { mode: 0o600 });
-    } catch {
-      // Handover data is best effort, so a full disk is not an error.
-    }
+    // Handover data is best effort, so a full disk is not an error.
+    unlessThrown(() => writeFileSync(join(this.directory, resource), text, { mode: 0o600 }));
   }
 
   private read(resource: ResourceId): string {

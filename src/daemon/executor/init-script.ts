@@ -5,7 +5,7 @@
  * error. Other actions share codes 0 to 7 with OCF. Init scripts take no parameters and cannot be promoted or migrated.
  */
 import { initScriptPath, SEARCH_PATH } from "../../agents/agent-files.js";
-import type { AgentResult, AgentRun } from "../../agents/agent-process.js";
+import { type AgentResult, type AgentRun, notRun } from "../../agents/agent-process.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { OcfRc } from "../../core/model/ocf.js";
 
@@ -42,8 +42,4 @@ function statusRc(rc: number): number {
 
 function actionRc(rc: number): number {
   return rc <= MAX_SHARED_RC ? rc : OcfRc.error;
-}
-
-function notRun(reason: string): AgentResult {
-  return { kind: "not-run", code: "EINVAL", reason };
 }

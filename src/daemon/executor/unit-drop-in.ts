@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { runtimeUnitDirectory } from "../../agents/systemd/unit-name.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 
 export interface DropIn {
   readonly name: string;
@@ -43,11 +44,8 @@ export function removeDropIns(unit: string): boolean {
   const files = [NO_RESTART, SHUTDOWN_ORDER].map((dropIn) => dropInPath(unit, dropIn));
   if (files.every((file) => readIfExists(file) === undefined)) return false;
   for (const file of files) rmSync(file, { force: true });
-  try {
-    rmdirSync(dropInDirectory(unit));
-  } catch {
-    // The directory contains other drop-ins.
-  }
+  // The directory may contain other drop-ins.
+  unlessThrown(() => rmdirSync(dropInDirectory(unit)));
   return true;
 }
 
@@ -60,9 +58,5 @@ function dropInPath(unit: string, { name }: DropIn): string {
 }
 
 function readIfExists(file: string): string | undefined {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => readFileSync(file, "utf8"));
 }

@@ -6,6 +6,7 @@
  */
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
+import { unlessThrown } from "../../core/model/invariant.js";
 import { addressBytes, addressText, hostPrefix } from "../../linux/inet.js";
 import { linkIndex } from "../../linux/netlink/links.js";
 import type { WatchedAddress } from "./address-watch.js";
@@ -45,9 +46,5 @@ function parseAddresses(lines: readonly (readonly string[])[]): WatchedAddress[]
 }
 
 function readOrEmpty(file: string): string {
-  try {
-    return readFileSync(file, "latin1").slice(0, MAX_LENGTH);
-  } catch {
-    return "";
-  }
+  return unlessThrown(() => readFileSync(file, "latin1").slice(0, MAX_LENGTH)) ?? "";
 }

@@ -11,6 +11,7 @@ import { rmSync, symlinkSync } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Millis } from "../../core/model/duration.js";
+import { errorMessage } from "../../core/model/invariant.js";
 import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
 import type { ScheduleInput } from "../../core/scheduler/input.js";
 import { SCHEDULER_INPUT_DIRECTORY } from "../../wire/frames.js";
@@ -84,7 +85,7 @@ export class SchedulerInputArchive {
 
   /** Reports an error once, not on every scheduler run. */
   private reportError(error: unknown): void {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     if (reason !== this.lastError) this.onError(`cannot save scheduler inputs: ${reason}`);
     this.lastError = reason;
   }

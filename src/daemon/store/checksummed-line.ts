@@ -5,6 +5,7 @@
  * one.
  */
 import { createHash } from "node:crypto";
+import { unlessThrown } from "../../core/model/invariant.js";
 
 const CHECKSUM_DIGITS = 16;
 const NEWLINE = 0x0a;
@@ -18,11 +19,7 @@ export function formatLine(record: object): string {
 export function parseLine(line: string): unknown {
   const json = line.slice(CHECKSUM_DIGITS + 1);
   if (json === "" || line.slice(0, CHECKSUM_DIGITS + 1) !== `${checksum(json)} `) return undefined;
-  try {
-    return JSON.parse(json);
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => JSON.parse(json));
 }
 
 export interface Line {

@@ -14,6 +14,7 @@ import { type FileHandle, open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
 import { KEPT_ENTRIES, mergeEntries, selectNewEntries } from "../../core/journal/entries.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 import { journalEntry } from "../../wire/codecs/journal.js";
 import type { WorkerLogger } from "../log.js";
 import { formatLine, parseLine } from "./checksummed-line.js";
@@ -137,9 +138,5 @@ async function readEntries(
 
 /** Returns undefined for an entry that this version cannot decode. */
 function decodeEntry(json: unknown): JournalEntry | undefined {
-  try {
-    return json === undefined ? undefined : journalEntry.fromWire(json);
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => (json === undefined ? undefined : journalEntry.fromWire(json)));
 }

@@ -1,11 +1,12 @@
 /**
- * The format version of the state directories of nodes and witnesses. The first record of each file states it, except
- * in the files of pre-release builds. A damaged or missing file is no evidence of either, and is left to its reader.
+ * The format version of the state directories of nodes and witnesses. The first record of each file states it. A
+ * damaged or missing file is left to its reader.
  *
  * Never: a directory in another format is changed in any way. Check it before taking the lock or fixing permissions.
  */
 import { open, readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { isObject } from "../../core/model/records.js";
 import { parseLine } from "./checksummed-line.js";
 
 export const STATE_FORMAT = 1;
@@ -19,42 +20,29 @@ export class StateFormatError extends Error {
 
 /** Throws StateFormatError if the directory of a node is in another format. Only reads. */
 export async function checkNodeStateFormat(directory: string): Promise<void> {
-  const advice =
-    "With that build, save the configuration (`crm configure save FILE`) and stop all nodes. Then move this directory " +
-    "away on every node, start this version, and run `crm configure load replace FILE`";
   for (const name of ["epoch", "incarnation", "history"]) {
     const lines = (await readHead(join(directory, name)).catch(() => "")).split("\n");
     const records = lines.map((line) => parseLine(line.trim()));
     for (const record of records)
-      if (name !== "history" || isHistoryHeader(record)) checkFormat(directory, record, advice);
+      if (name !== "history" || (isObject(record) && "history" in record)) checkFormat(directory, record);
   }
 }
 
 /** Throws StateFormatError if the directory of a witness is in another format. Only reads. */
 export async function checkWitnessStateFormat(directory: string): Promise<void> {
-  const advice =
-    "Stop the clusters that use this witness, move this directory away, and install each cluster's current key " +
-    "(`quorated --witness-key`)";
   for (const name of ["revisions.json", "keys.json"]) {
     const reading = readFile(join(directory, name), "utf8").then(JSON.parse);
-    checkFormat(directory, await reading.catch(() => undefined), advice);
+    checkFormat(directory, await reading.catch(() => undefined));
   }
 }
 
-function checkFormat(directory: string, record: unknown, advice: string): void {
-  if (typeof record !== "object" || record === null) return;
-  const { format } = record as { readonly format?: unknown };
-  if (format === STATE_FORMAT) return;
+function checkFormat(directory: string, record: unknown): void {
+  if (!isObject(record) || record.format === STATE_FORMAT) return;
   throw new StateFormatError(
-    typeof format === "number"
-      ? `${directory} was written by a newer version of Quorate (format ${format}). Install that version again`
-      : `${directory} was written by a pre-release build of Quorate, which this version cannot read. Nothing was ` +
-          `changed. ${advice}. See "From a pre-release build" in docs/runbooks/upgrade.md`,
+    typeof record.format === "number"
+      ? `${directory} was written by a newer version of Quorate (format ${record.format}). Install that version again`
+      : `${directory} has an unknown format. Nothing was changed: move it away, or choose another state directory`,
   );
-}
-
-function isHistoryHeader(record: unknown): boolean {
-  return typeof record === "object" && record !== null && "history" in record;
 }
 
 async function readHead(path: string): Promise<string> {

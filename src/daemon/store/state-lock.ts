@@ -9,6 +9,7 @@ import { randomUUID } from "node:crypto";
 import { link, readFile, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod/mini";
+import { unlessThrown } from "../../core/model/invariant.js";
 import { processStartTime } from "../../linux/process-start-time.js";
 import { StateDirectoryError } from "./state-owner.js";
 
@@ -129,11 +130,7 @@ async function livePid(text: string): Promise<number | undefined> {
 }
 
 function parseHolder(text: string): Holder | undefined {
-  try {
-    return holderSchema.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => holderSchema.parse(JSON.parse(text)));
 }
 
 async function bootId(): Promise<string> {

@@ -25,7 +25,7 @@ import { randomInt } from "node:crypto";
 import { join } from "node:path";
 import * as z from "zod/mini";
 import { compareVersions, formatVersion, type RevisionVersion } from "../../core/cib/revision.js";
-import { assertNever } from "../../core/model/invariant.js";
+import { assertNever, errorMessage } from "../../core/model/invariant.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
 import type { StorageHealth } from "../../core/protocol/peer-messages.js";
 import type { WorkerLogger } from "../log.js";
@@ -181,7 +181,7 @@ export class Store {
       await this.write(records);
       return undefined;
     } catch (error) {
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorMessage(error);
       this.logger.error({ record: records[0]?.kind, error: message }, `cannot write to disk: ${message}`);
       return message;
     }

@@ -1,6 +1,7 @@
 /** Drops a worker's privileges, so that hostile input can harm neither the daemon nor the machine's services. */
 import { statSync, writeFileSync } from "node:fs";
 import { totalmem } from "node:os";
+import { unlessThrown } from "../../core/model/invariant.js";
 import { dieWithParent } from "../../linux/process.js";
 import { peerCredentials } from "../../linux/socket.js";
 import type { WorkerLogger } from "../log.js";
@@ -20,11 +21,8 @@ export function dieWithDaemon(): void {
 
 /** The unit file shields the daemon from the OOM killer. A worker can be restarted, so it goes before any service. */
 export function dropOomProtection(): void {
-  try {
-    writeFileSync("/proc/self/oom_score_adj", "0");
-  } catch {
-    // Only lowering the value can be refused, so there was no protection.
-  }
+  // Only lowering the value can be refused, so there was no protection.
+  unlessThrown(() => writeFileSync("/proc/self/oom_score_adj", "0"));
 }
 
 /**

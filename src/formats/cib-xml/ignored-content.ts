@@ -1,5 +1,5 @@
 /** Warns about attributes and elements that the readers skip, such as a misspelt attribute or a second section. */
-import { nearestName } from "../../core/model/nearest-name.js";
+import { suggestName } from "../../core/model/nearest-name.js";
 import { getOwn } from "../../core/model/records.js";
 import type { XmlElement } from "../xml/element.js";
 import type { CibProblems } from "./problems.js";
@@ -63,8 +63,7 @@ export function warnOfIgnoredContent(element: XmlElement, problems: CibProblems)
   const known = KNOWN_ATTRIBUTES.get(tag);
   for (const name of known ? Object.keys(attributes) : []) {
     if (!known || known.includes(name)) continue;
-    const nearest = nearestName(name, known);
-    const hint = nearest === undefined ? "" : ` (did you mean "${nearest}"?)`;
+    const hint = suggestName(name, known);
     problems.warning(element, `the unknown attribute ${name} of <${tag}> is ignored${hint}`, name);
   }
   if (tag === "acl_permission" && attributes.attribute !== undefined && attributes["object-type"] === undefined)

@@ -1,6 +1,7 @@
 /** Hashes the content of a managed file, and finds its private keys and certificates (RFC 7468). */
 import { createHash, createPrivateKey, X509Certificate } from "node:crypto";
 import type { FileData } from "../../core/cib/managed-files.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 import { CHUNK_BYTES, type Chunk, type ChunkRef } from "../../core/protocol/content-chunks.js";
 import type { NodeFile } from "../../core/protocol/file-tasks.js";
 
@@ -35,18 +36,10 @@ export function containsPrivateKey(content: Buffer): boolean {
 }
 
 function isDerKey(key: Buffer, type: "pkcs8" | "pkcs1" | "sec1"): boolean {
-  try {
-    return createPrivateKey({ key, format: "der", type }).type === "private";
-  } catch {
-    return false;
-  }
+  return unlessThrown(() => createPrivateKey({ key, format: "der", type }).type === "private") ?? false;
 }
 
 function expiryOf(pem: string): number[] {
-  try {
-    return [Date.parse(new X509Certificate(pem).validTo)].filter(Number.isFinite);
-  } catch {
-    // The resource's validation reports a certificate that it cannot use.
-    return [];
-  }
+  // The resource's validation reports a certificate that it cannot use.
+  return unlessThrown(() => [Date.parse(new X509Certificate(pem).validTo)].filter(Number.isFinite)) ?? [];
 }

@@ -1,6 +1,7 @@
 /** Evaluates XPath 1.0 on an element tree. The libraries are large, so commands import this module on demand. */
 import { Attr, DOMImplementation, type Element, type Node } from "@xmldom/xmldom";
 import xpath from "xpath";
+import { errorMessage } from "../../core/model/invariant.js";
 import type { XmlElement } from "./element.js";
 import type { Address } from "./tree.js";
 
@@ -27,7 +28,7 @@ export function selectElements(root: XmlElement, expression: string): XPathResul
     const selected = new Set(nodes.map((node) => (node === document ? document.documentElement : ownerOf(node))));
     return { kind: "ok", matches: [...addresses].flatMap(([node, address]) => (selected.has(node) ? [address] : [])) };
   } catch (error) {
-    return { kind: "error", message: error instanceof Error ? error.message : String(error) };
+    return { kind: "error", message: errorMessage(error) };
   }
 }
 

@@ -103,6 +103,6 @@ test("a backup from a newer version is refused", async () => {
   for (const each of newer) await assert.rejects(parse(each), /written by a newer version/);
 });
 
-test("a backup from a pre-release build is refused", async () => {
-  await assert.rejects(parse(rewritten(formatBackup(BACKUP), "backup 2", "backup 1")), /pre-release build.*restore it/);
+test("a backup in an unknown format is refused", async () => {
+  await assert.rejects(parse(rewritten(formatBackup(BACKUP), "backup 2", "backup 1")), /unknown format 1/);
 });

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { applyAttempt, type CheckProgress } from "../../../core/cib/check-results.js";
 import { type CheckSettings, type CheckTarget, parseCheck } from "../../../core/cib/check-settings.js";
 import { parseDuration } from "../../../core/model/duration.js";
+import { unlessThrown } from "../../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../../core/model/names.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import {
@@ -56,11 +57,7 @@ export function writeProgress(file: string, progress: CheckProgress): void {
 
 /** Undefined if the file is missing or damaged. */
 export function readProgress(file: string): CheckProgress | undefined {
-  try {
-    return JSON.parse(readIfPresent(file).split("\n")[1] ?? "");
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => JSON.parse(readIfPresent(file).split("\n")[1] ?? ""));
 }
 
 export const CHECK_AGENT: BuiltInAgent = {

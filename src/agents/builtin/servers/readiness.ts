@@ -1,6 +1,7 @@
 /** The `ready` action of the servers, which predicts the outcome of a start (docs/internals/readiness.md). */
 import { constants } from "node:fs";
 import { dirname, join } from "node:path";
+import { unlessThrown } from "../../../core/model/invariant.js";
 import { canonicalAddress } from "../../../core/model/ip-address.js";
 import { readSetting } from "../../../linux/sysctl.js";
 import { type AgentCall, failure, waitUntil } from "../agent.js";
@@ -110,9 +111,7 @@ async function checkCertificates(server: Server, text: string): Promise<string |
 /** Never, if the file is no certificate: the server's own test reports files that it cannot use. */
 async function readExpiry(call: AgentCall, file: string): Promise<number> {
   const [{ X509Certificate }, text = ""] = [await import("node:crypto"), await readText(call, file)];
-  try {
-    return Date.parse(new X509Certificate(Buffer.from(text, "latin1")).validTo);
-  } catch {
-    return Number.POSITIVE_INFINITY;
-  }
+  return (
+    unlessThrown(() => Date.parse(new X509Certificate(Buffer.from(text, "latin1")).validTo)) ?? Number.POSITIVE_INFINITY
+  );
 }

@@ -5,7 +5,7 @@ import { findSourceAddresses } from "../../../client/join-client.js";
 import { canonicalAddress, isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { isNodeName } from "../../../core/model/names.js";
-import { nearestName } from "../../../core/model/nearest-name.js";
+import { suggestName } from "../../../core/model/nearest-name.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { findKeepalivedAddresses } from "./keepalived-addresses.js";
@@ -75,9 +75,8 @@ function resolveInterface(nameOrAddress: string, localAddresses: readonly Interf
   const match = localAddresses.find(({ device, address }) => nameOrAddress === device || nameOrAddress === address);
   if (match) return match.address;
   const names = [...new Set(localAddresses.flatMap(({ device, address }) => [device, address]))];
-  const nearest = nearestName(nameOrAddress, names);
   throw usageError(
-    `'${nameOrAddress}' is not an interface or address of this machine${nearest ? ` (did you mean "${nearest}"?)` : `, available: ${names.join(" ")}`}`,
+    `'${nameOrAddress}' is not an interface or address of this machine${suggestName(nameOrAddress, names, `, available: ${names.join(" ")}`)}`,
   );
 }
 

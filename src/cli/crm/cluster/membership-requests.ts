@@ -5,7 +5,7 @@
 import type { Values } from "../../../core/cib/configuration.js";
 import { linkCount, type MembershipConfig } from "../../../core/cib/membership-config.js";
 import { QUORUM_OPTION_NAMES, QUORUM_OPTIONS, UNSUPPORTED_OPTIONS } from "../../../core/cib/options/quorum-options.js";
-import { nearestName } from "../../../core/model/nearest-name.js";
+import { suggestName } from "../../../core/model/nearest-name.js";
 import type { Request } from "../../../core/protocol/client-api.js";
 import type { MembershipEdit } from "../../../core/quorum/membership-edits.js";
 import { notSupported, usageError } from "../../common/command-error.js";
@@ -71,7 +71,6 @@ export function parseQuorumSettings(args: readonly string[]): Values {
 export function checkQuorumOption(name: string): string {
   if (Object.hasOwn(QUORUM_OPTIONS, name)) return name;
   if (Object.hasOwn(UNSUPPORTED_OPTIONS, name)) throw notSupported(name, UNSUPPORTED_OPTIONS[name]);
-  const nearest = nearestName(name, QUORUM_OPTION_NAMES);
-  const hint = nearest === undefined ? `, known: ${QUORUM_OPTION_NAMES.join(", ")}` : ` (did you mean "${nearest}"?)`;
+  const hint = suggestName(name, QUORUM_OPTION_NAMES, `, known: ${QUORUM_OPTION_NAMES.join(", ")}`);
   throw usageError(`unknown quorum option '${name}'${hint}`);
 }

@@ -7,6 +7,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeObjects, sectionIds } from "../../../core/cib/editing/removal.js";
+import { withConfiguration } from "../../../core/impact/change.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { definedIds } from "../../../formats/crm/parser.js";
 import { CommandError } from "../../common/command-error.js";
@@ -85,13 +86,6 @@ async function stageEdited(
   const remaining =
     removedIds.length > 0 ? planRemoval(removedIds, edited, call.session.options.force).configuration : configuration;
   return stageChange(call, state, remaining, warnings);
-}
-
-function withConfiguration(
-  state: ClusterState,
-  configuration: ClusterState["revision"]["configuration"],
-): ClusterState {
-  return { ...state, revision: { ...state.revision, configuration } };
 }
 
 /** Runs the editor through the shell, because EDITOR may include arguments. */

@@ -1,7 +1,7 @@
 /** `crm configure modgroup`: adds, removes and reorders the members of a group. */
 import { allResources, type Configuration, type Group, type Primitive } from "../../../core/cib/configuration.js";
 import { mapResources } from "../../../core/cib/editing/map-resources.js";
-import { nearestName } from "../../../core/model/nearest-name.js";
+import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { requireResource } from "../../operations/object-names.js";
@@ -44,12 +44,11 @@ function modifiedGroup(state: ClusterState, args: readonly string[]): Configurat
 function memberIndex(group: Group, members: readonly Primitive[], neighbour: string): number {
   const memberPosition = members.findIndex(({ id }) => id === neighbour);
   if (memberPosition >= 0) return memberPosition;
-  const nearest = nearestName(
-    neighbour,
-    members.map(({ id }) => id),
-  );
   throw noSuchObject(
-    `${neighbour} is not in ${group.id}${nearest === undefined ? "" : ` (did you mean "${nearest}"?)`}`,
+    `${neighbour} is not in ${group.id}${suggestName(
+      neighbour,
+      members.map(({ id }) => id),
+    )}`,
   );
 }
 

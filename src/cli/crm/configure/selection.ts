@@ -7,7 +7,7 @@
  */
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
-import { nearestName } from "../../../core/model/nearest-name.js";
+import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { crmStatements, type PrintedStatement } from "../../../formats/crm/printer.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
@@ -73,7 +73,7 @@ function applyFilter(word: string, { statements, before, tags, objects }: Filter
       const tag = tags.find(({ id }) => id === value);
       if (tag) return [tag.id, ...tag.members];
       throw noSuchObject(
-        `there is no tag ${value}${formatSuggestion(
+        `there is no tag ${value}${suggestName(
           value,
           tags.map(({ id }) => id),
         )}`,
@@ -88,7 +88,7 @@ function applyFilter(word: string, { statements, before, tags, objects }: Filter
       throw unknownObject(word, [...objects, ...idsWhere(() => true)]);
     }
     default:
-      throw usageError(`unknown filter '${filter}:'${formatSuggestion(filter, FILTERS)}; known: ${FILTERS.join(", ")}`);
+      throw usageError(`unknown filter '${filter}:'${suggestName(filter, FILTERS)}; known: ${FILTERS.join(", ")}`);
   }
 }
 
@@ -109,12 +109,7 @@ const TYPE_ALIASES: Readonly<Record<string, string>> = { ms: "clone", master: "c
 function resolveType(word: string): string {
   const type = TYPE_ALIASES[word] ?? word;
   if (TYPES.includes(type)) return type;
-  throw usageError(`unknown type '${word}'${formatSuggestion(word, TYPES)}`);
-}
-
-function formatSuggestion(word: string, known: readonly string[]): string {
-  const nearest = nearestName(word, known);
-  return nearest === undefined ? "" : ` (did you mean "${nearest}"?)`;
+  throw usageError(`unknown type '${word}'${suggestName(word, TYPES)}`);
 }
 
 /** The identifiers that a statement refers to, ignoring NAME=VALUE pairs. */

@@ -18,6 +18,7 @@ import {
   projectResponse,
 } from "../../../core/access/projection.js";
 import { reportProjection } from "../../../core/access/redaction.js";
+import { errorMessage } from "../../../core/model/invariant.js";
 import { asCommandError, CommandError, notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { packageVersion } from "../../common/installation.js";
@@ -212,7 +213,7 @@ function readFileOrError(file: string): string {
   try {
     return readFileSync(file, "utf8");
   } catch (error) {
-    return `cannot read ${file}: ${error instanceof Error ? error.message : String(error)}\n`;
+    return `cannot read ${file}: ${errorMessage(error)}\n`;
   }
 }
 

@@ -5,7 +5,7 @@
 
 import { OBSCURED } from "../../../core/cib/passwords.js";
 import { lookUpSecret, SECRET_CHANGES, secretNames } from "../../../core/cib/secret-values.js";
-import { nearestName } from "../../../core/model/nearest-name.js";
+import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -39,10 +39,7 @@ export async function secretCommand({ args, session }: Invocation): Promise<numb
 
 function unknownAction(action: string): CommandError {
   const actions = [...SECRET_CHANGES, "show", "check"];
-  const nearest = nearestName(action, actions);
-  return usageError(
-    `unknown action '${action}'${nearest ? ` (did you mean "${nearest}"?)` : ""}; known: ${actions.join(", ")}`,
-  );
+  return usageError(`unknown action '${action}'${suggestName(action, actions)}; known: ${actions.join(", ")}`);
 }
 
 function readSecret({ revision }: ClusterState, resource: string, name: string): string {

@@ -16,7 +16,7 @@ import {
   TRACEABLE_OPERATIONS,
 } from "../../../core/cib/options/tracing.js";
 import { formatDuration, type Millis, parseDuration } from "../../../core/model/duration.js";
-import { nearestName } from "../../../core/model/nearest-name.js";
+import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -135,8 +135,7 @@ function parseSelector(
 }
 
 function unknownOperation(word: string): CommandError {
-  const nearest = nearestName(word, TRACEABLE_OPERATIONS);
-  return usageError(`unknown operation '${word}'${nearest === undefined ? "" : ` (did you mean "${nearest}"?)`}`);
+  return usageError(`unknown operation '${word}'${suggestName(word, TRACEABLE_OPERATIONS)}`);
 }
 
 function checkInterval(primitive: Primitive, { revision }: ClusterState, operation: string, intervalMs: Millis): void {

@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { AgentMetadata } from "../../../agents/metadata.js";
 import { type Configuration, EMPTY_CONFIGURATION, formatAgent, parseAgent } from "../../../core/cib/configuration.js";
+import { unlessThrown } from "../../../core/model/invariant.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { backendServers, serverName } from "../../../status/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
@@ -52,12 +53,12 @@ async function lookUpMetadata(name: string): Promise<AgentMetadata | undefined> 
 function listFiles(prefix: string): readonly string[] {
   const folder = prefix.endsWith("/") ? prefix : dirname(prefix);
   const displayedFolder = prefix.includes("/") ? folder : "";
-  try {
-    return readdirSync(folder, { withFileTypes: true }).map(
-      (entry) => join(displayedFolder, entry.name) + (entry.isDirectory() ? "/" : ""),
-    );
-  } catch {
-    // The directory is missing or unreadable.
-    return [];
-  }
+  // The directory may be missing or unreadable.
+  return (
+    unlessThrown(() =>
+      readdirSync(folder, { withFileTypes: true }).map(
+        (entry) => join(displayedFolder, entry.name) + (entry.isDirectory() ? "/" : ""),
+      ),
+    ) ?? []
+  );
 }

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { replaceFile, writePrivateFile } from "../../../agents/safe-path.js";
+import { unlessThrown } from "../../../core/model/invariant.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { processTerminal } from "../../common/terminal.js";
 import { Session } from "../../operations/session.js";
@@ -82,12 +83,12 @@ async function askToCommit({ terminal, options }: Session): Promise<"commit" | "
  */
 function loadHistory(file = join(stateDirectory(), "quorate", "crm_history")): CommandHistory {
   const lines = readLines(file);
-  if (lines.length > MAX_LINES) ignoreErrors(() => replaceFile(file, `${lines.slice(-MAX_LINES).join("\n")}\n`));
+  if (lines.length > MAX_LINES) unlessThrown(() => replaceFile(file, `${lines.slice(-MAX_LINES).join("\n")}\n`));
   return {
     lines: lines.slice(-MAX_LINES).reverse(),
     add: (line) => {
       if (line.length > MAX_LINE_LENGTH || /passw|secret|\bjoin\b.*[\w-]{30}/i.test(line)) return;
-      ignoreErrors(() => writePrivateFile(file, `${line}\n`, "append", 0o700));
+      unlessThrown(() => writePrivateFile(file, `${line}\n`, "append", 0o700));
     },
   };
 }
@@ -97,13 +98,5 @@ function stateDirectory(): string {
 }
 
 function readLines(file: string): string[] {
-  return ignoreErrors(() => readFileSync(file, "utf8").split("\n").filter(Boolean)) ?? [];
-}
-
-function ignoreErrors<T>(action: () => T): T | undefined {
-  try {
-    return action();
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => readFileSync(file, "utf8").split("\n").filter(Boolean)) ?? [];
 }

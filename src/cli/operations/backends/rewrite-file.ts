@@ -3,6 +3,7 @@
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
 import { openForWriting, withPinnedPath } from "../../../agents/safe-path.js";
+import { unlessThrown } from "../../../core/model/invariant.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 
@@ -41,25 +42,16 @@ function rewriteEntry(path: string, text: string, expected: string): boolean {
 /** Whether this process or an ancestor has the file open. `pcs -f` reads the result through such a descriptor. */
 function isHeldOpen({ dev, ino }: fs.Stats, ownDescriptor: number): boolean {
   const isSameFile = (path: string) => {
-    const stats = attempt(() => fs.statSync(path));
+    const stats = unlessThrown(() => fs.statSync(path));
     return path !== `/proc/self/fd/${ownDescriptor}` && stats?.dev === dev && stats.ino === ino;
   };
   for (let pid: string | undefined = "self"; pid !== undefined; ) {
     const directory: string = `/proc/${pid}`;
-    if (attempt(() => fs.readdirSync(`${directory}/fd`))?.some((fd) => isSameFile(`${directory}/fd/${fd}`)))
+    if (unlessThrown(() => fs.readdirSync(`${directory}/fd`))?.some((fd) => isSameFile(`${directory}/fd/${fd}`)))
       return true;
-    pid = attempt(() => /^PPid:\s*([1-9]\d*)/m.exec(fs.readFileSync(`${directory}/status`, "utf8"))?.[1]);
+    pid = unlessThrown(() => /^PPid:\s*([1-9]\d*)/m.exec(fs.readFileSync(`${directory}/status`, "utf8"))?.[1]);
   }
   return false;
-}
-
-/** A process may exit, close a descriptor or belong to another user. */
-function attempt<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }
 
 /** Grows the file with spaces first, so that a full disk leaves the old document valid. */

@@ -12,7 +12,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { removeFile, replaceFile } from "../../../agents/safe-path.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
-import { nearestName } from "../../../core/model/nearest-name.js";
+import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import { hasNodeStates } from "../../../formats/cib-xml/status.js";
 import { element, type XmlElement } from "../../../formats/xml/element.js";
@@ -71,9 +71,7 @@ export class ShadowCib extends CibFile {
   }
 
   protected override async notFound(): Promise<CommandError> {
-    const nearest = nearestName(this.name, await shadowNames());
-    const hint =
-      nearest === undefined ? `; to create it, run: crm cib new ${this.name}` : ` (did you mean "${nearest}"?)`;
+    const hint = suggestName(this.name, await shadowNames(), `; to create it, run: crm cib new ${this.name}`);
     return noSuchObject(`shadow CIB ${this.name} does not exist${hint}`);
   }
 

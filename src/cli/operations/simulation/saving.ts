@@ -5,6 +5,7 @@ import { writePrivateFile } from "../../../agents/safe-path.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { changeUnconditionalSets } from "../../../core/cib/options/changes.js";
+import { errorMessage } from "../../../core/model/invariant.js";
 import { hasWatchdog, type ScheduleInput } from "../../../core/scheduler/input.js";
 import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
 import { CommandError, usageError } from "../../common/command-error.js";
@@ -70,7 +71,6 @@ function writeOutput(path: string, text: string): void {
     if (path === "-") writeFileSync(1, text);
     else writePrivateFile(path, text);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new CommandError(ExitCode.error, `cannot write ${path}: ${reason}`);
+    throw new CommandError(ExitCode.error, `cannot write ${path}: ${errorMessage(error)}`);
   }
 }

@@ -1,6 +1,7 @@
 /** Chooses the simulated time: `--set-datetime`, else the CIB's execution date, else the current time. */
 
 import { parseTime } from "../../../core/model/iso8601.js";
+import { formatUtcTimestamp } from "../../../status/text/date.js";
 import { usageError } from "../../common/command-error.js";
 
 export interface SimulatedTime {
@@ -17,13 +18,8 @@ export function chooseTime(requested: string | undefined, executionDateMs: numbe
     return { now, notice: [`Setting effective cluster time: ${requested}`] };
   }
   if (executionDateMs === undefined) return { now: undefined, notice: [] };
-  return { now: executionDateMs, notice: [`Using the original execution date of: ${formatUtc(executionDateMs)}`] };
-}
-
-/** Formats a time as `2022-04-01 17:57:38Z`. */
-function formatUtc(epochMs: number): string {
-  return new Date(epochMs)
-    .toISOString()
-    .replace("T", " ")
-    .replace(/\.\d+Z$/, "Z");
+  return {
+    now: executionDateMs,
+    notice: [`Using the original execution date of: ${formatUtcTimestamp(executionDateMs)}`],
+  };
 }

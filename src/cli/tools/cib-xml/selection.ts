@@ -1,5 +1,5 @@
 /** Resolves the `--scope` and `--xpath` options of cibadmin. */
-import { nearestName } from "../../../core/model/nearest-name.js";
+import { suggestName } from "../../../core/model/nearest-name.js";
 import { childOf, element, type XmlElement } from "../../../formats/xml/element.js";
 import { type Address, updateAt, withChild } from "../../../formats/xml/tree.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
@@ -18,8 +18,7 @@ export function scopeName(options: ParsedOptions): string | undefined {
   const name = options.get("scope");
   if (name === undefined || name === "cib" || name === "all" || options.has("xpath")) return undefined;
   if (SECTIONS.includes(name)) return name;
-  const nearest = nearestName(name, SECTIONS);
-  const hint = nearest === undefined ? `: use one of ${SECTIONS.join(", ")}` : ` (did you mean "${nearest}"?)`;
+  const hint = suggestName(name, SECTIONS, `: use one of ${SECTIONS.join(", ")}`);
   throw usageError(`unknown section '${name}'${hint}`);
 }
 

@@ -7,7 +7,7 @@
  */
 import { assertNever } from "../../model/invariant.js";
 import { type NodeName, type ResourceId, sortedNames } from "../../model/names.js";
-import { nearestName } from "../../model/nearest-name.js";
+import { suggestName } from "../../model/nearest-name.js";
 import { getOwn } from "../../model/records.js";
 import type { RefusalCode } from "../../model/refusal.js";
 import { cliConstraint, isCliConstraint } from "../cli-constraints.js";
@@ -78,8 +78,7 @@ function editSucceeded(configuration: Configuration, message: string): EditResul
 }
 
 function refuseUnknown(text: string, name: string, knownNames: Iterable<string>): EditResult {
-  const nearest = nearestName(name, knownNames);
-  const message = nearest === undefined ? text : `${text} (did you mean "${nearest}"?)`;
+  const message = text + suggestName(name, knownNames);
   return { kind: "refused", code: "no-such-object", message };
 }
 

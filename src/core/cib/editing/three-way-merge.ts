@@ -5,7 +5,7 @@
  * reports the conflicting paths.
  */
 import { deepEqual } from "../../model/deep-equal.js";
-import { getOwn } from "../../model/records.js";
+import { getOwn, isRecord } from "../../model/records.js";
 import type { Configuration, Options, Values } from "../configuration.js";
 import { effectiveValues, isPlain, optionsOf } from "../options/attribute-sets.js";
 import type { Path } from "../path.js";
@@ -52,10 +52,6 @@ function mergeServerStates(sides: readonly unknown[], path: Path, conflicts: Pat
 }
 
 type PlainObject = Readonly<Record<string, unknown>>;
-
-function isRecord(value: unknown): value is PlainObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
 
 function mergeRecord(
   base: PlainObject,

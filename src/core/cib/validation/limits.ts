@@ -4,6 +4,8 @@
  * They bound the work of validation and scheduling, and keep revisions and status well below the size of a frame.
  * They are checked before anything else, in time linear in the input.
  */
+
+import { sum } from "../../model/collections.js";
 import { patternSize } from "../../model/pattern.js";
 import { type Configuration, type Constraint, primitivesOf, type Resource, type Values } from "../configuration.js";
 import { effectiveValues, possibleValues } from "../options/attribute-sets.js";
@@ -193,10 +195,6 @@ function constraintMembers(constraint: Constraint): readonly string[] {
     default:
       return constraint.sets?.flatMap(({ members }) => members) ?? [];
   }
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, number) => total + number, 0);
 }
 
 /** Why this change to a node's transient attributes is invalid, or undefined. Shrinking is always allowed. */

@@ -16,6 +16,7 @@ import type {
   Values,
 } from "../configuration.js";
 import { isInitScriptPath } from "../configuration.js";
+import { parseHosts } from "../options/host-map.js";
 import { FENCE_DEVICE_PARAMS, OPERATION_NAMES, OPERATION_OPTIONS } from "../options/registry.js";
 import { TRACE, TRACE_DIRECTORY, traceError } from "../options/tracing.js";
 import { isSecretName, OBSCURED } from "../passwords.js";
@@ -154,7 +155,7 @@ function checkFenceDevice(issues: Issues, path: Path, params: Values, nodes: rea
   for (const [name, value] of Object.entries(params)) {
     if (!name.startsWith("pcmk_")) continue;
     checkOption(issues, [...path, name], "fence-device", FENCE_DEVICE_PARAMS, name, params);
-    if (name === "pcmk_host_list") checkHosts(issues, [...path, name], name, splitList(value), nodes);
+    if (name === "pcmk_host_list") checkHosts(issues, [...path, name], name, parseHosts(value), nodes);
     if (name === "pcmk_host_map") checkHostMap(issues, [...path, name], name, value, nodes);
     if (name === "pcmk_delay_base") checkDelay(issues, [...path, name], name, value, nodes);
     if (name === "pcmk_host_argument") checkHostArgument(issues, [...path, name], value);
@@ -165,10 +166,6 @@ function checkFenceDevice(issues: Issues, path: Path, params: Values, nodes: rea
 function checkHostArgument(issues: Issues, path: Path, value: string): void {
   if (/^[A-Za-z_][A-Za-z0-9_-]*$/.test(value)) return;
   issues.error(path, `pcmk_host_argument is ${quoteInput(value)}, but must be the name of a parameter, or none`);
-}
-
-function splitList(text: string): string[] {
-  return text.split(/[\s,;]+/).filter((word) => word !== "");
 }
 
 function checkHosts(

@@ -2,6 +2,7 @@
 
 import { withSecretValues } from "../../cib/secret-values.js";
 import { NEW_NODE_STATUS } from "../../cib/status.js";
+import { unlessThrown } from "../../model/invariant.js";
 import type { TakeoverPlan, TakeoverScope } from "../../scheduler/takeover.js";
 import { planTakeover } from "../../scheduler/takeover.js";
 import { newestRevision } from "../context/queries.js";
@@ -19,10 +20,6 @@ export function computePlan({ state, self, now }: StepContext, scope?: TakeoverS
     twoNode: state.membershipConfig.quorum.twoNode,
     now: now.wall,
   };
-  try {
-    return planTakeover(snapshot, self, scope);
-  } catch {
-    // The DC's scheduler run hits the same error and reports it.
-    return NOTHING_TO_CHECK;
-  }
+  // If this throws, the DC's scheduler run hits the same error and reports it.
+  return unlessThrown(() => planTakeover(snapshot, self, scope)) ?? NOTHING_TO_CHECK;
 }

@@ -10,7 +10,8 @@ import { effectiveMultipleActive } from "../compile/policy.js";
 import type { Blocker, LifeCycleStep, StepOperation } from "../diff/plan.js";
 import { recoveredFault } from "../diff/service-faults.js";
 import type { ChangeKind, ServiceFault } from "../graph.js";
-import { type ExplainContext, type ExplanationPoint, formatList, sameValue } from "./context.js";
+import { sameValue } from "../solve/network.js";
+import { type ExplainContext, type ExplanationPoint, formatList } from "./context.js";
 import {
   describeFailure,
   describeNode,

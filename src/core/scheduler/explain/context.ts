@@ -167,10 +167,6 @@ export function selects(selector: Selector, assignment: Assignment): boolean {
   return selector.variables.includes(assignment.instance) && hasRole(selector, assignment);
 }
 
-export function sameValue(a: NodeAndRole | undefined, b: NodeAndRole | undefined): boolean {
-  return a?.node === b?.node && a?.promoted === b?.promoted;
-}
-
 const MAX_LISTED = 5;
 
 /** `a, b and c`, without duplicates. A long list ends in `and 7 more`. */

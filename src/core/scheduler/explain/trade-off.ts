@@ -1,8 +1,9 @@
 /** Why other resources did not make room: forces an assignment, solves again, and reports what that would cost. */
 import { joinPublic, type PublicText, publicText } from "../../model/public-text.js";
 import { solveAssuming } from "../solve/alternatives.js";
+import { sameValue } from "../solve/network.js";
 import type { Placement } from "../solve/problem.js";
-import { type Assignment, type ExplainContext, type ExplanationPoint, formatList, sameValue } from "./context.js";
+import { type Assignment, type ExplainContext, type ExplanationPoint, formatList } from "./context.js";
 import { scoreDifferences, scoreLost } from "./scores.js";
 import { describeSource } from "./sources.js";
 import { Trial } from "./trial.js";

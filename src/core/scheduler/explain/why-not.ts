@@ -11,6 +11,7 @@ import { INFINITY } from "../../model/score.js";
 import { causeCode } from "../../model/trace.js";
 import type { Source } from "../compile/model.js";
 import type { Term } from "../compile/source.js";
+import { sameValue } from "../solve/network.js";
 import type { Limit } from "../solve/problem.js";
 import { describeSetter } from "./attribute-setters.js";
 import {
@@ -19,7 +20,6 @@ import {
   type ExplanationPoint,
   formatList,
   hasRole,
-  sameValue,
   selects,
 } from "./context.js";
 import { describeColocation, describeDependency, describeLimit, describeViolation, selectorName } from "./relations.js";

@@ -3,7 +3,9 @@ import type { RevisionVersion } from "../../cib/revision.js";
 import type { EtcdEntry } from "../../etcd/messages.js";
 import type { View } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
+import { unlessThrown } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
+import { isObject } from "../../model/records.js";
 
 export const HOLDER_KEY = "holder";
 export const REVISION_KEY = "revision";
@@ -45,7 +47,7 @@ export function decodeRecords(entries: readonly EtcdEntry[], directory: string):
   const decode = <Value>(matches: (key: string) => boolean, isValid: (value: unknown) => value is Value) =>
     entries.flatMap((entry) => {
       const key = entry.key.slice(directory.length);
-      const value = matches(key) ? parseJson(entry.value) : undefined;
+      const value = matches(key) ? unlessThrown(() => JSON.parse(entry.value)) : undefined;
       if (!isValid(value)) return [];
       decoded.add(entry);
       const { modRevision, lease } = entry;
@@ -60,18 +62,6 @@ export function decodeRecords(entries: readonly EtcdEntry[], directory: string):
   };
   const invalid = entries.find((entry) => !decoded.has(entry));
   return invalid ? `the key ${invalid.key} in etcd was not written by Quorate; delete it with etcdctl del` : records;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null;
 }
 
 function isAmount(value: unknown): boolean {

@@ -255,7 +255,7 @@ test("invalid hellos are refused with a reason", async () => {
   const cases: readonly [Partial<PeerHello>, RegExp][] = [
     [{ minor: PROTOCOL.minor + 2 }, /upgrade one minor version at a time/],
     [{ major: PROTOCOL.major + 1 }, /is incompatible with/],
-    [{ major: 1, minor: 0 }, /pre-release build/],
+    [{ major: 1, minor: 0 }, /is incompatible with/],
     [{ cluster: "mail" }, /cluster name mismatch: expected web/],
     [{ node: "lb7" }, /lb7 is not in the node list/],
   ];

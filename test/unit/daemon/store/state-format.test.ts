@@ -13,7 +13,7 @@ import { temporaryDirectory } from "../temporary-directory.js";
 
 const OWNER = { cluster: "web", node: "lb1" };
 const copy = (record: object) => formatLine({ sequence: 1, ...record, ...OWNER }).padStart(4096);
-const PRE_RELEASE_FILES = {
+const UNVERSIONED_FILES = {
   epoch: copy({ epoch: 5, memory: "whole" }).repeat(2),
   incarnation: copy({ incarnation: 7 }).repeat(2),
   history: formatLine({ history: OWNER }),
@@ -31,9 +31,9 @@ function describeDirectory(directory: string): unknown {
 }
 
 for (const [title, files, message] of [
-  ["a pre-release build", { ...PRE_RELEASE_FILES, lock: "stale" }, /pre-release build.*move this directory away/],
-  ["a pre-release build with only a history", { history: PRE_RELEASE_FILES.history }, /pre-release build/],
-  ["a pre-release build with only an intact copy", { epoch: `${"x".repeat(4095)}\n${copy({})}` }, /pre-release build/],
+  ["an unknown format", { ...UNVERSIONED_FILES, lock: "stale" }, /unknown format.*move it away/],
+  ["an unknown format with only a history", { history: UNVERSIONED_FILES.history }, /unknown format/],
+  ["an unknown format with only an intact copy", { epoch: `${"x".repeat(4095)}\n${copy({})}` }, /unknown format/],
   ["a newer version", { epoch: copy({ format: 2 }).repeat(2) }, /newer version of Quorate \(format 2\)/],
 ] as const) {
   test(`the state directory of ${title} is refused and left untouched`, async (context) => {
@@ -45,10 +45,10 @@ for (const [title, files, message] of [
   });
 }
 
-test("a witness refuses the files of a pre-release build, and accepts its own", async (context) => {
+test("a witness refuses the files of an unknown format, and accepts its own", async (context) => {
   const files = { "revisions.json": '{"web":{"epoch":4,"number":2}}', "keys.json": '[{"cluster":"web"}]' };
   for (const [name, content] of Object.entries(files))
-    await assert.rejects(checkWitnessStateFormat(directoryWith(context, { [name]: content })), /pre-release build/);
+    await assert.rejects(checkWitnessStateFormat(directoryWith(context, { [name]: content })), /unknown format/);
 
   const directory = temporaryDirectory(context);
   const revisions = await RevisionsFile.open(directory);
