@@ -113,8 +113,8 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
 }
 
 /** Whether some resource is left alone until a fence device is configured. */
-export function lacksFenceDevice({ options, primitives, hasFenceDevice, hasLeases }: Settings): boolean {
-  return options["stonith-enabled"] && !hasFenceDevice && (primitives.some(needsFencing) || !hasLeases);
+export function lacksFenceDevice({ options, primitives, hasFenceDevice, recoversBeforeFencing }: Settings): boolean {
+  return options["stonith-enabled"] && !hasFenceDevice && (primitives.some(needsFencing) || !recoversBeforeFencing);
 }
 
 /** A resource that counts as stopped on a node is really stopped there, and one that counts as healthy is running. */

@@ -540,7 +540,10 @@ function markUnfenced(unfenced: Map<ResourceId, Set<NodeName>>, node: NodeName, 
 }
 
 function leasedResources({ resources }: Configuration): ReadonlySet<ResourceId> {
-  const leased = resources.flatMap(primitivesOf).filter(({ meta }) => effectiveValues(meta).requires === "lease");
+  const leased = resources.flatMap(primitivesOf).filter(({ agent, meta }) => {
+    const isAddress = agent.provider === "quorate" && ["vip", "routed-vip"].includes(agent.type);
+    return isAddress && (effectiveValues(meta).requires ?? "lease") === "lease";
+  });
   return new Set(leased.map(({ id }) => id));
 }
 

@@ -273,7 +273,10 @@ function forgetsLeftResources(step: Step): Step {
 function endsLeaseBeforeCommit({ state, effects }: Step): Step {
   const ended = (newestRevision(state).pending?.configuration.resources ?? [])
     .flatMap(primitivesOf)
-    .filter(({ id, meta }) => state.leases.holder.leased.includes(id) && effectiveValues(meta).requires !== "lease")
+    .filter(
+      ({ id, meta }) =>
+        state.leases.holder.leased.includes(id) && (effectiveValues(meta).requires ?? "lease") !== "lease",
+    )
     .map(({ id }) => id);
   const others = effects.filter((effect) => effect.kind !== "lease" || !ended.includes(effect.resource));
   const permanent = ended.map((resource) => ({ kind: "lease", resource, seconds: Number.POSITIVE_INFINITY }) as const);

@@ -7,7 +7,8 @@
  * leased (core/lease) and all other resources are declared safe to run on two nodes.
  */
 
-import { describeWaitForDevice } from "../core/cib/validation/fencing.js";
+import { isStateless } from "../core/cib/agent-defaults.js";
+import { alternativeToDevice, describeWaitForDevice } from "../core/cib/validation/fencing.js";
 import { lastConfirmedFencing } from "../core/fencing/summary.js";
 import { groupBy } from "../core/model/collections.js";
 import { formatRoundedDuration } from "../core/model/duration.js";
@@ -19,12 +20,13 @@ import {
   nodeFencing,
   type Protection,
   type ProtectionScope,
+  pairRemedies,
   protectionOf,
   survivesFencingIfPaused,
 } from "../core/scheduler/protection.js";
+import { needsFencing } from "../core/scheduler/resolve/settings.js";
 import { hasArmedWatchdog } from "./membership.js";
 import type { StatusModel } from "./model.js";
-import { usesAvailabilityMode } from "./two-node.js";
 
 export interface FencingReadiness {
   /** `warning`: fencing might not work. `bad`: it cannot work. */
@@ -34,10 +36,6 @@ export interface FencingReadiness {
 
 const DAY_MS = 86_400_000;
 const MAX_TEST_AGE_MS = 180 * DAY_MS;
-
-const NO_DEVICE_MESSAGE =
-  "no device (resources cannot be started or recovered); " +
-  "add one: crm configure primitive fence-NODE stonith:AGENT params ...";
 
 /** Assesses the whole cluster. Returns undefined if every node has a watchdog. */
 export function assessClusterFencing(model: StatusModel): FencingReadiness | undefined {
@@ -50,15 +48,8 @@ export function assessClusterFencing(model: StatusModel): FencingReadiness | und
   if (view.resources.length === 0)
     return view.settings.hasFenceDevice
       ? undefined
-      : { style: "good", text: "no device (a load balancer needs none; add one before services that write data)" };
-  if (view.settings.leasesReplaceFencing) {
-    const waiting = resourcesProtectedBy("nothing", view);
-    const reason = usesAvailabilityMode(model) ? "no resource requires it" : "addresses are leased";
-    return waiting.length === 0
-      ? { style: "good", text: `no device (not needed: ${reason})` }
-      : { style: "bad", text: describeWaitForDevice(waiting) };
-  }
-  if (!view.settings.hasFenceDevice) return { style: "bad", text: NO_DEVICE_MESSAGE };
+      : { style: "good", text: "no device (addresses and proxies need none; add one before services that write data)" };
+  if (!view.settings.hasFenceDevice) return assessWithoutDevice(view);
   const nodes = sortedKeys(state.membership.nodes);
   const gaps = describeGaps(nodes, view);
   const pauseRisk = describePauseRisk(nodes, view);
@@ -66,6 +57,19 @@ export function assessClusterFencing(model: StatusModel): FencingReadiness | und
   if (!pauseRisk) return readiness;
   if (!readiness || readiness.style === "good") return { style: "warning", text: pauseRisk };
   return { style: readiness.style, text: `${readiness.text}; ${pauseRisk}` };
+}
+
+function assessWithoutDevice(view: ClusterView): FencingReadiness {
+  const { primitives, runsWithoutDevice } = view.settings;
+  const waiting = primitives.filter((each) => needsFencing(each) || !(runsWithoutDevice || isStateless(each.agent)));
+  const [first] = waiting;
+  if (!first) {
+    const reason = resourcesProtectedBy("lease", view).length > 0 ? "addresses are leased" : "no resource requires it";
+    return { style: "good", text: `no device (not needed: ${reason})` };
+  }
+  const [remedies] = waiting.flatMap((each) => pairRemedies(view, each) ?? []);
+  const text = describeWaitForDevice(waiting, remedies ? `or ${remedies}` : alternativeToDevice(first));
+  return { style: "bad", text };
 }
 
 /** Names the virtual machines that only a watchdog or SBD fences, with the remedy. Undefined if there are none. */

@@ -93,7 +93,8 @@ Full List of Resources:
     * Stopped: [ lb3 ]
 
 Protection:
-  * vip haproxy api: fence device fence-lb1
+  * vip api: fence device fence-lb1
+  * haproxy: not needed (may run on several nodes)
 $ crm_mon -1D
 Node List:
   * Online: [ lb1 lb2 lb3 ]
@@ -331,7 +332,7 @@ exit 78
 $ crm -F configure import - --apply
 ! WARNING: stdin:4:3: skipped: shutdown-lock is "perhaps", but must be true or false (left out: properties.shutdown-lock)
 ! WARNING: stdin:6:34: skipped: unknown node "lb9" (left out: node lb9)
-! WARNING: stdin:7:1: no fence device is configured: the resources of a lost node are not recovered until an administrator confirms that it is off
+! WARNING: stdin:7:1: ip needs fencing and waits for a fence device; add one: crm configure primitive fence-NODE stonith:AGENT params ...; or change the agent of ip to ocf:quorate:vip, which a lease protects: crm configure edit ip
 ! WARNING: stdin:8:3: skipped: bundle web: bundles are not supported; run the container with ocf:heartbeat:podman instead
 ! WARNING: stdin:14:35: skipped: unknown resource "web" (left out: constraint c)
 ! WARNING: vip, haproxy will stop on lb1, and no node will take over: deleted from the configuration

@@ -2,7 +2,9 @@
  * `crm cibstatus`: injects simulated events (lost nodes, failed operations, loss of quorum) for the `simulate` commands
  * of this level and of `configure`. The events last for the shell session and never affect the cluster.
  */
+
 import { resolve } from "node:path";
+import { withDefaultMonitor } from "../../core/cib/agent-defaults.js";
 import { allResources } from "../../core/cib/configuration.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { suggestName } from "../../core/model/nearest-name.js";
@@ -130,7 +132,9 @@ function configuredIntervalMs({ revision }: ClusterState, id: string, operation:
   const configured = allResources(revision.configuration).find((resource) => resource.id === id);
   if (configured?.kind !== "primitive")
     throw usageError(`${id} is a ${configured?.kind}; only a primitive has operations`);
-  return configured.operations.find(({ name }) => name === operation)?.interval ?? 0;
+  return (
+    withDefaultMonitor(configured.agent, configured.operations).find(({ name }) => name === operation)?.interval ?? 0
+  );
 }
 
 const TICKET_CHANGES = ["grant", "revoke", "standby", "activate"];

@@ -1,11 +1,14 @@
 /** Keeps a cluster able to fail over when it shrinks to two voters. */
+import type { Configuration } from "../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../core/cib/membership-config.js";
+import { describeWaitForDevice } from "../../core/cib/validation/fencing.js";
 import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
 import { quorumForSize } from "../../core/joining/admission.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../core/quorum/membership-edits.js";
 import { tryView } from "../../core/scheduler/checked-view.js";
-import { protectionOf } from "../../core/scheduler/protection.js";
+import { pairRemedies, protectionOf } from "../../core/scheduler/protection.js";
+import { needsFencing } from "../../core/scheduler/resolve/settings.js";
 
 export interface Shrinking {
   /** The given edits, followed by one that turns on `two_node` if the cluster needs it. */
@@ -37,4 +40,14 @@ export function withPairQuorum(state: ClusterState, edits: readonly MembershipEd
     edits,
     note: `two nodes remain; to let one continue without the other, ${precondition}run: crm cluster quorum set two_node=true`,
   };
+}
+
+/** Tells a pair which of its addresses cannot start or fail over, and how to change that. Undefined if there are none. */
+export function pairWarning(state: ClusterState, configuration: Configuration): string | undefined {
+  if (!state.membership.quorum.twoNode) return undefined;
+  const view = tryView({ ...extractSchedulerInput(state, Date.now()), configuration });
+  if (!view || view.settings.hasFenceDevice) return undefined;
+  const waiting = view.settings.primitives.filter((each) => needsFencing(each) && pairRemedies(view, each));
+  const [first] = waiting;
+  return first && describeWaitForDevice(waiting, `or ${pairRemedies(view, first)}`);
 }

@@ -35,6 +35,11 @@ export async function stageChange(
   replaceAll = false,
 ): Promise<number> {
   for (const warning of warnings) session.warn(warning);
+  if (before.membership.quorum.twoNode) {
+    const { pairWarning } = await import("./pair-quorum.js");
+    const warning = pairWarning(before, after);
+    if (warning && warning !== pairWarning(before, before.revision.configuration)) session.warn(warning);
+  }
   if (isDeepStrictEqual(after, before.revision.configuration)) {
     session.pendingChanges.confirmUnchanged(before);
     session.info("the configuration is already up to date; nothing was changed");

@@ -3,7 +3,7 @@
  *
  * A resource moves after three failures within ten minutes, and otherwise stays where it is unless another node scores
  * higher. A resource that has failed on every node is retried.
- * Fencing stays enabled, so a lost node's resources are not recovered until a fence device is configured.
+ * Fencing stays enabled, so a resource that needs it waits until a fence device is configured.
  */
 import { type Configuration, EMPTY_CONFIGURATION } from "../cib/configuration.js";
 import { optionsOf } from "../cib/options/attribute-sets.js";
@@ -25,7 +25,6 @@ export function initialConfiguration(adminAddress: string | undefined): Configur
 }
 
 function adminIp(ip: string): Configuration["resources"][number] {
-  const monitor = { name: "monitor", interval: 10_000, options: { timeout: "20s" } };
   const agent = { class: "ocf", provider: "quorate", type: "vip" } as const;
-  return { kind: "primitive", id: "admin-ip", agent, params: optionsOf({ ip }), meta: [], operations: [monitor] };
+  return { kind: "primitive", id: "admin-ip", agent, params: optionsOf({ ip }), meta: [], operations: [] };
 }

@@ -4,6 +4,8 @@
  *
  * Never: a mechanism counts while one of its preconditions is unverified.
  */
+import { isRoutedAddress } from "../cib/address-agents.js";
+import { defaultRequires } from "../cib/agent-defaults.js";
 import { fenceDevices } from "../fencing/device.js";
 import { isSbdDevice, SBD_PROBLEMS, sbdProblem } from "../fencing/sbd.js";
 import { fencingPlan } from "../fencing/summary.js";
@@ -72,6 +74,18 @@ export function excludesSecondInstance(protection: Protection): boolean {
 /** Whether the resource can be recovered from the lost node without an administrator, given quorum. */
 export function allowsFailover(protection: Protection): boolean {
   return protection.kind !== "nothing" || GAPS[protection.cause].recovery === "unproven";
+}
+
+/**
+ * The remedies for a resource that waits for a fence device only because two nodes have no majority. Undefined for
+ * any other resource.
+ */
+export function pairRemedies({ input }: ProtectionScope, { agent, meta }: PrimitiveSettings): PublicText | undefined {
+  const requires = meta.requires?.toLowerCase() ?? defaultRequires(agent);
+  if (!input.twoNode || !["lease", "quorum", "nothing"].includes(requires ?? "")) return undefined;
+  const witness = publicText`add a witness: crm cluster init qdevice --qnetd-hostname HOST`;
+  if (isRoutedAddress(agent)) return witness;
+  return publicText`accept that both nodes may serve during a network split (availability mode): crm configure property two-node-mode=auto; or ${witness}`;
 }
 
 const fencingByNode = memoize((_input: ScheduleInput) => new Map<NodeName, NodeFencing>());

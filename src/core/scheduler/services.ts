@@ -3,7 +3,7 @@
  * The assessment (core/impact) and the measurement of outages share this definition.
  */
 import { ADDRESS_AGENTS } from "../cib/address-agents.js";
-import { isStateless } from "../cib/stateless-agents.js";
+import { isStateless } from "../cib/agent-defaults.js";
 import { groupBy } from "../model/collections.js";
 import type { ResourceId } from "../model/names.js";
 import { INFINITY } from "../model/score.js";

@@ -9,8 +9,8 @@ import { checkHealth } from "../../../src/status/health.js";
 import { buildStatusModel } from "../../../src/status/model.js";
 import { clusterState, member, NOW, primitive, record, running, stopped } from "./cluster-states.js";
 
-const VIP = primitive("vip", "ocf:quorate:vip", { meta: optionsOf({ requires: "lease" }) });
-const PROXY = primitive("proxy", "ocf:quorate:haproxy", { meta: optionsOf({ requires: "quorum" }) });
+const VIP = primitive("vip", "ocf:quorate:vip");
+const PROXY = primitive("proxy", "ocf:quorate:haproxy");
 const DB = primitive("db", "ocf:heartbeat:pgsql");
 const WAITS = /db needs fencing and waits for a fence device; .*crm resource meta db set requires quorum/;
 
@@ -46,6 +46,11 @@ test("health and validation name the resources that wait, and the remedy", () =>
       .join("\n");
   assert.match(warnings(VIP, PROXY, DB), WAITS);
   assert.doesNotMatch(warnings(VIP, PROXY), /fenc/);
+  assert.doesNotMatch(
+    warnings(primitive("app", "ocf:heartbeat:Dummy", { meta: optionsOf({ requires: "quorum" }) })),
+    /fenc/,
+  );
+  assert.match(warnings(primitive("old", "ocf:heartbeat:IPaddr2")), /change the agent of old to ocf:quorate:vip/);
 });
 
 test("a resource that a stopped daemon left running is reported with the remedy", () => {

@@ -171,7 +171,7 @@ function describeWorkingFencing(state: ClusterState): string {
   const { resources, settings } = buildStatusModel(state, Date.now()).view;
   const { hasFenceDevice, options } = settings;
   if (resources.length === 0) return "not needed yet, because there are no resources";
-  return hasFenceDevice && options["stonith-enabled"] ? "tested" : "not needed, because the addresses are leased";
+  return hasFenceDevice && options["stonith-enabled"] ? "tested" : "not needed by any resource";
 }
 
 function checkFencing(state: ClusterState): readonly string[] {

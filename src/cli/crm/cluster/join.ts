@@ -25,6 +25,7 @@ import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-prin
 import { CommandError, notSupported, RequestError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { readText } from "../../operations/configuration-text.js";
+import { pairWarning } from "../../operations/pair-quorum.js";
 import type { Session } from "../../operations/session.js";
 import type { Command, Invocation } from "../command.js";
 import { SETUP_HINT } from "../setup/hint.js";
@@ -123,8 +124,10 @@ async function join(call: Invocation): Promise<number> {
   log(
     `${joiner.node} joined ${token.cluster}; the other nodes are ${nodeNames.filter((name) => name !== joiner.node).join(" ")}`,
   );
-  if ((await session.state()).revision.configuration.resources.length === 0)
-    log(`when all machines have joined, ${SETUP_HINT}`);
+  const state = await session.state();
+  const warning = pairWarning(state, state.revision.configuration);
+  if (warning) session.warn(`until a third node joins, ${warning}`);
+  if (state.revision.configuration.resources.length === 0) log(`when all machines have joined, ${SETUP_HINT}`);
   return ExitCode.ok;
 }
 

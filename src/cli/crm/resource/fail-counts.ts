@@ -3,6 +3,7 @@
  * resource's counts on that node.
  */
 
+import { withDefaultMonitor } from "../../../core/cib/agent-defaults.js";
 import { allResources } from "../../../core/cib/configuration.js";
 import { failureAttributes } from "../../../core/cib/failure-attributes.js";
 import { formatScore, parseScore } from "../../../core/model/score.js";
@@ -57,6 +58,6 @@ function setFailCountRequest(state: ClusterState, resource: string, node: string
 /** The key of the resource's first monitor, which gets the count when no operation is given. */
 function firstMonitorKey({ revision }: ClusterState, id: string): string {
   const resource = allResources(revision.configuration).find((each) => each.id === id);
-  const monitors = resource?.kind === "primitive" ? resource.operations.filter(({ name }) => name === "monitor") : [];
-  return `monitor_${monitors[0]?.interval ?? 0}`;
+  const operations = resource?.kind === "primitive" ? withDefaultMonitor(resource.agent, resource.operations) : [];
+  return `monitor_${operations.find(({ name }) => name === "monitor")?.interval ?? 0}`;
 }

@@ -5,6 +5,7 @@
  * The setting is a meta-attribute, so it applies on every node until it is removed, and restarts nothing. For a group
  * or clone, it applies to all primitives inside.
  */
+import { withDefaultMonitor } from "../../../core/cib/agent-defaults.js";
 import { allResources, type Primitive, type Values } from "../../../core/cib/configuration.js";
 import { primitiveValues } from "../../../core/cib/options/attribute-sets.js";
 import {
@@ -140,7 +141,8 @@ function unknownOperation(word: string): CommandError {
 
 function checkInterval(primitive: Primitive, { revision }: ClusterState, operation: string, intervalMs: Millis): void {
   const template = revision.configuration.templates?.find(({ id }) => id === primitive.template);
-  const recurring = [...primitive.operations, ...(template?.operations ?? [])].filter((each) => each.interval > 0);
+  const written = [...primitive.operations, ...(template?.operations ?? [])];
+  const recurring = withDefaultMonitor(primitive.agent, written).filter((each) => each.interval > 0);
   if (recurring.some((each) => each.name === operation && each.interval === intervalMs)) return;
   const descriptions = recurring.map((each) => `${each.name} ${formatDuration(each.interval)}`);
   const hint =

@@ -1,7 +1,9 @@
 /** Checks that the cluster can provide what each resource `requires`: a lease or fencing. */
 
-import { implementsLease, isRoutedAddress, LEASE_AGENTS } from "../address-agents.js";
+import { ADDRESS_AGENTS, implementsLease, isRoutedAddress, LEASE_AGENTS } from "../address-agents.js";
+import { defaultRequires } from "../agent-defaults.js";
 import {
+  type AgentName,
   type Configuration,
   childResources,
   formatAgent,
@@ -14,7 +16,6 @@ import { effectiveValues, inPrecedenceOrder } from "../options/attribute-sets.js
 import { readOption } from "../options/option.js";
 import { CLUSTER_PROPERTIES, usesWatchdogFencing } from "../options/registry.js";
 import { type Path, setPath } from "../path.js";
-import { isStateless } from "../stateless-agents.js";
 import type { Issues } from "./issue.js";
 
 /** A value of `requires`, in lower case, and the place where it is written. */
@@ -66,34 +67,34 @@ function warnOfClonedAddress(issues: Issues, resource: Resource): void {
 function warnOfMissingFencing(issues: Issues, configuration: Configuration, all: readonly Requirement[]): void {
   const properties = effectiveValues(configuration.properties);
   if (!readOption(CLUSTER_PROPERTIES, properties, "stonith-enabled") || usesWatchdogFencing(configuration)) return;
-  if (all.length === 0 || all.some(({ primitive }) => primitive.agent.class === "stonith")) return;
-  if (!all.some(isLeased)) {
-    const message =
-      "no fence device is configured: the resources of a lost node are not recovered until an administrator confirms that it is off";
-    issues.warning(["resources"], message);
-    return;
-  }
-  const waiting = all.filter(needsFencing).map(({ primitive }) => primitive.id);
-  if (waiting.length > 0) issues.warning(["resources"], describeWaitForDevice(waiting));
+  if (all.some(({ primitive }) => primitive.agent.class === "stonith")) return;
+  const waiting = all.filter(needsFencing).map(({ primitive }) => primitive);
+  const [first] = waiting;
+  if (first) issues.warning(["resources"], describeWaitForDevice(waiting, alternativeToDevice(first)));
 }
 
-function isLeased({ primitive, candidates }: Requirement): boolean {
-  return candidates[0]?.value === "lease" && implementsLease(primitive.agent);
+function needsFencing({ primitive: { agent }, candidates }: Requirement): boolean {
+  const value = candidates[0]?.value ?? defaultRequires(agent);
+  return value === "lease" ? !implementsLease(agent) : value !== "quorum" && value !== "nothing";
 }
 
-function needsFencing(requirement: Requirement): boolean {
-  const value = requirement.candidates[0]?.value;
-  if (value === undefined) return !isStateless(requirement.primitive.agent);
-  return !isLeased(requirement) && value !== "quorum" && value !== "nothing";
+const MAX_LISTED_RESOURCES = 5;
+
+/** Names the resources that wait for a fence device, and both remedies. */
+export function describeWaitForDevice(waiting: readonly { readonly id: string }[], alternative: string): string {
+  const ids = waiting.slice(0, MAX_LISTED_RESOURCES).map(({ id }) => id);
+  const others = waiting.length > ids.length ? ` and ${waiting.length - ids.length} more` : "";
+  const subject =
+    ids.length === 1 ? `${ids[0]} needs fencing and waits` : `${ids.join(", ")}${others} need fencing and wait`;
+  return `${subject} for a fence device; add one: crm configure primitive fence-NODE stonith:AGENT params ...; ${alternative}`;
 }
 
-/** Names the resources that wait for a fence device in a cluster with leases, and both remedies. */
-export function describeWaitForDevice(ids: readonly string[]): string {
-  const subject = ids.length === 1 ? `${ids[0]} needs fencing and waits` : `${ids.join(", ")} need fencing and wait`;
-  return (
-    `${subject} for a fence device; add one: crm configure primitive fence-NODE stonith:AGENT params ...; ` +
-    `or, if ${ids[0]} may run on two nodes at once: crm resource meta ${ids[0]} set requires quorum`
-  );
+/** Says how a resource that needs fencing could run without a device, in a cluster that has a majority. */
+export function alternativeToDevice({ id, agent }: { readonly id: string; readonly agent: AgentName }): string {
+  if (implementsLease(agent)) return `or protect ${id} with a lease: crm resource meta ${id} set requires lease`;
+  if (ADDRESS_AGENTS.includes(agent.type))
+    return `or change the agent of ${id} to ocf:quorate:vip, which a lease protects: crm configure edit ${id}`;
+  return `or, if ${id} may run on two nodes at once: crm resource meta ${id} set requires quorum`;
 }
 
 function requirements(

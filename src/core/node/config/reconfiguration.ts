@@ -197,7 +197,7 @@ function isKnownDown({ state }: StepContext, node: NodeName): boolean {
 function isCoveredByLeases(context: StepContext, node: NodeName): boolean {
   const input = currentSchedulerInput(context);
   const view = tryView(input);
-  if (!view?.settings.leasesReplaceFencing || input.leases !== "over") return false;
+  if (!view?.settings.runsWithoutDevice || input.leases !== "over") return false;
   return view.nodes.some(({ name, unclean, active }) => name === node && unclean === undefined && !active);
 }
 

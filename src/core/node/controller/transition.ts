@@ -252,7 +252,7 @@ function remainingDeadtimeMs(context: StepContext, input: ScheduleInput): number
   const mayRecover = quorate || clusterOptions(configuration, now)["no-quorum-policy"] === "ignore";
   if (!hasUnseenNodes || !mayRecover || deadtimeEndsAt <= context.now.mono) return 0;
   // Without a device no node is fenced, and whatever can start is protected by a lease or harmless to run twice.
-  return tryView(input)?.settings.leasesReplaceFencing ? 0 : deadtimeEndsAt - context.now.mono;
+  return tryView(input)?.settings.runsWithoutDevice ? 0 : deadtimeEndsAt - context.now.mono;
 }
 
 /** Without a device nothing is fenced, whatever needs fencing waits anyway, and addresses are probed. */

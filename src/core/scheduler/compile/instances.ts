@@ -106,7 +106,8 @@ function duplicateBans(
   if (!current || resource.availability || !hasGlobalCallIds(context.input)) return [];
   const source: Source = { kind: "multiple-active", policy: "stop_unexpected" };
   if (isSupersededPromotion(context, instance, current)) return [promotionBan(source)];
-  if (multipleActivePolicy(context, instance) !== "stop_unexpected" || !context.settings.hasLeases) return [];
+  if (multipleActivePolicy(context, instance) !== "stop_unexpected" || !context.settings.recoversBeforeFencing)
+    return [];
   const startedAt = (node: number) => assignmentCallId(context, instance, node, "Started");
   if (current.failure || !context.observation.nodes[current.node]?.available) return [];
   const stale = active.map(({ node }) => node).filter((node) => startedAt(node) < startedAt(current.node));

@@ -1,6 +1,6 @@
 /** Decides which instances the cluster must leave alone. */
 
-import { isStateless } from "../../cib/stateless-agents.js";
+import { isStateless } from "../../cib/agent-defaults.js";
 import type { ResourceId } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
 import { hasLeftCleanly } from "../input.js";
@@ -41,13 +41,14 @@ export function findFixedReason(context: CompileContext, instance: ObservedInsta
 }
 
 /**
- * Quorate rule: in a cluster with leases, only the resources that need fencing wait for a device. A stateless agent
- * never has to. A deleted resource is stopped wherever leases are possible, because it may have been the last leased address.
+ * Quorate rule: only the resources that need fencing wait for a device, except in a pair without availability mode. A
+ * stateless agent never has to. A deleted resource is stopped wherever leases are possible, because it may have been
+ * the last leased address.
  */
 function waitsForFenceDevice({ input, settings }: CompileContext, { kind, resource }: ObservedInstance): boolean {
   if (!settings.options["stonith-enabled"] || settings.hasFenceDevice) return false;
   if (kind === "orphan") return input.leases === undefined;
-  return needsFencing(resource) || !(settings.hasLeases || isStateless(resource.agent));
+  return needsFencing(resource) || !(settings.runsWithoutDevice || isStateless(resource.agent));
 }
 
 /** `stop-orphan-resources` overrides `is-managed`, but not maintenance (Pacemaker Explained, "Cluster Options"). */
@@ -94,8 +95,8 @@ export function effectiveMultipleActive(
  * Quorate rule: an address or a proxy that is recovered without fencing is expected on two nodes when the old one
  * returns. The second instance has done no harm, so the one that serves the clients is not restarted.
  */
-export function survivesDuplicate({ hasLeases }: Settings, resource: PrimitiveSettings): boolean {
-  return resource.availability !== undefined || (hasLeases && !needsFencing(resource));
+export function survivesDuplicate({ recoversBeforeFencing }: Settings, resource: PrimitiveSettings): boolean {
+  return resource.availability !== undefined || (recoversBeforeFencing && !needsFencing(resource));
 }
 
 /** Whether `id` names the instance's primitive, group or clone. */

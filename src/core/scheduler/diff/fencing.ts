@@ -150,7 +150,7 @@ function mayRunUnnoticed(model: Model, step: LifeCycleStep, { node, reported }: 
   if (node.presence === "offline" && isLeased(model, instance, node)) return model.input.leases === "running";
   if (!node.unclean) return false;
   // Quorate rule: a leased address must not wait for fencing because of the stateless resources that it depends on.
-  if (model.settings.hasLeases && requires === "quorum" && node.presence === "offline") return false;
+  if (model.settings.recoversBeforeFencing && requires === "quorum" && node.presence === "offline") return false;
   return requiresFencing(model, instance, node) || !reported.has(instance.historyId);
 }
 

@@ -7,9 +7,9 @@
  * makes no difference whether the check is required or a preference, or whether it passes on one node by design.
  */
 import { implementsLease } from "../../cib/address-agents.js";
+import { isStateless } from "../../cib/agent-defaults.js";
 import { isNeededBy, listChecks } from "../../cib/checks.js";
 import type { AgentName } from "../../cib/configuration.js";
-import { isStateless } from "../../cib/stateless-agents.js";
 import { HELD_CONNECTIONS_ATTRIBUTE, waitsForDrain } from "../../handover/settings.js";
 import { append, at } from "../../model/collections.js";
 import type { NodeName, ResourceId } from "../../model/names.js";

@@ -2,6 +2,7 @@
 
 import { isCliConstraint } from "../../cib/cli-constraints.js";
 import type { AttributeCondition, Rule } from "../../cib/configuration.js";
+import { alternativeToDevice } from "../../cib/validation/fencing.js";
 import { at } from "../../model/collections.js";
 import { formatRoundedDuration } from "../../model/duration.js";
 import { type Name, primitiveId } from "../../model/names.js";
@@ -14,6 +15,7 @@ import { ticketState } from "../input.js";
 import { nodeReports, type OperationHistory } from "../node-reports.js";
 import { describeUnclean } from "../observe/nodes.js";
 import { classifyResult as classify } from "../observe/results.js";
+import { pairRemedies } from "../protection.js";
 import { type Assignment, type ExplainContext, type ExplanationPoint, formatList, withSuffix } from "./context.js";
 
 /** A short name for a source, such as `constraint c-web` or `group g-web`. */
@@ -202,16 +204,17 @@ function restrictionText(context: ExplainContext, instance: number, source: Sour
       return describeProperty("stop-all-resources");
     case "no-quorum":
       return { text: publicText`the partition has no quorum (no-quorum-policy=${source.policy})` };
-    case "no-fence-device":
-      if (context.model.settings.hasLeases)
+    case "no-fence-device": {
+      const remedies = pairRemedies(context.model, resource);
+      if (remedies)
         return {
-          text: publicText`${name} needs fencing, but no fence device is configured`,
-          command: `crm configure primitive NAME stonith:AGENT params ...  # or, if it may run on two nodes at once: crm resource meta ${resource.id} set requires quorum`,
+          text: publicText`two nodes have no majority when one fails, and no fence device is configured; ${remedies}`,
         };
       return {
-        text: publicText`stonith-enabled is true, but no fence device is configured`,
-        command: "crm configure primitive NAME stonith:AGENT params ...",
+        text: publicText`${name} needs fencing, but no fence device is configured`,
+        command: `crm configure primitive NAME stonith:AGENT params ...  # ${alternativeToDevice(resource)}`,
       };
+    }
     case "left-running": {
       const holder = context.nodeName(source.node);
       return {
@@ -365,9 +368,7 @@ export function describeFailure(context: ExplainContext, instance: number, node:
     failure?.recovery === "block" &&
     record.operation === "stop" &&
     resource.operation("stop", 0).meta["on-fail"] !== "block";
-  const obstacle = context.model.settings.leasesReplaceFencing
-    ? "there is no fence device"
-    : "stonith-enabled is false";
+  const obstacle = context.model.settings.runsWithoutDevice ? "there is no fence device" : "stonith-enabled is false";
   const unfenced = publicText` and ${obstacle}${effect}`;
   const point = describeFailedOperation(
     context,

@@ -23,9 +23,9 @@ export function isHistoryObsolete(
   const isShared = kind === "not-needed" || kind === "availability-mode";
   if (hasLeftCleanly(input, node) && kind !== "lease") return isShared;
   if (!settings.options["stonith-enabled"]) return true;
-  if (!settings.hasLeases) return false;
-  if (kind === "lease") return settings.leasesReplaceFencing || input.leases === "over";
-  if (settings.leasesReplaceFencing) return resource.orphan || isShared;
+  if (!settings.recoversBeforeFencing) return false;
+  if (kind === "lease") return settings.runsWithoutDevice || input.leases === "over";
+  if (settings.runsWithoutDevice) return resource.orphan || isShared;
   // The remaining instances of a clone with notifications must be told about the stop.
   return isShared && !resource.isFenceDevice && !resource.clone?.notify;
 }
@@ -35,7 +35,7 @@ export function isHistoryObsolete(
  * resource that needs fencing. If one of those is active there, observe.ts makes the node unclean after all.
  */
 export function isExemptFromFencing(settings: Settings, state: NodeReport | undefined): boolean {
-  if (!settings.leasesReplaceFencing) return false;
+  if (!settings.runsWithoutDevice) return false;
   const reported = new Set(state?.histories.map(({ resource }) => primitiveId(resource)));
   return settings.primitives.every((primitive) => !needsFencing(primitive) || reported.has(primitive.id));
 }

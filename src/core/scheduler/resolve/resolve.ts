@@ -4,9 +4,9 @@ import { hasWatchdog, type ScheduleInput } from "../input.js";
 import { clusterOptions } from "./cluster-options.js";
 import { resolveNodes } from "./nodes.js";
 import { optionSplitter } from "./operations.js";
-import { type ClusterScope, resolvePrimitive, resolveResource } from "./resources.js";
+import { type ClusterScope, resolveOrphan, resolveResource } from "./resources.js";
 import { nextRuleChange } from "./rule-changes.js";
-import { primitivesIn, type ResourceSettings, type Settings } from "./settings.js";
+import { needsFencing, primitivesIn, type ResourceSettings, type Settings } from "./settings.js";
 import { refuseRemote, refuseRemoteNodes } from "./unsupported.js";
 
 /** An invalid option counts as its default. Throws `UnsupportedConfigurationError` for remote and guest nodes. */
@@ -22,7 +22,7 @@ export function resolve(input: ScheduleInput): Settings {
     operationDefaults: configuration.opDefaults,
     splitOptions: optionSplitter(),
     unfencing: false,
-    leasesReplaceFencing: false,
+    runsWithoutDevice: false,
     isAvailabilityMode:
       input.twoNode === true &&
       choosesAvailability(
@@ -41,20 +41,17 @@ export function resolve(input: ScheduleInput): Settings {
     primitives,
     resourcesById: new Map(resources.flatMap(withDescendants).map((resource) => [resource.id, resource])),
     hasFenceDevice: hasFenceDevice(input, primitives),
-    hasLeases: hasLeases(primitives),
-    leasesReplaceFencing: scope.leasesReplaceFencing,
+    recoversBeforeFencing: scope.runsWithoutDevice || hasLeases(primitives),
+    runsWithoutDevice: scope.runsWithoutDevice,
     unfencing: scope.unfencing,
     nextRuleChange: nextRuleChange(configuration, now),
-    orphan: (id, agent) => ({
-      ...resolvePrimitive({ kind: "primitive", id, agent, params: [], meta: [], operations: [] }, scope),
-      orphan: true,
-    }),
+    orphan: (id, agent) => resolveOrphan(id, agent, scope),
   };
 }
 
 /**
- * Unfencing changes the default of `requires`, and leases that of `on-fail`, but only the resolved resources show whether
- * they are in use. If so, the resources are resolved a second time.
+ * Unfencing changes the default of `requires`, and running without a device that of `on-fail`, but only the resolved
+ * resources show whether either applies. If so, the resources are resolved a second time.
  */
 function resolveResources(scope: ClusterScope): Pick<Settings, "resources" | "primitives"> & { scope: ClusterScope } {
   const resources = scope.input.configuration.resources.map((resource) => resolveResource(resource, scope));
@@ -62,11 +59,14 @@ function resolveResources(scope: ClusterScope): Pick<Settings, "resources" | "pr
   const unfencing =
     scope.options["stonith-enabled"] &&
     primitives.some(({ providesUnfencing, meta }) => providesUnfencing || meta.requires === "unfencing");
-  const leasesReplaceFencing =
-    scope.options["stonith-enabled"] && hasLeases(primitives) && !hasFenceDevice(scope.input, primitives);
-  if (unfencing === scope.unfencing && leasesReplaceFencing === scope.leasesReplaceFencing)
+  const runsWithoutDevice =
+    scope.options["stonith-enabled"] &&
+    !hasFenceDevice(scope.input, primitives) &&
+    (scope.input.leases !== undefined || scope.isAvailabilityMode) &&
+    !primitives.every(needsFencing);
+  if (unfencing === scope.unfencing && runsWithoutDevice === scope.runsWithoutDevice)
     return { scope, resources, primitives };
-  return resolveResources({ ...scope, unfencing, leasesReplaceFencing });
+  return resolveResources({ ...scope, unfencing, runsWithoutDevice });
 }
 
 function hasFenceDevice(input: ScheduleInput, primitives: Settings["primitives"]): boolean {

@@ -6,6 +6,7 @@
  */
 
 import { implementsLease, isRoutedAddress } from "../../cib/address-agents.js";
+import { defaultRequires, withDefaultMonitor } from "../../cib/agent-defaults.js";
 import type {
   AttributeSet,
   Clone,
@@ -16,9 +17,8 @@ import type {
   Template,
   Values,
 } from "../../cib/configuration.js";
-import { NO_VALUES, override } from "../../cib/options/attribute-sets.js";
+import { NO_VALUES, optionsOf, override } from "../../cib/options/attribute-sets.js";
 import { CLONE_META, RESOURCE_META } from "../../cib/options/registry.js";
-import { isStateless } from "../../cib/stateless-agents.js";
 import { parseBoolean } from "../../model/boolean.js";
 import type { Role } from "../../model/role.js";
 import { clusterNodes, type ScheduleInput } from "../input.js";
@@ -44,7 +44,7 @@ export interface ClusterScope {
   readonly operationDefaults: Options;
   readonly splitOptions: OptionSplitter;
   readonly unfencing: boolean;
-  readonly leasesReplaceFencing: boolean;
+  readonly runsWithoutDevice: boolean;
   readonly isAvailabilityMode: boolean;
 }
 
@@ -134,7 +134,16 @@ function findOptionOrigin(name: string, layers: readonly OptionLayer[]): string 
   return layer.template && layer.metaWithoutTemplate[name] !== layer.meta[name] ? layer.template.id : layer.id;
 }
 
-export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ancestors = TOP_LEVEL): PrimitiveSettings {
+/** A deleted address gets no lease by default: it may have been started without one. */
+export function resolveOrphan(id: string, agent: Primitive["agent"], scope: ClusterScope): PrimitiveSettings {
+  const meta = implementsLease(agent) ? optionsOf({ requires: "fencing" }) : [];
+  return {
+    ...resolvePrimitive({ kind: "primitive", id, agent, params: [], meta, operations: [] }, scope),
+    orphan: true,
+  };
+}
+
+function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ancestors = TOP_LEVEL): PrimitiveSettings {
   const { now } = scope.input;
   const { agent } = primitive;
   const { group, clone } = ancestors;
@@ -146,7 +155,7 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
   const isFenceDevice = agent.class === "stonith";
   // Quorate rule: the end of a lease stops nothing unless the agent implements it. Validation refuses such a value, but
   // one can still apply through a rule or to an orphan.
-  const configured = typed.requires ?? (isStateless(agent) ? "quorum" : undefined);
+  const configured = typed.requires ?? defaultRequires(agent);
   const requires = configured === "lease" && !implementsLease(agent) ? "fencing" : configured;
   // Availability mode probes for the other holder on the local network, where a routed address does not answer.
   const availability = isRoutedAddress(agent) ? undefined : availabilityKind(requires, isFenceDevice, scope);
@@ -154,10 +163,11 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
     ? layers.map(({ parameters }) => evaluateSets(parameters, { now })).reduce(override)
     : NO_VALUES;
   const utilization = (template?.utilization ?? []).concat(primitive.utilization ?? []);
-  const operations = resolveOperations(withTemplateOperations(primitive.operations, template?.operations ?? []), {
+  const written = withTemplateOperations(primitive.operations, template?.operations ?? []);
+  const operations = resolveOperations(withDefaultMonitor(agent, written), {
     now,
     agent,
-    fencingEnabled: scope.options["stonith-enabled"] && !scope.leasesReplaceFencing,
+    fencingEnabled: scope.options["stonith-enabled"] && !scope.runsWithoutDevice,
     splitOptions: scope.splitOptions,
     defaults: scope.operationDefaults,
     parametersOn: common.parametersOn,

@@ -28,10 +28,13 @@ export interface Settings {
   readonly resourcesById: ReadonlyMap<ResourceId, ResourceSettings>;
   /** A fence device is configured, or the nodes have a watchdog. */
   readonly hasFenceDevice: boolean;
-  /** A resource has `requires=lease`, and leases can be relied on. */
-  readonly hasLeases: boolean;
-  /** Fencing is enabled without a device, and there are leases: only the resources that need fencing wait for one. */
-  readonly leasesReplaceFencing: boolean;
+  /** Resources that need no fencing do not wait for it: an address is leased, or `runsWithoutDevice` holds. */
+  readonly recoversBeforeFencing: boolean;
+  /**
+   * Fencing is enabled without a device, but some resource needs none, and the cluster has a majority or is in
+   * availability mode. Only the resources that need fencing then wait for a device.
+   */
+  readonly runsWithoutDevice: boolean;
   /** Fencing is enabled, and a fence device provides unfencing or a resource requires it. */
   readonly unfencing: boolean;
   /**

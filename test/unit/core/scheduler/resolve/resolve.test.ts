@@ -45,6 +45,20 @@ test("the effective value of requires depends on fencing, unfencing and leases",
   assert.deepEqual(effectiveRequires("\nproperty stonith-enabled=false"), ["quorum", "quorum", "quorum"]);
 });
 
+test("addresses and proxies get the best protection that the cluster has, and a monitor", () => {
+  const text = "primitive vip ocf:quorate:vip\nprimitive proxy ocf:quorate:haproxy\ngroup g vip proxy\n";
+  const resolved = (extraText: string, input: object) => resolveCrmText(text + extraText, input).primitives;
+  const protection = (extraText: string, input: object) =>
+    resolved(extraText, input).map((each) => each.availability ?? each.requires);
+  assert.deepEqual(protection("", { leases: "none" }), ["lease", "quorum"]);
+  assert.deepEqual(protection("", { twoNode: true }), ["fencing", "quorum"]);
+  assert.deepEqual(protection("property two-node-mode=auto", { twoNode: true }), ["address", "service"]);
+  assert.deepEqual(protection("rsc_defaults requires=fencing", { leases: "none" }), ["fencing", "fencing"]);
+  const others = "primitive off ocf:quorate:vip op monitor interval=5s enabled=false\nprimitive other Dummy";
+  const intervals = resolved(others, {}).map(({ id, recurring }) => `${id}:${recurring.map((each) => each.interval)}`);
+  assert.deepEqual(intervals.sort(), ["off:", "other:", "proxy:2000", "vip:2000"]);
+});
+
 test("a stored or inherited requires=lease means fencing for an agent that does not implement a lease", () => {
   const members = "primitive vip ocf:quorate:vip\nprimitive db ocf:heartbeat:vip";
   const places = [
