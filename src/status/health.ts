@@ -274,7 +274,8 @@ function describeBan({ resource, node, isConflict }: FailureBan): HealthProblem 
   return isConflict
     ? advise(
         resourceProblem(`address conflict: ${resource} on ${node}`, resource),
-        "remove the address from the other host that answers for it; the cluster tries again by itself",
+        "remove the address from the other host that answers for it; the cluster tries again by itself. " +
+          `If that is a router with proxy ARP, run \`crm resource param ${primitiveId(resource)} set conflict_wait 0\``,
       )
     : advise(
         resourceProblem(`banned resource: ${resource} on ${node}`, resource),

@@ -12,6 +12,9 @@ export function isRoutedAddress({ provider, type }: AgentName): boolean {
   return provider === "quorate" && type === "routed-vip";
 }
 
+/** Why `vip` refuses the loopback interface. */
+export const LOOPBACK_PROBLEM = "clients cannot reach an address on lo: omit nic, or use ocf:quorate:routed-vip";
+
 /** The agents whose resource the kernel stops when its lease ends. Only they can have `requires=lease`. */
 export const LEASE_AGENTS: readonly string[] = ["ocf:quorate:vip", "ocf:quorate:routed-vip"];
 

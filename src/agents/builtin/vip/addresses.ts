@@ -1,15 +1,17 @@
 /** Places, adds and removes the addresses of `vip` and `routed-vip`. Each step handles all of them in one batch. */
 import { setTimeout as delay } from "node:timers/promises";
+import { LOOPBACK_PROBLEM } from "../../../core/cib/address-agents.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { AF_INET, AF_INET6, familyOf, hostPrefix } from "../../../linux/inet.js";
 import type { SystemError } from "../../../linux/libc.js";
 import { probeNeighbours } from "../../../linux/neighbour.js";
 import { removeAddress, setAddress } from "../../../linux/netlink/addresses.js";
+import { LOOPBACK_INDEX } from "../../../linux/netlink/links.js";
 import { routes } from "../../../linux/netlink/routes.js";
 import { NETLINK_ROUTE, sharedSocket } from "../../../linux/netlink/socket.js";
 import { ensureSetting } from "../../../linux/sysctl.js";
-import { AgentFailure } from "../agent.js";
+import { AgentFailure, notConfigured } from "../agent.js";
 import type { Assignment, Network, PresentAddress } from "./network.js";
 import type { VipSettings } from "./settings.js";
 
@@ -35,6 +37,7 @@ export function assign(network: Network, settings: VipSettings, addresses = sett
         `no active interface is in the network of ${address}: bring the interface up, or set nic and cidr_netmask`,
         { lacksInterface: true },
       );
+    if (link.index === LOOPBACK_INDEX) throw notConfigured(`${address}: ${LOOPBACK_PROBLEM}`);
     return { link, index: link.index, address, prefix: settings.prefix ?? local?.prefix ?? hostPrefix(address) };
   });
 }
@@ -72,7 +75,7 @@ export async function requireNoConflict(wanted: readonly Assignment[], waitMs: M
   const [conflict] = waitMs > 0 ? await probeNeighbours(wanted, waitMs, signal) : [];
   if (!conflict) return;
   const { address, hardwareAddress } = conflict;
-  const reason = `${address} is in use by another host, ${hardwareAddress}: remove the address from that host`;
+  const reason = `${address} is in use by another host, ${hardwareAddress}: remove the address from that host, or set conflict_wait=0 if it is a router with proxy ARP`;
   throw new AgentFailure(OcfRc.error, reason, { isAddressConflict: true });
 }
 

@@ -37,7 +37,7 @@ timeout.`,
     parameter(
       ["conflict_wait", "time", "10ms", "reloadable"],
       "Conflict detection time",
-      "How long to wait for another host to answer for an address before adding it. If one answers, start fails. 0 disables the check.",
+      "How long to wait for another host to answer for an address before adding it. If one answers, start fails. 0 disables the check, which a network with proxy ARP needs.",
     ),
     parameter(
       ["drain_timeout", "time", String(DEFAULT_DRAIN_TIMEOUT_MS / 1000), "reloadable"],

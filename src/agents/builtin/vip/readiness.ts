@@ -35,7 +35,15 @@ async function checkProposal(call: AgentCall, settings: VipSettings, network: Ne
   failOnFirst(network.holders(proposed).map(({ address, link }) => `${address} is already on ${link.name}: ${advice}`));
   const wanted = assign(network, settings, proposed);
   failOnFirst(wanted.map(reservedAddressProblem));
-  await requireNoConflict(wanted, PROPOSAL_WAIT_MS, call.signal);
+  await requireNoConflict(wanted, settings.conflictWaitMs > 0 ? PROPOSAL_WAIT_MS : 0, call.signal);
+  for (const { address, link } of wanted) {
+    const other = network.localNetwork(address, link) ? undefined : network.connectedLink(address);
+    if (other)
+      throw new AgentFailure(
+        OcfRc.degraded,
+        `${address} is in the network of ${other.name}, not of ${link.name}: check nic`,
+      );
+  }
   await runNft("list tables", call.environment, call.signal).catch((error) => {
     throw new AgentFailure(OcfRc.degraded, `moves will close connections, because ${errorSummary(error)}`);
   });

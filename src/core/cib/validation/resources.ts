@@ -5,6 +5,7 @@
 
 import { isValidDuration, MAX_DURATION_DAYS, parseDuration } from "../../model/duration.js";
 import { assertNever } from "../../model/invariant.js";
+import { LOOPBACK_PROBLEM } from "../address-agents.js";
 import type {
   AgentName,
   Group,
@@ -15,12 +16,12 @@ import type {
   Template,
   Values,
 } from "../configuration.js";
-import { isInitScriptPath } from "../configuration.js";
+import { formatAgent, isInitScriptPath } from "../configuration.js";
 import { parseHosts } from "../options/host-map.js";
 import { FENCE_DEVICE_PARAMS, OPERATION_NAMES, OPERATION_OPTIONS } from "../options/registry.js";
 import { TRACE, TRACE_DIRECTORY, traceError } from "../options/tracing.js";
 import { isSecretName, OBSCURED } from "../passwords.js";
-import type { Path } from "../path.js";
+import { type Path, setPath } from "../path.js";
 import type { KnownNames } from "./constraints.js";
 import { type Issues, likelyName, quoteInput, reportUnknownName, warnOfUnknownNode } from "./issue.js";
 import { checkMeta } from "./meta.js";
@@ -93,6 +94,11 @@ function checkDefinition(issues: Issues, path: Path, definition: Primitive | Tem
       if (set.rule)
         issues.warning(itemPath, `fencing ignores parameters under a rule: ${Object.keys(params).join(", ")}`);
     });
+  }
+  if (formatAgent(definition.agent) === "ocf:quorate:vip") {
+    for (const [index, { values }] of definition.params.entries())
+      if (values.nic === "lo")
+        issues.error([...setPath([...path, "params"], definition.params, index), "nic"], LOOPBACK_PROBLEM);
   }
   checkUtilization(issues, path, definition);
   checkOperations(issues, path, definition.operations);

@@ -320,7 +320,9 @@ function describeFailCount(
   return {
     code: causeCode("fail-count", node, source.count >= INFINITY ? "INFINITY" : `${source.count}/${source.threshold}`),
     text: publicText`${text}${retry || expiry}`,
-    command: isConflict ? undefined : `crm resource cleanup ${resource.id} ${node}`,
+    command: isConflict
+      ? `crm resource param ${resource.id} set conflict_wait 0  # only if that is a router with proxy ARP`
+      : `crm resource cleanup ${resource.id} ${node}`,
   };
 }
 
