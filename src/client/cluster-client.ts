@@ -4,10 +4,12 @@
  * Every connection failure is reported as `NotConnected`. A user who may not open the main socket (mode 0660, group
  * haclient) falls back to the read-only socket, on which the daemon refuses changes.
  */
+import { statSync } from "node:fs";
 import { createConnection, type Socket } from "node:net";
 import { dirname, join } from "node:path";
 import { timerDelay } from "../core/model/timer-delay.js";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
+import { DEFAULT_PATHS } from "../formats/node-config/quorate-config.js";
 import { type ClientFrame, PROTOCOL, type ServerFrame } from "../wire/frames.js";
 import { FrameReader, frame } from "../wire/framing.js";
 import { clientFrameCodec, serverFrameCodec } from "../wire/message-codecs.js";
@@ -235,11 +237,7 @@ function connectionError(path: string, error: unknown): NotConnected {
   switch (errorCode(error)) {
     case "ENOENT":
     case "ECONNREFUSED":
-      return new NotConnected(
-        path,
-        `cannot connect to quorated at ${path}: ` +
-          "start it with `crm cluster start`, or set QUORATE_SOCKET to its socket",
-      );
+      return new NotConnected(path, `cannot connect to quorated at ${path}: ${adviceWithoutDaemon(path)}`);
     case "EACCES":
       return new NotConnected(
         path,
@@ -252,6 +250,20 @@ function connectionError(path: string, error: unknown): NotConnected {
         `cannot open ${path}: ${error instanceof Error ? error.message : error}; check QUORATE_SOCKET`,
       );
   }
+}
+
+function adviceWithoutDaemon(path: string): string {
+  // Not `existsSync`: a user who may not search the directory cannot tell whether the file is there.
+  const isNew = () => {
+    try {
+      return statSync(DEFAULT_PATHS.configFile, { throwIfNoEntry: false }) === undefined;
+    } catch {
+      return false;
+    }
+  };
+  return dirname(path) === DEFAULT_PATHS.runDir && isNew()
+    ? "this machine is in no cluster yet; create one with `crm cluster init`, or join one with `crm cluster join TOKEN`"
+    : "start it with `crm cluster start`, or set QUORATE_SOCKET to its socket";
 }
 
 function errorCode(error: unknown): string | undefined {

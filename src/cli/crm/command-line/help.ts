@@ -7,6 +7,18 @@ import { loadLevel, SUPPORTED_LEVELS } from "./levels.js";
 import { commandHelp, findHelpTopic, globalHelp } from "./parser.js";
 import { unsupportedCommandError } from "./unsupported.js";
 
+const COMMON_COMMANDS: readonly (readonly [synopsis: string, description: string])[] = [
+  ["cluster init", "Create a cluster on this machine."],
+  ["cluster join TOKEN", "Add this machine to a cluster."],
+  ["setup KIND", "Set up a load-balancer, an address or a service."],
+  ["status", "Show the nodes, the services and any problems."],
+  ["why RESOURCE", "Explain where a resource runs, or why it does not."],
+  ["node standby|online NODE", "Take a node out of service, or put it back."],
+  ["resource move RESOURCE NODE", "Move a service to another node."],
+  ["configure show|edit|apply", "Show or change the configuration."],
+  ["history events", "Show what has happened."],
+];
+
 const SHELL_HELP: readonly (readonly [synopsis: string, description: string])[] = [
   ["LEVEL", "Enter a level."],
   ["up, .., cd [../LEVEL]", "Leave the level, or change to another."],
@@ -14,6 +26,8 @@ const SHELL_HELP: readonly (readonly [synopsis: string, description: string])[] 
   ["help [COMMAND], ?", "Show help."],
   ["quit, exit, bye", "Exit the shell."],
 ];
+
+const PACEMAKER_LEVELS = ["cib", "cibstatus", "corosync", "ra", "site", "options"];
 
 export async function formatHelp(words: readonly string[]): Promise<readonly string[]> {
   const topic = findHelpTopic(words);
@@ -43,17 +57,29 @@ async function formatCommandHelp(level: string | undefined, name: string): Promi
 }
 
 async function formatOverview(): Promise<readonly string[]> {
+  const levels = (isSpecialised: boolean) =>
+    Object.entries(SUPPORTED_LEVELS)
+      .filter(([name]) => PACEMAKER_LEVELS.includes(name) === isSpecialised)
+      .map(([name, { description }]) => formatRow(name, description));
+  const [usage = "", ...options] = globalHelp().split("\n");
   return [
-    globalHelp(),
+    usage,
     "",
-    "Commands:",
-    ...(await formatLevelHelp(undefined)),
+    "Common commands (add --help for the details of each):",
+    ...COMMON_COMMANDS.map(([synopsis, description]) => formatRow(synopsis, description)),
     "",
     "Levels (`crm help LEVEL` lists a level's commands; `crm LEVEL` opens the shell at that level):",
-    ...Object.entries(SUPPORTED_LEVELS).map(([level, { description }]) => formatRow(level, description)),
+    ...levels(false),
+    "",
+    "Commands without a level:",
+    ...(await formatLevelHelp(undefined)),
+    ...options,
     "",
     "Shell commands (run `crm` without arguments to open the shell):",
     ...SHELL_HELP.map(([synopsis, description]) => formatRow(synopsis, description)),
+    "",
+    "Levels for users of Pacemaker and crmsh:",
+    ...levels(true),
   ];
 }
 
