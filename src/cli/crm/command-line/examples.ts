@@ -46,7 +46,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "configure order": ["crm configure order o-web Mandatory: cl-api g-web"],
   "configure property": ["crm configure property no-quorum-policy=freeze", "crm configure property no-quorum-policy="],
   "configure fencing_topology": ["crm configure fencing_topology lb1: fence-lb1 pdu-a,pdu-b"],
-  "configure set": ["crm configure set vip.ip 192.0.2.20", "crm configure set vip.monitor.timeout 30s"],
+  "configure set": [
+    "crm configure set vip.ip 192.0.2.20",
+    "crm configure set vip.monitor.timeout 30s",
+    "crm configure set prefer-lb1.score 500",
+  ],
   "configure show": ["crm configure show", "crm configure show type:group", "crm configure show related:vip"],
   "configure load": ["crm configure load update web.crm", "crm configure load replace web.yaml"],
   "configure import": [
