@@ -84,11 +84,11 @@ test("loading a file does not silently enable a server", async () => {
   const write = (text: string) => writeFileSync(join(runner.folder, "web.crm"), text);
   write(CONFIGURATION);
   for (const command of ["load replace", "load update", "apply"]) {
-    await expect(`--force configure ${command} web.crm`, 0, /proxy keeps server_states="app\/one=drain"/);
+    await expect(`--force configure ${command} web.crm`, 0, /keeping server_states="app\/one=drain" of proxy/);
     assert.equal(stored(), "app/one=drain");
   }
   write(CONFIGURATION.replace("haproxy", 'haproxy params server_states="app/gone=maint app/gone=5"'));
-  await expect("--force configure apply web.crm", 0, /server_states="app\/one=drain" is replaced/);
+  await expect("--force configure apply web.crm", 0, /this ends server_states="app\/one=drain" of proxy/);
 });
 
 test("a server that was removed from haproxy.cfg is reported, and can be forgotten", async () => {

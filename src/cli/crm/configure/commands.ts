@@ -29,6 +29,11 @@ const SIMULATE: Command = {
   run: async (call) => (await import("./plan.js")).simulate(call),
 };
 
+const RESET_STATE = {
+  flags: "--reset-state",
+  summary: "End the standby, maintenance, stops, bans and drains that FILE does not name.",
+};
+
 export const CONFIGURE: Commands = {
   primitive: definitionCommand(
     "primitive",
@@ -112,7 +117,8 @@ export const CONFIGURE: Commands = {
   rename: { arguments: "<old> <new>", summary: "Change the ID of an object.", run: rename },
   set: {
     arguments: "<path> <value>",
-    summary: "Set one value. The path is ID.NAME, ID.OP.NAME or ID.OP.INTERVAL.NAME.",
+    summary:
+      "Set one value of a resource, constraint, template, alert or node. The path is ID.NAME, ID.OP.NAME or ID.OP.INTERVAL.NAME.",
     run: set,
   },
   monitor: {
@@ -203,12 +209,17 @@ export const CONFIGURE: Commands = {
   plan: {
     arguments: "[file]",
     summary: "Preview FILE or the pending changes: the differences, the resulting actions and the expected downtime.",
+    options: [RESET_STATE],
     run: async (call) => (await import("./plan.js")).plan(call),
   },
   apply: {
     arguments: "<file>",
-    summary: "Replace the configuration with FILE (idempotent).",
-    options: [{ flags: "--base <version>", summary: "Fail unless the current configuration has this version." }],
+    summary:
+      "Replace the configuration with FILE (idempotent). Keeps the standby, maintenance, stops, bans and drains that commands have set.",
+    options: [
+      { flags: "--base <version>", summary: "Fail unless the current configuration has this version." },
+      RESET_STATE,
+    ],
     run: async (call) => (await import("./plan.js")).apply(call),
   },
   simulate: SIMULATE,

@@ -37,7 +37,8 @@ export async function loadFile(
 export async function loadText(call: Invocation, text: string, readOptions: ReadOptions): Promise<number> {
   const { session } = call;
   const state = await session.pendingChanges.state();
-  const { configuration, warnings } = await readConfiguration(text, state, readOptions);
+  const history = () => session.revisions();
+  const { configuration, warnings } = await readConfiguration(text, state, { ...readOptions, history });
   if (removesAllResources(configuration, state) && !(await session.confirm("Do you want to delete all resources"))) {
     session.info("nothing was changed");
     return ExitCode.error;

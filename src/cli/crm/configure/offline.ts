@@ -27,7 +27,7 @@ export async function readForPreview(session: Session, text: string, options: Re
     throw error;
   });
   const preview = state
-    ? { ...(await readConfiguration(text, state, options)), state }
+    ? { ...(await readConfiguration(text, state, { ...options, history: () => session.revisions() })), state }
     : await readOffline(session, text, options);
   for (const warning of preview.warnings) session.warn(warning);
   return preview;

@@ -61,9 +61,10 @@ export async function readStatusFile(path: string): Promise<ScheduleInput> {
 }
 
 /** Previews replacing the configuration with a file or, without a file, committing the pending changes. */
-export async function plan({ args, session }: Invocation): Promise<number> {
+export async function plan({ args, options, session }: Invocation): Promise<number> {
   const [file] = args;
-  const { state, before, after } = await readPlan(session, file);
+  const resetsState = options.resetState === true;
+  const { state, before, after } = await readPlan(session, file, resetsState);
   if (state.status.imported) requireLoadable(after, state);
   const changes = formatChanges(withoutEmptyNodes(before), withoutEmptyNodes(after));
   const version = formatVersion(state.revision.version);
@@ -75,17 +76,18 @@ export async function plan({ args, session }: Invocation): Promise<number> {
   }
   // Another cluster manager may have produced a file's status, so Quorate may act even without a change.
   session.print(formatImpact({ ...state, revision: { ...state.revision, configuration: after } }));
+  const flags = `--base ${version}${resetsState ? " --reset-state" : ""}`;
   if (file !== undefined && file !== "-" && !state.status.imported)
-    session.print(["", `To apply these changes, run: crm configure apply ${file} --base ${version}`]);
+    session.print(["", `To apply these changes, run: crm configure apply ${file} ${flags}`]);
   return ExitCode.ok;
 }
 
-async function readPlan(session: Session, file: string | undefined) {
+async function readPlan(session: Session, file: string | undefined, resetsState: boolean) {
   if (file === undefined) {
     const state = await session.pendingChanges.state();
     return { state, before: await session.pendingChanges.before(), after: state.revision.configuration };
   }
-  const readOptions = { file, method: "replace", checkAgents: !session.options.force } as const;
+  const readOptions = { file, method: "replace", checkAgents: !session.options.force, resetsState } as const;
   const { state, configuration } = await readForPreview(session, await readText(file), readOptions);
   return { state, before: state.revision.configuration, after: configuration };
 }
@@ -119,5 +121,6 @@ export async function apply(call: Invocation): Promise<number> {
       `${reason}; to preview the change again, run: crm configure plan ${file}`,
     );
   }
-  return loadFile(call, { file, method: "replace", checkAgents: !session.options.force });
+  const resetsState = options.resetState === true;
+  return loadFile(call, { file, method: "replace", checkAgents: !session.options.force, resetsState });
 }

@@ -2,8 +2,9 @@
 
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
+import { describeOperatingState, keepOperatingState } from "../../../core/cib/operating-state.js";
 import type { Path } from "../../../core/cib/path.js";
-import { haproxyResources, SERVER_STATES, serverStatesOf, withServerStates } from "../../../core/cib/server-states.js";
+import { isSameVersion, type Revision } from "../../../core/cib/revision.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { ConfigurationContext, ConfigurationResult } from "../../../formats/common/configuration-result.js";
 import { formatProblem, type Problem, problemText, sortedProblems } from "../../../formats/common/problem.js";
@@ -31,6 +32,10 @@ export interface ReadOptions {
   readonly dropInvalid?: boolean;
   /** Whether the user has edited the current configuration, so that an omission is deliberate. */
   readonly isEdited?: boolean;
+  /** Whether to end the operating state that the text does not name (core/cib/operating-state.ts). */
+  readonly resetsState?: boolean;
+  /** Fetches the revisions, which tell the state that an earlier file has set from that of a command. */
+  readonly history?: () => Promise<readonly Revision[]>;
   /** The required format. By default it is detected from the text. */
   readonly format?: TextFormat;
 }
@@ -46,8 +51,9 @@ export interface ParsedConfiguration {
 export async function readConfiguration(
   text: string,
   state: ClusterState,
-  { file, method, checkAgents, dropInvalid = false, isEdited = false, format }: ReadOptions,
+  options: ReadOptions,
 ): Promise<ParsedConfiguration> {
+  const { file, method, checkAgents, dropInvalid = false, format } = options;
   const base = state.revision.configuration;
   const merge = method === "update" ? { merge: (loaded: Configuration) => mergeConfiguration(base, loaded) } : {};
   const context = { nodeIds: nodeIdsByName(state.membership), base, dropInvalid, ...merge };
@@ -56,15 +62,13 @@ export async function readConfiguration(
   if (result.kind === "problems")
     throw problemsError(result.problems, formatter, result.wrongFormat ? ExitCode.data : undefined);
   const loaded = method === "push" ? applyPush(base, result.configuration) : result.configuration;
-  const { configuration, warnings: serverWarnings } = isEdited
-    ? { configuration: loaded, warnings: [] }
-    : preserveServerStates(base, loaded);
+  const { configuration, warnings: stateWarnings } = await mergeOperatingState(state, loaded, options);
   const issues = checkAgents ? await findAgentIssues(changedResources(configuration, base), configuration) : [];
   const errors = issues.filter(({ severity }) => severity === "error");
   if (errors.length > 0) throw problemsError(errors.map(result.locate), formatter);
   const warnings = [...result.warnings, ...issues.map(result.locate)];
   const locate = (path: Path) => result.locate({ severity: "warning", path, part: "key", message: "" });
-  return { configuration, warnings: [...sortedProblems(warnings).map(formatter), ...serverWarnings], locate };
+  return { configuration, warnings: [...sortedProblems(warnings).map(formatter), ...stateWarnings], locate };
 }
 
 /** Keeps the options and node attributes of `base`, and takes all other objects from `loaded`. */
@@ -111,26 +115,26 @@ function problemsError(
   return new CommandError(exitCode, lines.join("\n"));
 }
 
-/**
- * Keeps a loaded file from silently undoing `crm backend`, whose settings are rarely in the file.
- *
- * A resource keeps its `server_states` unless `loaded` sets it. Returns a warning for each difference.
- */
-function preserveServerStates(base: Configuration, loaded: Configuration) {
-  let configuration = loaded;
-  const warnings: string[] = [];
-  for (const resource of haproxyResources(base)) {
-    const successor = haproxyResources(loaded).find(({ id }) => id === resource.id);
-    const current = serverStatesOf(resource, base) ?? "";
-    const replacement = successor && serverStatesOf(successor, loaded);
-    if (current === (replacement ?? "")) continue;
-    const setting = `${SERVER_STATES}="${current}"`;
-    if (!successor) warnings.push(`${resource.id} is removed, and with it ${setting}`);
-    else if (replacement !== undefined) warnings.push(`${resource.id}: ${setting} is replaced with "${replacement}"`);
-    else {
-      configuration = withServerStates(configuration, resource.id, current);
-      warnings.push(`${resource.id} keeps ${setting}; change it with \`crm backend\``);
-    }
+/** Keeps a loaded file from silently undoing commands such as `crm node standby`. Reports what it keeps and ends. */
+async function mergeOperatingState({ revision }: ClusterState, loaded: Configuration, options: ReadOptions) {
+  const base = revision.configuration;
+  if (options.isEdited) return { configuration: loaded, warnings: [] };
+  let result = options.resetsState ? { configuration: loaded, kept: [] } : keepOperatingState(base, loaded);
+  if (result.kept.length > 0 && options.history) {
+    // A CIB file has no history, and an ACL may hide it. Keeping the state is then the safe choice.
+    const history = await options.history().catch(() => []);
+    const position = history.findIndex(({ version }) => isSameVersion(version, revision.version));
+    result = keepOperatingState(base, loaded, history.slice(0, position + 1));
   }
-  return { configuration, warnings };
+  const { configuration, kept } = result;
+  const remaining = describeOperatingState(configuration);
+  const ended = describeOperatingState(base).filter((each) => !remaining.includes(each));
+  const advice = "to end that, give another value, or run `crm configure apply FILE --reset-state`";
+  return {
+    configuration,
+    warnings: [
+      ...(kept.length > 0 ? [`keeping ${kept.join(", ")}; ${advice}`] : []),
+      ...(ended.length > 0 ? [`this ends ${ended.join(", ")}`] : []),
+    ],
+  };
 }

@@ -4,6 +4,7 @@ import { writePrivateFile } from "../../../agents/safe-path.js";
 import { allResources, type Configuration, descendantsOf } from "../../../core/cib/configuration.js";
 import { filterSections, sectionIds } from "../../../core/cib/editing/removal.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
+import { describeOperatingState } from "../../../core/cib/operating-state.js";
 import { isSecretName, mapParams, obscureSecrets } from "../../../core/cib/passwords.js";
 import { formatPath, type Path } from "../../../core/cib/path.js";
 import type { Revision } from "../../../core/cib/revision.js";
@@ -28,7 +29,12 @@ export async function save({ args, session }: Invocation): Promise<number> {
   const file = args.at(-1) ?? "";
   if (file === "-") await show({ args: args.slice(0, -1), session });
   else saveFile(file, await loadableText(args.slice(0, -1), session, "included"));
-  warnAboutOmissions(session, (await session.pendingChanges.state()).revision, file);
+  const { revision } = await session.pendingChanges.state();
+  warnAboutOmissions(session, revision, file);
+  const state = describeOperatingState(revision.configuration);
+  const isComplete = args.slice(0, -1).every((word) => word === "yaml" || word === "xml");
+  if (state.length > 0 && isComplete && file !== "-")
+    session.warn(`${file} includes ${state.join(", ")}, which loading it will set again`);
   return ExitCode.ok;
 }
 

@@ -1,0 +1,171 @@
+/**
+ * Operating state: the parts of the configuration that commands such as `crm node standby`, `crm resource stop`,
+ * `crm resource ban` and `crm backend drain` write. A configuration file rarely has them, and loading one must not undo
+ * them.
+ */
+import { parseBoolean } from "../model/boolean.js";
+import { getOwn } from "../model/records.js";
+import { isCliConstraint } from "./cli-constraints.js";
+import { allResources, type Configuration, childResources, type Options, type Resource } from "./configuration.js";
+import { mapResources } from "./editing/map-resources.js";
+import { findRevision } from "./history.js";
+import { definedNames, effectiveValues, possibleValues } from "./options/attribute-sets.js";
+import { changeUnconditionalSets } from "./options/changes.js";
+import { TRACE, TRACE_DIRECTORY } from "./options/tracing.js";
+import type { Revision } from "./revision.js";
+import { isHaproxy, SERVER_STATES } from "./server-states.js";
+
+const STATE_OPTIONS = {
+  property: ["maintenance-mode", "stop-all-resources", "unmerged-revisions"],
+  node: ["standby", "maintenance"],
+  meta: ["target-role", "is-managed", "maintenance", TRACE, TRACE_DIRECTORY],
+  params: [SERVER_STATES],
+} as const;
+
+/** One piece of operating state. `owner` is a node, a resource or "the cluster". */
+type Setting = { readonly owner: string; readonly name: string; readonly value: string } & (
+  | { readonly kind: keyof typeof STATE_OPTIONS }
+  /** A ban or a pin. `name` is the id of the constraint, and `value` its node. */
+  | { readonly kind: "constraint" }
+);
+
+export interface KeptState {
+  readonly configuration: Configuration;
+  /** The state that was carried over, such as `standby=on of lb2`. Values that restate a default are not listed. */
+  readonly kept: readonly string[];
+}
+
+/**
+ * Adds the operating state of `current` to `wanted`, except where `wanted` names it or lacks its resource.
+ *
+ * `history` has the stored revisions, ending with that of `current`. State that it traces to an earlier file belongs to
+ * the file, and ends when the file no longer names it.
+ */
+export function keepOperatingState(
+  current: Configuration,
+  wanted: Configuration,
+  history: readonly Revision[] = [],
+): KeptState {
+  const fromFiles = stateSetByFiles(history);
+  const candidates = settingsOf(current).filter((each) => !fromFiles.has(describe(each)));
+  const kept: Setting[] = [];
+  const keep = (kind: Setting["kind"], owner: string, options: Options): Options => {
+    const missing = candidates.filter(
+      (each) =>
+        each.kind === kind &&
+        each.owner === owner &&
+        !definedNames(options).includes(each.name) &&
+        !hidesNewValue(each, current, wanted),
+    );
+    kept.push(...missing);
+    const set = Object.fromEntries(missing.map(({ name, value }) => [name, value]));
+    return changeUnconditionalSets(options, { set, remove: [] });
+  };
+  const properties = keep("property", CLUSTER, wanted.properties);
+  const nodes = { ...wanted.nodes };
+  for (const name of Object.keys(current.nodes)) {
+    const node = getOwn(wanted.nodes, name);
+    const attributes = keep("node", name, node?.attributes ?? []);
+    if (attributes.length > 0) nodes[name] = { ...node, attributes };
+  }
+  const { resources } = mapResources(wanted, (resource) => {
+    const meta = keep("meta", resource.id, resource.meta);
+    if (resource.kind !== "primitive" || !isHaproxy(resource)) return { ...resource, meta };
+    const template = wanted.templates?.find(({ id }) => id === resource.template);
+    if (definedNames(template?.params).includes(SERVER_STATES)) return { ...resource, meta };
+    return { ...resource, meta, params: keep("params", resource.id, resource.params) };
+  });
+  const resourceIds = new Set(allResources(wanted).map(({ id }) => id));
+  const constraints = [...wanted.constraints];
+  for (const [index, constraint] of current.constraints.entries()) {
+    const setting = candidates.find(({ kind, name }) => kind === "constraint" && name === constraint.id);
+    if (!setting || !resourceIds.has(setting.owner) || constraints.some(({ id }) => id === constraint.id)) continue;
+    // In its old position, so that an unchanged file changes nothing.
+    constraints.splice(index, 0, constraint);
+    kept.push(setting);
+  }
+  return {
+    configuration: { ...wanted, properties, nodes, resources, constraints },
+    kept: kept.filter((each) => !isNeutral(each)).map(describe),
+  };
+}
+
+/** Describes the operating state in the configuration, in the form of `KeptState.kept`. */
+export function describeOperatingState(configuration: Configuration): string[] {
+  return settingsOf(configuration)
+    .filter((each) => !isNeutral(each))
+    .map(describe);
+}
+
+const CLUSTER = "the cluster";
+
+function settingsOf(configuration: Configuration): Setting[] {
+  const read = (kind: keyof typeof STATE_OPTIONS, owner: string, options: Options | undefined): Setting[] => {
+    const values = effectiveValues(options);
+    return STATE_OPTIONS[kind].flatMap((name) => {
+      const value = getOwn(values, name);
+      return value === undefined ? [] : { kind, owner, name, value };
+    });
+  };
+  return [
+    ...read("property", CLUSTER, configuration.properties),
+    ...Object.entries(configuration.nodes).flatMap(([name, { attributes }]) => read("node", name, attributes)),
+    ...allResources(configuration).flatMap((resource) => [
+      ...read("meta", resource.id, resource.meta),
+      ...(resource.kind === "primitive" && isHaproxy(resource) ? read("params", resource.id, resource.params) : []),
+    ]),
+    ...configuration.constraints
+      .filter(isCliConstraint)
+      .map(({ id, resource, node }) => ({ kind: "constraint", owner: resource, name: id, value: node }) as const),
+  ];
+}
+
+function describe({ kind, owner, name, value }: Setting): string {
+  if (kind !== "constraint") return `${name}=${kind === "params" ? `"${value}"` : value} of ${owner}`;
+  return name.startsWith("cli-prefer-") ? `the pin of ${owner} to ${value}` : `the ban of ${owner} from ${value}`;
+}
+
+/** Whether the setting is what a command such as `crm resource start` or `crm node online` leaves behind. */
+function isNeutral({ kind, name, value }: Setting): boolean {
+  if (kind === "constraint") return false;
+  if (name === "target-role") return value.toLowerCase() === "started";
+  return value === "" || parseBoolean(value) === (name === "is-managed");
+}
+
+/** A leftover such as `target-role=Started` must not override what the file now says about the resource's group. */
+function hidesNewValue(setting: Setting, current: Configuration, wanted: Configuration): boolean {
+  if (setting.kind !== "meta" || !isNeutral(setting)) return false;
+  const before = inheritedValues(current, setting);
+  return inheritedValues(wanted, setting).some((value) => !before.includes(value));
+}
+
+function inheritedValues(configuration: Configuration, { owner, name }: Setting): string[] {
+  const fromParents = (resource: Resource): Options | undefined => {
+    if (resource.id === owner) {
+      const templateId = resource.kind === "primitive" ? resource.template : undefined;
+      return configuration.templates?.find(({ id }) => id === templateId)?.meta ?? [];
+    }
+    return childResources(resource).map(fromParents).find(Boolean)?.concat(resource.meta);
+  };
+  const inherited = configuration.resources.map(fromParents).find(Boolean) ?? [];
+  return [...possibleValues([...configuration.rscDefaults, ...inherited], name)];
+}
+
+/** The comments of the revisions that load a file. After `--comment` the origin is unknown, and the state is kept. */
+const LOADS_FILE = /^crm configure (apply|load|import) /;
+
+/** Describes the current state whose latest change was made by loading a file. */
+function stateSetByFiles(history: readonly Revision[]): ReadonlySet<string> {
+  const found = new Set<string>();
+  let revision = history.at(-1);
+  let untraced = revision ? settingsOf(revision.configuration).map(describe) : [];
+  while (revision?.parent && untraced.length > 0) {
+    const parent = findRevision(history, revision.parent);
+    if (!parent) break;
+    const older = new Set(settingsOf(parent.configuration).map(describe));
+    if (LOADS_FILE.test(revision.comment)) for (const each of untraced) if (!older.has(each)) found.add(each);
+    untraced = untraced.filter((each) => older.has(each));
+    revision = parent;
+  }
+  return found;
+}
