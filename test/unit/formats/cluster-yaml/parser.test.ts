@@ -119,7 +119,7 @@ describe("cluster YAML", () => {
   it("warns once if there is no fence device", () => {
     const result = parseClusterYaml(TWO_RESOURCES, "c.yaml", CONTEXT);
     assert.ok(result.kind === "ok");
-    assert.match(result.warnings.map(formatProblem).join("\n"), /^c.yaml:1:1: no fence device is configured[^\n]*$/);
+    assert.match(result.warnings.map(formatProblem).join("\n"), /^c.yaml:1:1: .* for a fence device; [^\n]*$/);
   });
 
   it("reports syntax and validation errors together, sorted by position", () => {

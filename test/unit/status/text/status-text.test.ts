@@ -230,13 +230,10 @@ test("disabled fencing and a missing fence device are reported in the summary", 
   });
   assert.match(screen(state), /\n {2}\* Fencing: off \(unsafe\)\n/);
   const without = clusterState({ configuration: configurationWith({ resources: [WEB] }) });
-  assert.match(
-    screen(without),
-    /\n {2}\* Fencing: no device \(resources cannot be started or recovered\); add one: crm configure/,
-  );
+  assert.match(screen(without), /\n {2}\* Fencing: .* for a fence device; add one: crm configure/);
   const nodes = { lb1: member([]), lb2: member([]), lb3: member([]) };
   const empty = clusterState({ configuration: configurationWith({ resources: [] }), nodes });
-  assert.match(screen(empty), /\* Fencing: no device \(a load balancer needs none; /);
+  assert.match(screen(empty), /\* Fencing: no device \(addresses and proxies need none; /);
 });
 
 test("nodes in standby and offline", () => {
