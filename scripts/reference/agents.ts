@@ -17,6 +17,14 @@ export function agentsPage(): string[] {
     .map((entry) => entry.name)
     .sort()
     .map((file) => ({ name: `ocf:quorate:${file}`, metadata: readMetadata(file) }));
+  /** Refers to the first agent that has the same parameter, unless the text is short. */
+  const describe = (agent: string, parameter: AgentParameter) => {
+    const text = descriptionOf(parameter);
+    const first = agents.find(({ metadata }) =>
+      metadata.parameters.some((each) => each.name === parameter.name && descriptionOf(each) === text),
+    );
+    return first && first.name !== agent && text.length > 60 ? `As for ${headingLink(first.name)}.` : text;
+  };
   return [
     "# Resource agents",
     "These agents come with Quorate. `crm ra info AGENT` shows the same information for any installed agent.",
@@ -29,7 +37,10 @@ export function agentsPage(): string[] {
     ...agents.flatMap(({ name, metadata }) => [
       `## ${name}`,
       prose(metadata.longDescription),
-      table(["Parameter", "Type", "Default", "Description"], metadata.parameters.map(parameterRow)),
+      table(
+        ["Parameter", "Type", "Default", "Description"],
+        metadata.parameters.map((parameter) => parameterRow(parameter, describe(name, parameter))),
+      ),
       recommendedTimes(metadata),
     ]),
   ];
@@ -51,9 +62,12 @@ function recommendedTimes({ actions }: AgentMetadata): string {
   return `Actions: ${listed.join(", ")}.`;
 }
 
-function parameterRow(parameter: AgentParameter): string[] {
+function descriptionOf({ longDescription, shortDescription }: AgentParameter): string {
+  return prose(longDescription ?? shortDescription);
+}
+
+function parameterRow(parameter: AgentParameter, description: string): string[] {
   const defaultValue = parameter.defaultValue ? code(parameter.defaultValue) : "";
-  const description = prose(parameter.longDescription ?? parameter.shortDescription);
   return [
     code(parameter.name),
     parameter.type,

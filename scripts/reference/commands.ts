@@ -26,33 +26,47 @@ export async function crmPage(): Promise<string[]> {
     "## Top-level commands",
     ...(await levelBlocks(undefined)),
   ];
-  for (const [level, { description }] of levels) {
-    blocks.push(`## crm ${level}`, prose(description), ...(await levelBlocks(level)));
+  for (const [level] of levels) {
+    blocks.push(`## crm ${level}`, ...(await levelBlocks(level)));
   }
   return [...blocks, "## Unsupported crmsh commands", await unsupportedCommandList()];
 }
 
 async function levelBlocks(level: string | undefined): Promise<string[]> {
-  return Object.entries(await loadLevel(level)).flatMap(([name, command]) => commandBlocks(level, name, command));
+  const described = new Map<string, string>();
+  return Object.entries(await loadLevel(level)).flatMap(([name, command]) =>
+    commandBlocks(level, name, command, described),
+  );
 }
 
-function commandBlocks(level: string | undefined, name: string, command: Command): string[] {
+/** `described` has the last description of each option of the level, which is not repeated. */
+function commandBlocks(
+  level: string | undefined,
+  name: string,
+  command: Command,
+  described: Map<string, string>,
+): string[] {
   const fullName = commandName(level, name);
   const [summary = "", syntax] = command.summary.split(" Syntax: ");
   const usage = syntax ?? command.arguments;
   const aliases = (level === undefined ? TOP_COMMANDS : LEVELS[level])?.[name] ?? [];
   const options = (command.options ?? [])
     .filter((option) => option !== DRY_RUN_OPTION)
-    .map((option) => effectiveOption(option, command.arguments !== ""))
-    .map((option) => [code(option.flags), prose(option.summary)]);
+    .map((option) => effectiveOption(option, command.arguments !== ""));
+  const repeated = options.filter(({ flags, summary }) => described.get(flags) === summary);
+  const rows = options
+    .filter((option) => !repeated.includes(option))
+    .map(({ flags, summary }) => [code(flags), prose(summary)]);
+  for (const option of options) described.set(option.flags, option.summary);
   const examples = EXAMPLES[[level, name].filter(Boolean).join(" ")];
   return [
     `### ${fullName}`,
     ...(usage ? [codeBlock("text", `${fullName} ${usage}`)] : []),
     prose(summary),
     ...(aliases.length > 0 ? [`Aliases: ${aliases.map(code).join(", ")}`] : []),
-    ...(options.length > 0 ? [table(["Option", "Description"], options)] : []),
-    ...(examples ? ["Examples:", codeBlock("sh", examples.join("\n"))] : []),
+    ...(rows.length > 0 ? [table(["Option", "Description"], rows)] : []),
+    ...(repeated.length > 0 ? [`As above: ${repeated.map(({ flags }) => code(flags)).join(", ")}`] : []),
+    ...(examples ? [codeBlock("sh", examples.join("\n"))] : []),
   ];
 }
 

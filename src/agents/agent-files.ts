@@ -6,8 +6,7 @@
 import { accessSync, constants, existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { AgentClass, AgentName } from "../core/cib/configuration.js";
-import { isInitScriptPath } from "../core/cib/configuration.js";
+import { type AgentClass, type AgentName, isInitScriptPath } from "../core/cib/configuration.js";
 import { assertNever, unlessThrown } from "../core/model/invariant.js";
 import { sortedNames } from "../core/model/names.js";
 import { GLUE_PROGRAM, glueDirectories, isGluePlugin } from "./glue-plugins.js";

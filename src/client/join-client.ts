@@ -6,8 +6,7 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect, type TLSSocket } from "node:tls";
-import type { JoiningNode } from "../core/joining/admission.js";
-import { NEW_TOKEN_HINT } from "../core/joining/tokens.js";
+import { type JoiningNode, NEW_TOKEN_HINT } from "../core/joining/admission.js";
 import type { JoinFrame, JoinToken } from "../wire/codecs/join.js";
 import { readFirstFrame } from "../wire/first-frame.js";
 import { PROTOCOL } from "../wire/frames.js";

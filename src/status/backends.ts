@@ -8,8 +8,7 @@ import {
   type ServerOverride,
   serverStatesOf,
 } from "../core/cib/server-states.js";
-import type { NodeName, ResourceId } from "../core/model/names.js";
-import { primitiveId, sortedKeys } from "../core/model/names.js";
+import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../core/model/names.js";
 import type { ProxyInstance } from "../core/protocol/traffic.js";
 import { instanceViews } from "../core/scheduler/current.js";
 import { nodeAttributes } from "./attributes.js";

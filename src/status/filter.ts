@@ -6,8 +6,7 @@
  */
 
 import type { Configuration } from "../core/cib/configuration.js";
-import type { NodeView } from "../core/scheduler/current.js";
-import { type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
+import { type InstanceView, instanceViews, type NodeView, type ResourceView } from "../core/scheduler/current.js";
 import type { DisplayOptions } from "./display-options.js";
 import type { BaseStatusModel } from "./model.js";
 

@@ -5,6 +5,7 @@ import { RETRY_AT_PREFIX } from "../core/cib/failure-attributes.js";
 import { isDegraded, isFailedOperation, isProbe } from "../core/cib/operation-result.js";
 import { preventsStart, readinessProblem } from "../core/cib/readiness.js";
 import { lastFailureKey, type OperationRecord } from "../core/cib/status.js";
+import { groupBy } from "../core/model/collections.js";
 import { compareNames, type NodeName, primitiveId, sortedKeys } from "../core/model/names.js";
 import { describeExitCode, OcfRc } from "../core/model/ocf.js";
 import { formatScore, INFINITY } from "../core/model/score.js";
@@ -49,12 +50,9 @@ export function nodeHistory(name: NodeName, model: BaseStatusModel, options: Dis
 
 /** Leaves out probes that found the resource stopped. */
 function recordsByResource(node: NodeName, { state }: BaseStatusModel): Map<string, OperationRecord[]> {
-  const records = new Map<string, OperationRecord[]>();
-  for (const record of finishedRecords(state?.status.nodes[node]?.operations ?? {})) {
-    if (isProbe(record) && record.rc === OcfRc.notRunning) continue;
-    records.set(record.resource, [...(records.get(record.resource) ?? []), record]);
-  }
-  return records;
+  const records = finishedRecords(state?.status.nodes[node]?.operations ?? {});
+  const shown = records.filter((record) => !isProbe(record) || record.rc !== OcfRc.notRunning);
+  return groupBy(shown, ({ resource }) => resource);
 }
 
 /** Lists each call once, although a failed call is also stored as the resource's last failure until cleanup. */

@@ -1,7 +1,6 @@
 /** Queries about the membership: node ids, votes, links, watchdogs and the witness. */
 
-import type { MembershipConfig } from "../core/cib/membership-config.js";
-import { ETCD_WITNESS } from "../core/cib/membership-config.js";
+import { ETCD_WITNESS, type MembershipConfig } from "../core/cib/membership-config.js";
 import { usesWatchdogFencing } from "../core/cib/options/registry.js";
 import type { LinkStatus } from "../core/links/links.js";
 import type { NodeName } from "../core/model/names.js";

@@ -9,6 +9,7 @@ import { Gauge, Registry } from "prom-client";
 import { fileState } from "../core/cib/file-status.js";
 import { NO_FILES } from "../core/cib/managed-files.js";
 import { lastConfirmedFencing } from "../core/fencing/summary.js";
+import { groupBy } from "../core/model/collections.js";
 import { MISMATCH_SETTINGS } from "../core/protocol/client-api.js";
 import { type InstanceView, instanceViews } from "../core/scheduler/current.js";
 import { type Assessment, assessmentOf } from "../status/assessment.js";
@@ -340,9 +341,5 @@ function resourceNodePairs(status: StatusModel): [resource: string, node: string
 
 /** Groups instances by resource name. The instances of an anonymous clone share one name. */
 function groupByResource({ view }: StatusModel): [resource: string, instances: readonly InstanceView[]][] {
-  const instancesById = new Map<string, InstanceView[]>();
-  for (const instance of view.resources.flatMap(instanceViews)) {
-    instancesById.set(instance.historyId, [...(instancesById.get(instance.historyId) ?? []), instance]);
-  }
-  return [...instancesById];
+  return [...groupBy(view.resources.flatMap(instanceViews), ({ historyId }) => historyId)];
 }

@@ -13,7 +13,7 @@ import { checkHealth } from "../../src/status/health.js";
 import { statusJson } from "../../src/status/json.js";
 import { buildStatusModel } from "../../src/status/model.js";
 import { buildOverview } from "../../src/status/overview.js";
-import { ticketLines } from "../../src/status/text/ticket-lines.js";
+import { ticketLines } from "../../src/status/text/status-text.js";
 import { renderMetrics } from "../../src/web/metrics.js";
 import { CommandRunner } from "./support/command-runner.js";
 import { runTool } from "./support/run-tool.js";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readSimulateOptions } from "../../src/cli/operations/simulation/options.js";
+import { chooseTime } from "../../src/cli/operations/simulation/simulation.js";
 import { readSource } from "../../src/cli/operations/simulation/source.js";
-import { chooseTime } from "../../src/cli/operations/simulation/time.js";
 import { assertConverges } from "../unit/core/scheduler/convergence.js";
 import { inputPath, isSupported, SUITE, skipWithoutSuite, suiteCases } from "./suite.js";
 

@@ -3,6 +3,7 @@
  * stream escapes unprintable characters here: such text cannot move the cursor, change colours or forge a line.
  */
 import { printable } from "../../core/model/printable.js";
+import type { XmlElement } from "../../formats/xml/element.js";
 import { colouredText, type Line } from "../../status/text/lines.js";
 
 /** A string is one line, and so is a `Line`, which is printed in colour. A line break is added to each output. */
@@ -23,4 +24,13 @@ export function formatOutput(output: Output, isScreen = false): string {
   if (typeof output === "string") return `${printable(output)}\n`;
   if (!("text" in output)) return `${colouredText(output)}\n`;
   return `${output.isExact && !isScreen ? output.text : output.text.split("\n").map(printable).join("\n")}\n`;
+}
+
+// The output of a command, as text and as elements for `--output-as xml`.
+
+export interface CommandOutput<T extends Output = Output> {
+  readonly lines: readonly T[];
+  readonly xml: readonly XmlElement[];
+  /** Defaults to 0. */
+  readonly exitCode?: number;
 }

@@ -1,11 +1,15 @@
 /** The options of `crm_mon`. Unsupported options are refused, never ignored, so that no output is silently missing. */
 
 import { parseDuration } from "../../core/model/duration.js";
+import { suggestName } from "../../core/model/nearest-name.js";
 import {
   DEFAULT_DISPLAY,
   type DisplayOptions,
   type FencingHistoryLevel,
   FULL_DISPLAY,
+  SECTION_GROUPS,
+  SECTIONS,
+  type Section,
   SUMMARY_SECTIONS,
   withFencingLevel,
   withoutSections,
@@ -23,7 +27,6 @@ import {
 } from "../common/command-line.js";
 import type { StatusForm } from "../operations/render-status.js";
 import type { AgentOptions } from "./external-agent.js";
-import { excludeSections, includeSections } from "./sections.js";
 
 export interface MonOptions {
   readonly action: "once" | "live" | "follow" | "version" | "help";
@@ -213,4 +216,40 @@ function parseIntervalMs(text: string): number {
   const intervalMs = parseDuration(text);
   if (!intervalMs) throw usageError(`invalid interval '${text}': use a duration such as 5s or 500ms`);
   return intervalMs;
+}
+
+/** Applies the comma-separated section lists of `crm_mon --include` and `--exclude`. */
+function includeSections(options: DisplayOptions, list: string): DisplayOptions {
+  let display = options;
+  for (const item of splitList(list)) {
+    const [name = "", prefix = ""] = item.split(":", 2);
+    if (name === "none") display = withoutSections(display, SECTIONS);
+    display = withSections(display, parseSection(name));
+    if (name === "bans") display = { ...display, banPrefix: prefix };
+  }
+  return display;
+}
+
+function excludeSections(options: DisplayOptions, list: string): DisplayOptions {
+  let display = options;
+  for (const item of splitList(list)) {
+    display = item === "none" ? withSections(display, SECTIONS) : withoutSections(display, parseSection(item));
+  }
+  return display;
+}
+
+function splitList(list: string): string[] {
+  return list.split(",").filter((item) => item !== "");
+}
+
+function parseSection(name: string): readonly Section[] {
+  const sectionNames = [...SECTIONS, ...Object.keys(SECTION_GROUPS)].sort();
+  if (name === "list") throw usageError(`the sections are: ${sectionNames.join(", ")}`);
+  const group = SECTION_GROUPS[name];
+  if (group) return group;
+  const section = SECTIONS.find((candidate) => candidate === name);
+  if (section) return [section];
+  throw usageError(
+    `unknown section '${name}'${suggestName(name, sectionNames, `, known: ${sectionNames.join(", ")}`)}`,
+  );
 }

@@ -5,9 +5,8 @@ import { readMetadataText } from "../../agents/metadata-run.js";
 import { parseAgent, type Values } from "../../core/cib/configuration.js";
 import { element, textElement } from "../../formats/xml/element.js";
 import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
-import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { multiLine } from "../common/output.js";
+import { type CommandOutput, multiLine } from "../common/output.js";
 import { formatNameList } from "./queries.js";
 
 const STANDARDS = ["ocf", "lsb", "service", "systemd", "stonith"] as const;

@@ -2,8 +2,8 @@
 
 import { parseDuration } from "../../core/model/duration.js";
 import { usageError } from "../common/command-error.js";
-import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
+import type { CommandOutput } from "../common/output.js";
 import { cleanupRequest, failureOperationKey } from "../operations/fail-counts.js";
 import { requireNode, requireResource } from "../operations/object-names.js";
 import type { ValueKind } from "../operations/resource-values.js";

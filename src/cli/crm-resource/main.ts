@@ -2,7 +2,7 @@
 
 import { usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-output.js";
+import type { CommandOutput } from "../common/output.js";
 import type { Session } from "../operations/session.js";
 import { runTool } from "../operations/tool.js";
 import { ResourceInvocation } from "./invocation.js";

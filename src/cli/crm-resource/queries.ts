@@ -14,7 +14,7 @@ import { plainText } from "../../status/text/lines.js";
 import { resourceLines, resourceTree } from "../../status/text/resource-lines.js";
 import { resourcesXml } from "../../status/xml/resource-xml.js";
 import { notSupported } from "../common/command-error.js";
-import type { CommandOutput } from "../common/command-output.js";
+import type { CommandOutput } from "../common/output.js";
 import { requireResource } from "../operations/object-names.js";
 import { locationLines } from "../operations/resource-location.js";
 

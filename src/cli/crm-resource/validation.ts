@@ -5,7 +5,7 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { commandXml } from "../../status/xml/envelope.js";
 import { notSupported, usageError } from "../common/command-error.js";
-import type { CommandOutput } from "../common/command-output.js";
+import type { CommandOutput } from "../common/output.js";
 import { parseParameters, runValidation } from "../operations/agent-validation.js";
 import { requirePrimitive } from "../operations/forced-operations.js";
 import type { ResourceInvocation } from "./invocation.js";

@@ -6,7 +6,7 @@ import { fullText } from "../../core/scheduler/explain/context.js";
 import type { Paragraph } from "../../core/scheduler/explain/explain.js";
 import type { SchedulerRun } from "../../core/scheduler/pipeline.js";
 import { textElement } from "../../formats/xml/element.js";
-import type { CommandOutput } from "../common/command-output.js";
+import type { CommandOutput } from "../common/output.js";
 import { requireNode, requireResourceOrHistory } from "./object-names.js";
 
 /** Explains one resource, or all of them if `id` is omitted. With a node name, says why it is or is not there. */

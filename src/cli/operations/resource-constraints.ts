@@ -13,7 +13,7 @@ import type { Model } from "../../core/scheduler/compile/model.js";
 import { observe } from "../../core/scheduler/observe/observe.js";
 import { resolve } from "../../core/scheduler/resolve/resolve.js";
 import { element } from "../../formats/xml/element.js";
-import type { CommandOutput } from "../common/command-output.js";
+import type { CommandOutput } from "../common/output.js";
 import { requireResource } from "./object-names.js";
 
 /** The attributes of a constraint's XML element. */

@@ -13,7 +13,7 @@ import type { ObservedInstance, ObservedNode } from "../../core/scheduler/observ
 import { element, type XmlElement } from "../../formats/xml/element.js";
 import { buildStatusModel } from "../../status/model.js";
 import { formatDate } from "../../status/text/date.js";
-import type { CommandOutput } from "../common/command-output.js";
+import type { CommandOutput } from "../common/output.js";
 import { requireNode, requireResource } from "./object-names.js";
 
 export interface OperationQuery {

@@ -18,10 +18,9 @@ import {
   refuseUnsupportedOptions,
   VERSION_OPTION,
 } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode, exitCodeText } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
-import { multiLine, type Output } from "../common/output.js";
+import { type CommandOutput, multiLine, type Output } from "../common/output.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
 import { type Environment, Session } from "./session.js";
 

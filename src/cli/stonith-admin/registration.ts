@@ -1,6 +1,5 @@
 /** Registers fence devices and levels. Unlike in Pacemaker, they are stored in the configuration and so persist. */
-import type { Configuration, FencingLevel } from "../../core/cib/configuration.js";
-import { formatLevelTarget } from "../../core/cib/configuration.js";
+import { type Configuration, type FencingLevel, formatLevelTarget } from "../../core/cib/configuration.js";
 import { noSuchObject } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { runCrmLine } from "../crm/main.js";

@@ -9,7 +9,6 @@ import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { fenceDevices } from "../../core/fencing/device.js";
 import { lastConfirmedFencing } from "../../core/fencing/summary.js";
 import { checkTarget, type DeviceAnswers, withAnswer } from "../../core/fencing/targets.js";
-import { assertNever } from "../../core/model/invariant.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -78,8 +77,6 @@ export async function runTask(session: Session, { task, timeoutMs, quiet }: Admi
       session.info(await session.request({ kind: "confirm-fenced", node }));
       return ExitCode.ok;
     }
-    default:
-      return assertNever(task);
   }
 }
 

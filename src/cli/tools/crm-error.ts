@@ -3,8 +3,8 @@ import { getSystemErrorMap } from "node:util";
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-output.js";
 import { exitCodeName, exitCodeText, KNOWN_EXIT_CODES } from "../common/exit-codes.js";
+import type { CommandOutput } from "../common/output.js";
 import { defineTool } from "../operations/tool.js";
 
 export const crmError = defineTool({

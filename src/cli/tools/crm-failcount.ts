@@ -2,8 +2,8 @@
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
 import { lastCommand, type ParsedOptions } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
+import type { CommandOutput } from "../common/output.js";
 import { failCount, failureOperationKey, resolveFailCountResource } from "../operations/fail-counts.js";
 import { requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";

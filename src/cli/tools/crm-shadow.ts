@@ -7,8 +7,8 @@
 import { spawnSync } from "node:child_process";
 import { CommandError, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
+import type { CommandOutput } from "../common/output.js";
 import { runCrmLine } from "../crm/main.js";
 import { ShadowCib } from "../operations/backends/shadow.js";
 import type { Session } from "../operations/session.js";

@@ -10,7 +10,6 @@ import { ALERT_META } from "../cib/options/registry.js";
 import { executionStatus, type FencingRecord, type OperationRecord } from "../cib/status.js";
 import type { JournalEvent } from "../journal/event.js";
 import type { Millis } from "../model/duration.js";
-import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import { describeExitCode } from "../model/ocf.js";
 
@@ -157,8 +156,6 @@ function eventFields(event: AlertEvent): Values {
       const { node, name, value } = event;
       return { kind, node, attribute_name: name, attribute_value: value };
     }
-    default:
-      return assertNever(kind);
   }
 }
 

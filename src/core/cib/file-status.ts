@@ -1,7 +1,6 @@
 /** The state of the managed files on each node, derived from its conditions. */
 
-import type { NodeName } from "../model/names.js";
-import { sortedKeys } from "../model/names.js";
+import { type NodeName, sortedKeys } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { FileReport } from "./conditions.js";
 import { findFile, type ManagedFile, type ManagedFiles, type RolloutResult } from "./managed-files.js";

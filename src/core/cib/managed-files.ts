@@ -3,9 +3,10 @@
  * revision describes them, and names their contents by hash. See docs/internals/managed-files.md.
  */
 
-import type { Name, ResourceId } from "../model/names.js";
+import type { Name, NodeName, ResourceId } from "../model/names.js";
 import { memoize } from "../model/records.js";
 import type { Values } from "./configuration.js";
+import { quoteInput } from "./validation/issue.js";
 
 const MIB = 1024 * 1024;
 
@@ -42,7 +43,7 @@ export interface ContentRef {
 export interface FileData extends ContentRef {
   /** When the first certificate in the content expires, in milliseconds since 1970. */
   readonly expires?: number;
-  /** Present if each node replaces the placeholders in the content (file-templates.ts). */
+  /** Present if each node replaces the placeholders in the content (`forNode`). */
   readonly template?: FileTemplate;
 }
 
@@ -148,4 +149,37 @@ export function mapFiles(
     ...(rollout && { rollout: { ...rollout, files: rollout.files.map(change) } }),
     results,
   };
+}
+
+// Templates: managed files with per-node values. The values belong to a version of the file, and not to the node's
+// attributes, so that only root can change them and every change is validated in a rollout.
+
+/** The placeholder for the node's name. */
+const NODE_PLACEHOLDER = "node";
+const KEY = /^(?:[^:\s]+:)?([A-Za-z_][\w-]*)$/;
+
+/** By placeholder, the values on one node. */
+export function valuesOn({ values }: FileTemplate, node: NodeName): Values {
+  const entries = Object.entries(values);
+  const defaults = entries.filter(([key]) => !key.includes(":"));
+  const own = entries.flatMap(([key, value]) =>
+    key.startsWith(`${node}:`) ? [[key.slice(node.length + 1), value]] : [],
+  );
+  return Object.fromEntries([...defaults, ...own, [NODE_PLACEHOLDER, node]]);
+}
+
+/** The file as a host needs it: a template has only the values of `node`, by placeholder. */
+export function forNode<File extends FileData>(file: File, node: NodeName): File {
+  return file.template ? { ...file, template: { values: valuesOn(file.template, node) } } : file;
+}
+
+export function findTemplateError({ values }: FileTemplate): string | undefined {
+  for (const [key, value] of Object.entries(values)) {
+    const name = KEY.exec(key)?.[1];
+    if (name === undefined)
+      return `${quoteInput(key)} must be NAME or NODE:NAME, where NAME has letters, digits, _ and -`;
+    if (name === NODE_PLACEHOLDER) return `{{${name}}} is the name of the node, and cannot be set`;
+    if (/[\n\r\0]/.test(value)) return `the value of ${key} must be one line of text`;
+  }
+  return undefined;
 }

@@ -3,8 +3,7 @@
  * stored, in the node's conditions (conditions.ts).
  */
 
-import type { ResourceId } from "../model/names.js";
-import { sortedKeys } from "../model/names.js";
+import { type ResourceId, sortedKeys } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { AgentName } from "./configuration.js";
 

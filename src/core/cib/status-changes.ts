@@ -6,10 +6,8 @@
  */
 
 import type { Millis } from "../model/duration.js";
-import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
-import type { NodeConditions } from "./conditions.js";
-import { NO_CONDITIONS } from "./conditions.js";
+import { NO_CONDITIONS, type NodeConditions } from "./conditions.js";
 import type { Values } from "./configuration.js";
 import { applyReload, isReload } from "./reload-digests.js";
 import {
@@ -84,8 +82,6 @@ function applyChange(status: ClusterStatus, change: StatusChange, self: NodeName
     }
     case "watchdog":
       return changeNode(status, change.node, (node) => ({ ...node, watchdogMs: change.watchdogMs }));
-    default:
-      return assertNever(change);
   }
 }
 

@@ -13,7 +13,6 @@
  * Rules: Pacemaker Explained, "Fencing" and "Unfencing".
  */
 
-import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import { chainStep, type Now } from "../model/step.js";
 import { cause, storedText, trace } from "../model/trace.js";
@@ -53,8 +52,6 @@ function handleInput(state: FencerState, input: FencerInput, env: FencerEnvironm
       return chainStep(timeOutCommands(state, env, now), (next) =>
         chainStep(expireDelays(next, env, now), (updated) => updateWatchdogWaits(updated, env, now)),
       );
-    default:
-      return assertNever(input);
   }
 }
 

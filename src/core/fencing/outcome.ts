@@ -8,13 +8,12 @@
 import { clusterProperty } from "../cib/options/registry.js";
 import type { FencingRecord } from "../cib/status.js";
 import { formatDuration } from "../model/duration.js";
-import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Now } from "../model/step.js";
 import { type Cause, cause, joinCauses, trace } from "../model/trace.js";
 import { fenceDevices } from "./device.js";
-import type { DeviceCommand } from "./fencer-state.js";
 import {
+  type DeviceCommand,
   type FenceRequest,
   type FencerEnvironment,
   type FencerState,
@@ -252,8 +251,6 @@ function describePhase(
       const retry = tries > 0 ? `, try ${tries + 1}` : "";
       return `${phase.node} ${commandText(phase.command)}${retry}, timeout ${formatDuration(phase.run.timeoutMs)}`;
     }
-    default:
-      return assertNever(phase);
   }
 }
 

@@ -32,8 +32,7 @@
 import type { Configuration } from "../cib/configuration.js";
 import { DERIVED } from "../cib/options/option.js";
 import { clusterProperty } from "../cib/options/registry.js";
-import { withDrift } from "../model/clock-drift.js";
-import { formatDuration, type Millis } from "../model/duration.js";
+import { formatDuration, type Millis, withDrift } from "../model/duration.js";
 import { type Cause, cause } from "../model/trace.js";
 
 /** The device name in fencing records, as in Pacemaker. */

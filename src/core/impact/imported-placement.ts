@@ -4,8 +4,7 @@
  * The two schedulers can prefer different placements (docs/concepts/scheduler.md). Fail counts are not carried over either,
  * so a resource would return to a node that Pacemaker had banned.
  */
-import type { Configuration, LocationConstraint, Values } from "../cib/configuration.js";
-import { allResources } from "../cib/configuration.js";
+import { allResources, type Configuration, type LocationConstraint, type Values } from "../cib/configuration.js";
 import { mapResources } from "../cib/editing/map-resources.js";
 import { failureAttributeResource } from "../cib/failure-attributes.js";
 import { changeUnconditionalSets } from "../cib/options/changes.js";

@@ -13,7 +13,6 @@
  * a lease continues once the node knows that a later quorate view lacked it.
  */
 import type { Millis } from "../model/duration.js";
-import { assertNever } from "../model/invariant.js";
 import type { ResourceId } from "../model/names.js";
 import type { Step } from "../model/step.js";
 import type { Timing } from "../model/timing.js";
@@ -130,8 +129,6 @@ export function stepHolder(state: HolderState, input: HolderInput, env: HolderEn
       return handleGateReport(state, input.problem);
     case "joining":
       return forEach(result(state), expiredAddresses(state), markReleased, env);
-    default:
-      return assertNever(input);
   }
 }
 

@@ -6,8 +6,7 @@
  * unless a quorum acknowledges a later message. The sender counts it from sending, and the receiver from receipt. The
  * kernel enforces it, through the gate (milliseconds) or else the address lifetime (whole seconds).
  */
-import { CLOCK_DRIFT_FACTOR, withDrift } from "../model/clock-drift.js";
-import type { Millis } from "../model/duration.js";
+import { CLOCK_DRIFT_FACTOR, type Millis, withDrift } from "../model/duration.js";
 
 /** The kernel accepts address lifetimes in whole seconds only. */
 const SECOND: Millis = 1000;

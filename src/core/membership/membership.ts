@@ -13,7 +13,6 @@
  * node acts in a view after it has promised a newer one, or after it has sent no heartbeat for over a token.
  */
 
-import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import { chainStep } from "../model/step.js";
 import type { Timing } from "../model/timing.js";
@@ -165,8 +164,6 @@ export function stepMembership(state: MembershipState, input: MembershipInput, n
       return { state: updateState(state, { allSeen: true }), effects: [] };
     case "leave":
       return leave(state);
-    default:
-      return assertNever(input);
   }
 }
 
@@ -276,8 +273,6 @@ function handleMessage(
       return handleInstall(state, message.view, message.allSeen, now);
     case "leave":
       return evict(state, { node: from, incarnation: input.incarnation }, now);
-    default:
-      return assertNever(message);
   }
 }
 

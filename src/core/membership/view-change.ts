@@ -6,7 +6,6 @@
  * that it still reaches just because a poorly connected proposer does not reach them.
  */
 
-import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import { chainStep } from "../model/step.js";
 import { type TraceFields, trace } from "../model/trace.js";
@@ -359,8 +358,6 @@ export function dropStaleAttempt(state: MembershipState, now: number): Membershi
         effects: [trace("info", "membership.promise-expired", fields, text)],
       };
     }
-    default:
-      return assertNever(attempt);
   }
 }
 

@@ -13,8 +13,7 @@ import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../protocol
 import { runningActions } from "../transition/transition.js";
 import { mayHoldDuplicate } from "./availability/addresses.js";
 import { currentQuorum } from "./context/queries.js";
-import type { Upcalls } from "./context/step-context.js";
-import { Context } from "./context/step-context.js";
+import { Context, type Upcalls } from "./context/step-context.js";
 import { abortTransition, completeAction } from "./controller/abort.js";
 import { isDispatchLimitReached } from "./controller/dispatch.js";
 import { hasPeerExits } from "./fencer/restart-grace.js";
@@ -30,8 +29,7 @@ import { reconcile } from "./reconcile.js";
 import { endRest, isSkipped, mayGoOnResting, planRest } from "./rest.js";
 import { handleInput } from "./routing.js";
 import { resumeAfterWrite } from "./shared-handlers.js";
-import type { NodeState, StepContext } from "./subsystems.js";
-import { hooks, initialNodeState } from "./subsystems.js";
+import { hooks, initialNodeState, type NodeState, type StepContext } from "./subsystems.js";
 import { driveMembership, leaveView, updateExclusions } from "./view-changes.js";
 import { untrackedLoopState } from "./writer.js";
 

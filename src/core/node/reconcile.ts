@@ -2,8 +2,7 @@
 
 import { endRest, isSkipped } from "./rest.js";
 import { handleMessage } from "./routing.js";
-import type { StepContext } from "./subsystems.js";
-import { hooks } from "./subsystems.js";
+import { hooks, type StepContext } from "./subsystems.js";
 import { driveMembership } from "./view-changes.js";
 import { untrackedLoopState } from "./writer.js";
 

@@ -9,8 +9,7 @@
  */
 
 import { onlyTimersChanged } from "../membership/membership.js";
-import type { NodeState, StepContext } from "./subsystems.js";
-import { hooks } from "./subsystems.js";
+import { hooks, type NodeState, type StepContext } from "./subsystems.js";
 import { untrackedLoopState } from "./writer.js";
 
 const POLLS = hooks("polls");

@@ -4,8 +4,7 @@ import { maskExitReason } from "../access/secret-masking.js";
 import { actingView } from "../membership/membership.js";
 import type { Member } from "../membership/view.js";
 import type { NodeName } from "../model/names.js";
-import type { NodeInput } from "../protocol/host-io.js";
-import { WRITE_IN_DOUBT } from "../protocol/host-io.js";
+import { type NodeInput, WRITE_IN_DOUBT } from "../protocol/host-io.js";
 import type { PeerMessage } from "../protocol/peer-messages.js";
 import { markWriteInDoubt } from "./config/commit.js";
 import { newestRevision } from "./context/queries.js";
@@ -13,8 +12,7 @@ import type { Handlers } from "./context/subsystem.js";
 import { isPermittedSender } from "./peers/senders.js";
 import { overdueWrites, recordAcknowledgement } from "./replication/broadcast.js";
 import { SHARED_HANDLERS } from "./shared-handlers.js";
-import type { Listed, NodeState, StepContext } from "./subsystems.js";
-import { subsystems } from "./subsystems.js";
+import { type Listed, type NodeState, type StepContext, subsystems } from "./subsystems.js";
 
 /** The events that lead to other events. */
 const ROUTING = {

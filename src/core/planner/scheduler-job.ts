@@ -5,7 +5,6 @@
  * passes the result back as an input. If the cluster changes in the meantime, the DC submits a new job.
  */
 import type { OneShotRequest } from "../cib/status.js";
-import { assertNever } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Refusal } from "../model/refusal.js";
 import { assertWithinLimits } from "../scheduler/checked-view.js";
@@ -44,8 +43,6 @@ export function runSchedulerJob(job: SchedulerJob): SchedulerResult {
       const refusal = checkMove(job.input, job.move);
       return { kind: "move-checked", ...(refusal ? { refusal } : {}) };
     }
-    default:
-      return assertNever(job);
   }
 }
 

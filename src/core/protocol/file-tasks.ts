@@ -2,7 +2,7 @@
  * The work on managed files that the core asks of its host (`run-file-task`). At most one `inspect`, `validate` or
  * `write` runs at a time. The core itself reloads and monitors the resources, with `run-operation`.
  *
- * A template in a task has only this node's values (`forNode` in cib/file-templates.ts).
+ * A template in a task has only this node's values (`forNode` in cib/managed-files.ts).
  */
 import type { Values } from "../cib/configuration.js";
 import type { ManagedFile } from "../cib/managed-files.js";

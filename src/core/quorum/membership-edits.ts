@@ -7,24 +7,21 @@
  */
 
 import type { Values } from "../cib/configuration.js";
-import type {
-  EtcdOptions,
-  MembershipConfig,
-  MembershipNode,
-  QuorumOptions,
-  TieBreaker,
-} from "../cib/membership-config.js";
 import {
+  type EtcdOptions,
   isEtcdWitness,
   MAX_TICKET_LEASE_MS,
+  type MembershipConfig,
+  type MembershipNode,
   MIN_TICKET_LEASE_MS,
+  type QuorumOptions,
   type TicketOptions,
+  type TieBreaker,
 } from "../cib/membership-config.js";
 import { editedQuorumValues, readQuorumOptions } from "../cib/options/quorum-options.js";
 import { ticketNameError } from "../cib/validation/tickets.js";
 import { validateEtcdOptions } from "../etcd/validation.js";
 import { formatDuration } from "../model/duration.js";
-import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { RefusalCode } from "../model/refusal.js";
@@ -79,8 +76,6 @@ function applyEdit(config: MembershipConfig, edit: MembershipEdit): MembershipEd
       return changeTicket(config, edit.ticket, edit.options);
     case "etcd":
       return changeEtcd(config, edit.options);
-    default:
-      return assertNever(edit);
   }
 }
 

@@ -16,8 +16,8 @@ import { sequence } from "./sequence/sequence.js";
 import type { Solution } from "./solve/problem.js";
 import { solve } from "./solve/solve.js";
 import { safeSubgraph } from "./verify/containment.js";
+import type { Violation } from "./verify/replay.js";
 import { verify } from "./verify/verify.js";
-import type { Violation } from "./verify/violation.js";
 
 export interface SchedulerRun {
   readonly input: ScheduleInput;

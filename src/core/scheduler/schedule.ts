@@ -3,7 +3,7 @@
 import { at } from "../model/collections.js";
 import { errorSummary } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import { instanceLabel } from "./diff/numbers.js";
+import { instanceLabel } from "./diff/lookup.js";
 import { type Drain, failedDrains } from "./diff/service-faults.js";
 import { summarize } from "./explain/summary.js";
 import type { ExplainedLine, TransitionGraph } from "./graph.js";

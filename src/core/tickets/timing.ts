@@ -1,6 +1,5 @@
 /** The durations of ticket arbitration. docs/internals/tickets.md derives them. */
-import { withDrift } from "../model/clock-drift.js";
-import type { Millis } from "../model/duration.js";
+import { type Millis, withDrift } from "../model/duration.js";
 
 const POLLS_PER_LEASE = 5;
 /** Allows for an election in etcd, for a request that times out meanwhile, and for etcd's coarse expiry of leases. */

@@ -36,9 +36,7 @@
 
 import { compareVersions, formatVersion, type RevisionVersion } from "../cib/revision.js";
 import { memberNames, type View } from "../membership/view.js";
-import { withDrift } from "../model/clock-drift.js";
-import type { Millis } from "../model/duration.js";
-import { assertNever } from "../model/invariant.js";
+import { type Millis, withDrift } from "../model/duration.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
 import { type Cause, cause, type TraceEvent } from "../model/trace.js";
@@ -135,8 +133,6 @@ export function stepArbiter(state: ArbiterState, input: ArbiterInput, now: Milli
         : others;
       return { state: withRecord(state, input.cluster, { ...record, nodes }), effects: [] };
     }
-    default:
-      return assertNever(input);
   }
 }
 

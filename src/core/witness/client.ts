@@ -14,7 +14,6 @@ import { isEtcdWitness, type WitnessOptions } from "../cib/membership-config.js"
 import { compareVersions, type RevisionVersion } from "../cib/revision.js";
 import type { View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
-import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Step } from "../model/step.js";
 import { storedText, type TraceEvent, trace } from "../model/trace.js";
@@ -243,8 +242,6 @@ function handleInput(
         : unchanged(state);
     case "failed":
       return state.inFlight?.number === input.number ? handleFailure(state, input.reason, env, now) : unchanged(state);
-    default:
-      return assertNever(input);
   }
 }
 

@@ -7,7 +7,6 @@
  * Rules: corosync-qdevice(8), `ffsplit`, `lms`, `tie_breaker`.
  */
 import type { TieBreaker, WitnessOptions } from "../cib/membership-config.js";
-import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 
 /** The inputs for comparing partitions. `seen` holds the nodes that the witness currently sees. */
@@ -53,7 +52,5 @@ function winsTie(a: Partition, b: Partition, { tieBreaker, nodeIds }: PartitionC
       const first = tieBreaker.nodes.find((node) => a.includes(node) || b.includes(node));
       return first === undefined ? hasLowestId : a.includes(first);
     }
-    default:
-      return assertNever(tieBreaker);
   }
 }

@@ -23,8 +23,7 @@ import { dirname, join } from "node:path";
 import { agentPath, isInstalled, ocfAgentPath, PACKAGE_ROOT } from "../../agents/agent-files.js";
 import { setLauncherLockFile } from "../../agents/agent-launcher.js";
 import { type AgentResult, type AgentRun, notRun, terminateRunningAgents } from "../../agents/agent-process.js";
-import type { AgentHost } from "../../agents/builtin/agent.js";
-import { replaceRunFile } from "../../agents/builtin/agent.js";
+import { type AgentHost, replaceRunFile } from "../../agents/builtin/agent.js";
 import { BuiltInAgents, isBuiltIn } from "../../agents/builtin/built-in-agents.js";
 import { leaseDeadlineFile } from "../../agents/lease-deadline.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
@@ -35,7 +34,7 @@ import type { AgentName } from "../../core/cib/configuration.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import { buildMonitorSpec } from "../../core/fencing/device.js";
-import { assertNever, errorSummary } from "../../core/model/invariant.js";
+import { errorSummary } from "../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
@@ -332,8 +331,6 @@ export class Executor {
         return runsAsProcess(spec.agent) ? this.runScript(spec) : this.runUnitOperation(spec);
       case "systemd":
         return this.runUnitOperation(spec);
-      default:
-        return assertNever(spec.agent.class);
     }
   }
 

@@ -57,8 +57,4 @@ export class OutgoingStream {
     this.unacknowledgedBytes = 0;
     this.lastNumber = 0;
   }
-
-  get isEmpty(): boolean {
-    return this.unacknowledged.length === 0;
-  }
 }

@@ -2,8 +2,7 @@
 
 import { parseBoolean } from "../../core/model/boolean.js";
 import { type Millis, parseDuration } from "../../core/model/duration.js";
-import type { Role } from "../../core/model/role.js";
-import { parseRole } from "../../core/model/role.js";
+import { parseRole, type Role } from "../../core/model/role.js";
 import { parseScore, type Score } from "../../core/model/score.js";
 import { quoted } from "../common/problem.js";
 import type { Written } from "../common/spelling.js";

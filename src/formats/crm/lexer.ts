@@ -9,8 +9,7 @@
  *
  * In `xml <...>`, everything after the keyword is one word, and its quotes are kept.
  */
-import type { Position, ReportProblem } from "../common/problem.js";
-import { START_OF_FILE } from "../common/problem.js";
+import { type Position, type ReportProblem, START_OF_FILE } from "../common/problem.js";
 
 export interface Word {
   readonly text: string;

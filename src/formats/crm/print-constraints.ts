@@ -12,7 +12,6 @@ import type {
   ResourceSet,
   Rule,
 } from "../../core/cib/configuration.js";
-import { assertNever } from "../../core/model/invariant.js";
 import { printConstraint } from "../cib-xml/print-constraints.js";
 import { spell, spellSymmetrical } from "../common/spelling.js";
 import { printPairs, printRule, printScore } from "./print-options.js";
@@ -63,8 +62,6 @@ export function constraintLine(constraint: Constraint): Token[] {
       const policy = printPairs({ "loss-policy": lossPolicy });
       return ["rsc_ticket", word(id), label(ticket), ...subject, ...policy];
     }
-    default:
-      return assertNever(constraint);
   }
 }
 

@@ -19,7 +19,6 @@ import {
 import { DEFAULT_SET_IDS, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import { obscureSecrets } from "../../core/cib/passwords.js";
-import { assertNever } from "../../core/model/invariant.js";
 import { compareNames, type NodeName, sortedNames } from "../../core/model/names.js";
 import { getOwn, pick } from "../../core/model/records.js";
 import { withUniqueIds } from "../cib-xml/ids.js";
@@ -168,8 +167,6 @@ function resourceLines(resource: Resource): readonly Line[] {
         ["clone", word(resource.id), word(resource.child.id), ...printDescription(resource)],
         ...groupOrCloneOptionLines(resource),
       ];
-    default:
-      return assertNever(resource);
   }
 }
 

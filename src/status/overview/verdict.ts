@@ -1,13 +1,17 @@
 /** The verdict of the overview: the assessment of the services in two sentences, and the problems. */
 
+import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
 import { describeFaults, listNames } from "../../core/impact/faults.js";
+import type { ResourceId } from "../../core/model/names.js";
+import { fullText } from "../../core/scheduler/explain/context.js";
+import { explainState } from "../../core/scheduler/explain/explain.js";
+import { runScheduler, type SchedulerRun } from "../../core/scheduler/pipeline.js";
 import { type Assessment, describeRedundancy, essentialServices } from "../assessment.js";
 import { findProblems, healthLevel } from "../health.js";
 import type { StatusModel } from "../model.js";
 import { pluralize } from "../text/lines.js";
 import { missingTickets } from "../tickets.js";
 import type { ResourceRow, Verdict } from "./schema.js";
-import { stopExplainer } from "./stop-reasons.js";
 
 export function buildVerdict(model: StatusModel, resources: readonly ResourceRow[], services: Assessment): Verdict {
   const problems = findProblems(model, services, stopExplainer(model));
@@ -55,4 +59,24 @@ function withMissingTickets(service: Verdict["service"], { state }: StatusModel)
   if (names.length === 0) return service;
   const text = `for ticket ${listNames(names)}`;
   return { ...service, text: service.state === "none" ? `Passive ${text}` : `${service.text}; passive ${text}` };
+}
+
+// Asks the scheduler why a resource that should run is stopped.
+
+/**
+ * The returned function gives the first reason and a next step, or undefined if the scheduler fails. The scheduler runs
+ * at its first call.
+ */
+function stopExplainer({ state, now }: StatusModel): (resource: ResourceId) => string | undefined {
+  let run: SchedulerRun | undefined;
+  return (resource) => {
+    try {
+      run ??= runScheduler(extractSchedulerInput(state, now));
+      const points = explainState(run, resource).find(({ heading }) => heading.endsWith("stays stopped."))?.points;
+      const point = points?.find(({ command }) => command !== undefined) ?? points?.[0];
+      return point && `${fullText(point)}: run \`${point.command ?? `crm why ${resource}`}\``;
+    } catch {
+      return undefined;
+    }
+  };
 }

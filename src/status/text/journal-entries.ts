@@ -7,7 +7,6 @@ import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
 import type { CommandSummary, DispatchedAction, JournalEvent, ServingEnd } from "../../core/journal/event.js";
 import { describeRolloutEvent } from "../../core/journal/rollout-text.js";
 import { formatElapsed } from "../../core/model/duration.js";
-import { assertNever } from "../../core/model/invariant.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { formatViewId } from "../../core/model/view-id.js";
 import type { SummaryLine } from "../../core/scheduler/graph.js";
@@ -94,8 +93,6 @@ export function describeEntry(entry: JournalEntry, findEntry: FindEntry): EntryD
       return withoutDetails(`${node} requested shutdown`);
     case "serving":
       return withoutDetails(servingText(node, event));
-    default:
-      return assertNever(event);
   }
 }
 

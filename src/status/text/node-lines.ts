@@ -6,8 +6,9 @@
 import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
 import type { FencingRecord, RestartGrace } from "../../core/cib/status.js";
 import { currentFencing } from "../../core/fencing/summary.js";
-import { compareNames, type NodeName } from "../../core/model/names.js";
+import { compareNames, type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { NodeView } from "../../core/scheduler/current.js";
+import { userAttributes } from "../attributes.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes } from "../filter.js";
 import { hasArmedWatchdog } from "../membership.js";
@@ -145,4 +146,17 @@ function confirmHint(node: NodeName): string {
 
 function byTime(a: FencingRecord, b: FencingRecord): number {
   return a.time - b.time || compareNames(a.id, b.id);
+}
+
+/** The "Node Attributes" section. */
+export function attributeLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
+  if (!options.sections.has("attributes")) return [];
+  const nodeItems = filterNodes(model, options).flatMap(({ name, online }) => {
+    const attributes = online ? userAttributes(name, model) : {};
+    const lines = sortedKeys(attributes).map((key) =>
+      item(2, `${key.padEnd(32)}\t: ${(attributes[key] ?? "").padEnd(10)}`),
+    );
+    return lines.length > 0 ? [item(1, `Node: ${name}:`), ...lines] : [];
+  });
+  return nodeItems.length > 0 ? [heading("Node Attributes:"), ...nodeItems] : [];
 }

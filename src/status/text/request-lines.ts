@@ -3,8 +3,7 @@
 import type { OneShotRequest } from "../../core/cib/status.js";
 import type { DisplayOptions } from "../display-options.js";
 import type { StatusModel } from "../model.js";
-import type { Line } from "./lines.js";
-import { heading, item, styled } from "./lines.js";
+import { heading, item, type Line, styled } from "./lines.js";
 
 export function requestLines({ state }: StatusModel, options: DisplayOptions): Line[] {
   const { oneShotRequests: requests } = state.status;

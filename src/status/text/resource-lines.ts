@@ -7,6 +7,7 @@
  */
 
 import { formatAgent } from "../../core/cib/configuration.js";
+import { groupBy } from "../../core/model/collections.js";
 import { compareNames, type NodeName } from "../../core/model/names.js";
 import type { Role } from "../../core/model/role.js";
 import {
@@ -68,12 +69,7 @@ function resourceListLines(
 
 /** Renders `1/2 (AGENT): Active NODE`: per agent and node, the active and the configured number of instances. */
 function briefLines(instances: readonly InstanceView[], depth: number, inactive: boolean): Line[] {
-  const byAgent = new Map<string, InstanceView[]>();
-  for (const instance of instances) {
-    const agent = formatAgent(instance.agent);
-    byAgent.set(agent, [...(byAgent.get(agent) ?? []), instance]);
-  }
-  return [...byAgent]
+  return [...groupBy(instances, ({ agent }) => formatAgent(agent))]
     .sort(([a], [b]) => compareNames(a, b))
     .flatMap(([agent, agentInstances]) => {
       const formatCount = (count: number) => `${count}/${agentInstances.length}\t(${agent}):\tActive`;

@@ -13,18 +13,18 @@ import { describeRolloutStep, fileProblems } from "../files.js";
 import { filterNodes, isHistoryShown, isNodeShown } from "../filter.js";
 import type { StatusModel } from "../model.js";
 import { describeTakeoverProblem, takeoverProblems } from "../readiness.js";
-import { attributeLines } from "./attribute-lines.js";
+import { ticketWarnings } from "../ticket-warnings.js";
+import { describeArbitration, type TicketView, ticketViews } from "../tickets.js";
 import { backendLines } from "./backend-lines.js";
 import { formatDate } from "./date.js";
 import { failedFencingLines, fencingLines } from "./fencing-lines.js";
 import { failureBanLines, failureLines, historyLines } from "./history-lines.js";
 import { heading, item, joinSections, type Line, styled } from "./lines.js";
 import { failedLinkLines } from "./link-lines.js";
-import { nodeLines, nodeNameSpans, nodeStateSpan, uncleanNodeLines } from "./node-lines.js";
+import { attributeLines, nodeLines, nodeNameSpans, nodeStateSpan, uncleanNodeLines } from "./node-lines.js";
 import { requestLines } from "./request-lines.js";
 import { inactiveLines, nodeResourceLines, resourceLines } from "./resource-lines.js";
 import { maintenanceLines, summaryLines } from "./summary-lines.js";
-import { ticketLines } from "./ticket-lines.js";
 
 export function statusText(model: StatusModel, options: DisplayOptions): readonly Line[] {
   return joinSections([
@@ -176,4 +176,20 @@ function cliConstraintText(constraint: LocationConstraint): string {
   const untilText = until === undefined ? "" : ` until ${formatDate(until)}`;
   const hint = `to remove: crm resource clear ${resource}`;
   return `${resource} is ${score < 0 ? "banned from" : "pinned to"} ${node}${untilText} (${hint})`;
+}
+
+/** The section for tickets. Unlike Pacemaker's, it is shown by default, because it explains stopped resources. */
+export function ticketLines(model: StatusModel, options: DisplayOptions): Line[] {
+  const tickets = options.sections.has("tickets") ? ticketViews(model.state) : [];
+  return tickets.length > 0 ? [heading("Tickets:"), ...tickets.flatMap((ticket) => ticketItems(ticket, model))] : [];
+}
+
+function ticketItems(ticket: TicketView, { state, now }: StatusModel): Line[] {
+  const { name, granted, standby, lastGranted, arbitration } = ticket;
+  const time = lastGranted === undefined ? "" : ` last-granted="${formatDate(lastGranted * 1000)}"`;
+  return [
+    item(1, `${name}: ${granted ? "granted" : "revoked"}${standby ? " [standby]" : ""}${time}`),
+    ...(arbitration ? [item(2, `automatic: ${describeArbitration(arbitration, now)}`)] : []),
+    ...ticketWarnings(state, ticket, now).map((text) => item(2, styled(text, "warning"))),
+  ];
 }

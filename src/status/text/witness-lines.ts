@@ -2,7 +2,6 @@
 
 import { nodesById, type TieBreaker } from "../../core/cib/membership-config.js";
 import { memberNames } from "../../core/membership/view.js";
-import { assertNever } from "../../core/model/invariant.js";
 import type { ClusterState, WitnessStatus } from "../../core/protocol/client-api.js";
 import { witnessAddress, witnessWarning } from "../membership.js";
 import type { StatusModel } from "../model.js";
@@ -59,8 +58,6 @@ function connectionState({ contact }: WitnessStatus): string {
       return "Connected";
     case "silent":
       return "Connect failed";
-    default:
-      return assertNever(contact);
   }
 }
 

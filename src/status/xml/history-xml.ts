@@ -3,8 +3,7 @@
 import { type FencingRecord, type OperationRecord, operationKey } from "../../core/cib/status.js";
 import { visibleFencingHistory } from "../../core/fencing/summary.js";
 import { describeExitCode } from "../../core/model/ocf.js";
-import type { XmlElement } from "../../formats/xml/element.js";
-import { element } from "../../formats/xml/element.js";
+import { element, type XmlElement } from "../../formats/xml/element.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes, isNodeShown } from "../filter.js";
 import {

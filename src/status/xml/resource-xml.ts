@@ -2,8 +2,7 @@
 
 import { formatAgent } from "../../core/cib/configuration.js";
 import { type GroupView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
-import type { XmlElement } from "../../formats/xml/element.js";
-import { element } from "../../formats/xml/element.js";
+import { element, type XmlElement } from "../../formats/xml/element.js";
 import { nodeId } from "../membership.js";
 import type { StatusModel } from "../model.js";
 import { displayRole } from "../resources.js";

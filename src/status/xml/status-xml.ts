@@ -7,8 +7,7 @@
 import type { LocationConstraint, Values } from "../../core/cib/configuration.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
-import type { XmlElement } from "../../formats/xml/element.js";
-import { element } from "../../formats/xml/element.js";
+import { element, type XmlElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";
 import { userAttributes } from "../attributes.js";
 import { filterBans } from "../constraints.js";

@@ -3,14 +3,15 @@
 import * as enums from "#enums";
 import type { LinkStatus } from "../../core/links/links.js";
 import type { FaultReport } from "../../core/membership/faults.js";
-import type {
-  ClusterState,
-  EtcdStatus,
-  PeerReport,
-  StallReport,
-  WitnessStatus,
+import {
+  type ClusterState,
+  type EtcdStatus,
+  MISMATCH_SETTINGS,
+  type Mismatch,
+  type PeerReport,
+  type StallReport,
+  type WitnessStatus,
 } from "../../core/protocol/client-api.js";
-import { MISMATCH_SETTINGS, type Mismatch } from "../../core/protocol/client-api.js";
 import { count, enumeration, flag, list, number, optional, optionalItems, publicText, record, text } from "../codec.js";
 import { view } from "./common.js";
 import { membershipConfig } from "./membership-config.js";

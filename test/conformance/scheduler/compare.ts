@@ -1,6 +1,6 @@
 /** Schedules one corpus case and compares the result with Pacemaker's. */
 import { readFileSync } from "node:fs";
-import { chooseTime } from "../../../src/cli/operations/simulation/time.js";
+import { chooseTime } from "../../../src/cli/operations/simulation/simulation.js";
 import type { ScheduleInput } from "../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
 import { readCib, toSchedulerInput } from "../../../src/formats/cib-xml/reader.js";

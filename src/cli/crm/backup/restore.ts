@@ -16,8 +16,7 @@ import { isEtcdWitness, linkCount, type MembershipConfig, nodesById } from "../.
 import { formatVersion } from "../../../core/cib/revision.js";
 import { referencedSecrets } from "../../../core/cib/secret-values.js";
 import { isError, validateConfiguration } from "../../../core/cib/validation/validate.js";
-import { quorumForSize } from "../../../core/joining/admission.js";
-import { DEFAULT_TOKEN_TTL_MS } from "../../../core/joining/tokens.js";
+import { DEFAULT_TOKEN_TTL_MS, quorumForSize } from "../../../core/joining/admission.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";

@@ -3,18 +3,24 @@
  * quorated.
  */
 
+import { execFile } from "node:child_process";
+import { statSync } from "node:fs";
+import { statfs } from "node:fs/promises";
+import { promisify } from "node:util";
 import type { Change } from "../../../core/impact/change.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { describeMissingVotes } from "../../../core/quorum/missing-votes.js";
+import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
 import { clusterName } from "../../../status/cluster-name.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { bundledRuntime } from "../../common/installation.js";
 import { followShutdown } from "../../operations/drain-progress.js";
 import { stateWithFreshReadiness } from "../../operations/readiness.js";
 import type { Command, Commands, Invocation } from "../command.js";
-import { checkHealth } from "./health.js";
+import { checkHealth, type LocalHealth } from "./health.js";
 import { machineName } from "./local-identity.js";
-import { readLocalHealth } from "./machine-facts.js";
+import { readNodeConfig } from "./node-files.js";
 import { requireSafeRestart, waitUntilRejoined } from "./restart-check.js";
 import { exitDaemonForRestart, isDaemonReachable, localService, type Service, waitForDaemon } from "./service.js";
 import { forEachNode, resolveTargetNodes, runOnNode, splitLines } from "./ssh.js";
@@ -147,4 +153,30 @@ async function restart({ session }: Invocation, service: Service): Promise<void>
   await waitUntilMember(session);
   if (before) await waitUntilRejoined(session, before);
   session.info(`restarted quorated ${service.description}`);
+}
+
+/** Reads the local inputs of `crm cluster health`: quorate.yaml, key file, free disk space, clock status and runtime. */
+async function readLocalHealth(): Promise<LocalHealth> {
+  const config = readNodeConfig();
+  const { keyFile, stateDir } = config ?? DEFAULT_PATHS;
+  const disk = await statfs(stateDir).catch(() => statfs("/"));
+  return {
+    config,
+    keyProblem: checkKeyFile(keyFile),
+    freeBytes: disk.bavail * disk.bsize,
+    clockSynchronized: await isClockSynchronized(),
+    runtime: await bundledRuntime(),
+  };
+}
+
+function checkKeyFile(path: string): string {
+  const file = statSync(path, { throwIfNoEntry: false });
+  if (!file) return `${path} is missing, so quorated cannot restart; copy it from another node`;
+  return file.mode & 0o077 ? `${path} is accessible to other users; run: chmod 600 ${path}` : "";
+}
+
+async function isClockSynchronized(): Promise<boolean | undefined> {
+  const query = promisify(execFile)("timedatectl", ["show", "--property=NTPSynchronized", "--value"]);
+  const output = await query.then(({ stdout }) => stdout.trim()).catch(() => "");
+  return output === "yes" || (output === "no" ? false : undefined);
 }

@@ -5,8 +5,7 @@
  * itself.
  */
 
-import type { MembershipConfig } from "../../../core/cib/membership-config.js";
-import { DEFAULT_QUORUM } from "../../../core/cib/membership-config.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../../core/cib/membership-config.js";
 import { effectiveValues, optionsOf } from "../../../core/cib/options/attribute-sets.js";
 import { clusterProperty } from "../../../core/cib/options/registry.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
@@ -15,8 +14,7 @@ import { DEFAULT_PORT, DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../for
 import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
 import { CommandError, notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import type { Session } from "../../operations/session.js";
-import { reportDeclined } from "../../operations/session.js";
+import { reportDeclined, type Session } from "../../operations/session.js";
 import { requireTiming, setTiming } from "../../operations/timing.js";
 import type { Command, CommandOption, Invocation } from "../command.js";
 import { SETUP_HINT } from "../setup/hint.js";

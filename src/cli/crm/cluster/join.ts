@@ -16,8 +16,7 @@ import {
 } from "../../../client/join-client.js";
 import { findBlockedPorts } from "../../../client/join-path-test.js";
 import { usesWatchdogFencing } from "../../../core/cib/options/registry.js";
-import { type JoiningNode, quorumForSize } from "../../../core/joining/admission.js";
-import { NEW_TOKEN_HINT } from "../../../core/joining/tokens.js";
+import { type JoiningNode, NEW_TOKEN_HINT, quorumForSize } from "../../../core/joining/admission.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { RefusalCode } from "../../../core/model/refusal.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";

@@ -1,4 +1,6 @@
 /** The commands of `crm file` that change something. */
+
+import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { isSameData } from "../../../core/cib/file-changes.js";
 import { fileState } from "../../../core/cib/file-status.js";
@@ -11,16 +13,18 @@ import {
   listPaths,
 } from "../../../core/cib/managed-files.js";
 import { deepEqual } from "../../../core/model/deep-equal.js";
+import { pick } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { containsPrivateKey } from "../../../formats/managed-files/content.js";
 import { fileProblems } from "../../../status/files.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { requireResource } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
+import { runProcess } from "../cluster/ssh.js";
 import type { Invocation } from "../command.js";
 import { clusterState, managedFiles, requireFile, selectFiles } from "./paths.js";
 import { rollOut } from "./rollout.js";
-import { applyOptions, defaultSettings, protectSecret, settingsOf } from "./settings.js";
 import { assignSources, readContent } from "./sources.js";
 import { applyTemplateOptions, checkValues, templateOfEdit } from "./templates.js";
 
@@ -147,4 +151,50 @@ function secure(session: Session, path: string, settings: FileSettings, content:
   if (secured.secret && !settings.secret)
     session.info(`${path} contains a private key: it is secret, and gets mode ${secured.mode.toString(8)}`);
   return secured;
+}
+
+const OTHERS = 0o007;
+
+/** Decides the owner, mode and secrecy of a managed file. */
+function settingsOf(file: FileSettings): FileSettings {
+  return pick(file, "owner", "group", "mode", "secret", "resources");
+}
+
+/** The settings of the file at `path`. A new file belongs to root, and is no more readable than its sources. */
+async function defaultSettings(path: string, sources: readonly string[]): Promise<FileSettings> {
+  const { code, stdout } = await runProcess("stat", ["--dereference", "--format", "%U:%G:%a", "--", path]);
+  const [owner = "", group = "", mode = ""] = stdout.toString().trim().split(":");
+  const common = { secret: false, resources: [] };
+  if (code === 0) return { ...common, owner, group, mode: Number.parseInt(mode, 8) & 0o777 };
+  const modes = sources.map((source) => statSync(source, { throwIfNoEntry: false })?.mode ?? 0);
+  return { ...common, owner: "root", group: "root", mode: modes.reduce((a, b) => a & (b | 0o600), 0o644) };
+}
+
+/** Applies the options of `crm file add`. Throws CommandError if one is invalid. */
+function applyOptions(settings: FileSettings, options: Invocation["options"]): FileSettings {
+  const { owner, mode, secret, resource } = options;
+  return {
+    ...settings,
+    ...(owner !== undefined && parseOwner(String(owner))),
+    ...(mode !== undefined && { mode: parseMode(String(mode)) }),
+    ...(secret === true && { secret }),
+    ...(Array.isArray(resource) && { resources: resource.map(String) }),
+  };
+}
+
+/** A private key makes a file secret, and a secret file is not readable by everyone. */
+function protectSecret(settings: FileSettings, content: Buffer): FileSettings {
+  if (!settings.secret && !containsPrivateKey(content)) return settings;
+  return { ...settings, secret: true, mode: settings.mode & ~OTHERS };
+}
+
+function parseOwner(text: string): { owner: string; group?: string } {
+  const [, owner, group] = /^([^:\s]+)(?::([^:\s]+))?$/.exec(text) ?? [];
+  if (owner === undefined) throw usageError(`invalid owner '${text}': use USER or USER:GROUP`);
+  return group === undefined ? { owner } : { owner, group };
+}
+
+function parseMode(text: string): number {
+  if (!/^0?[0-7]{3}$/.test(text)) throw usageError(`invalid mode '${text}': use three octal digits, such as 640`);
+  return Number.parseInt(text, 8);
 }

@@ -3,8 +3,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { noPreviousVersion } from "../../../core/cib/file-changes.js";
-import { valuesOn } from "../../../core/cib/file-templates.js";
-import { findFile, type ManagedFile } from "../../../core/cib/managed-files.js";
+import { findFile, type ManagedFile, valuesOn } from "../../../core/cib/managed-files.js";
 import { describeRolloutEvent } from "../../../core/journal/rollout-text.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { renderTemplate } from "../../../formats/managed-files/template.js";

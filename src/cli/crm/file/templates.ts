@@ -1,6 +1,5 @@
 /** Per-node values in `crm file add` and `crm file push`. */
-import { findTemplateError, valuesOn } from "../../../core/cib/file-templates.js";
-import type { FileTemplate, ManagedFile } from "../../../core/cib/managed-files.js";
+import { type FileTemplate, findTemplateError, type ManagedFile, valuesOn } from "../../../core/cib/managed-files.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";

@@ -1,7 +1,6 @@
 /** `crm node`: standby, maintenance, fencing and attributes of nodes. */
 
-import type { Values } from "../../../core/cib/configuration.js";
-import { allResources } from "../../../core/cib/configuration.js";
+import { allResources, type Values } from "../../../core/cib/configuration.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import { getOwn } from "../../../core/model/records.js";

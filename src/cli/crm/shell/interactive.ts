@@ -11,8 +11,7 @@ import { Session } from "../../operations/session.js";
 import { effectiveOptions } from "../command-line/parser.js";
 import { complete } from "./completion.js";
 import { completionSource } from "./completion-source.js";
-import type { CommandHistory } from "./readline-input.js";
-import { ReadlineInput } from "./readline-input.js";
+import { type CommandHistory, ReadlineInput } from "./readline-input.js";
 import { Shell, type ShellOptions } from "./shell.js";
 
 const MAX_LINES = 1000;

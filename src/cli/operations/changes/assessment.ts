@@ -3,22 +3,25 @@
  * asked for more only if a running service is affected, so a harmless change waits for no check.
  */
 
+import { haproxyResources, serverStatesOf } from "../../../core/cib/server-states.js";
 import type { Change } from "../../../core/impact/change.js";
 import { type ProposedCheck, proposedChecks } from "../../../core/impact/checks.js";
 import type { Impact } from "../../../core/impact/consequence.js";
 import type { FailedCheck } from "../../../core/impact/forecast.js";
 import { applyChanges, isInterruption, predictImpact } from "../../../core/impact/predict.js";
+import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
-import { primitiveId } from "../../../core/model/names.js";
+import { type NodeName, primitiveId, sortedNames } from "../../../core/model/names.js";
 import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { type BackendServer, backendServers } from "../../../status/backends.js";
+import { buildStatusModel } from "../../../status/model.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { stateWithFreshReadiness } from "../readiness.js";
 import type { SessionServices } from "../session-services.js";
 import { describeActivity, waitUntilQuiet } from "../wait-idle.js";
-import { emptiedBackends } from "./backends.js";
 
 const SETTLE_TIMEOUT_MS: Millis = 10_000;
 
@@ -94,4 +97,39 @@ const PASSING_CODES: readonly number[] = [OcfRc.ok, OcfRc.degraded, OcfRc.unimpl
 function ignoreCommandError(error: unknown): undefined {
   if (error instanceof CommandError) return undefined;
   throw error;
+}
+
+/** Finds the backends of HAProxy whose last usable server a change takes out of service. */
+function emptiedBackends(before: ClusterState, after: ClusterState): Impact {
+  if (overridesText(before) === overridesText(after)) return [];
+  const remaining = serversByBackend(after);
+  return [...serversByBackend(before)].flatMap(([key, servers]) => {
+    const [{ resource, backend }] = servers as [BackendServer];
+    const served = remaining.get(key)?.flatMap(usableOn);
+    const nodes = sortedNames(new Set(servers.flatMap(usableOn))).filter((node) => served && !served.includes(node));
+    return nodes.length > 0
+      ? ({ kind: "empty-backend", resource, backend, nodes, severity: "dangerous" } as const)
+      : [];
+  });
+}
+
+function overridesText({ revision: { configuration } }: ClusterState): string {
+  return haproxyResources(configuration)
+    .map((resource) => serverStatesOf(resource, configuration) ?? "")
+    .join("\n");
+}
+
+function serversByBackend(state: ClusterState): Map<string, BackendServer[]> {
+  return groupBy(
+    backendServers(buildStatusModel(state, Date.now())),
+    ({ resource, backend }) => `${resource} ${backend}`,
+  );
+}
+
+/** A server counts only once the node has enabled it, and no longer once its drain is configured. */
+function usableOn({ override, reports }: BackendServer): NodeName[] {
+  if (override.state !== undefined) return [];
+  return reports.flatMap(({ node, state, health, weight }) =>
+    state === "ready" && health !== "down" && (override.weight ?? weight) > 0 ? node : [],
+  );
 }

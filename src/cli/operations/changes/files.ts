@@ -1,12 +1,12 @@
 /** Finds the copies of a file whose content a rollout would destroy, and prints how they differ. */
 import { fileState } from "../../../core/cib/file-status.js";
-import { valuesOn } from "../../../core/cib/file-templates.js";
 import {
   type FileData,
   type FileUpdate,
   findFile,
   type ManagedFile,
   NO_FILES,
+  valuesOn,
 } from "../../../core/cib/managed-files.js";
 import type { Impact } from "../../../core/impact/consequence.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";

@@ -1,19 +1,22 @@
 /**
  * Runs `crm_simulate`: reads the cluster, modifies it, schedules, simulates the transition and saves the results.
  */
+
+import { parseTime } from "../../../core/model/iso8601.js";
 import { type AppliedGraph, applyGraph } from "../../../core/planner/apply-graph.js";
 import { currentView, observedView } from "../../../core/scheduler/current.js";
 import { outageLines } from "../../../core/scheduler/explain/outages.js";
 import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
 import type { Action } from "../../../core/scheduler/graph.js";
 import { runScheduler, type SchedulerRun } from "../../../core/scheduler/pipeline.js";
+import { formatUtcTimestamp } from "../../../status/text/date.js";
+import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { applyModifications, resolveInjectedResult } from "./modifications.js";
 import type { InjectedResult, SimulateOptions } from "./options.js";
 import { bullet, executionLines, placementSection, statusLines } from "./report.js";
 import { checkInPlace, saveGraphs, saveInput, saveResult } from "./saving.js";
 import { type LoadedCluster, readSource } from "./source.js";
-import { chooseTime } from "./time.js";
 
 export interface SimulationOutput {
   /** For standard output. */
@@ -68,4 +71,26 @@ function diagnostics(run: SchedulerRun | undefined): Omit<SimulationOutput, "lin
     ...violations.map(({ message }) => `error: the transition failed verification, please report this: ${message}`),
   ];
   return { errorLines: messages, exitCode: violations.length > 0 ? ExitCode.internal : ExitCode.ok };
+}
+
+// Chooses the simulated time: `--set-datetime`, else the CIB's execution date, else the current time.
+
+interface SimulatedTime {
+  /** Milliseconds since the Unix epoch; undefined for the current time. */
+  readonly now: number | undefined;
+  readonly notice: readonly string[];
+}
+
+/** Prefers `requested` (ISO 8601) to the execution date saved in the CIB. Throws a usage error for an invalid time. */
+export function chooseTime(requested: string | undefined, executionDateMs: number | undefined): SimulatedTime {
+  if (requested !== undefined) {
+    const now = parseTime(requested);
+    if (now === undefined) throw usageError(`invalid time '${requested}': use ISO 8601, such as 2030-01-31T12:00:00Z`);
+    return { now, notice: [`Setting effective cluster time: ${requested}`] };
+  }
+  if (executionDateMs === undefined) return { now: undefined, notice: [] };
+  return {
+    now: executionDateMs,
+    notice: [`Using the original execution date of: ${formatUtcTimestamp(executionDateMs)}`],
+  };
 }

@@ -1,6 +1,5 @@
 /** Describes the differences between two configurations, one line for each. Passwords are obscured. */
 import { formatDuration } from "../../model/duration.js";
-import { assertNever } from "../../model/invariant.js";
 import { formatScore } from "../../model/score.js";
 import {
   type Alert,
@@ -138,8 +137,6 @@ function describeResource(resource: Resource | Template): string {
     case "group":
     case "clone":
       return `${resource.kind} ${resource.id} (${childIds(resource)})`;
-    default:
-      return assertNever(resource);
   }
 }
 
@@ -219,8 +216,6 @@ function describeConstraint(constraint: Constraint, formatters: DiffFormatters):
     case "order-set":
     case "ticket":
       return formatters.constraint(constraint);
-    default:
-      return assertNever(constraint);
   }
 }
 

@@ -1,11 +1,3 @@
-/**
- * Applies single edits. The DC applies each edit to the current configuration, so that concurrent changes to different
- * objects do not overwrite each other.
- *
- * Only names are checked here; the caller validates the result. An edit that changes nothing returns the same object,
- * so that no revision is written.
- */
-import { assertNever } from "../../model/invariant.js";
 import { type NodeName, type ResourceId, sortedNames } from "../../model/names.js";
 import { suggestName } from "../../model/nearest-name.js";
 import { getOwn } from "../../model/records.js";
@@ -68,8 +60,6 @@ function dispatchEdit(configuration: Configuration, edit: Edit, nodes: readonly 
       return addCliConstraint(configuration, edit, nodes);
     case "clear-locations":
       return clearCliConstraints(configuration, edit);
-    default:
-      return assertNever(edit);
   }
 }
 

@@ -207,8 +207,6 @@ export function describeExpected(valueKind: ValueKind): string {
       return "IP addresses, separated by spaces or commas";
     case "text":
       return "text";
-    default:
-      return assertNever(valueKind);
   }
 }
 

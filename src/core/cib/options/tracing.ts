@@ -7,6 +7,7 @@
  */
 import { formatDuration, type Millis, parseDuration } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
+import { memoize } from "../../model/records.js";
 import { allResources, type Configuration } from "../configuration.js";
 import { primitiveValues } from "./attribute-sets.js";
 import { OPERATION_NAMES } from "./registry.js";
@@ -45,13 +46,7 @@ export function traceForRun(
 }
 
 /** Cached, because every operation looks up its settings. */
-const cache = new WeakMap<Configuration, ReadonlyMap<ResourceId, TraceConfig>>();
-
-function traceConfigs(configuration: Configuration): ReadonlyMap<ResourceId, TraceConfig> {
-  const configs = cache.get(configuration) ?? readTraceConfigs(configuration);
-  cache.set(configuration, configs);
-  return configs;
-}
+const traceConfigs = memoize(readTraceConfigs);
 
 function readTraceConfigs(configuration: Configuration): ReadonlyMap<ResourceId, TraceConfig> {
   const configs = new Map<ResourceId, TraceConfig>();

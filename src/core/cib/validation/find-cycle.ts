@@ -1,3 +1,5 @@
+import { groupBy } from "../../model/collections.js";
+
 /** Cycle detection in a directed graph of constraints. */
 export interface Edge {
   readonly from: string;
@@ -15,12 +17,7 @@ export interface Cycle {
 
 /** Returns one cycle, if there is any. Iterative, because a chain can be as long as the number of resources. */
 export function findCycle(edges: readonly Edge[]): Cycle | undefined {
-  const outgoing = new Map<string, Edge[]>();
-  for (const edge of edges) {
-    const siblings = outgoing.get(edge.from);
-    if (siblings) siblings.push(edge);
-    else outgoing.set(edge.from, [edge]);
-  }
+  const outgoing = groupBy(edges, ({ from }) => from);
   const done = new Set<string>();
   for (const start of outgoing.keys()) {
     const cycle = searchFrom(start, outgoing, done);

@@ -3,8 +3,7 @@
 import type { Subsystem } from "../context/subsystem.js";
 import { handleProbeResult, twoNodeDeadline, updateTwoNode } from "./addresses.js";
 import { renewalDeadline, renewLifetimes } from "./lifetimes.js";
-import type { NodeState } from "./state.js";
-import { INITIAL_AVAILABILITY_STATE } from "./state.js";
+import { INITIAL_AVAILABILITY_STATE, type NodeState } from "./state.js";
 
 export const AVAILABILITY = {
   name: "availability",

@@ -7,8 +7,14 @@
 
 import { type Credentials, type JoinTokenInfo, withRotationRequested } from "../../cib/credentials.js";
 import { credentialsOf } from "../../cib/revision.js";
-import { admitNode } from "../../joining/admission.js";
-import { MAX_TOKEN_TTL_MS, MAX_TOKEN_USES, MAX_TOKENS, NEW_TOKEN_HINT, unexpiredTokens } from "../../joining/tokens.js";
+import {
+  admitNode,
+  MAX_TOKEN_TTL_MS,
+  MAX_TOKEN_USES,
+  MAX_TOKENS,
+  NEW_TOKEN_HINT,
+  unexpiredTokens,
+} from "../../joining/admission.js";
 import { memberNames } from "../../membership/view.js";
 import { formatDuration } from "../../model/duration.js";
 import type { Refusal } from "../../model/refusal.js";

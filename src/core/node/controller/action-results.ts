@@ -1,18 +1,20 @@
 /** Processes operation results on the DC: updates the status, fail counts, journal and current transition. */
 
+import type { Configuration } from "../../cib/configuration.js";
 import { arrivedDuringStop, unconfirmedOnCompletion } from "../../cib/migrations.js";
 import { isFailedOperation, isProbe, isRecordedInStatus } from "../../cib/operation-result.js";
-import { type OperationRecord, operationKey } from "../../cib/status.js";
+import { lastFailureKey, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
+import type { StatusChange } from "../../cib/status-changes.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { cause, storedText, type TraceFields } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
+import { countFailure } from "../../transition/fail-counts.js";
 import { reprobeAndReplicate } from "../executor/interrupted-migrations.js";
 import { journalResult } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition, callKey, completeAction } from "./abort.js";
 import { recordFailureForBackoff } from "./backoff.js";
-import { failureChanges } from "./fail-counts.js";
 import { completeInFlightAction } from "./in-flight-actions.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import type { StepContext } from "./state.js";
@@ -107,4 +109,22 @@ function describeResult(record: OperationRecord): string {
 function resultFields(node: NodeName, { operation, resource, outcome, rc, exitReason }: OperationRecord): TraceFields {
   const result = outcome === "complete" ? { rc } : { outcome };
   return { action: `${operation}:${resource}@${node}`, ...result, cause: storedText(exitReason) };
+}
+
+// The status changes that record a failed operation.
+
+/** Empty for a success or a probe. `wallNowMs` is in milliseconds since the epoch. */
+export function failureChanges(
+  configuration: Configuration,
+  node: NodeName,
+  status: NodeStatus | undefined,
+  record: OperationRecord,
+  failureTimeout: Millis,
+  wallNowMs: number,
+): readonly StatusChange[] {
+  if (!isFailedOperation(record) || isProbe(record)) return [];
+  const lastFailure = { kind: "operation", node, key: lastFailureKey(record.resource), record } as const;
+  if (record.notReady) return [lastFailure];
+  const set = countFailure(configuration, status?.attributes ?? {}, record, failureTimeout, wallNowMs);
+  return [{ kind: "attributes", node, set, remove: [] }, lastFailure];
 }

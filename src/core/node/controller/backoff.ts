@@ -16,8 +16,7 @@ import { cause } from "../../model/trace.js";
 import { type Action, describeAction } from "../../scheduler/graph.js";
 import type { Transition } from "../../transition/transition.js";
 import { abortTransition } from "./abort.js";
-import type { DcState, StepContext } from "./state.js";
-import { NO_BACKOFF } from "./state.js";
+import { type DcState, NO_BACKOFF, type StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 const IMMEDIATE_RETRIES = 2;

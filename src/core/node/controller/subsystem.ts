@@ -5,8 +5,7 @@ import { releaseCommittedMembers } from "../quorum/uncommitted-members.js";
 import { handleOperationResult } from "./action-results.js";
 import { applyDampenedChanges, dampeningDeadline } from "./attribute-dampening.js";
 import { sendOperations } from "./dispatch.js";
-import type { NodeState } from "./state.js";
-import { initialControllerDcState } from "./state.js";
+import { initialControllerDcState, type NodeState } from "./state.js";
 import { advanceTransition, controllerDeadline, handleControllerTimers } from "./transition.js";
 
 export const CONTROLLER = {

@@ -19,8 +19,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { invariant } from "../../model/invariant.js";
 import { newestRevision } from "../context/queries.js";
-import type { NodeState, StepContext } from "./state.js";
-import { INITIAL_ETCD_STATE } from "./state.js";
+import { INITIAL_ETCD_STATE, type NodeState, type StepContext } from "./state.js";
 import { setEtcdState } from "./writer.js";
 
 /** The cluster recovers from a rollback by itself, but the administrator must get a chance to see it. */

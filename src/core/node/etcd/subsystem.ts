@@ -2,8 +2,7 @@
 
 import type { Subsystem } from "../context/subsystem.js";
 import { etcdDeadline, maintainEtcd, observeEtcdResult } from "./connection.js";
-import type { NodeState } from "./state.js";
-import { INITIAL_ETCD_STATE } from "./state.js";
+import { INITIAL_ETCD_STATE, type NodeState } from "./state.js";
 import { sameEtcdStatus } from "./status.js";
 
 export const ETCD = {

@@ -6,8 +6,7 @@
  */
 
 import type { CheckResult, CheckResults } from "../../cib/check-results.js";
-import type { CheckRun } from "../../cib/check-settings.js";
-import { checkAgentType, parseCheck } from "../../cib/check-settings.js";
+import { type CheckRun, checkAgentType, parseCheck } from "../../cib/check-settings.js";
 import { type ConfiguredCheck, findCheck, listChecks } from "../../cib/checks.js";
 import type { Values } from "../../cib/configuration.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";

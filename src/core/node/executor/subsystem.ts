@@ -10,8 +10,7 @@ import { probeDeletedResources } from "./deleted-resources.js";
 import { handleForcedResult } from "./forced-operations.js";
 import { publishHandoverData, receiveHandoverData } from "./handover-data.js";
 import { cancelOperation, executionDeadline, restartMonitors, runDueMonitors, triggerMonitor } from "./operations.js";
-import type { NodeState, StepContext } from "./state.js";
-import { initialExecutorState } from "./state.js";
+import { initialExecutorState, type NodeState, type StepContext } from "./state.js";
 
 /**
  * The agents that watch one process, which lives exactly as long as the resource. Any other exit needs a monitor to

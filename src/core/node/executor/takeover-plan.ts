@@ -3,8 +3,7 @@
 import { withSecretValues } from "../../cib/secret-values.js";
 import { NEW_NODE_STATUS } from "../../cib/status.js";
 import { unlessThrown } from "../../model/invariant.js";
-import type { TakeoverPlan, TakeoverScope } from "../../scheduler/takeover.js";
-import { planTakeover } from "../../scheduler/takeover.js";
+import { planTakeover, type TakeoverPlan, type TakeoverScope } from "../../scheduler/takeover.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "./state.js";
 

@@ -16,7 +16,7 @@
  *   the node also overrides the grace period.
  * - After an announced restart (node/shutdown/restart.ts), the grace period starts when the node drops out of the view and lasts
  *   for its `restartTimeoutMs`. The loss of another member does not end it, but the loss of the machine does
- *   (machine-probe.ts).
+ *   (machine-facts.ts).
  *
  * Never: safety depends on a detected exit. It only delays fencing and recovery, so forging one gains only a delay, and
  * not even that while heartbeats continue.
@@ -35,7 +35,7 @@ import { evaluateQuorum } from "../../quorum/quorum.js";
 import { currentMembershipConfig } from "../context/queries.js";
 import { appendEntry } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { isMachineDown, probeMachine } from "./machine-probe.js";
+import { isMachineDown, probeMachine } from "./machine-facts.js";
 import type { DcState, NodeState, PeerExit, StepContext } from "./state.js";
 import { setFencerDcState, setFencerState } from "./writer.js";
 

@@ -129,7 +129,7 @@ export interface PeerExit {
   readonly since: number;
   /** The incarnation of a newer daemon on that node from which a heartbeat has arrived. */
   readonly newIncarnation?: number;
-  /** When the DC last probed the machine, and how often since its last response (machine-probe.ts). */
+  /** When the DC last probed the machine, and how often since its last response (machine-facts.ts). */
   readonly probedAt?: number;
   readonly unansweredProbes?: number;
 }

@@ -8,15 +8,14 @@ import { recordFalseSuccesses } from "./fence-reaction.js";
 import { restoreFencingHistory } from "./history.js";
 import {
   handleMachineFactsStored,
+  handleMachineResponse,
   hasUnstoredFacts,
   observeMachineFacts,
   reportMachineFacts,
   storeMachineFacts,
 } from "./machine-facts.js";
-import { handleMachineResponse } from "./machine-probe.js";
 import { graceDeadline, handleConnectionClosed, hasPeerExits, updateGracePeriods } from "./restart-grace.js";
-import type { NodeState } from "./state.js";
-import { INITIAL_FENCER_DC_STATE, initialFencerState } from "./state.js";
+import { INITIAL_FENCER_DC_STATE, initialFencerState, type NodeState } from "./state.js";
 import { completeWatchdogRelease, handleWatchdogArmed, handleWatchdogOpened, updateWatchdog } from "./watchdog.js";
 
 export const FENCER = {

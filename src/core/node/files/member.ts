@@ -3,8 +3,8 @@
  * DC says so. Catching up, installing and rolling back are therefore one procedure: write, reload, monitor, record.
  */
 import type { RolloutVerdict } from "../../cib/conditions.js";
-import { forNode } from "../../cib/file-templates.js";
 import {
+  forNode,
   listPaths,
   type ManagedFile,
   type ManagedFiles,

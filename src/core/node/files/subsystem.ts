@@ -11,8 +11,7 @@ import { handleFileReport } from "./report.js";
 import { handleReloaded } from "./requests.js";
 import { advanceRollout } from "./rollout.js";
 import { finishServedTask, serve } from "./served-tasks.js";
-import type { NodeState } from "./state.js";
-import { INITIAL_FILES_DC_STATE, INITIAL_FILES_STATE } from "./state.js";
+import { INITIAL_FILES_DC_STATE, INITIAL_FILES_STATE, type NodeState } from "./state.js";
 
 export const FILES = {
   name: "files",

@@ -3,8 +3,7 @@
 import type { Subsystem } from "../context/subsystem.js";
 import { advanceJoin, handleFetchedRevision, handleJoinReport, handleStatusReplica } from "./dc.js";
 import { newNodeWaitDeadline } from "./new-node-wait.js";
-import type { NodeState } from "./state.js";
-import { INITIAL_JOIN_DC_STATE } from "./state.js";
+import { INITIAL_JOIN_DC_STATE, type NodeState } from "./state.js";
 
 export const JOIN = {
   name: "join",

@@ -9,8 +9,7 @@ import {
   sendJournalIfDue,
   writeJournalIfDue,
 } from "./replication.js";
-import type { NodeState } from "./state.js";
-import { INITIAL_JOURNAL_DC_STATE, initialJournalState } from "./state.js";
+import { INITIAL_JOURNAL_DC_STATE, initialJournalState, type NodeState } from "./state.js";
 
 export const JOURNAL = {
   name: "journal",

@@ -5,8 +5,7 @@ import type { Subsystem } from "../context/subsystem.js";
 import { handleAddressLost, handleGateReport, updateLeases, usesLeases } from "./addresses.js";
 import { handleExtensionRecorded, updateExtensionRecord } from "./extension.js";
 import { trackAbsences } from "./membership-lease.js";
-import type { NodeState } from "./state.js";
-import { INITIAL_LEASES_DC_STATE, initialLeasesState } from "./state.js";
+import { INITIAL_LEASES_DC_STATE, initialLeasesState, type NodeState } from "./state.js";
 import { leaseExpiryDeadline, updateLeaseStatus } from "./takeover.js";
 
 export const LEASES = {

@@ -4,8 +4,7 @@ import { isQuorate } from "../context/queries.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { hasDamagedStore, restoreVotes } from "../replication/state-recovery.js";
 import { updateQuorum } from "./quorum-status.js";
-import type { NodeState } from "./state.js";
-import { INITIAL_QUORUM_DC_STATE, INITIAL_QUORUM_STATE } from "./state.js";
+import { INITIAL_QUORUM_DC_STATE, INITIAL_QUORUM_STATE, type NodeState } from "./state.js";
 import {
   driveWitnessClient,
   handleEtcdDeviceResult,

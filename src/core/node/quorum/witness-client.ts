@@ -32,8 +32,7 @@ import {
 } from "../../witness/client.js";
 import { currentMembershipConfig, currentQuorum, newestRevision } from "../context/queries.js";
 import { askEtcdDevice, continueEtcdDevice } from "./etcd-device.js";
-import type { NodeState, StepContext } from "./state.js";
-import { INITIAL_QUORUM_STATE } from "./state.js";
+import { INITIAL_QUORUM_STATE, type NodeState, type StepContext } from "./state.js";
 import { setQuorumState } from "./writer.js";
 
 export function driveWitnessClient(context: StepContext, input: WitnessClientInput = { kind: "tick" }): void {

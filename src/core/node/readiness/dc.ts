@@ -1,10 +1,8 @@
 /** The DC's side of the readiness protocol: replicates the members' reports, and asks for fresh ones. */
 
-import type { NodeConditions } from "../../cib/conditions.js";
-import { NO_CONDITIONS } from "../../cib/conditions.js";
+import { NO_CONDITIONS, type NodeConditions } from "../../cib/conditions.js";
 import { isProbe } from "../../cib/operation-result.js";
-import type { ReadinessProblems } from "../../cib/readiness.js";
-import { preventsStart, resourcesWithProblems, WHOLE_NODE } from "../../cib/readiness.js";
+import { preventsStart, type ReadinessProblems, resourcesWithProblems, WHOLE_NODE } from "../../cib/readiness.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { clearingChanges, conditionsChange } from "../../cib/status-changes.js";
 import { estimateBytes, LIMITS } from "../../cib/validation/limits.js";

@@ -7,8 +7,7 @@ import { isPlanPending, updatePlan } from "./plan.js";
 import { startResourceCheck } from "./proposals.js";
 import { handleCheckRequest, reportReadiness } from "./report.js";
 import { dropDiscardedFailures, finishOperation, handleCheckResult, releaseOverdueFailures } from "./results.js";
-import type { NodeState } from "./state.js";
-import { INITIAL_READINESS_DC_STATE, INITIAL_READINESS_STATE } from "./state.js";
+import { INITIAL_READINESS_DC_STATE, INITIAL_READINESS_STATE, type NodeState } from "./state.js";
 
 export const READINESS = {
   name: "readiness",

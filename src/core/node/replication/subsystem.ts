@@ -11,8 +11,7 @@ import {
   onRevisionTransferred,
 } from "./history-sync.js";
 import { onRevisionPersisted, recordRevisionWrite, writeRevision } from "./revision-store.js";
-import type { NodeState } from "./state.js";
-import { initialReplicationDcState, initialReplicationState } from "./state.js";
+import { initialReplicationDcState, initialReplicationState, type NodeState } from "./state.js";
 import { onRecoveryAcknowledged, onRecoveryPersisted, persistRecovery } from "./state-recovery.js";
 
 export const REPLICATION = {

@@ -3,8 +3,7 @@
 import type { Subsystem } from "../context/subsystem.js";
 import { noteSignalledFault, updatePeriods } from "./periods.js";
 import { reportPeriods } from "./report.js";
-import type { NodeState } from "./state.js";
-import { INITIAL_SERVING_STATE } from "./state.js";
+import { INITIAL_SERVING_STATE, type NodeState } from "./state.js";
 
 export const SERVING = {
   name: "serving",

@@ -11,8 +11,7 @@ import {
   handleRestartRequest,
 } from "./restart.js";
 import { beginShutdown, completeShutdown, exitIfOutdated, prepareShutdown, shutDownAfterFencing } from "./shutdown.js";
-import type { NodeState } from "./state.js";
-import { INITIAL_SHUTDOWN_DC_STATE, INITIAL_SHUTDOWN_STATE } from "./state.js";
+import { INITIAL_SHUTDOWN_DC_STATE, INITIAL_SHUTDOWN_STATE, type NodeState } from "./state.js";
 
 export const SHUTDOWN = {
   name: "shutdown",

@@ -28,8 +28,7 @@ import { findEtcdObstacle, sendEtcdRequest } from "../etcd/connection.js";
 import { leaseQueryDeadline, mergeLeases, queryLeases, recordLease } from "./leases.js";
 import { resetIfStopFailed, resetIfStopOverdue, stopCheckDeadline } from "./self-reset.js";
 import { currentSite, lastKnownSite } from "./site.js";
-import type { NodeState, StepContext } from "./state.js";
-import { INITIAL_TICKETS_STATE } from "./state.js";
+import { INITIAL_TICKETS_STATE, type NodeState, type StepContext } from "./state.js";
 import { setTicketsState } from "./writer.js";
 
 /** The displayed end of a wait is derived from two clocks, and is not replicated again for a smaller difference. */

@@ -3,8 +3,7 @@
 import type { Subsystem } from "../context/subsystem.js";
 import { handleTicketResult, maintainTickets, ticketsDeadline } from "./dc.js";
 import { answerLeaseQuery, mergeLeases } from "./leases.js";
-import type { NodeState } from "./state.js";
-import { INITIAL_TICKETS_STATE } from "./state.js";
+import { INITIAL_TICKETS_STATE, type NodeState } from "./state.js";
 
 export const TICKETS = {
   name: "tickets",

@@ -3,7 +3,7 @@ import type { ResourceId } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import { causeCode } from "../../model/trace.js";
 import { isAbandoned } from "../diff/fencing.js";
-import { instanceLabel } from "../diff/numbers.js";
+import { instanceLabel } from "../diff/lookup.js";
 import type { Fencing } from "../diff/plan.js";
 import { type ExplainedLine, MAX_EXPLAINED_LINES } from "../graph.js";
 import { type InstanceChange, instanceChanges, whyChanged } from "./changes.js";

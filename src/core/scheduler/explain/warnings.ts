@@ -2,8 +2,7 @@
 import { at, groupBy } from "../../model/collections.js";
 import type { Model, Source } from "../compile/model.js";
 import type { Plan } from "../diff/plan.js";
-import type { Solution } from "../solve/problem.js";
-import { type Colocation, MANDATORY_SCORE, type Problem, type Selector } from "../solve/problem.js";
+import { type Colocation, MANDATORY_SCORE, type Problem, type Selector, type Solution } from "../solve/problem.js";
 import { formatList } from "./context.js";
 import { describeSource } from "./sources.js";
 

@@ -2,13 +2,11 @@
 import type { Values } from "../../cib/configuration.js";
 import { DEFAULT_DRAIN_TIMEOUT_MS, waitsForDrain } from "../../handover/settings.js";
 import { at } from "../../model/collections.js";
-import type { Millis } from "../../model/duration.js";
-import { parseDuration } from "../../model/duration.js";
+import { type Millis, parseDuration } from "../../model/duration.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import type { Model } from "../compile/model.js";
 import { dependentsOf } from "../compile/tickets.js";
-import { activityOn, instanceAt, isActivation } from "../diff/lookup.js";
-import { instanceLabel } from "../diff/numbers.js";
+import { activityOn, instanceAt, instanceLabel, isActivation } from "../diff/lookup.js";
 import type { Fencing, LifeCycleStep, MonitorChange, Plan, Probe } from "../diff/plan.js";
 import { hasHandover, recoveredFault } from "../diff/service-faults.js";
 import type { FenceAction, ResourceAction } from "../graph.js";

@@ -2,8 +2,7 @@
 import type { Values } from "../../cib/configuration.js";
 import { at, groupBy } from "../../model/collections.js";
 import type { CloneScope, Model } from "../compile/model.js";
-import { findSteps, instanceAt, isActivation } from "../diff/lookup.js";
-import { instanceLabel } from "../diff/numbers.js";
+import { findSteps, instanceAt, instanceLabel, isActivation } from "../diff/lookup.js";
 import type { LifeCycleStep, Plan, StepOperation } from "../diff/plan.js";
 import { resourceAction } from "./actions.js";
 import type { Vertex } from "./graph-builder.js";

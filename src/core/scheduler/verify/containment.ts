@@ -3,8 +3,8 @@ import { isProbe } from "../../cib/operation-result.js";
 import type { Model } from "../compile/model.js";
 import type { Action, TransitionGraph } from "../graph.js";
 import { Precedence } from "./precedence.js";
+import type { Violation } from "./replay.js";
 import { verify } from "./verify.js";
-import type { Violation } from "./violation.js";
 
 /** Removing actions can make others unsafe, such as the start of a colocated resource. This limits the rounds. */
 const MAX_ROUNDS = 10;

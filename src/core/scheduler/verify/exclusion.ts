@@ -3,8 +3,7 @@
 import { OcfRc } from "../../model/ocf.js";
 import type { Action } from "../graph.js";
 import { nodeReports, type OperationHistory } from "../node-reports.js";
-import { isPresumedStopped, nodeName, type Replay, type Timeline } from "./replay.js";
-import { unsafeAction, type Violation } from "./violation.js";
+import { isPresumedStopped, nodeName, type Replay, type Timeline, unsafeAction, type Violation } from "./replay.js";
 
 export function* checkSingleActivity(replay: Replay): Iterable<Violation> {
   const starting = replay.changing.filter(

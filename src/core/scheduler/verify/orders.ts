@@ -2,8 +2,7 @@
 import type { OrderAction } from "../../cib/configuration.js";
 import type { InstanceOrder, Model, OrderSide } from "../compile/model.js";
 import type { Action } from "../graph.js";
-import { type Replay, timelinesOf } from "./replay.js";
-import { missingOrdering, unsafeAction, type Violation } from "./violation.js";
+import { missingOrdering, type Replay, timelinesOf, unsafeAction, type Violation } from "./replay.js";
 
 type MandatoryOrder = Pick<InstanceOrder, "first" | "then" | "needed">;
 

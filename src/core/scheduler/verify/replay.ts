@@ -2,7 +2,7 @@
 
 import { isProbe } from "../../cib/operation-result.js";
 import type { Model } from "../compile/model.js";
-import type { FenceAction, ResourceAction, TransitionGraph } from "../graph.js";
+import { type Action, describeAction, type FenceAction, type ResourceAction, type TransitionGraph } from "../graph.js";
 import type { ObservedInstance, ObservedNode } from "../observe/observation.js";
 import { excludesSecondInstance, protectionOf } from "../protection.js";
 import type { NodeAndRole } from "../solve/problem.js";
@@ -126,4 +126,26 @@ export function timelinesOf({ timelines }: Replay, instances: readonly number[])
 
 export function nodeName({ model }: Replay, node: number): string {
   return model.observation.nodes[node]?.name ?? "";
+}
+
+// The verifier's findings.
+
+/** The safety properties that every transition must have. */
+type SafetyProperty = "graph" | "life-cycle" | "exclusion" | "fencing" | "order" | "placement";
+
+export interface Violation {
+  readonly property: SafetyProperty;
+  /** Names resources, nodes and actions, never parameter values. */
+  readonly message: string;
+  /** The action that is unsafe to execute. Absent if the fault is that an action is missing. */
+  readonly action?: Action;
+}
+
+/** `problem` continues a sentence whose subject is the action. */
+export function unsafeAction(property: SafetyProperty, action: Action, problem: string): Violation {
+  return { property, action, message: `"${describeAction(action)}" ${problem}` };
+}
+
+export function missingOrdering(property: SafetyProperty, first: Action, then: Action): Violation {
+  return unsafeAction(property, then, `does not wait for "${describeAction(first)}"`);
 }

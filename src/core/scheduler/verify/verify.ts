@@ -12,8 +12,7 @@ import { checkFencing } from "./fencing.js";
 import { checkGraph, checkLifeCycles } from "./life-cycle.js";
 import { checkOrders } from "./orders.js";
 import { checkPlacement } from "./placement.js";
-import { replayGraph } from "./replay.js";
-import type { Violation } from "./violation.js";
+import { replayGraph, type Violation } from "./replay.js";
 
 /**
  * `blocked` lists the instances that are reported as unable to reach their placement. That excuses a missing action,

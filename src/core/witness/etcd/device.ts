@@ -11,7 +11,6 @@ import { type EtcdOperation, type EtcdRequest, type EtcdResult, readRequest } fr
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
-import { assertNever } from "../../model/invariant.js";
 import type { Step } from "../../model/step.js";
 import { sameViewId } from "../../model/view-id.js";
 import type { WitnessClientInput } from "../client.js";
@@ -82,8 +81,6 @@ export function stepEtcdDevice(
       if (input.channel === "presence")
         return { state: { ...state, presence: recordPresenceResult(state.presence, input.result, now) }, effects: [] };
       return state.query ? continueQuery(state, state.query, input.result, env, now) : { state, effects: [] };
-    default:
-      return assertNever(input);
   }
 }
 

@@ -10,7 +10,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import type { WitnessOptions } from "../../../../src/core/cib/membership-config.js";
 import { memberNames, type View } from "../../../../src/core/membership/view.js";
-import { withDrift } from "../../../../src/core/model/clock-drift.js";
+import { withDrift } from "../../../../src/core/model/duration.js";
 import type { NodeName } from "../../../../src/core/model/names.js";
 import { type ArbiterState, createArbiter, stepArbiter } from "../../../../src/core/witness/arbiter.js";
 import {

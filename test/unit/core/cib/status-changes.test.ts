@@ -4,7 +4,7 @@ import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import type { ClusterStatus, NodeStatus, OperationRecord } from "../../../../src/core/cib/status.js";
 import { applyChanges } from "../../../../src/core/cib/status-changes.js";
-import { failureChanges } from "../../../../src/core/node/controller/fail-counts.js";
+import { failureChanges } from "../../../../src/core/node/controller/action-results.js";
 
 function record(changes: Partial<OperationRecord> = {}): OperationRecord {
   return {

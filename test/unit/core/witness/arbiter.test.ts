@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TieBreaker, WitnessOptions } from "../../../../src/core/cib/membership-config.js";
 import type { View } from "../../../../src/core/membership/view.js";
-import { withDrift } from "../../../../src/core/model/clock-drift.js";
+import { withDrift } from "../../../../src/core/model/duration.js";
 import type { NodeName } from "../../../../src/core/model/names.js";
 import { type ArbiterState, createArbiter, leaseHolder, stepArbiter } from "../../../../src/core/witness/arbiter.js";
 import type { WitnessRequest, WitnessResponse } from "../../../../src/core/witness/messages.js";

@@ -1,7 +1,7 @@
 /** When `crm backend drain --wait` may say that a server has no sessions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { waitForServers } from "../../../../../src/cli/crm/backend/wait.js";
+import { waitForServers } from "../../../../../src/cli/crm/backend/change.js";
 import type { Session } from "../../../../../src/cli/operations/session.js";
 import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import type { ClusterState } from "../../../../../src/core/protocol/client-api.js";

@@ -9,7 +9,7 @@ import {
   parseBan,
   parseMove,
 } from "../../../../../src/cli/crm/resource/commands.js";
-import { lifetimeExpiry } from "../../../../../src/cli/crm/resource/lifetime.js";
+import { lifetimeExpiry } from "../../../../../src/cli/crm/resource/placement-arguments.js";
 import { RestartProgress } from "../../../../../src/cli/crm/resource/restart.js";
 import { locationLines } from "../../../../../src/cli/operations/resource-location.js";
 import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
