@@ -8,12 +8,12 @@ import { cleanupRequest, failureOperationKey } from "../operations/fail-counts.j
 import { requireNode, requireResource } from "../operations/object-names.js";
 import type { ValueKind } from "../operations/resource-values.js";
 import type { ResourceInvocation } from "./invocation.js";
-import type { CommandName } from "./options.js";
 import * as queries from "./queries.js";
 
 type Handler = (invocation: ResourceInvocation) => Promise<CommandOutput | number>;
 
-export const COMMANDS: Readonly<Record<CommandName, Handler>> = {
+/** By the option that selects the command. Only one can be given. */
+export const COMMANDS = {
   list: async ({ session }) => queries.listResources(await session.state()),
   "list-raw": async ({ session }) => queries.listInstances(await session.state()),
   "list-operations": (invocation) => showOperations(invocation, false),
@@ -85,7 +85,9 @@ export const COMMANDS: Readonly<Record<CommandName, Handler>> = {
   "force-stop": (invocation) => forceOperation(invocation, "stop"),
   "force-promote": (invocation) => forceOperation(invocation, "promote"),
   "force-demote": (invocation) => forceOperation(invocation, "demote"),
-};
+} satisfies Record<string, Handler>;
+
+export type CommandName = keyof typeof COMMANDS;
 
 /** Undefined for the default, which 0 also selects. */
 function waitTimeoutMs({ options }: ResourceInvocation): number | undefined {

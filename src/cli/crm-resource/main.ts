@@ -5,8 +5,9 @@ import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import type { CommandOutput } from "../common/output.js";
 import type { Session } from "../operations/session.js";
 import { runTool } from "../operations/tool.js";
+import type { CommandName } from "./commands.js";
 import { ResourceInvocation } from "./invocation.js";
-import { COMMAND_NAMES, COMMANDS_BY_OPTION, CRM_RESOURCE } from "./options.js";
+import { COMMANDS_BY_OPTION, CRM_RESOURCE } from "./options.js";
 
 /** Returns the exit code. */
 export function crmResource(argv: readonly string[]): Promise<number> {
@@ -15,10 +16,10 @@ export function crmResource(argv: readonly string[]): Promise<number> {
 }
 
 async function run(options: ParsedOptions, session: Session, line: string): Promise<CommandOutput | number> {
-  const command = selectCommand(options, COMMAND_NAMES) ?? "list";
+  const { COMMANDS } = await import("./commands.js");
+  const command = selectCommand(options, Object.keys(COMMANDS) as CommandName[]) ?? "list";
   for (const [name, commands] of Object.entries(COMMANDS_BY_OPTION))
     if (options.has(name) && !commands.includes(command))
       throw usageError(`--${name} cannot be used with --${command}`);
-  const { COMMANDS } = await import("./commands.js");
   return COMMANDS[command](new ResourceInvocation(options, session, line));
 }

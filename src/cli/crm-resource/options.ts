@@ -1,44 +1,6 @@
 /** The options of `crm_resource`. */
 import type { ProgramSpec } from "../common/command-line.js";
-
-/** The options that select a command. Only one can be given. */
-export const COMMAND_NAMES = [
-  "list",
-  "list-raw",
-  "list-operations",
-  "list-all-operations",
-  "list-standards",
-  "list-ocf-providers",
-  "list-agents",
-  "list-ocf-alternatives",
-  "show-metadata",
-  "query-xml",
-  "query-xml-raw",
-  "get-parameter",
-  "locate",
-  "constraints",
-  "stack",
-  "why",
-  "cleanup",
-  "refresh",
-  "set-parameter",
-  "delete-parameter",
-  "move",
-  "ban",
-  "clear",
-  "restart",
-  "wait",
-  "fail",
-  "delete",
-  "validate",
-  "force-check",
-  "force-start",
-  "force-stop",
-  "force-promote",
-  "force-demote",
-] as const;
-
-export type CommandName = (typeof COMMAND_NAMES)[number];
+import type { CommandName } from "./commands.js";
 
 export const CRM_RESOURCE: ProgramSpec = {
   name: "crm_resource",

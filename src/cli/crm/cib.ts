@@ -35,7 +35,6 @@ export const CIB: Commands = {
     summary: "List the shadow CIBs.",
     run: async ({ session }) => {
       session.print(await shadowNames());
-      return ExitCode.ok;
     },
   },
   import: {
@@ -45,7 +44,7 @@ export const CIB: Commands = {
   },
 };
 
-async function createShadow({ args, session }: Invocation): Promise<number> {
+async function createShadow({ args, session }: Invocation): Promise<void> {
   const [name = "", ...flags] = args;
   const unknownFlag = flags.find((word) => !["empty", "force", "withstatus"].includes(word));
   if (unknownFlag !== undefined) throw usageError(`unknown argument '${unknownFlag}': use empty, withstatus or force`);
@@ -60,7 +59,6 @@ async function createShadow({ args, session }: Invocation): Promise<number> {
   );
   session.info(`${name} shadow CIB created`);
   switchToShadow(name, session);
-  return ExitCode.ok;
 }
 
 async function checkNameIsFree(name: string, { options }: Session, force: boolean): Promise<void> {
@@ -68,12 +66,11 @@ async function checkNameIsFree(name: string, { options }: Session, force: boolea
   throw new CommandError(ExitCode.alreadyExists, `shadow CIB ${name} already exists; add --force to overwrite it`);
 }
 
-async function useShadow({ args, session }: Invocation): Promise<number> {
+async function useShadow({ args, session }: Invocation): Promise<void> {
   const [name] = args;
   // Reading the shadow throws if it does not exist.
   if (name !== undefined && name !== "live") await new ShadowCib(name, session).state();
   switchToShadow(name === "live" ? undefined : name, session);
-  return ExitCode.ok;
 }
 
 /** Refuses to switch while there are pending changes, because they belong to the current CIB. */
@@ -89,15 +86,14 @@ function selectedShadow({ args, session }: Invocation): ShadowCib {
   return new ShadowCib(name, session);
 }
 
-async function diff(call: Invocation): Promise<number> {
+async function diff(call: Invocation): Promise<void> {
   const live = await call.session.liveState();
   const { revision } = await selectedShadow(call).overlay(live);
   call.session.print(formatChanges(live.revision.configuration, revision.configuration));
-  return ExitCode.ok;
 }
 
 /** Fails if the live configuration changed after the shadow was created, unless forced. */
-async function commit(call: Invocation): Promise<number> {
+async function commit(call: Invocation): Promise<void> {
   const { session, line } = call;
   const shadow = selectedShadow(call);
   const live = await session.liveState();
@@ -106,7 +102,7 @@ async function commit(call: Invocation): Promise<number> {
   if (isDeepStrictEqual(configuration, live.revision.configuration)) {
     await session.requestLive(confirmationRequest(live));
     session.info(`the live configuration already matches ${shadow.name}; nothing was changed`);
-    return ExitCode.ok;
+    return;
   }
   if (formatVersion(version) !== formatVersion(liveVersion) && !session.options.force) {
     const reason = `${shadow.name} is based on version ${formatVersion(version)}, but the live configuration is now ${formatVersion(liveVersion)}`;
@@ -117,10 +113,9 @@ async function commit(call: Invocation): Promise<number> {
   }
   await session.requestLive({ kind: "replace-configuration", configuration, base: liveVersion, comment: line });
   session.info(`committed '${shadow.name}' shadow CIB to the cluster`);
-  return ExitCode.ok;
 }
 
-async function reset(call: Invocation): Promise<number> {
+async function reset(call: Invocation): Promise<void> {
   const shadow = selectedShadow(call);
   const live = await call.session.liveState();
   // Reading the shadow throws if it does not exist.
@@ -128,19 +123,17 @@ async function reset(call: Invocation): Promise<number> {
   await call.session.approveLocal(`overwrite the shadow CIB ${shadow.name}`);
   await shadow.create(live.revision.configuration, live);
   call.session.info(`copied live CIB to '${shadow.name}'`);
-  return ExitCode.ok;
 }
 
-async function deleteShadow(call: Invocation): Promise<number> {
+async function deleteShadow(call: Invocation): Promise<void> {
   const shadow = selectedShadow(call);
   await call.session.approveLocal(`delete the shadow CIB ${shadow.name}`);
   await shadow.delete();
   if (call.session.shadow === shadow.name) switchToShadow(undefined, call.session);
   call.session.info(`${shadow.name} shadow CIB deleted`);
-  return ExitCode.ok;
 }
 
-async function importFile({ args, session }: Invocation): Promise<number> {
+async function importFile({ args, session }: Invocation): Promise<void> {
   const [file = "", explicitName] = args;
   const name = explicitName ?? (file.split("/").at(-1) ?? "").replace(/\.[^.]*$/, "");
   await checkNameIsFree(name, session, false);
@@ -151,5 +144,4 @@ async function importFile({ args, session }: Invocation): Promise<number> {
   await session.approveLocal(`create the shadow CIB ${name}`);
   await new ShadowCib(name, session).create(configuration, live);
   session.info(`${name} shadow CIB created`);
-  return ExitCode.ok;
 }

@@ -7,8 +7,8 @@ export interface Command {
   readonly arguments: string;
   readonly summary: string;
   readonly options?: readonly CommandOption[];
-  /** Returns the exit code. Throws CommandError on failure. */
-  run(call: Invocation): Promise<number>;
+  /** Returns the exit code, or nothing for success. Throws CommandError on failure. */
+  run(call: Invocation): Promise<number> | Promise<void>;
 }
 
 export interface CommandOption {

@@ -33,7 +33,6 @@ export const COROSYNC: Commands = {
     run: async ({ session }) => {
       const state = await session.state();
       session.print(printCorosyncConf(state.cluster, state.membership, currentTiming(state).tokenMs));
-      return ExitCode.ok;
     },
   },
   get: {
@@ -46,7 +45,6 @@ export const COROSYNC: Commands = {
       const value = values.get(path);
       if (value === undefined) throw noSuchObject(`unknown path ${path}${suggestName(path, [...values.keys()])}`);
       session.print([value]);
-      return ExitCode.ok;
     },
   },
   set: {
@@ -59,11 +57,10 @@ export const COROSYNC: Commands = {
       if (change.kind === "refused") throw usageError(change.reason);
       if (change.kind === "timing") {
         await setTiming({ session, line }, change.setting);
-        return ExitCode.ok;
+        return;
       }
       const message = await session.request(membershipChangeRequest(change.edit, line, session.options.force));
       if (message) session.info(message);
-      return ExitCode.ok;
     },
   },
   link: {
@@ -78,7 +75,6 @@ export const COROSYNC: Commands = {
         comment: line,
       });
       if (message) session.info(message);
-      return ExitCode.ok;
     },
   },
   reload: {
@@ -86,7 +82,6 @@ export const COROSYNC: Commands = {
     summary: "Has no effect: changes apply to all nodes immediately.",
     run: async ({ session }) => {
       session.info("nothing to reload: changes apply to all nodes immediately");
-      return ExitCode.ok;
     },
   },
 };

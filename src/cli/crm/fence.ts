@@ -37,7 +37,6 @@ export const FENCE: Commands = {
       const state = await session.state();
       const nodes = args[0] === undefined ? sortedKeys(state.membership.nodes) : [requireNode(state, args[0])];
       session.print(nodes.map((node) => formatNodeFencing(node, state)));
-      return ExitCode.ok;
     },
   },
 };
@@ -72,7 +71,7 @@ function formatLastTest({ time, device, action, delegate }: FencingRecord): stri
   return `${formatDate(time)} by ${device} (${action}, run on ${delegate})`;
 }
 
-async function testFencing({ args, options, session }: Invocation): Promise<number> {
+export async function testFencing({ args, options, session }: Invocation): Promise<number> {
   const state = await session.state();
   const node = requireNode(state, args[0] ?? "");
   const timeoutMs = options.timeout === undefined ? DEFAULT_TIMEOUT_MS : parseDuration(String(options.timeout));
@@ -82,7 +81,8 @@ async function testFencing({ args, options, session }: Invocation): Promise<numb
   if (options.askOnly === true) return allResponding ? ExitCode.ok : ExitCode.error;
   if (!allResponding)
     throw new CommandError(ExitCode.error, `a fence device of ${node} is not responding; the node was not fenced`);
-  return fenceAndVerify(session, node, state, timeoutMs);
+  await fenceAndVerify(session, node, state, timeoutMs);
+  return ExitCode.ok;
 }
 
 /**
@@ -128,7 +128,7 @@ async function fenceAndVerify(
   node: NodeName,
   initialState: ClusterState,
   timeoutMs: number,
-): Promise<number> {
+): Promise<void> {
   const nodeStatus = initialState.status.nodes[node];
   if (nodeStatus?.state !== "member")
     throw new CommandError(
@@ -148,7 +148,6 @@ async function fenceAndVerify(
     `${record.device}: reported ${node} as ${record.action === "off" ? "off" : "rebooted"} after ${seconds} s`,
   ]);
   await verifyFenced(session, node, record, nodeStatus.incarnation, timeoutMs);
-  return ExitCode.ok;
 }
 
 function fencingFailure({ target, reason }: FencingRecord): CommandError {

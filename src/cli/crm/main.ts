@@ -33,7 +33,7 @@ export async function crm(argv: readonly string[]): Promise<number> {
  * and reports errors.
  */
 export async function runCrmCommand(level: string, name: string, call: Invocation): Promise<number> {
-  return (await loadCommand(level, name)).run(call);
+  return (await (await loadCommand(level, name)).run(call)) ?? ExitCode.ok;
 }
 
 /** Runs a whole `crm` command line in another tool's session. Reports errors as `crm` does; returns the exit code. */

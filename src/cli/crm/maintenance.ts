@@ -60,7 +60,8 @@ async function setMaintenance(call: Invocation, state: "on" | "off"): Promise<nu
   const [resource] = call.args;
   if (resource !== undefined) {
     const { maintenance } = await import("./resource/commands.js");
-    return maintenance({ ...call, args: [resource, state] });
+    await maintenance({ ...call, args: [resource, state] });
+    return ExitCode.ok;
   }
   const { runOptionsCommand } = await import("./configure/options.js");
   return runOptionsCommand("property", { ...call, args: [`maintenance-mode=${state === "on"}`] });

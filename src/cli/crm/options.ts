@@ -1,7 +1,6 @@
 /** `crm options`: shows and sets the user's preferences. Changes are saved immediately. */
 
 import { usageError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import type { Command, Commands } from "./command.js";
 import { PREFERENCES, preference, resetPreferences, saveOverrides, savePreference } from "./preferences.js";
@@ -14,7 +13,6 @@ export const OPTIONS: Commands = {
       const shown = PREFERENCES.filter(({ name }) => args[0] === undefined || args[0] === name);
       if (shown.length === 0) throw usageError(`unknown option '${args[0]}'; see \`crm options show\``);
       session.print(shown.map(({ name }) => `${name} = ${preference(name)}`));
-      return ExitCode.ok;
     },
   },
   set: {
@@ -29,7 +27,6 @@ export const OPTIONS: Commands = {
     run: async ({ session }) => {
       await session.approveLocal("restore the default preferences");
       resetPreferences();
-      return ExitCode.ok;
     },
   },
   save: {
@@ -38,7 +35,6 @@ export const OPTIONS: Commands = {
     run: async ({ session }) => {
       await session.approveLocal("save the preferences");
       saveOverrides();
-      return ExitCode.ok;
     },
   },
 };
@@ -51,8 +47,7 @@ function preferenceCommand(name: string, summary: string): Command {
   };
 }
 
-async function setPreference(session: Session, name: string, value: string): Promise<number> {
+async function setPreference(session: Session, name: string, value: string): Promise<void> {
   await session.approveLocal(`set the preference ${name} to ${value}`);
   savePreference(`${name}=${value}`);
-  return ExitCode.ok;
 }

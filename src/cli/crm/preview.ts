@@ -34,7 +34,7 @@ export async function verify({ args, session }: Invocation): Promise<number> {
   return issues.length > 0 ? ExitCode.error : ExitCode.ok;
 }
 
-export async function simulate({ options, session }: Invocation): Promise<number> {
+export async function simulate({ options, session }: Invocation): Promise<void> {
   const state = await session.state();
   const nodesOption = (option: string) =>
     ((options[option] ?? []) as readonly string[]).map((name) => requireNode(state, name));
@@ -57,7 +57,6 @@ export async function simulate({ options, session }: Invocation): Promise<number
   session.print([...lines, ...(await formatPlannedActions(runScheduler(input)))]);
   const [lost, ...others] = [...nodes.fail, ...nodes.down, ...nodes.up];
   if (nodes.fail.length > 0 && others.length === 0) session.print(await describeLoss(state, lost as string));
-  return ExitCode.ok;
 }
 
 /** The planned actions assume that fencing and starts succeed. The assessment also knows when they would not help. */

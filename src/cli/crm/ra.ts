@@ -18,7 +18,6 @@ export const RA: Commands = {
     run: async ({ session }) => {
       const { ocfProviders } = await loadAgentFiles();
       session.print(CLASSES.map((each) => (each === "ocf" ? `ocf / ${ocfProviders().join(" ")}` : each)));
-      return ExitCode.ok;
     },
   },
   list: {
@@ -33,7 +32,6 @@ export const RA: Commands = {
       const { installedTypes, ocfProviders } = await loadAgentFiles();
       const providers = ocfProviders().filter((provider) => installedTypes("ocf", provider).includes(args[0] ?? ""));
       session.print([providers.join(" ")]);
-      return ExitCode.ok;
     },
   },
   info: {
@@ -48,7 +46,6 @@ export const RA: Commands = {
         throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${reason}`);
       }
       session.print(formatAgentInfo(agent, result.metadata));
-      return ExitCode.ok;
     },
   },
   validate: {
@@ -62,7 +59,7 @@ function loadAgentFiles() {
   return import("../../agents/agent-files.js");
 }
 
-async function list({ args, session }: Invocation): Promise<number> {
+async function list({ args, session }: Invocation): Promise<void> {
   const [name = "", provider] = args;
   const agentClass = CLASSES.find((each) => each === name);
   if (!agentClass) throw noSuchObject(`unknown class '${name}', known: ${CLASSES.join(" ")}`);
@@ -73,7 +70,6 @@ async function list({ args, session }: Invocation): Promise<number> {
     );
   }
   session.print(formatColumns(installedTypes(agentClass, provider)));
-  return ExitCode.ok;
 }
 
 /** Resolves an agent name as the configuration does. A bare type may also match an agent of any class or provider. */
@@ -135,16 +131,15 @@ function formatAction({ name, timeout, interval }: AgentMetadata["actions"][numb
 
 // ---- validate ----
 
-async function validate({ args, session }: Invocation): Promise<number> {
+async function validate({ args, session }: Invocation): Promise<void> {
   const [name = "", ...pairs] = args;
   return validateWithAgent(await resolveAgent(name), parseParameters(pairs), session);
 }
 
 /** Runs the agent's validate-all action on this node. Throws CommandError with the agent's exit code if it fails. */
-export async function validateWithAgent(agent: AgentName, parameters: Values, session: Session): Promise<number> {
+export async function validateWithAgent(agent: AgentName, parameters: Values, session: Session): Promise<void> {
   const result = await runValidation(agent, parameters);
   for (const line of `${result.output}${result.errors}`.split("\n").filter(Boolean)) session.info(line);
   if (result.rc !== 0)
     throw new CommandError(result.rc, `${formatAgent(agent)} failed to validate these parameters on this node`);
-  return ExitCode.ok;
 }

@@ -27,8 +27,8 @@ import { type Environment, Session } from "./session.js";
 export interface Tool extends ProgramSpec {
   /** Replaces the usual output of `--version`. */
   readonly versionLine?: (version: string) => string;
-  /** Returns the output to print, or an exit code if the tool has printed everything itself. */
-  readonly run: (options: ParsedOptions, session: Session) => Promise<CommandOutput | number>;
+  /** Returns the output to print, an exit code if the tool has printed everything itself, or nothing for success. */
+  readonly run: (options: ParsedOptions, session: Session) => Promise<CommandOutput | number> | Promise<void>;
 }
 
 /** The streams and environment of an invocation: this process's, or those of an agent that calls the tool server. */
@@ -118,7 +118,7 @@ async function runInSession(tool: Tool, options: ParsedOptions, caller: Caller):
     return await session.runCommand(async () => {
       const result = await tool.run(options, session);
       await session.pendingChanges.commit();
-      return result;
+      return result ?? ExitCode.ok;
     });
   } finally {
     session.close();

@@ -41,7 +41,7 @@ export const corosyncCmapctl = defineTool({
 
 type Entry = readonly [type: "str" | "u8" | "u32", value: string | number];
 
-async function run(options: ParsedOptions, session: Session): Promise<number> {
+async function run(options: ParsedOptions, session: Session): Promise<void> {
   const { operands } = options;
   const isExact = options.has("get");
   if (isExact && operands.length === 0) throw usageError("no key given: use -g KEY");
@@ -55,7 +55,6 @@ async function run(options: ParsedOptions, session: Session): Promise<number> {
       session.print([isExact && options.has("quiet") ? String(value) : `${key} (${type}) = ${value}`]);
     }
   }
-  return ExitCode.ok;
 }
 
 function cmapEntries(state: ClusterState): Record<string, Entry> {

@@ -31,14 +31,13 @@ export const iso8601 = defineTool({
   run,
 });
 
-async function run(options: ParsedOptions, session: Session): Promise<number> {
+async function run(options: ParsedOptions, session: Session): Promise<void> {
   const date = options.get("date");
   if (date === undefined && !options.has("now")) throw usageError("no date given: add --date DATE or --now");
   const time = date === undefined ? Date.now() : readDate(date);
   const utc = `${new Date(time).toISOString().slice(0, 19).replace("T", " ")}Z`;
   const label = date === undefined ? "Current date/time" : "Date";
   session.print([`${label}: ${options.has("epoch") ? Math.floor(time / SECOND) : utc}`]);
-  return ExitCode.ok;
 }
 
 /** Returns milliseconds since the epoch. Throws a CommandError (exit code 2) for an invalid date. */

@@ -9,7 +9,6 @@ import { CLUSTER_PROPERTIES, FENCE_DEVICE_PARAMS, IGNORED_PROPERTIES } from "../
 import { element, textElement, type XmlElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";
 import { usageError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
 import { multiLine } from "../common/output.js";
 import { defineTool } from "../operations/tool.js";
@@ -56,7 +55,6 @@ function metadataTool(name: string, summary: string, specs: readonly OptionSpec[
         element("parameters", {}, specs.map(parameter)),
       ]);
       session.print(['<?xml version="1.0"?>', multiLine(printXml(root))]);
-      return ExitCode.ok;
     },
   });
 }

@@ -4,7 +4,6 @@
  */
 import { AGENT_FEATURE_SET } from "../../agents/agent-environment.js";
 import { notSupported } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
 import { defineTool } from "../operations/tool.js";
 
@@ -17,7 +16,6 @@ export const pacemakerd = defineTool({
   run: async (options, session) => {
     if (!options.has("features")) throw notSupported("running pacemakerd", "use `systemctl start quorated`");
     session.print([versionLine(await packageVersion()), ` Supporting v${AGENT_FEATURE_SET}: cibsecrets systemd`]);
-    return ExitCode.ok;
   },
 });
 

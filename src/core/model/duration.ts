@@ -1,4 +1,4 @@
-/** Parses and formats durations: `20s`, `500ms`, `2min`, `1h`, ISO 8601 (`PT10S`), or a bare number of seconds. */
+/** Durations: `20s`, `500ms`, `2min`, `1h`, ISO 8601 (`PT10S`), or a bare number of seconds; and clock drift. */
 
 import { DAY, fixedLengthMs, parseIsoDuration } from "./iso8601.js";
 import { type PublicText, publicText } from "./public-text.js";

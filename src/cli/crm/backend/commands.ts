@@ -7,7 +7,6 @@
 import { MAX_WEIGHT, parseWeight, type ServerOverride } from "../../../core/cib/server-states.js";
 import { type BackendServer, describeServerState, serverName } from "../../../status/backends.js";
 import { usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
 import { multiLine } from "../../common/output.js";
 import { formatTable } from "../columns.js";
 import { type Commands, type Invocation, wantsJson } from "../command.js";
@@ -68,7 +67,7 @@ async function setWeight(call: Invocation): Promise<number> {
   );
 }
 
-async function list({ args: [backend], options, session }: Invocation): Promise<number> {
+async function list({ args: [backend], options, session }: Invocation): Promise<void> {
   const isJson = wantsJson(options);
   const { servers, unreported, isIsolated } = readProxies(await session.state(), options, backend);
   if (isJson) session.print([multiLine(JSON.stringify(servers, undefined, 2))]);
@@ -80,7 +79,6 @@ async function list({ args: [backend], options, session }: Invocation): Promise<
     const name = serverName(server);
     session.warn(`${name} is no longer in the configuration of ${server.resource}; run: crm backend enable ${name}`);
   }
-  return ExitCode.ok;
 }
 
 function row(server: BackendServer): string[] {

@@ -39,7 +39,7 @@ export const BACKUP: Command = {
   run: (call) => (call.options.verify === true ? verify(call) : create(call)),
 };
 
-async function create(call: Invocation): Promise<number> {
+async function create(call: Invocation): Promise<void> {
   const { args, options, session } = call;
   const [file = ""] = args;
   requireRootOnLiveCluster(session);
@@ -52,7 +52,6 @@ async function create(call: Invocation): Promise<number> {
   const target = file === "-" ? "standard output" : file;
   const protection = isEncrypted ? "encrypted" : "not encrypted, so keep it private";
   session.info(`saved revision ${formatVersion(backup.revision.version)} to ${target} (${protection})`);
-  return ExitCode.ok;
 }
 
 async function collectBackup(session: Session): Promise<Backup> {
@@ -98,11 +97,10 @@ async function collectFiles(session: Session, files: ManagedFiles | undefined) {
   return { files: files && { current: files.current, previous, results: [] }, contents };
 }
 
-async function verify(call: Invocation): Promise<number> {
+async function verify(call: Invocation): Promise<void> {
   if (call.options.encrypt === true) throw usageError("--encrypt cannot be combined with --verify");
   call.session.print(describeBackup(await readBackup(call)));
   call.session.info("the backup is intact");
-  return ExitCode.ok;
 }
 
 /** Lists the content of a backup by name. Shows no values. */

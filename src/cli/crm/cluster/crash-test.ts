@@ -14,7 +14,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { waitForState } from "../../operations/fence.js";
 import type { Session } from "../../operations/session.js";
 import type { Command, Invocation } from "../command.js";
-import { FENCE } from "../fence.js";
+import { testFencing } from "../fence.js";
 import { crashDaemon } from "./service.js";
 import { runProcess } from "./ssh.js";
 import { waitUntilMember } from "./startup.js";
@@ -47,7 +47,7 @@ async function crashTest(call: Invocation): Promise<number> {
   if (selectedTests.length !== 1)
     throw usageError("specify exactly one of --kill-corosync, --kill-sbd, --fence-node NODE, --split-brain-iptables");
   if (options.f === true) session.beginCommand({ ...session.options, yes: true });
-  if (fenceNode !== undefined) return (FENCE.test as Command).run({ ...call, args: [String(fenceNode)], options: {} });
+  if (fenceNode !== undefined) return testFencing({ ...call, args: [String(fenceNode)], options: {} });
   const state = await session.liveState();
   if (killSbd) return killSbdDaemon(call, state);
   return splitBrainIptables ? testSplitBrain(call, state) : killDaemon(call, state);

@@ -53,7 +53,6 @@ export const DAEMON_COMMANDS: Commands = {
         status.nodes[self]?.state === "member" ? `a member of ${cluster}` : `not yet a member of ${cluster}`;
       const quorum = quorate ? `quorum: ${quorumNote}` : `no quorum: ${describeMissingVotes(state)}`;
       session.print([`quorated is running; ${self} is ${membership}; DC: ${dc ?? "none"}; ${quorum}`]);
-      return ExitCode.ok;
     },
   },
   health: {
@@ -81,7 +80,6 @@ export const DAEMON_COMMANDS: Commands = {
       const startMs = performance.now();
       await waitForDaemon(timeoutMs, localService().log);
       await waitUntilMember(session, timeoutMs - (performance.now() - startMs));
-      return ExitCode.ok;
     },
   },
 };

@@ -23,7 +23,7 @@ export const RENAME: Command = {
   run: rename,
 };
 
-async function rename({ args, session, line }: Invocation): Promise<number> {
+async function rename({ args, session, line }: Invocation): Promise<void> {
   const name = parseClusterName(args[0] ?? "");
   const state = await session.state();
   const oldName = clusterName(state);
@@ -34,5 +34,4 @@ async function rename({ args, session, line }: Invocation): Promise<number> {
   session.info(
     `no restart is needed; keep \`cluster: ${state.cluster}\` in quorate.yaml, because the nodes identify each other by it`,
   );
-  return ExitCode.ok;
 }

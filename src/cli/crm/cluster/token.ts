@@ -21,7 +21,7 @@ export const TOKEN: Command = {
   run: tokenCommand,
 };
 
-async function tokenCommand({ args: [action = "create", id], options, session }: Invocation): Promise<number> {
+async function tokenCommand({ args: [action = "create", id], options, session }: Invocation): Promise<void> {
   const { uses, ttl, all } = options;
   if (action !== "create" && (uses ?? ttl) !== undefined) throw usageError("--uses and --ttl apply only to create");
   if (action !== "revoke" && (id ?? all) !== undefined) throw usageError("an id and --all apply only to revoke");
@@ -32,7 +32,6 @@ async function tokenCommand({ args: [action = "create", id], options, session }:
   } else if (action === "list") await listTokens(session);
   else if (action === "revoke") await revokeToken(session, id, all === true);
   else throw usageError(`unknown action '${action}': use create, list or revoke`);
-  return ExitCode.ok;
 }
 
 /** Records a new token in the cluster, and prints the command that uses it. */

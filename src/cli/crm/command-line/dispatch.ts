@@ -106,8 +106,8 @@ async function runCommand(
   const line = session.options.comment ?? joinMasked([fullName, ...rest]);
   const call = { args: parsed.args, written: parsed.written, line, options: parsed.commandOptions, session };
   return session.runCommand(async () => {
-    const exitCode =
-      context.level === "configure" ? await command.run(call) : await runAndCommit(() => command.run(call), session);
+    const run = async () => (await command.run(call)) ?? ExitCode.ok;
+    const exitCode = context.level === "configure" ? await run() : await runAndCommit(run, session);
     await waitIfRequested(session);
     return exitCode;
   });

@@ -4,17 +4,15 @@ import { findOrphans, isEmptyVersion, type Orphan } from "../../../core/cib/hist
 import { formatVersion, type Revision } from "../../../core/cib/revision.js";
 import { formatDate } from "../../../status/text/date.js";
 import { usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
 import { multiLine } from "../../common/output.js";
 import { formatTable } from "../columns.js";
 import { type Invocation, wantsJson } from "../command.js";
 
-export async function history({ args, session, options }: Invocation): Promise<number> {
+export async function history({ args, session, options }: Invocation): Promise<void> {
   if (args.length > 0) throw usageError(`history takes no arguments: '${args[0]}'`);
   const revisions = (await session.revisions()).filter(({ version }) => !isEmptyVersion(version));
   if (wantsJson(options)) session.print([multiLine(formatHistoryJson(revisions))]);
   else session.print(formatHistory(revisions));
-  return ExitCode.ok;
 }
 
 function formatHistory(revisions: readonly Revision[]): readonly string[] {

@@ -48,7 +48,7 @@ export async function defaultTimeouts(call: Invocation): Promise<number> {
 }
 
 /** Runs the agent's validate-all action on this node with the resource's parameters. */
-export async function validateAll({ args, session }: Invocation): Promise<number> {
+export async function validateAll({ args, session }: Invocation): Promise<void> {
   const state = await session.pendingChanges.state();
   const primitive = requireConfiguredPrimitive(state, args[0] ?? "");
   const { params } = primitiveValues(primitive, state.revision.configuration);

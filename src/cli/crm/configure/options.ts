@@ -71,11 +71,11 @@ export function parseSettings(settings: readonly string[]): ValueChanges {
   return { set, remove };
 }
 
-export async function getProperty({ args, session, options: commandOptions }: Invocation): Promise<number> {
+export async function getProperty({ args, session, options: commandOptions }: Invocation): Promise<void> {
   const [name] = args;
   if (name === undefined) {
     session.print(CLUSTER_PROPERTIES.map((option) => option.name));
-    return ExitCode.ok;
+    return;
   }
   const canonical = canonicalProperty(requireProperty(name));
   const value = effectiveProperty(
@@ -83,5 +83,4 @@ export async function getProperty({ args, session, options: commandOptions }: In
     canonical,
   );
   session.print([commandOptions.true ? String(parseBoolean(value ?? "") === true) : (value ?? "")]);
-  return ExitCode.ok;
 }

@@ -2,13 +2,12 @@
 import { findRevision, isEmptyVersion } from "../../../core/cib/history.js";
 import { formatVersion, type Revision } from "../../../core/cib/revision.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
 import { formatChanges } from "../../operations/change-lines.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 
 /** `diff [A [B]]`. B defaults to the current revision, and A to its parent. */
-export async function diff({ args, session }: Invocation): Promise<number> {
+export async function diff({ args, session }: Invocation): Promise<void> {
   const revisions = (await session.revisions()).filter(({ version }) => !isEmptyVersion(version));
   const current = revisions.at(-1);
   const [from, to] = args.map((versionText) => findByVersion(versionText, revisions));
@@ -20,7 +19,6 @@ export async function diff({ args, session }: Invocation): Promise<number> {
   if (lines.length === 0)
     session.info(`${formatVersion(before.version)} and ${formatVersion(after.version)} are identical`);
   session.print(lines);
-  return ExitCode.ok;
 }
 
 /** Writes a new revision with the content of the old one, so the history is preserved. */

@@ -111,12 +111,11 @@ export async function restoreFiles(call: Invocation): Promise<number> {
   );
 }
 
-export async function removeFiles({ args, line, session }: Invocation): Promise<number> {
+export async function removeFiles({ args, line, session }: Invocation): Promise<void> {
   const state = await clusterState(session);
   const paths = args.map((name) => requireFile(state, name).path);
   await session.request({ kind: "unregister-files", paths, comment: session.options.comment ?? line });
   session.info(`no longer managed, but still on the nodes: ${listPaths(paths, " ")}`);
-  return ExitCode.ok;
 }
 
 /** The file of a node that has not caught up is an old version, and pushing it would undo a rollout. */

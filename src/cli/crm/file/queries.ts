@@ -20,14 +20,13 @@ import type { Invocation } from "../command.js";
 import { clusterState, requireFile, selectFiles } from "./paths.js";
 import { readContent } from "./sources.js";
 
-export async function listFiles({ session }: Invocation): Promise<number> {
+export async function listFiles({ session }: Invocation): Promise<void> {
   const state = await clusterState(session);
   const rows = fileRows(state);
   const header = ["PATH", "VERSION", "OWNER", "MODE", "RESOURCES", "EXPIRES", "STATE"];
   if (rows.length === 0) session.info("no files are managed; to add one, run: crm file add PATH --resource RSC");
   else session.print(formatTable([header, ...rows.map(listCells)]));
   for (const { text, remedy } of fileProblems(state, Date.now())) session.warn(`${text}; ${remedy}`);
-  return ExitCode.ok;
 }
 
 function listCells({ path, version, owner, group, mode, secret, resources, expires, nodes }: FileRow): string[] {
@@ -43,7 +42,7 @@ function listCells({ path, version, owner, group, mode, secret, resources, expir
   ];
 }
 
-export async function showFile({ args, options, session }: Invocation): Promise<number> {
+export async function showFile({ args, options, session }: Invocation): Promise<void> {
   const state = await clusterState(session);
   const current = requireFile(state, args[0] ?? "");
   const file = options.previous === true ? previousVersion(state, current) : current;
@@ -53,7 +52,7 @@ export async function showFile({ args, options, session }: Invocation): Promise<
   if (options.values === true) {
     if (options.node !== undefined) throw usageError("--values cannot be combined with --node");
     session.print(valueLines(file));
-    return ExitCode.ok;
+    return;
   }
   const content =
     options.node === undefined ? stored : renderFor(file, stored, requireNode(state, String(options.node)));
@@ -61,7 +60,6 @@ export async function showFile({ args, options, session }: Invocation): Promise<
   if (!Buffer.from(text).equals(content))
     throw new CommandError(ExitCode.data, `${path} is not UTF-8 text: read it on a node's disk instead`);
   session.print(splitLines(text).map(exactValue));
-  return ExitCode.ok;
 }
 
 export async function diffFiles({ args, options, session }: Invocation): Promise<number> {
@@ -74,7 +72,7 @@ export async function diffFiles({ args, options, session }: Invocation): Promise
   return lines.length === 0 ? ExitCode.ok : ExitCode.error;
 }
 
-export async function showHistory({ args, session }: Invocation): Promise<number> {
+export async function showHistory({ args, session }: Invocation): Promise<void> {
   await clusterState(session);
   const [path] = args.map((name) => resolve(name));
   const lines = (await session.journal()).flatMap(({ time, event }) => {
@@ -85,7 +83,6 @@ export async function showHistory({ args, session }: Invocation): Promise<number
   });
   if (lines.length === 0) session.info(`the journal has no rollouts${path === undefined ? "" : ` of ${path}`}`);
   session.print(lines);
-  return ExitCode.ok;
 }
 
 async function lastChange(session: Session, state: ClusterState, file: ManagedFile): Promise<string[]> {

@@ -8,7 +8,6 @@ import type { JournalEvent } from "../../../core/journal/event.js";
 import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
 import { formatDate } from "../../../status/text/date.js";
 import { usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
 import { requireNode } from "../../operations/object-names.js";
 import { type CommandOption, type Commands, type Invocation, wantsJson } from "../command.js";
 import { concernsNode, concernsResource, isNotable } from "./filters.js";
@@ -133,7 +132,7 @@ function diffCommand(summary: string) {
   };
 }
 
-async function infoCommand({ session, options }: Invocation): Promise<number> {
+async function infoCommand({ session, options }: Invocation): Promise<void> {
   const entries = await readJournal(session);
   const [first, last] = [entries[0], entries.at(-1)];
   const count = (kind: JournalEvent["kind"]) => entries.filter(({ event }) => event.kind === kind).length;
@@ -157,10 +156,9 @@ async function infoCommand({ session, options }: Invocation): Promise<number> {
       `Commands: ${summary.commands}`,
     ]);
   }
-  return ExitCode.ok;
 }
 
-async function limitCommand(call: Invocation): Promise<number> {
+async function limitCommand(call: Invocation): Promise<void> {
   const { args, session } = call;
   const [from, to] = args;
   const { from: _from, to: _to, ...otherFilters } = session.historyFilter;
@@ -172,14 +170,14 @@ async function limitCommand(call: Invocation): Promise<number> {
   return from === undefined ? infoCommand(call) : showEntries(call, () => true);
 }
 
-async function detailCommand(call: Invocation): Promise<number> {
+async function detailCommand(call: Invocation): Promise<void> {
   const [level = "1"] = call.args;
   if (level !== "0" && level !== "1") throw usageError(`invalid detail level '${level}': use 0 or 1`);
   call.session.historyFilter = { ...call.session.historyFilter, detail: level === "1" };
   return showEntries(call, () => true);
 }
 
-async function excludeCommand(call: Invocation): Promise<number> {
+async function excludeCommand(call: Invocation): Promise<void> {
   const { args, session } = call;
   const [pattern] = args;
   const { exclude: currentPattern, ...otherFilters } = session.historyFilter;
@@ -189,7 +187,6 @@ async function excludeCommand(call: Invocation): Promise<number> {
     session.historyFilter = { ...otherFilters, exclude: parsePattern(pattern) };
     return showEntries(call, () => true);
   }
-  return ExitCode.ok;
 }
 
 function parsePattern(text: string): Pattern {
@@ -198,7 +195,7 @@ function parsePattern(text: string): Pattern {
   return pattern;
 }
 
-async function sourceCommand(call: Invocation): Promise<number> {
+async function sourceCommand(call: Invocation): Promise<void> {
   const { args, session } = call;
   const [name] = args;
   if (name === "live") session.report = undefined;
@@ -211,15 +208,13 @@ async function sourceCommand(call: Invocation): Promise<number> {
     });
   }
   session.print([session.report ?? "live"]);
-  return ExitCode.ok;
 }
 
-async function reportUpToDate({ session }: Invocation): Promise<number> {
+async function reportUpToDate({ session }: Invocation): Promise<void> {
   session.info("nothing to do: the journal covers all nodes and is always up to date");
-  return ExitCode.ok;
 }
 
-async function nodeCommand(call: Invocation): Promise<number> {
+async function nodeCommand(call: Invocation): Promise<void> {
   // A report may come from another cluster, so its node names cannot be checked.
   const state = call.session.report === undefined ? await call.session.state() : undefined;
   if (state) for (const name of call.args) requireNode(state, name);

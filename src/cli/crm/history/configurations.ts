@@ -9,7 +9,6 @@ import { compareVersions, formatVersion, type Revision } from "../../../core/cib
 import type { JournalEntry } from "../../../core/journal/entry.js";
 import { escapeText } from "../../../formats/xml/printer.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
 import { formatChanges } from "../../operations/change-lines.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
@@ -45,7 +44,7 @@ function isCommittedRevision({ event }: JournalEntry): boolean {
 }
 
 /** `show N [status]`. With `status`, shows the cluster status instead of the configuration. */
-export async function showConfiguration(call: Invocation): Promise<number> {
+export async function showConfiguration(call: Invocation): Promise<void> {
   const {
     args: [reference = "", status],
     session,
@@ -57,11 +56,10 @@ export async function showConfiguration(call: Invocation): Promise<number> {
   const { membership } = await session.liveState();
   session.info(`revision ${formatVersion(revision.version)} by ${revision.author}: ${revision.comment}`);
   session.print(printCrmText(revision.configuration, nodeIdsByName(membership)).trimEnd().split("\n"));
-  return ExitCode.ok;
 }
 
 /** `diff A B [status] [html]`, where A and B are transitions or `live`. `status` adds the operations in between. */
-export async function diff(call: Invocation): Promise<number> {
+export async function diff(call: Invocation): Promise<void> {
   const { args, session } = call;
   const [from = "", to = "", ...keywords] = args;
   const unknown = keywords.find((word) => word !== "status" && word !== "html");
@@ -71,7 +69,7 @@ export async function diff(call: Invocation): Promise<number> {
   const lines = formatChanges(before.revision.configuration, after.revision.configuration);
   if (lines.length === 0) session.info(`the configurations are identical (${versions.join(", ")})`);
   session.print(keywords.includes("html") ? await formatHtml(`Changes from ${versions.join(" to ")}`, lines) : lines);
-  return keywords.includes("status") ? showOperationsBetween(before, after, call) : ExitCode.ok;
+  if (keywords.includes("status")) await showOperationsBetween(before, after, call);
 }
 
 async function formatHtml(title: string, lines: readonly string[]): Promise<readonly string[]> {
@@ -87,7 +85,7 @@ async function showOperationsBetween(
   firstSnapshot: ConfigurationSnapshot,
   secondSnapshot: ConfigurationSnapshot,
   { session, options }: Invocation,
-): Promise<number> {
+): Promise<void> {
   const journal = await readJournal(session);
   const positions = [firstSnapshot, secondSnapshot].map(({ entry }) =>
     entry ? journal.findIndex(({ id }) => id === entry.id) : journal.length,
@@ -100,7 +98,7 @@ async function showOperationsBetween(
 }
 
 /** `transition save [N] [NAME]`: saves the configuration of a transition as a shadow CIB. */
-export async function saveAsShadow(reference: string, { args, session }: Invocation): Promise<number> {
+export async function saveAsShadow(reference: string, { args, session }: Invocation): Promise<void> {
   const { ShadowCib, shadowNames } = await import("../../operations/backends/shadow.js");
   const { revision } = await resolveSnapshot(reference, session);
   const name = args[0] ?? `revision-${formatVersion(revision.version)}`;
@@ -111,5 +109,4 @@ export async function saveAsShadow(reference: string, { args, session }: Invocat
   await new ShadowCib(name, session).create(revision.configuration, live);
   const ageNote = compareVersions(revision.version, live.revision.version) < 0 ? " from an earlier revision" : "";
   session.info(`${name} shadow CIB created${ageNote}; to use it, run: crm -c ${name}`);
-  return ExitCode.ok;
 }

@@ -2,7 +2,6 @@
 import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
 import { formatDate } from "../../../status/text/date.js";
 import type { FindEntry } from "../../../status/text/journal-entries.js";
-import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import { type Invocation, wantsJson } from "../command.js";
 import { entryJson, entryLines, formatEntries, formatJson, formatTimestamp, printLines } from "./format.js";
@@ -40,7 +39,7 @@ export function inTimeRange<Entry extends { readonly time: number }>(
 export async function showEntries(
   { session, options }: Pick<Invocation, "session" | "options">,
   matches: (entry: JournalEntry) => boolean,
-): Promise<number> {
+): Promise<void> {
   const journal = await readJournal(session);
   const entries = inTimeRange(journal, options, session).filter(matches);
   if (wantsJson(options)) session.print([formatJson({ entries: entries.map(entryJson) })]);
@@ -49,10 +48,9 @@ export async function showEntries(
     printLines(session, formatEntries(entries, entryFinder(journal), detailed));
     reportIfEmpty(entries, journal, session, options);
   }
-  return ExitCode.ok;
 }
 
-export async function showChanges({ session, options }: Pick<Invocation, "session" | "options">): Promise<number> {
+export async function showChanges({ session, options }: Pick<Invocation, "session" | "options">): Promise<void> {
   const [journal, { findChanges }] = await Promise.all([readJournal(session), import("../../../status/changes.js")]);
   const now = session.report === undefined ? Date.now() : (journal.at(-1)?.time ?? 0);
   const changes = inTimeRange(findChanges(journal, entryFinder(journal), now), options, session);
@@ -62,7 +60,6 @@ export async function showChanges({ session, options }: Pick<Invocation, "sessio
     changes.flatMap((change) => entryLines(`${formatTimestamp(change.time)}  `, change, detailed)),
   );
   reportIfEmpty(changes, journal, session, options);
-  return ExitCode.ok;
 }
 
 /** If no entry was shown, tells the user which period the journal covers. */

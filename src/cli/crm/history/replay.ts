@@ -10,23 +10,21 @@ import type { Invocation } from "../command.js";
 import { findTransition } from "./find-transition.js";
 import { readJournal } from "./journal.js";
 
-export async function showScores(reference: string, call: Invocation): Promise<number> {
+export async function showScores(reference: string, call: Invocation): Promise<void> {
   const { scoreLines } = await import("../../../core/scheduler/explain/scores.js");
   const { runScheduler } = await import("../../../core/scheduler/pipeline.js");
   const lines = scoreLines(runScheduler(await loadSchedulerInput(reference, call)));
   call.session.print(["Assignment Scores:", ...lines.map((text) => `  * ${text}`)]);
-  return ExitCode.ok;
 }
 
-export async function showGraph(reference: string, call: Invocation): Promise<number> {
+export async function showGraph(reference: string, call: Invocation): Promise<void> {
   const { printDot } = await import("../../operations/simulation/graph-formats.js");
   const { runScheduler } = await import("../../../core/scheduler/pipeline.js");
   const { graph } = runScheduler(await loadSchedulerInput(reference, call));
   call.session.print(printDot(graph).trimEnd().split("\n"));
-  return ExitCode.ok;
 }
 
-export async function showStatus(reference: string, call: Invocation): Promise<number> {
+export async function showStatus(reference: string, call: Invocation): Promise<void> {
   const { simulateCluster } = await import("../../operations/simulation/simulation.js");
   const { readSimulateOptions } = await import("../../operations/simulation/options.js");
   const { lines } = await simulateCluster(readSimulateOptions([]), {
@@ -34,7 +32,6 @@ export async function showStatus(reference: string, call: Invocation): Promise<n
     document: undefined,
   });
   call.session.print(lines);
-  return ExitCode.ok;
 }
 
 async function loadSchedulerInput(reference: string, { session }: Invocation): Promise<ScheduleInput> {

@@ -8,13 +8,12 @@ import { getOwn } from "../../../core/model/records.js";
 import { formatChange, transitionName } from "../../../status/text/journal-entries.js";
 import { type Line, line } from "../../../status/text/lines.js";
 import { usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
 import { type Invocation, wantsJson } from "../command.js";
 import { findTransition, isTransitionEntry, type TransitionEntry } from "./find-transition.js";
 import { entryJson, formatEntries, formatIsoTime, formatJson, formatTimestamp, printLines } from "./format.js";
 import { entryFinder, inTimeRange, readJournal, reportIfEmpty, showEntries } from "./journal.js";
 
-export async function listTransitions({ session, options }: Invocation): Promise<number> {
+export async function listTransitions({ session, options }: Invocation): Promise<void> {
   const journal = await readJournal(session);
   const transitions = inTimeRange(journal, options, session).filter(isTransitionEntry);
   if (wantsJson(options))
@@ -26,13 +25,12 @@ export async function listTransitions({ session, options }: Invocation): Promise
     );
     reportIfEmpty(transitions, journal, session, options);
   }
-  return ExitCode.ok;
 }
 
 /**
  * `peinputs [A:B | N]... [v]`: lists the names that `transition`, `show` and `diff` accept. `v` adds a summary of each.
  */
-export async function listTransitionNames({ args, session, options }: Invocation): Promise<number> {
+export async function listTransitionNames({ args, session, options }: Invocation): Promise<void> {
   const journal = await readJournal(session);
   const transitions = journal.filter(isTransitionEntry);
   const ranges = args.filter((word) => !/^v+$/.test(word));
@@ -51,7 +49,6 @@ export async function listTransitionNames({ args, session, options }: Invocation
       listed.map((entry) => formatTransition(entry, journal)),
     );
   else session.print(listed.map(formatTransitionName));
-  return ExitCode.ok;
 }
 
 function formatTransitionName(entry: TransitionEntry): string {
@@ -78,7 +75,7 @@ function isSameEntryId(a: EntryId | undefined, b: EntryId): boolean {
   return a !== undefined && entryKey(a) === entryKey(b);
 }
 
-const SUBCOMMANDS: Readonly<Record<string, (reference: string, call: Invocation) => Promise<number>>> = {
+const SUBCOMMANDS: Readonly<Record<string, (reference: string, call: Invocation) => Promise<void>>> = {
   log: showLog,
   tags: showTags,
   save: async (reference, call) => (await import("./configurations.js")).saveAsShadow(reference, call),
@@ -88,7 +85,7 @@ const SUBCOMMANDS: Readonly<Record<string, (reference: string, call: Invocation)
 const IGNORED_ARGUMENTS = /^(nograph|actions|v+)$/;
 
 /** `[N] [nograph] [v] [scores] [actions]`, `log|tags|save|showdot [N]`. */
-export async function transitionCommand(call: Invocation): Promise<number> {
+export async function transitionCommand(call: Invocation): Promise<void> {
   const args = call.args.filter((word) => !IGNORED_ARGUMENTS.test(word) && word !== "scores");
   const [subcommand] = args;
   const run = getOwn(SUBCOMMANDS, subcommand ?? "");
@@ -97,11 +94,11 @@ export async function transitionCommand(call: Invocation): Promise<number> {
     throw usageError(`unexpected argument '${extraArgs[0]}' after ${reference}`);
   if (run) return run(reference, { ...call, args: extraArgs });
   await showTransition(reference, call);
-  return call.args.includes("scores") ? (await import("./replay.js")).showScores(reference, call) : ExitCode.ok;
+  if (call.args.includes("scores")) await (await import("./replay.js")).showScores(reference, call);
 }
 
 /** Shows the last transition, together with the aborted transitions directly before it, whose work it continues. */
-export async function showLatestTransition(call: Invocation): Promise<number> {
+export async function showLatestTransition(call: Invocation): Promise<void> {
   const journal = await readJournal(call.session);
   const last = findTransition("-1", journal);
   const earlierTransitions = journal.filter(isTransitionEntry).slice(0, -1);
@@ -115,7 +112,6 @@ export async function showLatestTransition(call: Invocation): Promise<number> {
     journal,
     call,
   );
-  return ExitCode.ok;
 }
 
 async function showTransition(reference: string, call: Invocation): Promise<void> {
@@ -151,7 +147,7 @@ function relatedEntries(
 }
 
 /** Shows every entry written during the transition, whatever its cause. */
-async function showLog(reference: string, { session, options }: Invocation): Promise<number> {
+async function showLog(reference: string, { session, options }: Invocation): Promise<void> {
   const journal = await readJournal(session);
   const transition = findTransition(reference, journal);
   const last = journal.indexOf(findEndEntry(transition, journal) ?? (journal.at(-1) as JournalEntry));
@@ -162,10 +158,9 @@ async function showLog(reference: string, { session, options }: Invocation): Pro
 }
 
 /** Prints one line per change, such as `move vip`. */
-async function showTags(reference: string, { session }: Invocation): Promise<number> {
+async function showTags(reference: string, { session }: Invocation): Promise<void> {
   const { event } = findTransition(reference, await readJournal(session));
   session.print(event.summary.map(({ change, subject }) => `${change} ${subject}`));
-  return ExitCode.ok;
 }
 
 function transitionJson(entry: TransitionEntry, journal: readonly JournalEntry[]): object {

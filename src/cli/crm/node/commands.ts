@@ -30,7 +30,6 @@ export const NODE: Commands = {
       const { nodes, reboot } = parseNodeArguments(args, options.all === true, await session.state());
       await session.requestAll(nodes.map((node) => standbyRequest(node, reboot, line)));
       for (const node of nodes) session.info(`standby node ${node}`);
-      return ExitCode.ok;
     },
   },
   online: {
@@ -42,7 +41,6 @@ export const NODE: Commands = {
       const { nodes } = parseNodeArguments(args, options.all === true, state);
       await session.requestAll(nodes.flatMap((node) => removeAttributeRequests(state, node, "standby", line)));
       for (const node of nodes) session.info(`online node ${node}`);
-      return ExitCode.ok;
     },
   },
   maintenance: {
@@ -51,7 +49,6 @@ export const NODE: Commands = {
     run: async ({ args, session, line }) => {
       const node = nodeOrLocal(args, await session.state());
       await session.request(permanentAttributeRequest(node, { maintenance: "on" }, [], line));
-      return ExitCode.ok;
     },
   },
   ready: {
@@ -83,7 +80,6 @@ export const NODE: Commands = {
       } as const;
       const message = await session.request(membershipChangeRequest(edit, line, session.options.force));
       if (message) session.info(message);
-      return ExitCode.ok;
     },
   },
   show: {
@@ -93,7 +89,6 @@ export const NODE: Commands = {
       const state = await session.state();
       const nodes = args[0] === undefined ? sortedKeys(state.membership.nodes) : [requireNode(state, args[0])];
       session.print(nodes.flatMap((node) => formatNode(node, state)));
-      return ExitCode.ok;
     },
   },
   attribute: {
@@ -119,7 +114,6 @@ export const NODE: Commands = {
       const { nodes } = state.membership;
       const lines = args.flatMap((nodeName) => nodes[requireNode(state, nodeName)]?.addresses ?? []);
       session.print(args.length > 0 ? lines : sortedKeys(nodes));
-      return ExitCode.ok;
     },
   },
 };
@@ -138,7 +132,7 @@ function nodeOrLocal(args: readonly string[], state: ClusterState): NodeName {
   return args[0] === undefined ? state.self : requireNode(state, args[0]);
 }
 
-async function endMaintenance({ args, session, line }: Invocation): Promise<number> {
+async function endMaintenance({ args, session, line }: Invocation): Promise<void> {
   const state = await session.state();
   const node = nodeOrLocal(args, state);
   const requests: Request[] = [];
@@ -155,7 +149,6 @@ async function endMaintenance({ args, session, line }: Invocation): Promise<numb
     requests.push({ kind: "edit", edit, comment: line });
   }
   await session.requestAll([...requests, ...removeAttributeRequests(state, node, "maintenance", line)]);
-  return ExitCode.ok;
 }
 
 /** Finds the meta-attributes that keep a resource unmanaged regardless of its node's maintenance mode. */
@@ -166,14 +159,13 @@ export function findUnmanagedSettings(state: ClusterState): { readonly id: strin
   ]);
 }
 
-async function fence({ args, session }: Invocation): Promise<number> {
+async function fence({ args, session }: Invocation): Promise<void> {
   const node = requireNode(await session.state(), args[0] ?? "");
   const notice = [`Fencing stops ${node} immediately. Its resources will be recovered on other nodes.`];
   session.info(await session.request({ kind: "fence", node }, { question: `Do you want to fence ${node}`, notice }));
-  return ExitCode.ok;
 }
 
-async function clearState({ args, session }: Invocation): Promise<number> {
+async function clearState({ args, session }: Invocation): Promise<void> {
   const state = await session.state();
   const node = nodeOrLocal(args, state);
   const { formatLastKnownState } = await import("./last-known-state.js");
@@ -181,7 +173,6 @@ async function clearState({ args, session }: Invocation): Promise<number> {
   const notice = [...formatLastKnownState(node, state, Date.now()), warning];
   const question = `Do you confirm that ${node} is off`;
   session.info(await session.request({ kind: "confirm-fenced", node }, { question, notice }));
-  return ExitCode.ok;
 }
 
 /** Formats a node as `lb1(1): member`, followed by its permanent attributes. */
@@ -197,13 +188,12 @@ export function formatNode(node: NodeName, state: ClusterState): string[] {
 
 type AttributeScope = "nodes" | "status" | "utilization";
 
-async function attributeCommand({ args, session, line }: Invocation, scope: AttributeScope): Promise<number> {
+async function attributeCommand({ args, session, line }: Invocation, scope: AttributeScope): Promise<void> {
   const [nodeName = "", action = "", name = "", value] = args;
   const state = await session.state();
   const node = requireNode(state, nodeName);
   if (action === "show") session.print([formatAttribute(state, node, name, scope)]);
   else await session.request(attributeRequest(node, action, name, value, scope, line));
-  return ExitCode.ok;
 }
 
 /** Formats an attribute as `scope=nodes name=NAME value=VALUE`. Throws CommandError if it is not set. */

@@ -52,7 +52,7 @@ const UNSUPPORTED_OPTIONS: Readonly<Record<string, string>> = {
   lookFor: "search the log in the report with grep",
 };
 
-export async function report({ args, options, session }: Invocation): Promise<number> {
+export async function report({ args, options, session }: Invocation): Promise<void> {
   for (const [option, alternative] of Object.entries(UNSUPPORTED_OPTIONS)) {
     if (options[option] !== undefined)
       throw notSupported(`the option --${option.replace("lookFor", "look-for")}`, alternative);
@@ -84,7 +84,6 @@ export async function report({ args, options, session }: Invocation): Promise<nu
     throw new CommandError(ExitCode.cannotCreate, `cannot save the report: ${(error as Error).message}`);
   }
   session.info(`saved the report to ${options.directory === true ? folder : archive}`);
-  return ExitCode.ok;
 }
 
 async function loadRedactionRules(session: Session): Promise<Projection> {

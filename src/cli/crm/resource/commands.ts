@@ -148,7 +148,6 @@ export const RESOURCE: Commands = {
       const { lines } = listConstraints(await session.state(), args[0] ?? "", false);
       if (lines.length === 0) session.info(`${args[0]} has no constraints`);
       session.print(lines);
-      return ExitCode.ok;
     },
   },
   operations: {
@@ -157,7 +156,6 @@ export const RESOURCE: Commands = {
     run: async ({ args: [resource, node], session }) => {
       const { listOperations } = await import("../../operations/resource-operations.js");
       session.print(listOperations(await session.state(), { resource, node, all: false }).lines);
-      return ExitCode.ok;
     },
   },
   scores: { arguments: "", summary: "Show the score of every resource on every node.", run: showScores },
@@ -173,32 +171,30 @@ function valueSubcommand(summary: string, kind: ValueKind): Command {
   };
 }
 
-async function showScores({ session }: Invocation): Promise<number> {
+async function showScores({ session }: Invocation): Promise<void> {
   const { scoreLines } = await import("../../../core/scheduler/explain/scores.js");
   session.print(scoreLines(await scheduleCurrentState(await session.state())));
-  return ExitCode.ok;
 }
 
-async function status({ args, session }: Invocation): Promise<number> {
+async function status({ args, session }: Invocation): Promise<void> {
   const state = await session.state();
   const model = buildStatusModel(state, Date.now());
   if (args.length === 0) {
     const lines = resourceLines(model, { ...DEFAULT_DISPLAY, inactive: true });
     session.print(session.options.colour ? lines : lines.map(plainText));
-    return ExitCode.ok;
+    return;
   }
   for (const id of args.map((word) => requireResource(state, word))) {
     const resource = findResource(model.view.resources, id);
     if (resource) session.print(locationLines(id, resource));
   }
-  return ExitCode.ok;
 }
 
 const TARGET_ROLE = "target-role";
 const IS_MANAGED = "is-managed";
 
 /** Sets target-role on the clone, even if its child was named. */
-async function setRole(call: Invocation, role: "Promoted" | "Unpromoted"): Promise<number> {
+async function setRole(call: Invocation, role: "Promoted" | "Unpromoted"): Promise<void> {
   const state = await call.session.state();
   const args = call.args.map((word) => promotableClone(state, requireResource(state, word)));
   return setMetaAttribute({ ...call, args }, TARGET_ROLE, role);
@@ -213,7 +209,7 @@ function promotableClone({ revision }: ClusterState, id: string): string {
   throw new CommandError(ExitCode.error, `${id} is not a promotable resource; specify a clone with promotable=true`);
 }
 
-async function setMetaAttribute({ args, session, line }: Invocation, option: string, value: string): Promise<number> {
+async function setMetaAttribute({ args, session, line }: Invocation, option: string, value: string): Promise<void> {
   const state = await session.state();
   const ids = args.map((word) => requireResource(state, word));
   const requests: Request[] = [];
@@ -226,10 +222,9 @@ async function setMetaAttribute({ args, session, line }: Invocation, option: str
     requests.push(metaAttributeRequest(id, option, value, line));
   }
   await session.requestAll(requests);
-  return ExitCode.ok;
 }
 
-export function maintenance(call: Invocation): Promise<number> {
+export function maintenance(call: Invocation): Promise<void> {
   const [rsc = "", stateText = "on"] = call.args;
   const isEnabled = parseBoolean(stateText);
   if (isEnabled === undefined) throw usageError(`invalid state '${stateText}': use on or off`);
@@ -260,17 +255,16 @@ function isSameValue(a: string, b: string): boolean {
   return normalize(a) === normalize(b);
 }
 
-async function restart({ args, options, session }: Invocation): Promise<number> {
+async function restart({ args, options, session }: Invocation): Promise<void> {
   const { restartResource } = await import("./restart.js");
   const state = await session.state();
   const ids = args.map((word) => requireResource(state, word));
   if (ids.length > 1) await session.approve(ids.map((resource) => ({ kind: "restart", resource })));
   for (const id of ids)
     await restartResource(id, await session.state(), session, options.timeoutMs as number | undefined);
-  return ExitCode.ok;
 }
 
-async function move({ args, options, session, line }: Invocation): Promise<number> {
+async function move({ args, options, session, line }: Invocation): Promise<void> {
   const state = await session.state();
   const request = parseMove(args, options, state, session.options.force, Date.now());
   applyForceWord(session, parsePlacement(args, state, Date.now()));
@@ -282,7 +276,6 @@ async function move({ args, options, session, line }: Invocation): Promise<numbe
     if (!(error instanceof CommandError) || error.exitCode !== ExitCode.alreadyExists) throw error;
     throw new CommandError(error.exitCode, `${error.message} (Requested item already exists)`);
   }
-  return ExitCode.ok;
 }
 
 /** Without a node, the word `force` only selects the current node. With one, it has the effect of `--force`. */
@@ -318,12 +311,11 @@ export function parseMove(
   );
 }
 
-async function ban({ args, options, session, line }: Invocation): Promise<number> {
+async function ban({ args, options, session, line }: Invocation): Promise<void> {
   const state = await session.state();
   const edit = parseBan(args, options, state, Date.now());
   applyForceWord(session, parsePlacement(args, state, Date.now()));
   reportConstraint(await session.request(editRequest(edit, line)), edit, session);
-  return ExitCode.ok;
 }
 
 /** Returns a -INFINITY location constraint. Without a node, the resource is banned from its current node. */
@@ -362,7 +354,7 @@ function reportConstraint(message: string, { resource, until }: LocationEdit, se
   session.info(`Use \`crm resource clear ${resource}\` to remove this constraint`);
 }
 
-async function clear({ args, options, session, line }: Invocation): Promise<number> {
+async function clear({ args, options, session, line }: Invocation): Promise<void> {
   const state = await session.state();
   const edit: Edit = {
     kind: "clear-locations",
@@ -371,12 +363,10 @@ async function clear({ args, options, session, line }: Invocation): Promise<numb
     ...(options.expired === true ? { expiredBy: Date.now() } : {}),
   };
   session.info(await session.request(editRequest(edit, line)));
-  return ExitCode.ok;
 }
 
-async function clearHistory({ args, session }: Invocation, kind: "cleanup" | "refresh"): Promise<number> {
+async function clearHistory({ args, session }: Invocation, kind: "cleanup" | "refresh"): Promise<void> {
   session.info(await session.request(clearHistoryRequest(kind, args, await session.state())));
-  return ExitCode.ok;
 }
 
 /** `args` is `[RSC] [NODE] [force]`. `force` is accepted for crmsh compatibility and ignored. */

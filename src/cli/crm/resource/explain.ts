@@ -4,7 +4,6 @@
  * The command runs the scheduler on the local node's copy of the cluster state. It does not contact the DC.
  */
 
-import { ExitCode } from "../../common/exit-codes.js";
 import { explanationLines, missingVotesLines, scheduleCurrentState } from "../../operations/explanation.js";
 import { requireNode, requireResourceOrHistory } from "../../operations/object-names.js";
 import type { Command, Invocation } from "../command.js";
@@ -21,7 +20,7 @@ export const WHY: Command = {
   run: whyCommand,
 };
 
-async function explainCommand({ args, session }: Invocation): Promise<number> {
+async function explainCommand({ args, session }: Invocation): Promise<void> {
   const state = await session.state();
   const resource = requireResourceOrHistory(state, args[0] ?? "");
   const node = args[1] === undefined ? undefined : requireNode(state, args[1]);
@@ -29,10 +28,9 @@ async function explainCommand({ args, session }: Invocation): Promise<number> {
   const run = await scheduleCurrentState(state);
   session.print(explanationLines(node ? explainNode(run, resource, node) : explainPlacement(run, resource)));
   session.print(missingVotesLines(state));
-  return ExitCode.ok;
 }
 
-async function whyCommand({ args, session }: Invocation): Promise<number> {
+async function whyCommand({ args, session }: Invocation): Promise<void> {
   const state = await session.state();
   const resource = requireResourceOrHistory(state, args[0] ?? "");
   const { explainChecks, explainProtection, explainState } = await import("../../../core/scheduler/explain/explain.js");
@@ -45,5 +43,4 @@ async function whyCommand({ args, session }: Invocation): Promise<number> {
   }));
   session.print(explanationLines([...paragraphs, ...checks, ...explainProtection(run, resource)]));
   session.print(missingVotesLines(state));
-  return ExitCode.ok;
 }

@@ -1,11 +1,10 @@
 /** `crm resource reload`: makes a running resource read its files again, without a restart. */
 import { allResources, primitivesOf } from "../../../core/cib/configuration.js";
 import { fileProblems, fileRows } from "../../../status/files.js";
-import { ExitCode } from "../../common/exit-codes.js";
 import { requireNode, requireResource } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
 
-export async function reloadCommand({ args, session }: Invocation): Promise<number> {
+export async function reloadCommand({ args, session }: Invocation): Promise<void> {
   const [name = "", nodeName] = args;
   const state = await session.state();
   const resource = requireResource(state, name);
@@ -19,5 +18,4 @@ export async function reloadCommand({ args, session }: Invocation): Promise<numb
   for (const { kind, path, text, remedy } of fileProblems(state, Date.now()))
     if (kind === "drifted" && paths.includes(path)) session.warn(`${text}; ${remedy}`);
   session.info(await session.request({ kind: "reload", resource, ...node }));
-  return ExitCode.ok;
 }

@@ -14,7 +14,7 @@ import { readText } from "../../operations/configuration-text.js";
 import { requireResource } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
 
-export async function secretCommand({ args, session }: Invocation): Promise<number> {
+export async function secretCommand({ args, session }: Invocation): Promise<void> {
   const [id = "", action = "", name = "", argument, ...extraArgs] = args;
   if (extraArgs.length > 0 || (argument !== undefined) !== (action === "set")) {
     throw usageError(
@@ -26,7 +26,7 @@ export async function secretCommand({ args, session }: Invocation): Promise<numb
   if (action === "show" || action === "check") {
     const value = readSecret(state, resource, name);
     session.print(action === "show" ? [exactValue(value)] : []);
-    return ExitCode.ok;
+    return;
   }
   const change = SECRET_CHANGES.find((each) => each === action);
   if (!change) throw unknownAction(action);
@@ -34,7 +34,6 @@ export async function secretCommand({ args, session }: Invocation): Promise<numb
   const line = ["crm resource secret", resource, action, name, ...(argument === undefined ? [] : [OBSCURED])].join(" ");
   const request = { kind: "change-secret", resource, name, change, comment: session.options.comment ?? line } as const;
   await session.request(value === undefined ? request : { ...request, value });
-  return ExitCode.ok;
 }
 
 function unknownAction(action: string): CommandError {
