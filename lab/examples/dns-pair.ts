@@ -8,7 +8,7 @@ export const dnsPair: Setup = {
   name: "dns-pair",
   title: "A pair of DNS servers: the address leaves a dnsmasq that dies or hangs",
   files: { "dnsmasq.conf": "dnsmasq.d" },
-  resources: "resources.crm",
+  resources: { recipe: "A DNS pair" },
   servers: [],
   needsRoot: true,
   boot: startDnsmasq,
@@ -22,36 +22,36 @@ async function startDnsmasq(machine: Machine): Promise<void> {
 
 async function run(site: Site): Promise<void> {
   const { cluster } = site;
-  await site.waitForCheck("dns", ["lb1", "lb2"]);
-  const first = await site.holder("vip");
+  await site.waitForCheck("dns-check", ["lb1", "lb2"]);
+  const first = await site.holder("dns-vip");
   const second = site.otherNode(first);
   const signal = (node: string, name: NodeJS.Signals) => site.machine(node).signalByName("dnsmasq", name);
   site.startRequests(VIP, 53);
 
   await site.step(`dnsmasq killed on ${first}`, "unplanned", async () => {
     signal(first, "SIGKILL");
-    await site.waitForMove("vip", second);
+    await site.waitForMove("dns-vip", second);
   });
   await startDnsmasq(site.machine(first));
-  await site.waitForCheck("dns", ["lb1", "lb2"]);
-  site.expect("dnsmasq is back, and the address stays on", await site.holder("vip"), second);
+  await site.waitForCheck("dns-check", ["lb1", "lb2"]);
+  site.expect("dnsmasq is back, and the address stays on", await site.holder("dns-vip"), second);
 
   await site.step(`dnsmasq hangs on ${second}`, "unplanned", async () => {
     signal(second, "SIGSTOP");
-    await site.waitForMove("vip", first);
+    await site.waitForMove("dns-vip", first);
   });
   signal(second, "SIGCONT");
-  await site.waitForCheck("dns", ["lb1", "lb2"]);
+  await site.waitForCheck("dns-check", ["lb1", "lb2"]);
 
   await site.step(`crm node standby ${first}`, "planned", async () => {
     await cluster.crm("node", "standby", first);
-    await site.waitForMove("vip", second);
+    await site.waitForMove("dns-vip", second);
   });
   await cluster.crm("node", "online", first);
-  await site.waitForCheck("dns", ["lb1", "lb2"]);
+  await site.waitForCheck("dns-check", ["lb1", "lb2"]);
 
   await site.step(`power cut of ${second}`, "unplanned", async () => {
     await site.machine(second).cutPower();
-    await site.waitForMove("vip", first);
+    await site.waitForMove("dns-vip", first);
   });
 }

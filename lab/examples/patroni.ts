@@ -27,7 +27,7 @@ export const patroni: Setup = {
   title: "Patroni: the address follows the primary through a switchover, a killed Patroni and a power cut",
   nodes: 3,
   files: { "patroni.yml": "patroni" },
-  resources: "resources.crm",
+  resources: { recipe: "Patroni" },
   servers: [],
   needsRoot: true,
   prepare,
@@ -48,8 +48,8 @@ async function prepare(machine: Machine): Promise<void> {
   await machine.runOrFail(["install", "-d", "-o", "postgres", "/var/lib/pgcluster"]);
 }
 
-async function startPatroni({ cluster }: Site): Promise<void> {
-  const machines = cluster.nodes.map(({ machine }) => machine);
+async function startPatroni(site: Site): Promise<void> {
+  const machines = site.cluster.nodes.map(({ machine }) => machine);
   const peers = machines.map(({ name, address }) => `${name}=http://${address}:2380`);
   for (const machine of machines) {
     const [client, peer] = [2379, 2380].map((port) => `http://${machine.address}:${port}`);
@@ -60,6 +60,7 @@ async function startPatroni({ cluster }: Site): Promise<void> {
     ]);
     startLogged(machine, "patroni", [...AS_POSTGRES, "patroni", CONFIGURATION]);
   }
+  await waitForReplication(site, "lb1", 3);
 }
 
 function startLogged(machine: Machine, name: string, argv: readonly string[]): void {
@@ -70,11 +71,11 @@ function startLogged(machine: Machine, name: string, argv: readonly string[]): v
 
 async function run(site: Site): Promise<void> {
   const initial = await waitForReplication(site, "lb1", 3);
-  await site.waitForMove("vip", initial.primary);
+  await site.waitForMove("db-vip", initial.primary);
   await createSchema(site.machine(initial.primary));
   const writer = new Writer(site.client);
   const expectPrimary = async (node: NodeName, event: string) => {
-    await site.waitForMove("vip", node);
+    await site.waitForMove("db-vip", node);
     await checkRows(site, writer, event);
   };
   try {

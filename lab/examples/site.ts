@@ -10,6 +10,7 @@ import { type NodeName, sortedKeys } from "../../src/core/model/names.js";
 import type { StatusModel } from "../../src/status/model.js";
 import { activeNode, Cluster, isMember } from "../cluster/cluster.js";
 import { LabError } from "../common/command.js";
+import { documentedCommands } from "../common/guides.js";
 import { monotonicMs } from "../common/monotonic.js";
 import { PROJECT } from "../common/project.js";
 import type { Lab } from "../lab.js";
@@ -38,8 +39,8 @@ export interface Setup extends Omit<Example, "run"> {
   readonly routed?: true;
   /** Maps each file in that folder to the subdirectory of /etc where the nodes install it. */
   readonly files: Readonly<Record<string, string>>;
-  /** The file with the cluster configuration, in crm syntax or YAML. */
-  readonly resources: string;
+  /** The file with the cluster configuration, in crm syntax or YAML, or a heading of docs/how-to/health-checks.md. */
+  readonly resources: string | { readonly recipe: string };
   /** The names of the backend machines. */
   readonly servers: readonly string[];
   /** Starts a backend; `number` starts at 1. The default is a web server on port 8080. */
@@ -84,8 +85,13 @@ export class Site {
     const names = cluster.nodes.map(({ name }) => name);
     await cluster.waitFor("all nodes are members", (model) => names.every((name) => isMember(model, name)));
     await setup.beforeLoad?.(site);
-    const resources = readFileSync(join(exampleDirectory(setup), setup.resources), "utf8");
-    await cluster.load(resources.replaceAll("/usr/lib/quorate", PROJECT), setup.resources);
+    if (typeof setup.resources === "string") {
+      const resources = readFileSync(join(exampleDirectory(setup), setup.resources), "utf8");
+      await cluster.load(resources.replaceAll("/usr/lib/quorate", PROJECT), setup.resources);
+    } else {
+      const [, ...args] = documentedCommands("health-checks.md", setup.resources.recipe).trim().split(" ");
+      await cluster.crm(...args);
+    }
     await site.waitUntilSettled();
     return site;
   }

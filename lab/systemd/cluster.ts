@@ -32,8 +32,8 @@ export class SystemdCluster extends RunningCluster<SystemdNode> {
     return new SystemdCluster(nodes, shared);
   }
 
-  /** Installs the package, forms the cluster and adds the fence device `power`. */
-  async setUp(): Promise<void> {
+  /** Installs the package and forms the cluster. */
+  async form(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.installPackage()));
     const [first, ...others] = this.nodes;
     if (!first) throw new LabError("a cluster needs at least one node");
@@ -42,6 +42,11 @@ export class SystemdCluster extends RunningCluster<SystemdNode> {
       const output = await first.sh("crm cluster token");
       await node.sh(/crm cluster join .*/.exec(output)?.[0] ?? "false");
     }
+  }
+
+  /** Forms the cluster, and adds the fence device `power`. */
+  async setUp(): Promise<void> {
+    await this.form();
     const hosts = this.nodes.map((node) => node.name).join(" ");
     await this.configure(`
       primitive power stonith:fence_lab params switch=${POWER_DIRECTORY} pcmk_host_list="${hosts}"

@@ -42,7 +42,8 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   cluster: `init qdevice --qnetd-hostname 198.18.0.9; start; stop lb3; restart; enable; disable; run true; copy one; rename new;
     add lb4 198.18.0.4; drill; quorum set wait_for_all true; etcd set --endpoints https://etcd1:2379; timing relaxed; token;
     rotate-key; remove lb3; crash_test --fence-node lb2 -F`,
-  setup: "load-balancer --vip 198.18.0.100 --proxy haproxy -F",
+  setup: `load-balancer --vip 198.18.0.100 --proxy haproxy -F; address --vip 198.18.0.101 -F;
+    service --vip 198.18.0.102 --unit wiki -F`,
   corosync: "set quorum.wait_for_all 1; link add lb1=198.18.1.1 lb2=198.18.1.2 lb3=198.18.1.3",
   cib: "new other; commit shadow -F; delete shadow; reset shadow; import more.crm",
   maintenance: "on; off app; action app stop",
@@ -57,6 +58,8 @@ const WITHOUT_EXAMPLE = [
   ...["cluster join", "cluster restore"],
   // This needs a shell, as below.
   "configure commit",
+  // This needs a set-up. setup.test.ts makes its dry run.
+  "setup remove",
   // These need keepalived. test/lab/keepalived-takeover.test.ts makes their dry runs.
   ...["setup from-keepalived", "setup to-keepalived"],
 ];

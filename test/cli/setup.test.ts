@@ -1,14 +1,14 @@
-/** `crm setup load-balancer` against a simulated cluster. The tutorials run it with real agents. */
+/** `crm setup` against a simulated cluster. The tutorials run it with real agents. */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { readConfiguration } from "../../sim/scenario/configuration-text.js";
-import { planLoadBalancer } from "../../src/cli/crm/setup/configuration.js";
 import { refuseStandby } from "../../src/cli/crm/setup/keepalived/hosts.js";
 import { describeMode } from "../../src/cli/crm/setup/mode.js";
-import { parseOptions } from "../../src/cli/crm/setup/options.js";
 import { DEFAULT_QUORUM } from "../../src/core/cib/membership-config.js";
 import { idleStatus } from "../../src/core/cib/status.js";
+import { applySetup } from "../../src/formats/setups/configuration.js";
+import { parseSetup } from "../../src/formats/setups/options.js";
 import { CommandRunner } from "./support/command-runner.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 
@@ -39,7 +39,7 @@ async function expectNoChange(line: string, exitCode: number, output: RegExp): P
 
 test("invalid options are refused", async () => {
   await expectNoChange("setup load-balancer --proxy haproxy", 64, /specify an unused address/);
-  await expectNoChange(SETUP.replace("haproxy", "squid"), 64, /--proxy haproxy, --proxy nginx or --proxy lvs/);
+  await expectNoChange(SETUP.replace("haproxy", "squid"), 64, /--proxy must be haproxy, nginx or lvs/);
   await expectNoChange(`${SETUP} --config haproxy.cfg`, 64, /absolute path/);
   await expectNoChange(`${SETUP} --vip 198.18.0.101/24`, 64, /same prefix length/);
   await expectNoChange(`${SETUP} --timing soon`, 64, /invalid timing/);
@@ -48,7 +48,7 @@ test("invalid options are refused", async () => {
 });
 
 test("foreign resources and their addresses are left alone, even with --force", async () => {
-  await expectNoChange(`${SETUP} --force --name old`, 78, /old-vip was not created by this command/);
+  await expectNoChange(`${SETUP} --force --name old`, 78, /old-vip was not created by crm setup/);
   await expectNoChange(`${SETUP} --force --vip 198.18.0.200`, 78, /already belongs to the resource old-vip/);
 });
 
@@ -89,6 +89,38 @@ test("a second run changes nothing, and other options keep the administrator's c
   assert.doesNotMatch(stdout, /lb-vip6|haproxy|stonith-enabled/);
 });
 
+test("an address follows its checks beside the load balancer, and is removed without a trace", async () => {
+  const before = cluster.state.revision.configuration;
+  const address = "setup address --vip 198.18.0.53 --check dns://127.0.0.1/example.org";
+  await expectNoChange(`${address} --check udp://x`, 64, /--check is invalid: target must be one of/);
+  await expectNoChange(`${address} --prefer lb9`, 105, /lb9/);
+  await expectNoChange(`${address} --name lb`, 78, /lb was created by crm setup load-balancer/);
+  const { stdout } = await crm(`${address} --vip fd00::53 --check tcp://127.0.0.1:53 --prefer lb3 --yes`);
+  assert.match(stdout, /Start +address-vip +\( lb3 \).*lb3 serves 198.18.0.53, fd00::53\./s);
+  assert.match((await crm(`${address} --prefer lb2 --yes`)).stdout, /lb2 serves 198.18.0.53\./);
+  await expectNoChange(`${address} --prefer lb2`, 0, /already up to date/);
+  const operations = () =>
+    Object.values(cluster.state.status.nodes.lb2?.operations ?? {}).filter((each) => each.resource === "address-vip");
+  const earlier = operations();
+  const added = await crm(`${address} --check ping:gateway --prefer lb2 --yes`);
+  assert.deepEqual([added.exitCode, added.stderr], [0, ""]);
+  assert.ok(earlier.length > 0);
+  assert.deepEqual(operations(), earlier, "a new check does not restart the address");
+  await expectNoChange("setup address --vip 198.18.0.54 --yes", 64, /add another with --name NAME/);
+  await expectNoChange("setup remove dns --yes", 105, /the cluster has lb, address/);
+  await expectNoChange("setup remove address --dry-run", 0, /- primitive address-vip.*dry run/s);
+  assert.match((await crm("setup remove address --yes")).stdout, /Removed address/);
+  assert.deepEqual(cluster.state.revision.configuration, before);
+});
+
+test("a unit needs fencing, unless it may run twice", async () => {
+  const service = "setup service --unit web.service --vip 198.18.0.30 --yes";
+  await expectNoChange(service, 107, /web needs fencing.*no fence device.*--may-run-twice/s);
+  assert.match((await crm(`${service} --may-run-twice`)).stdout, /may run twice.*(lb\d) serves .*web runs on \1/s);
+  await expectNoChange(`${service} --name other`.replace(".30", ".31"), 78, /web already belongs to .* web-unit/);
+  assert.equal((await crm("setup remove web --yes")).exitCode, 0);
+});
+
 test("the mode is the safest that the cluster allows", () => {
   const modeOf = (size: number, lines: readonly string[], hasWitness = false, twoNode = size === 2 && !hasWitness) => {
     const { state } = cluster;
@@ -96,7 +128,7 @@ test("the mode is the safest that the cluster allows", () => {
     const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit" } as never;
     const membership = { nodes, quorum: { ...DEFAULT_QUORUM, twoNode, ...(hasWitness && { witness }) } };
     const configuration = readConfiguration(["property cluster-name=web", ...lines], { lb1: 1, lb2: 2, lb3: 3 });
-    const plan = planLoadBalancer(configuration, parseOptions({ proxy: "haproxy", vip: ["198.18.0.100"] }));
+    const plan = applySetup(configuration, parseSetup("address", { vip: ["198.18.0.100"] }));
     const status = idleStatus(Object.keys(nodes));
     return describeMode({ ...state, membership, status }, plan).name;
   };
@@ -108,6 +140,7 @@ test("the mode is the safest that the cluster allows", () => {
   assert.equal(modeOf(2, [device("lb1 lb2")]), "fencing");
   assert.equal(modeOf(2, [device("lb1 lb2")], true), "leases");
   assert.throws(() => modeOf(2, [], false, false), /quorum set two_node=true/);
+  assert.throws(() => modeOf(2, ["property two-node-mode=consistency"]), /only with fence devices or a witness/);
   assert.equal(modeOf(3, []), "leases");
 });
 

@@ -30,7 +30,7 @@ const SECTIONS: readonly Section[] = [
     "Prefer a node",
     "Find out why a resource is where it is",
   ),
-  ...sections("health-checks.md", "Add a check", "Require a check, or prefer it", "See the results"),
+  ...sections("health-checks.md", "Set it up", "Add a check to any resource", "See the results"),
   ...sections(
     "change-configuration.md",
     "Change one object",
@@ -70,6 +70,7 @@ const OTHER_GUIDES: Readonly<Record<string, string>> = {
   "migrate-from-pacemaker.md": "pacemaker-takeover.test.ts",
   "monitoring.md": "systemd-web.test.ts",
   "nodes.md": "the last step of this test",
+  "service.md": "systemd-setup.test.ts",
   "two-sites.md": "two-sites.test.ts",
   "watchdog.md": "needs a watchdog",
   "work-offline.md": "needs no cluster",
@@ -119,6 +120,7 @@ function commandsOf({ guide, heading }: Section): string {
     .join("\n")
     .replace(/^(INFO:|usermod) .*$/gm, "")
     .replace("fence-lb1 set password", "app set state")
+    .replace("crm setup ", "crm --yes setup ")
     .replace("meta:web:", "meta:lb-vip:")
     .replace(/(?<= )(web|vip)(?=\s|$|\.monitor)/g, "lb-vip")
     .replaceAll(" app/", " servers/")

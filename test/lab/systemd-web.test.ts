@@ -1,19 +1,12 @@
 /** The packaged quorate-web and quorate-witness under their hardened units. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { before, describe, test } from "node:test";
-import { PROJECT } from "../../lab/common/project.js";
+import { documentedCommands } from "../../lab/common/guides.js";
 import { SystemdCluster } from "../../lab/systemd/cluster.js";
 import type { SystemdNode } from "../../lab/systemd/node.js";
 import { eventually } from "./support/eventually.js";
 import { openLabForFile } from "./support/in-lab.js";
 import { inSystemdLab } from "./support/in-systemd-lab.js";
-
-function documentedCommands(heading: string): string {
-  const [, section = ""] = readFileSync(join(PROJECT, "docs/how-to/monitoring.md"), "utf8").split(`# ${heading}\n`);
-  return /```sh\n(.*?)```/s.exec(section)?.[1] ?? "false";
-}
 
 const HAPROXY_CONFIG = `global
   stats socket /run/haproxy.sock
@@ -60,9 +53,9 @@ await inSystemdLab(import.meta.url, () => {
       await cluster.configure(CONFIGURATION);
       await expectOutput("curl -s localhost:9665/api/v1/status", /permission denied/);
 
-      await node.sh(documentedCommands("Run it with ACLs"));
+      await node.sh(documentedCommands("monitoring.md", "Run it with ACLs"));
       const certificate = "openssl req -x509 -nodes -subj /CN=lb1 -keyout web.key -out web.crt";
-      await node.sh(`cd /root; ${certificate}; ${documentedCommands("Allow remote access")}`);
+      await node.sh(`cd /root; ${certificate}; ${documentedCommands("monitoring.md", "Allow remote access")}`);
       const curl = "curl -s --cacert /root/web.crt https://lb1:9665";
       await expectOutput(`${curl}/health/resources/job`, /"node":"lb1"/);
       const token = '-H "Authorization: Bearer $(cat /etc/quorate-web/token)"';

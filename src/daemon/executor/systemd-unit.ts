@@ -43,7 +43,7 @@ export class SystemdExecutor {
     stop: (unit, deadline, params) => this.stop(unit, deadline, params.CRM_meta_check_failed === "true"),
     monitor: (unit, deadline) => this.monitor(unit, deadline),
     reload: (unit, deadline) => this.reload(unit, deadline),
-    ready: (unit, deadline, params) => this.ready(unit, deadline, params.CRM_meta_standby === "true"),
+    ready: (unit, deadline, params) => this.ready(unit, deadline, params),
   };
 
   /** Never rejects. */
@@ -65,20 +65,26 @@ export class SystemdExecutor {
     this.units.close();
   }
 
-  /** `isStandby`: the cluster has not started the unit here. */
-  private async ready(unit: string, deadline: number, isStandby: boolean): Promise<UnitResult> {
+  /** A unit that runs or is enabled outside the cluster causes a warning on a standby, and an error if it is proposed. */
+  private async ready(unit: string, deadline: number, params: OperationSpec["params"]): Promise<UnitResult> {
+    const isProposed = params.CRM_meta_proposed === "true";
+    const objection = isProposed ? OcfRc.error : OcfRc.degraded;
     const { load, fileState, active } = await this.units.state(unit, deadline);
-    if (load === "not-found") return missingUnitResult("ready", `unit ${unit} not found`);
+    if (load === "not-found")
+      return missingUnitResult(
+        "ready",
+        `unit ${unit} not found${isProposed ? ": install it, or correct its name" : ""}`,
+      );
     if (load === "masked") return exited(OcfRc.notInstalled, `${unit} is masked: run 'systemctl unmask ${unit}'`);
     if (load !== "loaded")
       return exited(OcfRc.error, `${unit} cannot be loaded (${load}): see 'systemctl status ${unit}'`);
-    if (isStandby && RUNNING.includes(active)) {
+    if ((isProposed || params.CRM_meta_standby === "true") && RUNNING.includes(active)) {
       const command = `systemctl ${fileState === "enabled" ? "disable --now" : "stop"} ${unit}`;
-      return exited(OcfRc.degraded, `${unit} is running outside the cluster's control: run '${command}'`);
+      return exited(objection, `${unit} is running outside the cluster's control: run '${command}'`);
     }
     if (fileState !== "enabled") return exited(OcfRc.ok);
     return exited(
-      OcfRc.degraded,
+      objection,
       `${unit} is enabled, so it starts at boot outside the cluster's control: run 'systemctl disable ${unit}'`,
     );
   }

@@ -18,6 +18,7 @@ import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { INFINITY } from "../../core/model/score.js";
 import type { ImportNote } from "../common/import-notes.js";
 import { ImportSources } from "../common/source-comments.js";
+import { startOrder } from "../setups/objects.js";
 import { allOf, nodeCondition, ruleConstraint } from "./rules.js";
 import type { Statement } from "./statements.js";
 
@@ -140,11 +141,7 @@ export class ImportBuilder {
     action: "start" | "promote",
     statement: Statement,
   ): void {
-    const actions = { first, firstAction: "start", then, thenAction: action } as const;
-    this.addConstraint(
-      { kind: "order", id: this.uniqueId(name), orderKind: "Optional", ...actions, symmetrical: false },
-      statement,
-    );
+    this.addConstraint({ ...startOrder(this.uniqueId(name), first, then, "Optional"), thenAction: action }, statement);
   }
 
   addAlert(alert: Alert, statement: Statement): void {

@@ -37,13 +37,16 @@ export class CheckResources {
   constructor(
     private readonly builder: ImportBuilder,
     private readonly readScript: ReadScript,
+    private readonly chooseId: (name: string, index: number) => string,
   ) {}
 
   /** Runs the check on `node`, and returns the name of its attribute. */
   attributeOf(check: Check, node: NodeName): string {
     const params = checkParams(check);
     const key = JSON.stringify([check.name, params, check.interval]);
-    const clone = this.clones.get(key) ?? this.addClone(key, check, params);
+    const clone =
+      this.clones.get(key) ??
+      this.addClone(key, { ...check, name: this.chooseId(check.name, this.clones.size) }, params);
     if (!clone.nodes.has(node)) this.noteDifferences(check);
     clone.nodes.add(node);
     return clone.attribute;

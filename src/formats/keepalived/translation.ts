@@ -13,6 +13,8 @@ import { defined } from "../common/defined.js";
 import type { ImportNote } from "../common/import-notes.js";
 import type { Problem } from "../common/problem.js";
 import type { ImportSources } from "../common/source-comments.js";
+import { checkId, vipId } from "../setups/objects.js";
+import { DEFAULT_NAMES } from "../setups/options.js";
 import { addressMembers, routeMembers } from "./addresses.js";
 import { type GroupMember, ImportBuilder } from "./builder.js";
 import { CheckResources } from "./checks.js";
@@ -88,12 +90,20 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
     return proxy?.removeChecks(settings) ?? settings;
   });
   const { readScript, alertAgents, needsMajority } = context;
-  const checks = new CheckResources(builder, readScript);
-  const placementContext = { builder, checks, readScript, isSingleFile: nodes.length === 1 };
   const units = findFailoverUnits(nodes, builder);
   const addressOwners = new Map<string, string>();
   const served = proxy?.servedUnits(units) ?? [];
-  const named = (unit: FailoverUnit) => (unit === served[0] ? { ...unit, name: loadBalancerName(unit) } : unit);
+  // A takeover gives the resources the ids that `crm setup` uses. The checks of several units may be shared.
+  const isOneAddressSetup = context.proxy === "none" && units.length === 1;
+  const named = (unit: FailoverUnit) => {
+    if (unit === served[0]) return asSetup(unit, DEFAULT_NAMES["load-balancer"]);
+    if (context.proxy === undefined || served.includes(unit)) return unit;
+    return asSetup(unit, isOneAddressSetup ? DEFAULT_NAMES.address : unit.name);
+  };
+  const checks = new CheckResources(builder, readScript, (name, index) =>
+    isOneAddressSetup ? checkId(DEFAULT_NAMES.address, index) : name,
+  );
+  const placementContext = { builder, checks, readScript, isSingleFile: nodes.length === 1 };
   const unitsById = new Map(
     units.map((unit) => [addUnit(named(unit), addressOwners, placementContext, alertAgents), unit]),
   );
@@ -114,9 +124,9 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
   };
 }
 
-/** The id that `crm setup load-balancer` gives to the address. */
-function loadBalancerName({ routers }: FailoverUnit): string {
-  return routers[0]?.[0].instance.addresses[0]?.ip.includes(":") ? "lb-vip6" : "lb-vip";
+/** Names the unit like the address of the set-up `name`. */
+function asSetup(unit: FailoverUnit, name: string): FailoverUnit {
+  return { ...unit, name: vipId(name, unit.routers[0]?.[0].instance.addresses[0]?.ip.includes(":") ? 6 : 4) };
 }
 
 /** Returns the id of the unit's resource. */

@@ -3,7 +3,7 @@
  * repeats the attempts (daemon/executor/health-checks.ts). For any other caller, each action makes one attempt.
  */
 import { join } from "node:path";
-import { applyAttempt, type CheckProgress } from "../../../core/cib/check-results.js";
+import { applyAttempt, type CheckAttempt, type CheckProgress } from "../../../core/cib/check-results.js";
 import { type CheckSettings, type CheckTarget, parseCheck } from "../../../core/cib/check-settings.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
@@ -65,7 +65,8 @@ export const CHECK_AGENT: BuiltInAgent = {
     if (call.action === "stop") return stop(call);
     if (call.action === "monitor" && call.loadState("started") === undefined) throw new AgentFailure(OcfRc.notRunning);
     const settings = readSettings(call);
-    if (call.action === "validate-all") return;
+    if (call.action === "validate-all")
+      return call.parameter("CRM_meta_proposed") === "true" ? tryProposal(call, settings) : undefined;
     if (call.action === "start") {
       call.makeStateDirectory();
       call.saveState("started", settings.attribute?.name ?? "");
@@ -94,12 +95,22 @@ async function stop(call: AgentCall): Promise<void> {
   call.clearState("started");
 }
 
-async function attemptOnce(call: AgentCall, settings: CheckSettings): Promise<void> {
-  const { target, timeoutMs, failsMonitor } = settings;
-  const [file, at] = [call.stateFile("answers"), Date.now()];
+/** A failure is only a warning, because the check may pass on other nodes. */
+async function tryProposal(call: AgentCall, settings: CheckSettings): Promise<void> {
+  const { hasPassed, reason, output } = await probeOnce(call, settings);
+  const subject = `${call.instance} (${settings.target.kind}) fails`;
+  if (!hasPassed) throw new AgentFailure(OcfRc.degraded, [subject, reason, output].filter(Boolean).join(": "));
+}
+
+function probeOnce(call: AgentCall, { target, timeoutMs }: CheckSettings): Promise<CheckAttempt> {
   const probe = createProbe(target, { timeoutMs, environment: call.environment, changed: () => undefined });
   // Events and sockets of a probe do not keep the process alive, but the timer of the attempt does.
-  const attempt = await runAttempt(probe, timeoutMs, []).finally(() => probe.close?.());
+  return runAttempt(probe, timeoutMs, []).finally(() => probe.close?.());
+}
+
+async function attemptOnce(call: AgentCall, settings: CheckSettings): Promise<void> {
+  const [file, at] = [call.stateFile("answers"), Date.now()];
+  const attempt = await probeOnce(call, settings);
   const isStart = call.action === "start";
   const progress = applyAttempt((!isStart && readProgress(file)) || { startedAt: at }, attempt, at, settings);
   writeProgress(file, progress);
@@ -110,7 +121,7 @@ async function attemptOnce(call: AgentCall, settings: CheckSettings): Promise<vo
   const problem = [attempt.reason, attempt.output].filter(Boolean).join(": ");
   call.log(problem);
   if (isStart) return;
-  if (failsMonitor)
+  if (settings.failsMonitor)
     throw failure(`${name}=${value} is below failure_score=${call.parameter("failure_score")}: ${problem}`);
   if ([NO_SUCH_USER, UNPROTECTED].includes(attempt.reason)) throw new AgentFailure(OcfRc.degraded, problem);
 }

@@ -72,6 +72,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "cluster restore": ["crm cluster restore web.backup", "crm cluster restore web.backup --node lb1=new1 --node lb3="],
   "cluster add": ["crm cluster add lb4 192.0.2.4,198.51.100.4"],
   "setup from-keepalived": ["crm setup from-keepalived --dry-run", "crm setup from-keepalived --proxy none"],
+  "setup address": ["crm setup address --vip 192.0.2.53 --check dns://127.0.0.1/example.org --prefer ns1"],
+  "setup service": [
+    "crm setup service --unit grafana-server --vip 192.0.2.30 --check http://127.0.0.1:3000/api/health",
+  ],
   "setup load-balancer": [
     "crm setup load-balancer --vip 192.0.2.10 --proxy haproxy",
     "crm setup load-balancer --vip 192.0.2.10/24 --vip 2001:db8::10/64 --nic eth1 --proxy nginx --dry-run",

@@ -1,27 +1,47 @@
 /** The `crm setup` level. */
-import { runToCompletion } from "../../common/terminal.js";
-import type { Commands } from "../command.js";
 
-export const SETUP: Commands = {
-  "load-balancer": {
+import type { SetupKind } from "../../../formats/setups/options.js";
+import { runToCompletion } from "../../common/terminal.js";
+import type { Command, CommandOption, Commands } from "../command.js";
+
+function setupCommand(kind: SetupKind, summary: string, defaultName: string, options: CommandOption[]): Command {
+  return {
     arguments: "",
-    summary: "Check all nodes, and run a proxy on each of them behind a virtual IP. Run it again to change the setup.",
+    summary: `${summary} Run it again to change the setup.`,
     options: [
       { flags: "--vip <address...>", summary: "An unused IPv4 or IPv6 address, with an optional /PREFIX. Required." },
-      { flags: "--proxy <program>", summary: "haproxy, nginx or lvs. Required." },
-      {
-        flags: "--config <path>",
-        summary:
-          "The proxy's configuration on every node (default: the program's own; for lvs, /etc/keepalived/lvs.conf).",
-      },
-      { flags: "--nic <interface>", summary: "The interface for the addresses (default: the one in their network)." },
-      { flags: "--name <name>", summary: "The prefix of the resource ids (default: lb)." },
-      {
-        flags: "--timing <profile>",
-        summary: "Set the cluster's failure detection: fast, default, relaxed, or a duration.",
-      },
+      ...options,
+      { flags: "--prefer <node>", summary: "Return to this node whenever it can serve." },
+      { flags: "--nic <interface>", summary: "The interface (default: the one in the address's network)." },
+      { flags: "--name <name>", summary: `The prefix of the resource ids (default: ${defaultName}).` },
+      { flags: "--timing <profile>", summary: "Failure detection: fast, default, relaxed, or a duration." },
     ],
-    run: (call) => runToCompletion(async () => (await import("./load-balancer.js")).setUpLoadBalancer(call)),
+    run: (call) => runToCompletion(async () => (await import("./set-up.js")).setUp(kind, call)),
+  };
+}
+
+export const SETUP: Commands = {
+  "load-balancer": setupCommand("load-balancer", "Run a proxy on each node, behind a virtual IP.", "lb", [
+    { flags: "--proxy <program>", summary: "haproxy, nginx or lvs. Required." },
+    {
+      flags: "--config <path>",
+      summary:
+        "The proxy's configuration on every node (default: the program's own; for lvs, /etc/keepalived/lvs.conf).",
+    },
+  ]),
+  address: setupCommand("address", "Keep a virtual IP on a node where your own service works.", "address", [
+    { flags: "--check <target...>", summary: "A health check that must pass, such as tcp://127.0.0.1:53." },
+    { flags: "--primary-check <target...>", summary: "A check that passes on only one node by design." },
+  ]),
+  service: setupCommand("service", "Run a systemd unit on one node, with a virtual IP.", "the unit", [
+    { flags: "--unit <unit>", summary: "Installed, disabled and stopped on every node. Required." },
+    { flags: "--check <target...>", summary: "A health check of the unit, or an interface: or ping: check." },
+    { flags: "--may-run-twice", summary: "Two instances at once do no harm, so the unit needs no fencing." },
+  ]),
+  remove: {
+    arguments: "<name>",
+    summary: "Stop a setup, and delete its resources and constraints.",
+    run: (call) => runToCompletion(async () => (await import("./set-up.js")).remove(call)),
   },
   "from-keepalived": {
     arguments: "",

@@ -1,2 +1,3 @@
 /** The pointer to `crm setup` that `crm cluster init` and `join` print. */
-export const SETUP_HINT = "set up a virtual IP and a proxy with: crm setup load-balancer --vip ADDRESS --proxy haproxy";
+export const SETUP_HINT =
+  "run `crm setup load-balancer`, `crm setup address` or `crm setup service`; --help has examples";

@@ -1,13 +1,22 @@
 /** Describes what will keep the address on one node. The cluster derives that from its shape, whenever it changes. */
+
+import type { Configuration, Primitive } from "../../../core/cib/configuration.js";
 import { extractSchedulerInput } from "../../../core/client/scheduler-input.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { describeProtection, protectionOf } from "../../../core/scheduler/protection.js";
+import {
+  allowsFailover,
+  describeGap,
+  describeProtection,
+  type ProtectionScope,
+  protectionOf,
+} from "../../../core/scheduler/protection.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
+import type { SetupPlan } from "../../../formats/setups/configuration.js";
 import { describePauseRisk } from "../../../status/fencing-readiness.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import type { LoadBalancer } from "./configuration.js";
+import { refusal } from "./keepalived/hosts.js";
 
 export interface Mode {
   readonly name: "leases" | "fencing" | "availability" | "single node";
@@ -19,15 +28,71 @@ export interface Mode {
 
 const ADD_WITNESS = "crm cluster init qdevice --qnetd-hostname HOST";
 
-/** Throws CommandError if the quorum options rule out a failover. */
-export function describeMode(state: ClusterState, { configuration, vips }: Omit<LoadBalancer, "proxy">): Mode {
+/**
+ * Like `describeMode`, and also says what keeps a unit on one node. Throws CommandError if nothing protects the address,
+ * or, unless `isForced`, if the unit needs fencing that the cluster lacks.
+ */
+export function describeSetupMode(state: ClusterState, plan: SetupPlan, isForced: boolean): Mode {
+  const { configuration, vips, server } = plan;
+  const mode = describeMode(state, plan);
+  if (protectionsOf(state, configuration, vips[0]).some(({ kind }) => kind === "not-needed"))
+    throw refusal(
+      "the address would inherit a `requires` that lets it run on two nodes: remove that from rsc_defaults",
+    );
+  if (server?.agent.class !== "systemd") return mode;
+  const unit = server.agent.type;
+  const protections = protectionsOf(state, configuration, server);
+  const blocked = protections.find((each) => !allowsFailover(each));
+  if (blocked?.kind === "nothing" && !isForced)
+    throw new CommandError(
+      ExitCode.unsafe,
+      [
+        `${unit} needs fencing, because a node that seems lost may still run it, but ${describeGap(blocked.cause)}; nothing was changed`,
+        "If two instances at once do no harm, for example because each has its own data, add --may-run-twice",
+        "Otherwise configure a fence device or a watchdog first: see docs/concepts/fencing.md",
+      ].join("\n"),
+    );
+  if (protections.every(({ kind }) => kind === "not-needed")) {
+    const risk = `${unit} is started elsewhere without fencing, so it may run twice while a node is cut off or hangs.`;
+    return { ...mode, explanation: [...mode.explanation, risk] };
+  }
+  if (mode.name === "single node") return mode;
+  const lines = [...new Set(protections.map((each) => `The protection of ${unit} is: ${describeProtection(each)}.`))];
+  if (mode.name !== "leases" || protections.some(({ kind }) => kind === "nothing"))
+    return { ...mode, explanation: [...mode.explanation, ...lines] };
+  const pauseRisk = describePauseRisk(sortedKeys(state.membership.nodes), scopeOf(state, configuration));
+  const explanation = [`A lost node is fenced before another one starts ${unit}.`, ...lines];
+  return {
+    name: "fencing",
+    explanation: [...explanation, ...(pauseRisk ? [`NOT GUARANTEED: ${pauseRisk}.`] : [])],
+    advice: [],
+  };
+}
+
+function scopeOf(state: ClusterState, configuration: Configuration): ProtectionScope {
+  const input = { ...extractSchedulerInput(state, Date.now()), configuration };
+  return { input, settings: resolve(input) };
+}
+
+/** One for each node. */
+function protectionsOf(state: ClusterState, configuration: Configuration, resource: Primitive | undefined) {
+  const scope = scopeOf(state, configuration);
+  const settings = scope.settings.primitives.filter(({ id }) => id === resource?.id);
+  return settings.flatMap((each) => sortedKeys(state.membership.nodes).map((node) => protectionOf(scope, each, node)));
+}
+
+/** Throws CommandError if the quorum options or `two-node-mode` rule out a failover. */
+export function describeMode(
+  state: ClusterState,
+  { configuration, vips }: Pick<SetupPlan, "configuration" | "vips">,
+): Mode {
   const { membership } = state;
   const nodes = sortedKeys(membership.nodes);
   if (nodes.length === 1) {
     return {
       name: "single node",
       explanation: [
-        "The proxy is restarted if it fails, but no other node can take over the address.",
+        "No other node can take over the address.",
         "With a second node, and no witness or fence devices, both may answer for the address during a network split.",
       ],
       advice: ["Add a node: run `crm cluster token` here and its output there."],
@@ -40,10 +105,11 @@ export function describeMode(state: ClusterState, { configuration, vips }: Omit<
         `Add a witness (${ADD_WITNESS}), or run: crm cluster quorum set two_node=true`,
     );
   }
-  const input = { ...extractSchedulerInput(state, Date.now()), configuration };
-  const settings = resolve(input);
-  const addresses = settings.primitives.filter(({ id }) => id === vips[0]?.id);
-  const protections = addresses.flatMap((vip) => nodes.map((node) => protectionOf({ input, settings }, vip, node)));
+  const protections = protectionsOf(state, configuration, vips[0]);
+  if (protections.some((each) => each.kind === "nothing" && each.cause === "no-device"))
+    throw refusal(
+      "with two-node-mode=consistency, a pair fails over only with fence devices or a witness: add them, or run `crm configure property two-node-mode=auto`",
+    );
   if (protections.every(({ kind }) => kind === "lease")) {
     const voters = `${nodes.length} nodes${membership.quorum.witness ? " and a witness" : ""}`;
     return {
@@ -57,7 +123,7 @@ export function describeMode(state: ClusterState, { configuration, vips }: Omit<
   }
   if (!protections.some(({ kind }) => kind === "availability-mode")) {
     const gaps = protections.filter(({ kind }) => kind === "nothing").map(describeProtection);
-    const pauseRisk = describePauseRisk(nodes, { input, settings });
+    const pauseRisk = describePauseRisk(nodes, scopeOf(state, configuration));
     return {
       name: "fencing",
       explanation: [

@@ -22,8 +22,9 @@ export function relayResourceCheck(
   const { view } = context.dc;
   if (!memberNames(view).includes(node)) return { code: "invalid", message: `${node} is not online` };
   const { resource, agent } = operation;
-  if (agent.class !== "ocf" || ![resource, agent.provider ?? "", agent.type].every((name) => SAFE_NAME.test(name)))
-    return { code: "invalid", message: "only a resource with a valid id and an OCF agent can be checked" };
+  const names = [resource, agent.type, ...(agent.class === "systemd" ? [] : [agent.provider ?? ""])];
+  if (!["ocf", "systemd"].includes(agent.class) || !names.every((name) => SAFE_NAME.test(name)))
+    return { code: "invalid", message: "only a resource with a valid id and an OCF agent or a unit can be checked" };
   context.send([node], { kind: "check-resource", view: view.id, ...client, operation });
   return undefined;
 }

@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { applySetup } from "../../../../src/formats/setups/configuration.js";
+import { parseSetup } from "../../../../src/formats/setups/options.js";
 import { runImport } from "./run-import.js";
 
 const instance = (id: number, lines: string) =>
@@ -36,8 +39,18 @@ for (const [script, isKept] of [
 test("only the instances that track the proxy use it, or all if none does", () => {
   const usesProxy = (script: string) =>
     importWithNginx(instance(2, "") + TRACKED, script).units.map(({ id, usesProxy }) => `${id} ${usesProxy}`);
-  assert.deepEqual(usesProxy("pidof nginx"), ["VI_2 false", "lb-vip true"]);
+  assert.deepEqual(usesProxy("pidof nginx"), ["VI_2-vip false", "lb-vip true"]);
   assert.deepEqual(usesProxy("true"), ["lb-vip true", "VI_1 true"]);
+});
+
+test("without a proxy, the address and its check are named as by `crm setup address`", () => {
+  const files = ["lb1", "lb2"].map((node) => ({ node, file: `${node}:/keepalived.conf`, text: TRACKED }));
+  const imported = runImport(files, { scripts: { "/check.sh": "true" }, proxy: "none" }).configuration;
+  const setup = parseSetup("address", { vip: ["198.18.0.1"], check: ["command:/check.sh"] });
+  const { resources, constraints } = applySetup(EMPTY_CONFIGURATION, setup).configuration;
+  const idsOf = (objects: readonly { id: string }[]) => objects.map(({ id }) => id);
+  assert.deepEqual(idsOf(imported.resources), idsOf(resources));
+  for (const id of idsOf(constraints)) assert.ok(idsOf(imported.constraints).includes(id), id);
 });
 
 test("a notify script that controls the proxy is reported", () => {

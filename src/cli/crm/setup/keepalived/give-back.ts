@@ -13,6 +13,7 @@ import { HOST_PROGRAMS, HOST_PROXIES } from "../../../../core/protocol/host-task
 import { ExitCode } from "../../../common/exit-codes.js";
 import { formatChanges } from "../../../operations/change-lines.js";
 import type { Invocation } from "../../command.js";
+import { addressesIn, idsIn, runningNodes, Steps, section, TAG } from "../steps.js";
 import {
   describeRestores,
   type Host,
@@ -25,7 +26,6 @@ import {
   requireLiveCluster,
 } from "./hosts.js";
 import { holdersOf } from "./plan.js";
-import { addressesIn, idsIn, runningNodes, Steps, section, TAG } from "./steps.js";
 
 export async function returnToKeepalived({ session, line: comment }: Invocation): Promise<number> {
   requireLiveCluster(session);

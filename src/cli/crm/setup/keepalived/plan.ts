@@ -15,12 +15,13 @@ import {
   type ProgramReport,
 } from "../../../../core/protocol/host-tasks.js";
 import type { ImportedCluster } from "../../../../formats/keepalived/translation.js";
+import { buildProxy, setupDescription } from "../../../../formats/setups/objects.js";
+import { DEFAULT_NAMES } from "../../../../formats/setups/options.js";
 import { usageError } from "../../../common/command-error.js";
 import { objectIds } from "../../../operations/object-names.js";
 import type { Session } from "../../../operations/session.js";
-import { DESCRIPTION, planProxy } from "../configuration.js";
+import { addressesIn, TAG } from "../steps.js";
 import { type Host, importFromHosts, offlineNodes, refusal } from "./hosts.js";
-import { addressesIn, TAG } from "./steps.js";
 
 export interface Takeover {
   /** The hosts on which keepalived runs. */
@@ -156,10 +157,14 @@ function buildTakeover(
   const served = imported.units.flatMap(({ id, usesProxy }) => (usesProxy ? id : []));
   const others = all.filter((host) => !hosts.includes(host)).map(({ node }) => node);
   const [path] = program ? proxyPaths(hosts, program) : [];
-  const proxy = program && planProxy(program, path === DEFAULT_CONFIGURATIONS[program] ? undefined : path, served);
+  const owner = { kind: "load-balancer", name: DEFAULT_NAMES["load-balancer"], existing: [] } as const;
+  const config = program && path !== DEFAULT_CONFIGURATIONS[program] ? path : undefined;
+  const proxy = program && buildProxy(owner, { proxy: program, config }, served);
   const resources = [
     ...(proxy ? [proxy.clone] : []),
-    ...configuration.resources.map((each) => (isUnit(each) ? adaptUnit(each) : each)),
+    ...configuration.resources.map((each) =>
+      withSetupDescription(isUnit(each) ? adaptUnit(each) : each, served.includes(each.id)),
+    ),
   ];
   const additions = {
     ...configuration,
@@ -187,15 +192,23 @@ function ban(resource: string, node: NodeName) {
   } as const;
 }
 
-/** The imported scores assume no default stickiness. `crm setup load-balancer` recognises its address by the description. */
+/** The imported scores assume no default stickiness. */
 function adaptUnit(unit: Resource): Resource {
   const adapt = (primitive: Primitive): Primitive => {
     const set = { "resource-stickiness": effectiveValues(primitive.meta)["resource-stickiness"] ?? "0" };
     return { ...primitive, meta: changeOptions(primitive.meta, { set, remove: [] }) };
   };
   if (unit.kind === "group") return { ...unit, members: unit.members.map(adapt) };
-  if (unit.kind === "clone") return unit;
-  return { ...adapt(unit), ...(/^lb-vip6?$/.test(unit.id) && { description: DESCRIPTION }) };
+  return unit.kind === "clone" ? unit : adapt(unit);
+}
+
+/** Marks a resource that the import has named like one of a set-up, so that `crm setup` can change and remove it. */
+function withSetupDescription<R extends Resource>(resource: R, usesProxy: boolean): R {
+  const description = setupDescription(usesProxy ? "load-balancer" : "address");
+  const pattern = usesProxy ? /^lb-vip6?$/ : /^.+-vip6?$|^address-check\d*(-clone)?$/;
+  if (resource.kind === "group" || !pattern.test(resource.id)) return resource;
+  const child = resource.kind === "clone" && { child: withSetupDescription(resource.child, usesProxy) };
+  return { ...resource, description, ...child };
 }
 
 /** A keepalived outside the cluster would claim the addresses as soon as the others are silent. */

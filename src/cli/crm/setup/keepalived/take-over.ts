@@ -20,6 +20,7 @@ import type { Session } from "../../../operations/session.js";
 import type { Invocation } from "../../command.js";
 import { runHostChecks } from "../host-checks.js";
 import { describeMode } from "../mode.js";
+import { addressesIn, idsIn, isHealthy, requireNoFailedStart, runningNodes, Steps, section } from "../steps.js";
 import { giveBack } from "./give-back.js";
 import {
   describeRestores,
@@ -31,7 +32,6 @@ import {
   requireLiveCluster,
 } from "./hosts.js";
 import { holdersOf, type ProxyTakeover, planTakeover, type Takeover, withTakeover } from "./plan.js";
-import { addressesIn, idsIn, isHealthy, requireNoFailedStart, runningNodes, Steps, section } from "./steps.js";
 
 /** By then a backup has claimed the addresses of a silent master, with the default `advert_int` (RFC 5798, section 6.1). */
 const ELECTION_MS: Millis = 4000;

@@ -1,26 +1,26 @@
-/** The steps from which a takeover and the way back are made. See docs/internals/keepalived-takeover.md. */
+/** The steps from which a set-up, a takeover and the way back are made. See docs/internals/keepalived-takeover.md. */
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { buildSchedulerInput } from "../../../../client/scheduler-input.js";
+import { buildSchedulerInput } from "../../../client/scheduler-input.js";
 import {
   allResources,
   type Configuration,
   EMPTY_CONFIGURATION,
   primitivesOf,
   type Resource,
-} from "../../../../core/cib/configuration.js";
-import type { Millis } from "../../../../core/model/duration.js";
-import type { NodeName, ResourceId } from "../../../../core/model/names.js";
-import { INFINITY } from "../../../../core/model/score.js";
-import type { ClusterState, Request } from "../../../../core/protocol/client-api.js";
-import type { HOST_CHANGES } from "../../../../core/protocol/host-tasks.js";
-import { activeNodeNames, currentView, instanceViews } from "../../../../core/scheduler/current.js";
-import { describeDrain, listDrains } from "../../../../status/drains.js";
-import { CommandError } from "../../../common/command-error.js";
-import { ExitCode } from "../../../common/exit-codes.js";
-import type { Session } from "../../../operations/session.js";
-import { describeActivity } from "../../../operations/wait-idle.js";
-import { addressesOf } from "../configuration.js";
+} from "../../../core/cib/configuration.js";
+import type { Millis } from "../../../core/model/duration.js";
+import type { NodeName, ResourceId } from "../../../core/model/names.js";
+import { INFINITY } from "../../../core/model/score.js";
+import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
+import type { HOST_CHANGES } from "../../../core/protocol/host-tasks.js";
+import { activeNodeNames, currentView, instanceViews } from "../../../core/scheduler/current.js";
+import { addressesOf } from "../../../formats/setups/configuration.js";
+import { describeDrain, listDrains } from "../../../status/drains.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Session } from "../../operations/session.js";
+import { describeActivity } from "../../operations/wait-idle.js";
 
 /** The tag of all resources that a takeover has added. */
 export const TAG = "from-keepalived";

@@ -1,0 +1,13 @@
+/** Reads commands from the manual, so that tests and examples run what it says. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { LabError } from "./command.js";
+import { PROJECT } from "./project.js";
+
+/** The first `sh` block under the heading of a guide in docs/how-to. `crm setup` asks no question. */
+export function documentedCommands(guide: string, heading: string): string {
+  const [, section = ""] = readFileSync(join(PROJECT, "docs/how-to", guide), "utf8").split(`# ${heading}\n`);
+  const commands = /```sh\n(.*?)```/s.exec(section)?.[1];
+  if (commands === undefined) throw new LabError(`${guide} has no commands under "${heading}"`);
+  return commands.replaceAll("crm setup ", "crm --yes setup ");
+}

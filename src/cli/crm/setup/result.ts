@@ -1,0 +1,100 @@
+/** Tells whether a set-up works, and what to do next. */
+import { isDeepStrictEqual } from "node:util";
+import { buildSchedulerInput } from "../../../client/scheduler-input.js";
+import { findCheck } from "../../../core/cib/checks.js";
+import type { Primitive } from "../../../core/cib/configuration.js";
+import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
+import { type NodeName, sortedKeys } from "../../../core/model/names.js";
+import { describeExitCode } from "../../../core/model/ocf.js";
+import { getOwn } from "../../../core/model/records.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { activeNodeNames, currentView, instanceViews } from "../../../core/scheduler/current.js";
+import { addressesOf, type SetupPlan } from "../../../formats/setups/configuration.js";
+import type { Setup } from "../../../formats/setups/options.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Session } from "../../operations/session.js";
+import { proxyFile } from "./host-checks.js";
+import type { Mode } from "./mode.js";
+import { section } from "./steps.js";
+
+/** Describes the wait for the first result of the unit's check, which is paused in maintenance. */
+export function describeUnitStart(state: ClusterState, unit: Primitive): string | undefined {
+  const isPaused = instancesOf(state, unit).some(({ maintenance }) => maintenance);
+  if (isPaused || !findCheck(state.revision.configuration, unit.id)) return undefined;
+  const node = nodesOf(state, unit).find((each) => !getOwn(state.status.nodes[each]?.conditions?.checks, unit.id));
+  return node && `the check of ${unit.agent.type} has not passed on ${node}`;
+}
+
+/** Describes a failure of the unit that `before` does not have yet, with the cure. */
+export function findUnitFailure(state: ClusterState, unit: Primitive, before: ClusterState): string | undefined {
+  const { type } = unit.agent;
+  const log = `read 'journalctl -u ${type}' there`;
+  for (const [node, { conditions, operations }] of Object.entries(state.status.nodes)) {
+    const earlier = getOwn(before.status.nodes, node);
+    const check = getOwn(conditions?.checks, unit.id);
+    if (check?.state === "failing" && check.since !== getOwn(earlier?.conditions?.checks, unit.id)?.since) {
+      const cure = "correct --check, or give a slow unit more time with --check 'TARGET start_period=2min'";
+      return `${type} has started on ${node}, but its check fails (${check.reason}): ${log}, ${cure}`;
+    }
+    for (const [key, record] of Object.entries(operations)) {
+      const { resource, operation, interval, outcome, rc, exitReason } = record;
+      const hasFailed = (operation === "start" || interval > 0) && outcome !== "pending" && rc !== 0;
+      if (resource === unit.id && hasFailed && !isDeepStrictEqual(record, getOwn(earlier?.operations, key)))
+        return `${type} has failed on ${node} (${exitReason || describeExitCode(rc)}): ${log}`;
+    }
+  }
+  return undefined;
+}
+
+/** Throws CommandError unless the addresses and the server are active. */
+export function reportResult(session: Session, state: ClusterState, setup: Setup, plan: SetupPlan, mode: Mode): void {
+  const { vips, server } = plan;
+  const stopped = [...(server ? [server] : []), ...vips].find((each) => nodesOf(state, each).length === 0);
+  if (stopped)
+    throw new CommandError(
+      ExitCode.error,
+      `${stopped.id} is configured, but not running: run \`crm why ${stopped.id}\``,
+    );
+  const nodes = sortedKeys(state.membership.nodes);
+  const proxy = setup.kind === "load-balancer" ? server : undefined;
+  const candidates = proxy ? nodesOf(state, proxy) : nodes;
+  const withoutProxy = nodes.filter((node) => !candidates.includes(node));
+  if (proxy && withoutProxy.length > 0)
+    session.warn(`${proxy.agent.type} is not running on ${withoutProxy.join(", ")}: run \`crm why ${proxy.id}\``);
+  const [holder] = vips.flatMap((vip) => nodesOf(state, vip));
+  const standby = candidates.find((node) => node !== holder);
+  const isMovable = standby && !setup.prefer && !setup.checks.some((check) => check.passes_on === "one");
+  const movable = setup.kind === "service" ? setup.name : vips[0]?.id;
+  const runs = server ? `, and ${server.agent.type} runs on ${nodesOf(state, server).join(", ")}` : "";
+  session.print([
+    `${holder} serves ${vips.flatMap(addressesOf).join(", ")}${runs}.`,
+    "",
+    ...section("Next steps:", [
+      ...mode.advice,
+      "Watch the cluster: crm_mon",
+      ...(isMovable ? [`Try a planned move: crm resource move ${movable} ${standby}`] : []),
+      ...(standby && !effectiveValues(state.revision.configuration.properties).timing
+        ? ["Fail over faster: crm cluster timing fast"]
+        : []),
+      ...(proxy ? fileAdvice(state, proxy) : []),
+      `Remove it again: crm setup remove ${setup.name}`,
+    ]).slice(0, -1),
+  ]);
+}
+
+function fileAdvice({ revision }: ClusterState, proxy: Primitive): string[] {
+  const conf = proxyFile(proxy);
+  const add = `Keep the proxy's configuration the same on all nodes: crm file add ${conf} --resource ${proxy.id}`;
+  const isManaged = revision.files?.current.some(({ path }) => path === conf);
+  return [...(isManaged ? [] : [add]), `Roll out an edited configuration: crm file push ${conf}`];
+}
+
+function nodesOf(state: ClusterState, resource: Primitive): NodeName[] {
+  return instancesOf(state, resource).flatMap(activeNodeNames).sort();
+}
+
+function instancesOf(state: ClusterState, { id }: Primitive) {
+  const { resources } = currentView(buildSchedulerInput(state, Date.now()));
+  return resources.flatMap(instanceViews).filter(({ historyId }) => historyId === id);
+}

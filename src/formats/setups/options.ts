@@ -1,0 +1,188 @@
+/** Reads the short description of a set-up. The options of `crm setup` and the keys in a file are the same words. */
+import { type CheckOwner, parseCheck } from "../../core/cib/check-settings.js";
+import type { Values } from "../../core/cib/configuration.js";
+import { type IpAddress, isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
+import type { NodeName } from "../../core/model/names.js";
+
+const COMMON_OPTIONS = ["name", "vip", "nic", "prefer"] as const;
+
+/** The options of each kind of set-up. */
+export const SETUP_OPTIONS = {
+  "load-balancer": [...COMMON_OPTIONS, "proxy", "config"],
+  address: [...COMMON_OPTIONS, "check", "primary-check"],
+  service: [...COMMON_OPTIONS, "unit", "check", "may-run-twice"],
+} as const;
+
+export type SetupKind = keyof typeof SETUP_OPTIONS;
+export type SetupOption = (typeof SETUP_OPTIONS)[SetupKind][number];
+
+/** Only `vip`, `check` and `primary-check` may have several values. `may-run-twice` is "true" or "false". */
+export type SetupValues = Readonly<Partial<Record<SetupOption, readonly string[]>>>;
+
+const PROXIES = ["haproxy", "nginx", "lvs"] as const;
+
+export interface ProxySettings {
+  readonly proxy: (typeof PROXIES)[number];
+  readonly config: string | undefined;
+}
+
+export interface UnitSettings {
+  readonly unit: string;
+  readonly mayRunTwice: boolean;
+  /** The check of the running unit, as parameters of ocf:quorate:check. */
+  readonly unitCheck: Values | undefined;
+}
+
+export type Setup = {
+  readonly name: string;
+  /** At least one. IPv4 comes first. */
+  readonly families: readonly AddressFamily[];
+  readonly nic: string | undefined;
+  readonly prefer: NodeName | undefined;
+  /** The checks that every node runs, as parameters of ocf:quorate:check. */
+  readonly checks: readonly Values[];
+} & (
+  | { readonly kind: "address" }
+  | ({ readonly kind: "load-balancer" } & ProxySettings)
+  | ({ readonly kind: "service" } & UnitSettings)
+);
+
+export interface AddressFamily {
+  readonly version: 4 | 6;
+  /** In canonical form, sorted. */
+  readonly addresses: readonly string[];
+  readonly prefix: string | undefined;
+}
+
+/** The message continues a sentence that begins with the name of the option. */
+export class SetupOptionError extends Error {
+  constructor(
+    readonly option: SetupOption,
+    problem: string,
+  ) {
+    super(problem);
+  }
+}
+
+/** The name of a service is that of its unit. */
+export const DEFAULT_NAMES = { "load-balancer": "lb", address: "address" } as const;
+
+/** Throws SetupOptionError for an option that is missing, invalid, or not one of this kind. */
+export function parseSetup(kind: SetupKind, values: SetupValues): Setup {
+  for (const [option, { length }] of Object.entries(values) as [SetupOption, readonly string[]][]) {
+    if (!SETUP_OPTIONS[kind].some((each) => each === option))
+      throw new SetupOptionError(option, `is not an option of ${kind}: use ${SETUP_OPTIONS[kind].join(", ")}`);
+    if (length > 1 && !["vip", "check", "primary-check"].includes(option))
+      throw new SetupOptionError(option, "takes only one value");
+  }
+  const common = {
+    families: parseFamilies(values.vip ?? []),
+    nic: matching(values, "nic", /^[^\s/:]{1,15}$/, "is not an interface name: list the interfaces with 'ip -br link'"),
+    prefer: values.prefer?.[0],
+  };
+  const name = matching(
+    values,
+    "name",
+    /^[A-Za-z][\w.-]{0,39}$/,
+    "is invalid: use up to 40 letters, digits and hyphens, starting with a letter",
+  );
+  // These kinds test the node, so they also mean something where a unit is stopped.
+  const testsUnit = (text: string) => kind === "service" && !/^(interface|ping):/.test(text);
+  const { check: texts = [] } = values;
+  const checks = texts.filter((text) => !testsUnit(text)).map((text) => parseCheckOption("check", text));
+  if (kind === "load-balancer")
+    return { kind, ...common, name: name ?? DEFAULT_NAMES[kind], checks, ...parseProxy(values) };
+  if (kind === "address") {
+    const primaryChecks = (values["primary-check"] ?? []).map((text) => parseCheckOption("primary-check", text));
+    return { kind, ...common, name: name ?? DEFAULT_NAMES[kind], checks: [...checks, ...primaryChecks] };
+  }
+  const unitChecks = texts.filter(testsUnit).map((text) => parseCheckOption("check", text, "resource"));
+  const settings = parseUnit(values, unitChecks);
+  return { kind, ...common, name: name ?? nameOfUnit(settings.unit), checks, ...settings };
+}
+
+function matching(values: SetupValues, option: SetupOption, pattern: RegExp, problem: string): string | undefined {
+  const value = values[option]?.[0];
+  if (value !== undefined && !pattern.test(value)) throw new SetupOptionError(option, `'${value}' ${problem}`);
+  return value;
+}
+
+function parseProxy(values: SetupValues): ProxySettings {
+  const proxy = PROXIES.find((each) => each === values.proxy?.[0]);
+  if (!proxy) throw new SetupOptionError("proxy", "must be haproxy, nginx or lvs");
+  return { proxy, config: matching(values, "config", /^\//, "must be an absolute path that exists on every node") };
+}
+
+function parseUnit(values: SetupValues, checks: readonly Values[]): UnitSettings {
+  const unit = matching(values, "unit", /^\w[\w.:@-]{0,240}$/, "is not a unit name: see 'systemctl list-unit-files'");
+  if (unit === undefined) throw new SetupOptionError("unit", "is required: specify a systemd unit, such as nginx");
+  if (checks.length > 1)
+    throw new SetupOptionError("check", "can test a unit in only one way: combine the tests in a command: check");
+  const mayRunTwice = matching(values, "may-run-twice", /^(true|false)$/, "must be true or false") === "true";
+  return { unit: unit.replace(/\.service$/, ""), mayRunTwice, unitCheck: checks[0] };
+}
+
+function nameOfUnit(unit: string): string {
+  const name = unit.replace(/[:@]/g, "-");
+  return (/^[A-Za-z]/.test(name) ? name : `unit-${name}`).slice(0, 40);
+}
+
+/** The parameters that say what a check accepts. */
+export const CHECK_CRITERIA = ["status", "expect", "host", "ca_file", "verify", "user"];
+
+/** Reads `TARGET [NAME=VALUE...]`. A command extends to the end. Errors quote no target, which may have a password. */
+function parseCheckOption(option: "check" | "primary-check", text: string, owner: CheckOwner = "check"): Values {
+  const names = [
+    ...CHECK_CRITERIA,
+    "interval",
+    "timeout",
+    "rise",
+    "fall",
+    ...(owner === "check" ? [] : ["start_period"]),
+  ];
+  const [target = "", ...words] = text.startsWith("command:") ? [text] : text.trim().split(/\s+/);
+  const params: Record<string, string> = { target, ...(option === "primary-check" && { passes_on: "one" }) };
+  for (const word of words) {
+    const [, name = "", value = ""] = /^(\w+)=(.+)$/.exec(word) ?? [];
+    if (!names.includes(name))
+      throw new SetupOptionError(option, `has '${word}' after its target: use ${names.join("=, ")}=`);
+    params[name] = value;
+  }
+  const parsed = parseCheck(owner, "check", params);
+  if (!parsed.ok) throw new SetupOptionError(option, `is invalid: ${parsed.parameter} ${parsed.problem}`);
+  return params;
+}
+
+function parseFamilies(texts: readonly string[]): AddressFamily[] {
+  const all = texts.flatMap((text) => text.split(",")).map(parseVip);
+  if (all.length === 0) throw new SetupOptionError("vip", "is required: specify an unused address, such as 192.0.2.10");
+  return ([4, 6] as const).flatMap((version) => {
+    const vips = all.filter(({ family }) => family === version);
+    const [prefix, ...others] = new Set(vips.map((vip) => vip.prefix));
+    if (others.length > 0) {
+      const problem = `needs the same prefix length for all IPv${version} addresses; omit it to use that of each network`;
+      throw new SetupOptionError("vip", problem);
+    }
+    const addresses = [...new Set(vips.map(({ canonical }) => canonical))].sort();
+    return vips.length === 0 ? [] : [{ version, addresses, prefix }];
+  });
+}
+
+function parseVip(text: string) {
+  const [, host = "", prefix] = /^([^/]*)(?:\/([1-9]\d*))?$/.exec(text) ?? [];
+  const address = parseIpAddress(host);
+  const invalid = (problem: string) => new SetupOptionError("vip", `'${text}' ${problem}`);
+  if (!address || Number(prefix ?? 0) > (address.family === 4 ? 32 : 128))
+    throw invalid("is not an IP address with an optional prefix length, such as 192.0.2.10/24");
+  if (!isHostAddress(address) || isReserved(address, Number(prefix ?? 32)))
+    throw invalid("is a reserved address: choose an unused host address in the nodes' network");
+  return { ...address, prefix };
+}
+
+/** Loopback addresses, the rest of ::/8, and the first and last address of an IPv4 network. */
+function isReserved({ family, canonical }: IpAddress, prefix: number): boolean {
+  if (family === 6) return /^[0-9a-f]{0,2}:/.test(canonical);
+  const size = 2 ** (32 - prefix);
+  const host = canonical.split(".").reduce((sum, byte) => sum * 256 + Number(byte), 0) % size;
+  return canonical.startsWith("127.") || (size > 2 && (host === 0 || host === size - 1));
+}

@@ -1,0 +1,89 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
+import { listChecks } from "../../../../src/core/cib/checks.js";
+import { allResources, type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { effectiveValues } from "../../../../src/core/cib/options/attribute-sets.js";
+import { applySetup, removeSetup } from "../../../../src/formats/setups/configuration.js";
+import { parseSetup, type SetupKind, type SetupValues } from "../../../../src/formats/setups/options.js";
+
+const vip = ["198.18.0.100"];
+const apply = (current: Configuration, kind: SetupKind, values: SetupValues) =>
+  applySetup(current, parseSetup(kind, { vip, ...values })).configuration;
+const read = (...lines: string[]) => readConfiguration(lines, { lb1: 1, lb2: 2 });
+const idsOf = (configuration: Configuration) => allResources(configuration).map(({ id }) => id);
+
+test("an invalid description names its option", () => {
+  const cases: readonly (readonly [SetupKind, SetupValues, string, RegExp])[] = [
+    ["address", { unit: ["web"] }, "unit", /not an option of address/],
+    ["address", { prefer: ["lb1", "lb2"] }, "prefer", /only one value/],
+    ["address", { vip: ["::1"] }, "vip", /reserved/],
+    ["address", { check: ["tcp://127.0.0.1:53 verify=false"] }, "check", /verify does not apply/],
+    ["address", { check: ["tcp://127.0.0.1:53 start_period=1s"] }, "check", /after its target/],
+    ["service", {}, "unit", /is required/],
+    ["service", { unit: ["../web"] }, "unit", /not a unit name/],
+    ["service", { unit: ["web"], check: ["tcp://[::1]:80", "tcp://[::1]:81"] }, "check", /only one way/],
+  ];
+  for (const [kind, values, option, message] of cases)
+    assert.throws(() => parseSetup(kind, { vip, ...values }), { option, message });
+});
+
+test("both families require every check, and only the primary's passes on one node", () => {
+  const values = { vip: [...vip, "2001:2::1"], check: ["command:test a = b"], "primary-check": ["tcp://[::1]:80"] };
+  const configuration = apply(EMPTY_CONFIGURATION, "address", values);
+  assert.deepEqual(
+    listChecks(configuration).map(({ passesOn, dependents }) => [passesOn, dependents.map((each) => each.kind)]),
+    [
+      ["all", ["required", "required"]],
+      ["one", ["required", "required"]],
+    ],
+  );
+  assert.deepEqual(apply(configuration, "address", values), configuration);
+});
+
+test("another run removes what is omitted, but keeps the timing of a check", () => {
+  const check = ["https://[::1]/ verify=false fall=7", "ping:gateway"];
+  const first = apply(EMPTY_CONFIGURATION, "address", { check, prefer: ["lb1"] });
+  const second = apply(first, "address", { check: ["tcp://[::1]:80"] });
+  assert.deepEqual(
+    listChecks(second).map(({ params }) => params),
+    [{ target: "tcp://[::1]:80", fall: "7", interval: "1s", rise: "2" }],
+  );
+  assert.deepEqual(
+    second.constraints.map(({ id }) => id),
+    ["address-vip-address-check", "address-vip-after-address-check"],
+  );
+});
+
+test("a command keeps its user, and another kind of check drops it", () => {
+  const current = read(
+    'primitive address-check ocf:quorate:check description="created by crm setup address" params command=true user=nobody command_timeout=1',
+    'clone address-check-clone address-check description="created by crm setup address"',
+  );
+  const paramsFor = (check: string) => listChecks(apply(current, "address", { check: [check] }))[0]?.params;
+  assert.deepEqual(paramsFor("command:false"), { target: "command:false", user: "nobody", command_timeout: "1" });
+  assert.deepEqual(paramsFor("ping:gateway"), { target: "ping:gateway" });
+});
+
+test("a service keeps a member that an administrator has added", () => {
+  const description = 'description="created by crm setup service"';
+  const current = read(
+    `primitive web-vip ocf:quorate:vip ${description} params ip=198.18.0.100`,
+    "primitive data ocf:quorate:Dummy",
+    `primitive web-unit systemd:web ${description} meta requires=quorum check=tcp://[::1]:80 op monitor interval=10s`,
+    `group web web-vip data web-unit ${description}`,
+  );
+  const changed = apply(current, "service", { unit: ["web"], vip: ["2001:2::1"], check: ["interface:eth1"] });
+  assert.deepEqual(idsOf(changed), ["web", "web-vip6", "data", "web-unit", "web-check-clone", "web-check"]);
+  assert.deepEqual(effectiveValues(allResources(changed)[3]?.meta ?? []), {});
+  const removed = removeSetup(changed, "web");
+  assert.deepEqual([idsOf(removed), removed.constraints], [["data"], []]);
+});
+
+test("what an administrator has made or moved is left alone", () => {
+  const own = 'primitive address-vip ocf:quorate:vip description="created by crm setup address" params ip=198.18.0.1';
+  const other = "primitive app ocf:quorate:Dummy";
+  assert.throws(() => apply(read(own, other, "group all address-vip app"), "address", {}), /has been moved/);
+  assert.throws(() => apply(read(other, "location address-prefer app 1: lb1"), "address", {}), /constraint address-p/);
+  assert.throws(() => apply(read(other), "service", { unit: ["app"] }), /resource app was not created/);
+});
