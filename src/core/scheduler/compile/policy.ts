@@ -42,12 +42,12 @@ export function findFixedReason(context: CompileContext, instance: ObservedInsta
 
 /**
  * Quorate rule: only the resources that need fencing wait for a device, except in a pair without availability mode. A
- * stateless agent never has to. A deleted resource is stopped wherever leases are possible, because it may have been
- * the last leased address.
+ * stateless agent never has to. A deleted resource is stopped wherever leases or availability mode are possible,
+ * because it may have been the last address.
  */
 function waitsForFenceDevice({ input, settings }: CompileContext, { kind, resource }: ObservedInstance): boolean {
   if (!settings.options["stonith-enabled"] || settings.hasFenceDevice) return false;
-  if (kind === "orphan") return input.leases === undefined;
+  if (kind === "orphan") return input.leases === undefined && !input.twoNode;
   return needsFencing(resource) || !(settings.runsWithoutDevice || isStateless(resource.agent));
 }
 
