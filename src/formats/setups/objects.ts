@@ -112,7 +112,9 @@ export function buildObjects(setup: Setup, existing: readonly Resource[]): Setup
 }
 
 function buildVip(owner: Owner, { version, addresses, prefix }: AddressFamily, nic: string | undefined): Primitive {
-  const initial = { meta: optionsOf({ "resource-stickiness": "100" }) };
+  // A unit stops before its address moves, which leaves no connections to hand over.
+  const handover = owner.kind === "service" && { "allow-migrate": "false" };
+  const initial = { meta: optionsOf({ "resource-stickiness": "100", ...handover }) };
   const base = existingOrNew(owner, vipId(owner.name, version), ownAgent("vip"), initial);
   return { ...base, params: withValues(base.params, { ip: addresses.join(" "), cidr_netmask: prefix, nic }) };
 }
