@@ -3,7 +3,7 @@
  * fencing of a node until its resources have started elsewhere.
  *
  * Start times come from the DC's journal. End times come from the status, because the journal omits results that arrive
- * during a view change. The agent is the built-in Dummy, so only the cluster is measured.
+ * during a view change. The agent is the Dummy shell script, so only the cluster and process creation are measured.
  */
 import { stringify } from "yaml";
 import type { JournalEntry } from "../../src/core/journal/entry.js";

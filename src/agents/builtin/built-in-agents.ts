@@ -20,7 +20,6 @@ import {
 import { CHECK_AGENT } from "./checks/check-agent.js";
 import { actionsOf } from "./description.js";
 import { builtInDescription } from "./descriptions.js";
-import { DUMMY_AGENT, STATEFUL_AGENT } from "./dummy/dummy-agents.js";
 import { NOTIFY_AGENT } from "./notify/notify-agent.js";
 import { PROCESS_AGENT } from "./process/process-agent.js";
 import { ROUTED_VIP_AGENT } from "./routed-vip/routed-vip-agent.js";
@@ -34,8 +33,6 @@ import { VipAgent } from "./vip/vip-agent.js";
 const AGENTS = new Map<string, () => BuiltInAgent>([
   ["check", () => CHECK_AGENT],
   ["ping", () => CHECK_AGENT],
-  ["Dummy", () => DUMMY_AGENT],
-  ["Stateful", () => STATEFUL_AGENT],
   ["notify", () => NOTIFY_AGENT],
   ["process", () => PROCESS_AGENT],
   ["routed-vip", () => ROUTED_VIP_AGENT],

@@ -3,7 +3,6 @@ import type { AgentName } from "../../core/cib/configuration.js";
 import { OWN_PROVIDER } from "../agent-files.js";
 import { CHECK_DESCRIPTION, PING_DESCRIPTION } from "./checks/description.js";
 import type { AgentDescription } from "./description.js";
-import { DUMMY_DESCRIPTION, STATEFUL_DESCRIPTION } from "./dummy/description.js";
 import { NOTIFY_DESCRIPTION } from "./notify/description.js";
 import { PROCESS_DESCRIPTION } from "./process/description.js";
 import { ROUTED_VIP_DESCRIPTION } from "./routed-vip/description.js";
@@ -13,7 +12,6 @@ import { VIP_DESCRIPTION } from "./vip/description.js";
 const DESCRIPTIONS: readonly AgentDescription[] = [
   // In alphabetical order.
   CHECK_DESCRIPTION,
-  DUMMY_DESCRIPTION,
   HAPROXY_DESCRIPTION,
   HTTPD_DESCRIPTION,
   LVS_DESCRIPTION,
@@ -22,7 +20,6 @@ const DESCRIPTIONS: readonly AgentDescription[] = [
   PING_DESCRIPTION,
   PROCESS_DESCRIPTION,
   ROUTED_VIP_DESCRIPTION,
-  STATEFUL_DESCRIPTION,
   VIP_DESCRIPTION,
 ];
 

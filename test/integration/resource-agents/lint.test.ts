@@ -18,7 +18,7 @@ for (const agent of RESOURCE_AGENTS) {
 }
 
 test("the agents pass shellcheck as POSIX sh", { skip: missing("shellcheck") }, () => {
-  const lib = ["lib/built-in"];
+  const lib = ["lib/ocf.sh"];
   const files = [...RESOURCE_AGENTS, ...lib];
   const check = spawnSync("shellcheck", ["-s", "sh", ...files], { cwd: AGENTS, encoding: "utf8" });
   assert.equal(check.stdout + check.stderr, "");

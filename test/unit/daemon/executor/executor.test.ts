@@ -69,7 +69,7 @@ test("the lease of a routed address is renewed throughout migrate_to", async (co
   writeFileSync(join(run, "watch", "web"), "");
   assert.equal(summarize(await operate({ ...DUMMY, type: "routed-vip" }, "migrate_to", { params })), "exited 0");
   assert.deepEqual([pausedLeases, existsSync(join(run, "watch", "web"))], [[], true]);
-  await operate(HEARTBEAT_DUMMY, "migrate_to");
+  await operate(DUMMY, "migrate_to");
   assert.deepEqual([pausedLeases, existsSync(join(run, "watch", "web"))], [["web"], false]);
 });
 

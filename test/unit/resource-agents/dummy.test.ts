@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
-import { AGENTS, AgentUnderTest, runAgent } from "../../unit/resource-agents/agent-under-test.js";
+import { AGENTS, AgentUnderTest, runAgent } from "./agent-under-test.js";
 
 let dummy: AgentUnderTest;
 beforeEach(() => {
@@ -52,7 +52,7 @@ test("stop succeeds even if a parameter has become invalid", async () => {
   assert.equal((await dummy.run("monitor")).rc, 7);
 });
 
-test("finds its launcher through a symbolic link", async () => {
+test("finds its library through a symbolic link", async () => {
   const link = join(dummy.directory, "linked");
   symlinkSync(join(AGENTS, "Dummy"), link);
   assert.equal((await runAgent([link, "monitor"], dummy.environment())).rc, 7);
