@@ -53,6 +53,7 @@ const COMMANDS = {
   "built-in-agent": { module: "dist/src/agents/builtin/main.js", name: "builtInAgent" },
   "vip-drain": { module: "dist/src/agents/builtin/vip/handover/drain.js", name: "vipDrain" },
   "scheduler-thread": { module: "dist/src/daemon/scheduler/scheduler-thread.js", name: "runSchedulerThread" },
+  "file-worker": { module: "dist/src/daemon/config/file-worker.js", name: "runFileWorker" },
   "etcd-worker": { module: "dist/src/daemon/etcd/etcd-worker.js", name: "runEtcdWorker" },
   "ipc-worker": { module: "dist/src/daemon/ipc/ipc-worker.js", name: "runIpcWorker" },
   "store-worker": { module: "dist/src/daemon/store/store-worker.js", name: "runStoreWorker" },

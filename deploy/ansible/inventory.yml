@@ -4,8 +4,11 @@ cluster:
     ansible_user: root
     # Built by `npm run package -- --pinned`.
     quorate_package: ../../dist/quorate_0.1.0_amd64.deb
-    quorate_resources: "{{ inventory_dir }}/resources.yaml"
+    quorate_cluster: dns
+    # Every host runs a DNS server. The address goes to one that answers.
+    quorate_setup:
+      - address: { vip: 192.0.2.53, check: "dns://127.0.0.1/example.org", prefer: ns1 }
   hosts:
-    lb1: { ansible_host: 192.0.2.11, quorate_id: 1 }
-    lb2: { ansible_host: 192.0.2.12, quorate_id: 2 }
-    lb3: { ansible_host: 192.0.2.13, quorate_id: 3 }
+    ns1: { ansible_host: 192.0.2.11, quorate_id: 1 }
+    ns2: { ansible_host: 192.0.2.12, quorate_id: 2 }
+    ns3: { ansible_host: 192.0.2.13, quorate_id: 3 }

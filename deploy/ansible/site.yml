@@ -4,10 +4,10 @@
   serial: 1
   roles: [quorate]
 
-- name: Configure the cluster's resources
+- name: Apply changes to the resources
   hosts: cluster[0]
   tasks:
-    - name: Load the resources
+    - name: Apply the file
       ansible.builtin.include_role:
         name: quorate
         tasks_from: resources

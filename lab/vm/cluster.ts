@@ -65,7 +65,13 @@ export class VmCluster extends RunningCluster<VmNode> {
     const nodes = this.nodes.map(({ name, machine }, index) => ({ name, id: index + 1, address: machine.address }));
     const start = async (node: VmNode) => {
       const isEmulated = node instanceof EmulatedNode;
-      const config = stringify({ cluster: "lab", token, nodes, ...(isEmulated && emulatedConfig) });
+      const config = stringify({
+        cluster: "lab",
+        token,
+        nodes,
+        quorum: { two_node: false },
+        ...(isEmulated && emulatedConfig),
+      });
       await node.sh(`
         (umask 077; echo ${key} >/etc/quorate/key)
         printf %s ${quote(config)} >/etc/quorate/quorate.yaml

@@ -74,6 +74,8 @@ export interface GroundTruth {
   /** Whether the daemon is paused and processes no input. */
   isFrozen(node: NodeName): boolean;
   revisionsOnDisk(node: NodeName): readonly Revision[];
+  /** Whether a scenario has given the two nodes files with different node lists. */
+  haveDifferentNodeLists?(a: NodeName, b: NodeName): boolean;
 }
 
 interface QuorumBelief {
@@ -515,6 +517,9 @@ export class Invariants {
       if (belief.hasWitnessVotes && this.#pausedIn.get(other) === belief.view) continue;
       if (this.#beliefs.get(node)?.hasWitnessVotes && this.#pausedIn.get(node) === view) continue;
       if (memberNames(belief.view).some((member) => ownMembers.has(member))) continue;
+      // Each side has quorum by its own file, but only one may get a configuration (first-configuration/different-nodes.scn).
+      const isOneEmpty = [node, other].some((each) => this.truth.revisionsOnDisk(each).length === 0);
+      if (isOneEmpty && this.truth.haveDifferentNodeLists?.(node, other)) continue;
       const views = { [node]: formatViewId(view.id), [other]: formatViewId(belief.view.id) };
       throw new Violation("S3: two partitions are quorate", views);
     }

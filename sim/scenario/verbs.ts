@@ -11,6 +11,7 @@
  *           [name=sim] [etcd=on]              several clusters share the time and etcd
  *   site NAME                                 the next steps apply to this cluster; at first, to the last one
  *   config                                    body: crm lines; preloaded before the first run, later loaded
+ *   quorate.yaml NODE... [nodes=NODE,...]     body: crm lines; the file that the next daemons of these nodes read
  *   run until=idle [within=120s] | for=5s     prints the trace
  *   repeat COUNT                              body: steps without bodies
  *
@@ -93,6 +94,7 @@
  *   outage RSC for=5s                         run without a trace, and show for how long no node answered for it
  *   served RSC for=5s                         like `run`, then the nodes that clients reached at the address
  *   reported NODE                             the faults and resources in the node's status report
+ *   mismatches NODE                           the nodes and settings that its status reports as different
  *   history NODE                              the revisions on its disk, newest first
  *   fencing NODE                              its fencing history, newest first
  *   journal NODE                              its new journal entries, and the nodes with an identical journal
@@ -127,6 +129,7 @@ import { HANGING_COMPONENTS, type Hangable } from "../world/hanging-component.js
 import { HEALTH_STATES } from "../world/health-checks.js";
 import { GATE_CONDITIONS } from "../world/lease-gate.js";
 import { type Link, LOSS_SCOPES, TCP_CONDITIONS } from "../world/network.js";
+import { membershipConfig } from "../world/options.js";
 import { type AgentFault, PRECONDITIONS } from "../world/resources.js";
 import type { World } from "../world/world.js";
 import { commandRequest, configurationRequest, isConfigurationChange } from "./commands.js";
@@ -164,6 +167,7 @@ export function runVerb<State>(
     else positional.push(word);
   }
   if (verb === "config") return configure(scenario, body, parse);
+  if (verb === "quorate.yaml") return writeNodeFiles(scenario, { positional, named, body }, parse);
   if (verb === "fault") return injectFault(scenario, words);
   if (verb === "repeat") return repeat(scenario, Number(requireArgument(words, 0)), body, parse);
   const handler = HANDLERS[verb];
@@ -206,6 +210,10 @@ const CHECKS = {
 
 const HANDLERS: Readonly<Record<string, Handler>> = {
   cluster: (scenario, args) => createCluster(scenario, args),
+  mismatches: ({ world }, { positional }) =>
+    (world.reportOf(requireArgument(positional, 0))?.mismatches ?? []).map(
+      ({ node, setting }) => `${node}: ${setting}`,
+    ),
   run: (scenario, { named }) =>
     named.get("until") === "idle"
       ? scenario.runUntilIdle(requireDuration(named.get("within") ?? "120s"))
@@ -462,6 +470,18 @@ function configure<State>(
     scenario.world.request(commandNode(scenario), "crm configure load", request);
   }
   return [];
+}
+
+function writeNodeFiles<State>(
+  { world }: Scenario<State>,
+  { positional, named, body }: Arguments,
+  parse: ParseConfiguration,
+): readonly string[] {
+  const listed = named.get("nodes")?.split(",");
+  const membership = listed ? membershipConfig(world.options, listed) : world.membership;
+  const configuration = parse(body, nodeIdsByName(membership));
+  const content = { configuration, digest: JSON.stringify([Object.keys(membership.nodes), body]) };
+  return forEachNode(positional, (node) => world.nodeFiles.set(node, { membership, content }));
 }
 
 function crm<State>(scenario: Scenario<State>, words: readonly string[]): readonly string[] {

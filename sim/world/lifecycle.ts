@@ -58,6 +58,8 @@ export class Lifecycle<State> {
     machine.isKnownEmpty = false;
     machine.resources.gate.forgetRequests();
     const daemon = this.loop.start(machine, settings);
+    const content = this.world.nodeFiles.get(machine.name)?.content;
+    if (content) this.loop.deliverAfter(0, daemon, { kind: "node-file", file: { content } });
     if (machine.noCarrier.length > 0) this.reportCarrier(machine, daemon);
     if (machine.facts) this.loop.deliverAfter(0, daemon, { kind: "machine-facts", facts: machine.facts });
   }

@@ -2,10 +2,12 @@
 
 import type { MembershipConfig } from "../../src/core/cib/membership-config.js";
 import type { JournalEntry } from "../../src/core/journal/entry.js";
+import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import { compareNames, type NodeName, type ResourceId } from "../../src/core/model/names.js";
 import type { Cause, TraceFields } from "../../src/core/model/trace.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
+import type { FileContent } from "../../src/core/protocol/host-io.js";
 import { type GroundTruth, Invariants } from "../checks/invariants.js";
 import type { EventQueue } from "../event-queue.js";
 import type { NodeCore } from "../node-core.js";
@@ -31,6 +33,8 @@ export class WorldState<State> {
   readonly invariants: Invariants;
   /** The membership configuration in the quorate.yaml of the initial nodes. */
   readonly membership: MembershipConfig;
+  /** The nodes whose quorate.yaml a scenario has replaced. A daemon reads it when it starts. */
+  readonly nodeFiles = new Map<NodeName, { readonly membership: MembershipConfig; readonly content: FileContent }>();
   /** The number of running fence agents, and of scheduled boots and daemon restarts. */
   pendingTasks = 0;
   protected readonly machinesByName = new Map<NodeName, Machine<State>>();
@@ -60,6 +64,8 @@ export class WorldState<State> {
       promoted: (node) => this.machine(node).resources.promoted,
       isFrozen: (node) => this.#isPaused(node),
       revisionsOnDisk: (node) => this.machine(node).disk.revisions,
+      haveDifferentNodeLists: (a, b) =>
+        !deepEqual(this.nodeFiles.get(a)?.membership, this.nodeFiles.get(b)?.membership),
     };
     this.invariants = new Invariants(truth);
     environment.siteInvariant.add({ ...truth, name: this.name, configuration: () => this.invariants.configuration });
@@ -93,7 +99,7 @@ export class WorldState<State> {
 
   /** The membership configuration in the node's own quorate.yaml. */
   localMembership(node: NodeName): MembershipConfig {
-    return this.membership.nodes[node] ? this.membership : this.#allNodes;
+    return this.nodeFiles.get(node)?.membership ?? (this.membership.nodes[node] ? this.membership : this.#allNodes);
   }
 
   /** The node's state with the replicated status; undefined if no daemon runs. */

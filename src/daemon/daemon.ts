@@ -13,11 +13,11 @@ import { memberNames } from "../core/membership/view.js";
 import type { NodeName } from "../core/model/names.js";
 import type { TraceEvent } from "../core/model/trace.js";
 import type { Request } from "../core/protocol/client-api.js";
-import type { NodeSettings } from "../core/protocol/host-io.js";
+import type { NodeFileReport, NodeSettings } from "../core/protocol/host-io.js";
 import { DEFAULT_PATHS, type QuorateConfig } from "../formats/node-config/quorate-config.js";
 import { KeyFile, type LinkKeys, toLinkKeys } from "./config/cluster-key.js";
 import { COROSYNC_DIRECTORY, CorosyncConfFile } from "./config/corosync-conf-file.js";
-import { MembershipFileSync } from "./config/membership-file-sync.js";
+import { NodeFile, type StartupFile } from "./config/node-file.js";
 import { waitForOwnAddress } from "./config/own-address.js";
 import { EtcdProxy } from "./etcd/etcd-proxy.js";
 import { readActiveResources } from "./executor/active-resources.js";
@@ -50,9 +50,9 @@ import { witnessKey } from "./witness/tls.js";
 import { prestartWorker, watchWorkerFailures } from "./workers/worker-process.js";
 
 export interface DaemonSettings {
+  /** The settings in `file`, except where the state directory takes precedence (config/local-node.ts). */
   readonly config: QuorateConfig;
-  /** The file that `config` was read from. */
-  readonly configFile: string;
+  readonly file: StartupFile;
   readonly self: NodeName;
   readonly clusterKey: Buffer;
   /** The software version. */
@@ -79,7 +79,6 @@ interface Components {
   readonly ipc: IpcProxy;
   readonly witness: WitnessClient;
   readonly watchdog: WatchdogDevice | undefined;
-  readonly membershipFile: MembershipFileSync;
 }
 
 export class Daemon {
@@ -119,7 +118,7 @@ export class Daemon {
   }
 
   private async open(): Promise<void> {
-    const { config, configFile, version, self } = this.settings;
+    const { config, version, self } = this.settings;
     const notifier = new ServiceNotifier(this.logger);
     this.closers.unshift(() => notifier.close());
     // Peers wait only a few seconds for a restarted daemon, so its workers start in parallel.
@@ -173,23 +172,31 @@ export class Daemon {
     const { epoch, revisions } = store.disk;
     const fields = { incarnation: store.incarnation, epoch, revisions: revisions.length };
     this.logger.info(fields, `starting quorated ${version}`);
-    const membershipFile = new MembershipFileSync(configFile, config.membership, loop.state().membership, this.logger);
-    this.closers.unshift(() => membershipFile.close());
+    const file = this.watchFile(loop);
+    // The first heartbeats of a new node must describe its file, or the peers would report it as different.
+    if (revisions.length === 0) await file.settled();
     this.closers.unshift(watchWorkerFailures((reason) => loop.input({ kind: "worker-failed", reason })));
     const onChange = () => {
       ipc.changed();
+      file.onChange();
       notifier.reportSoon(() => loop.state());
     };
-    loop.run(
-      this.effectHost(loop, { store, ...links, executor, ...leases, ipc, witness, watchdog, membershipFile }, onChange),
-    );
+    loop.run(this.effectHost(loop, { store, ...links, executor, ...leases, ipc, witness, watchdog }, onChange));
     // Ready means that commands work. Waiting for quorum would hold up the boot of the first node.
     notifier.report(loop.state());
   }
 
+  private watchFile(loop: Loop): NodeFile {
+    const cluster = () => loop.cluster();
+    const report = (file: NodeFileReport) => loop.input({ kind: "node-file", file });
+    const file = new NodeFile(this.settings.file, { cluster, report }, this.logger);
+    this.closers.unshift(() => file.close());
+    return file;
+  }
+
   /** Only the machine's own daemon maintains the file, not one that is run with another configuration. */
   private openCorosyncConf(loop: Loop): CorosyncConfFile | undefined {
-    if (this.settings.configFile !== DEFAULT_PATHS.configFile) return undefined;
+    if (this.settings.file.path !== DEFAULT_PATHS.configFile) return undefined;
     const file = new CorosyncConfFile(COROSYNC_DIRECTORY, this.settings.config.cluster, this.logger);
     file.update(loop.state().membership);
     this.closers.unshift(() => file.close());
@@ -229,12 +236,7 @@ export class Daemon {
       },
     };
     const { runDir, stateDir, keyFile } = this.settings.config;
-    const ownFiles = [
-      resolve(this.settings.configFile),
-      keyFile,
-      dirname(DEFAULT_PATHS.configFile),
-      COROSYNC_DIRECTORY,
-    ];
+    const ownFiles = [resolve(this.settings.file.path), keyFile, dirname(DEFAULT_PATHS.configFile), COROSYNC_DIRECTORY];
     const paths = { runDirectory: runDir, stateDirectory: stateDir, socket: IpcServer.socketPath(runDir), ownFiles };
     const executor = new ExecutorProxy(paths, events, this.logger, this.callbacks.onFatal);
     this.closers.unshift(() => executor.close());
@@ -290,8 +292,9 @@ export class Daemon {
       ),
     );
     const onHint: DeliverHint = (from, hint) => loop.input({ kind: "heartbeat-hint", from, hint });
+    const onUnknownSender = (address: string) => loop.input({ kind: "unknown-sender", address });
     const heartbeats = await this.register(
-      HeartbeatLinks.open({ ...common, onHint }, this.logger, (from, link, heartbeat) => {
+      HeartbeatLinks.open({ ...common, onHint, onUnknownSender }, this.logger, (from, link, heartbeat) => {
         messages.onHeartbeat(from, heartbeat.incarnation);
         loop.input({ kind: "heartbeat", from, link, heartbeat, connection: messages.sample(from) });
       }),
@@ -306,17 +309,7 @@ export class Daemon {
   }
 
   private effectHost(loop: Loop, components: Components, notifyChanged: () => void): EffectHost {
-    const {
-      store,
-      messages,
-      heartbeats,
-      carriers,
-      executor,
-      ipc,
-      witness,
-      watchdog,
-      membershipFile: file,
-    } = components;
+    const { store, messages, heartbeats, carriers, executor, ipc, witness, watchdog } = components;
     const { config, clusterKey, self } = this.settings;
     const keyFile = new KeyFile(config.keyFile, clusterKey, this.logger);
     keyFile.watch((key) => loop.input({ kind: "key-file", ...(key ? { key } : {}) }));
@@ -350,7 +343,6 @@ export class Daemon {
       setKeepaliveInterval: (intervalMs) => messages.setKeepaliveInterval(intervalMs),
       setMembership: (membership) => {
         const { nodes } = membership;
-        file.update(membership);
         corosyncConf?.update(membership);
         this.logger.info({ nodes }, "applied the membership configuration");
         heartbeats.setNodes(nodes);

@@ -16,6 +16,7 @@ import type { OperationSpec } from "../core/cib/operation-spec.js";
 import { credentialsOf, type Revision, withoutCredentials } from "../core/cib/revision.js";
 import type { EtcdRequest, EtcdResult } from "../core/etcd/messages.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../core/fencing/agent-call.js";
+import type { ComparedCluster } from "../core/joining/file-drift.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { LeaseEffect } from "../core/lease/state.js";
 import type { Heartbeat } from "../core/membership/heartbeat.js";
@@ -81,7 +82,7 @@ export interface EffectHost {
   readonly setRoute: (peer: NodeName, links: readonly number[]) => void;
   readonly announceAddresses: () => void;
   /** Calls `onResponse` if the machine responds at one of the addresses. */
-  readonly probeMachine: (addresses: readonly string[], onResponse: () => void) => void;
+  readonly probeMachine: (addresses: readonly string[], onResponse: (hasDaemon: boolean) => void) => void;
   readonly setLease: (lease: LeaseEffect) => void;
   readonly useLeaseGate: (enabled: boolean) => void;
   readonly recordActive: (resource: ResourceId, spec: OperationSpec | undefined) => void;
@@ -133,6 +134,12 @@ export class Loop {
 
   state(): ClusterState {
     return clusterState(this.node);
+  }
+
+  /** Much cheaper than `state`. */
+  cluster(): ComparedCluster {
+    const { settings, membershipConfig, revisions } = this.node;
+    return { name: settings.cluster, membership: membershipConfig, revisions };
   }
 
   history(): readonly Revision[] {
@@ -297,7 +304,9 @@ export class Loop {
         host.setRoute(effect.peer, effect.links);
         break;
       case "probe-machine":
-        host.probeMachine(effect.addresses, () => this.input({ kind: "machine-responded", peer: effect.peer }));
+        host.probeMachine(effect.addresses, (hasDaemon) =>
+          this.input({ kind: "machine-responded", peer: effect.peer, hasDaemon }),
+        );
         break;
       case "network-healed":
         host.announceAddresses();

@@ -1,5 +1,7 @@
 /** The `quorated` program: reads the configuration and runs one node. Exit codes are in program.ts. */
 
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { Command } from "commander";
@@ -8,8 +10,8 @@ import { DEFAULT_PATHS, type QuorateConfig } from "../formats/node-config/quorat
 import { parseQuorateYaml } from "../formats/node-config/quorate-yaml.js";
 import { processStartTime } from "../linux/process-start-time.js";
 import { readClusterKey } from "./config/cluster-key.js";
-import { findLocalNode, thisMachine } from "./config/local-node.js";
-import { checkNode, repairAddresses } from "./config/offline-commands.js";
+import { findLocalNode, thisMachine, withStoredIdentity } from "./config/local-node.js";
+import { checkNode, checkResources, repairAddresses } from "./config/offline-commands.js";
 import { waitUntilRecognized } from "./config/own-address.js";
 import { Daemon, type DaemonSettings } from "./daemon.js";
 import { openLog } from "./log.js";
@@ -103,14 +105,15 @@ async function readSettings(file: string, mayWait: boolean): Promise<DaemonSetti
   if (parsed.kind === "problems") {
     throw new StartupError(ExitCode.configuration, parsed.problems.map(formatProblem).join("\n"));
   }
-  if (mayWait) await waitUntilRecognized(parsed.config);
-  const self = findLocalNode(parsed.config, thisMachine());
-  const key = await readClusterKey(parsed.config.keyFile);
+  const config = await withStoredIdentity(parsed.config);
+  if (mayWait) await waitUntilRecognized(config);
+  const self = findLocalNode(config, thisMachine());
+  const key = await readClusterKey(config.keyFile);
   const errors = [self, key].flatMap((each) => (each.ok ? [] : [`${file}: ${each.reason}`]));
   if (!self.ok || !key.ok) throw new StartupError(ExitCode.configuration, errors.join("\n"));
   return {
-    config: parsed.config,
-    configFile: file,
+    config,
+    file: { path: file, text, config: parsed.config },
     self: self.name,
     clusterKey: key.key,
     version: await programVersion(),
@@ -118,6 +121,8 @@ async function readSettings(file: string, mayWait: boolean): Promise<DaemonSetti
 }
 
 async function run(settings: DaemonSettings): Promise<void> {
+  // A node that has run before may have resources to look after. It starts anyway, and reports the problem.
+  if (!existsSync(join(settings.config.stateDir, "epoch"))) await checkResources(settings);
   const log = openLog(settings.config.logLevel, { node: settings.self });
   const onFatal = (error: unknown) => failStop(log, error);
   handleUncaught(log.logger, onFatal);

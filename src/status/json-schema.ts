@@ -220,7 +220,7 @@ const FENCING = z.object({
 });
 
 const MISMATCH = NODE_MESSAGE.extend({
-  setting: z.enum(["token", "key", "key-file", "cluster", "protocol", "address"]),
+  setting: z.enum(["token", "key", "key-file", "cluster", "protocol", "address", "file"]),
 });
 
 const STALL = z.object({

@@ -109,7 +109,6 @@ nodes:                                                             # stdin:6
   - { name: lb2, id: 2, addresses: [ 198.18.0.12, 198.18.1.12 ] }  # stdin:13
 quorum:                                                            # stdin:20
   two_node: "true"                                                 # stdin:22
-  wait_for_all: "true"                                             # stdin:20
 ! INFO: stdin:4:3: crypto_cipher: not needed: messages are always encrypted with the key in /etc/quorate/key
 ! WARNING: stdin:24:1: loging: not a corosync.conf(5) setting; ignored (did you mean "logging"?)
 ! INFO: stdin:1:1: port: the firewall must allow port 5405 on every link, for TCP as well as UDP

@@ -1,9 +1,9 @@
 /** Runs the Ansible role over SSH: it creates a cluster, is idempotent, and applies changes one node at a time. */
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { stringify } from "yaml";
+import { parse, stringify } from "yaml";
 import { run } from "../../lab/common/command.js";
 import { makePackage, whyPackageUnavailable } from "../../lab/common/debian-package.js";
 import { PROJECT } from "../../lab/common/project.js";
@@ -23,7 +23,9 @@ const ANSIBLE_ENV = {
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
-  const missing = ["/usr/bin/ansible-playbook", "/usr/sbin/sshd"].filter((program) => !existsSync(program));
+  const missing = ["/usr/bin/ansible-playbook", "/usr/sbin/sshd", "/usr/sbin/dnsmasq"].filter(
+    (program) => !existsSync(program),
+  );
   const skip = missing.length > 0 ? `not installed: ${missing.join(", ")}` : whyPackageUnavailable();
 
   test("the role and its example pass the syntax check", { skip }, async () => {
@@ -35,17 +37,20 @@ await inLab(import.meta.url, () => {
   test("the role creates a three-node cluster and applies a change with a rolling restart", {
     skip,
   }, async (context) => {
-    const nodes = ["lb1", "lb2", "lb3"].map((name) => lab().addMachine(name, "node"));
+    const nodes = ["ns1", "ns2", "ns3"].map((name) => lab().addMachine(name, "node"));
     const controller = lab().addMachine("controller", "client");
     await Promise.all([controller, ...nodes].map((machine) => powerOnWithPrivateRoot(machine)));
     const key = await makeKey(controller);
     await Promise.all(nodes.map((node) => acceptKey(node, key)));
+    const dnsmasq = ["dnsmasq", "--conf-file=/dev/null", "--no-resolv", "--host-record=example.org,198.18.0.21"];
+    await Promise.all(nodes.map((node) => node.runOrFail(dnsmasq)));
     const quorate_package = await makePackage();
+    const sample = readFileSync(join(ROLE, "inventory.yml"), "utf8").replace("192.0.2.53", "198.18.0.100");
 
     /** Runs the playbook and returns the number of changed tasks per node. */
     async function runPlaybook(quorate_options: object): Promise<Record<string, number>> {
       const hosts = nodes.map(({ name, address }, index) => [name, { ansible_host: address, quorate_id: index + 1 }]);
-      const vars = { quorate_package, quorate_options, quorate_resources: join(ROLE, "resources.yaml") };
+      const vars = { ...parse(sample).cluster.vars, quorate_package, quorate_options };
       await controller.runOrFail(["tee", INVENTORY], {
         input: stringify({ cluster: { hosts: Object.fromEntries(hosts), vars } }),
       });
@@ -61,22 +66,22 @@ await inLab(import.meta.url, () => {
     await runPlaybook({});
     const initialPids = await daemonPids();
     const status = await nodes[2]?.runOrFail(["crm", "status"]);
-    assert.match(status ?? "", /Online: \[ lb1 lb2 lb3 \]/);
-    assert.match(status ?? "", /hello.*Started/);
+    assert.match(status ?? "", /Online: \[ ns1 ns2 ns3 \]/);
+    assert.match(status ?? "", /address-vip.*Started ns1/);
 
-    assert.deepEqual(await runPlaybook({}), { lb1: 0, lb2: 0, lb3: 0 });
+    assert.deepEqual(await runPlaybook({}), { ns1: 0, ns2: 0, ns3: 0 });
     assert.deepEqual(await daemonPids(), initialPids);
 
     assert.deepEqual(
       await runPlaybook({ token: "2s" }),
-      { lb1: 2, lb2: 2, lb3: 2 },
+      { ns1: 2, ns2: 2, ns3: 2 },
       "each node rewrites its file and restarts",
     );
     const restartedPids = await daemonPids();
     for (const [index, daemon] of restartedPids.entries()) assert.notEqual(daemon, initialPids[index]);
     assert.match(
       (await nodes[0]?.runOrFail(["crm", "status"])) ?? "",
-      /Online: \[ lb1 lb2 lb3 \][\s\S]*hello.*Started/,
+      /Online: \[ ns1 ns2 ns3 \][\s\S]*address-vip.*Started ns1/,
     );
   });
 });

@@ -1,8 +1,8 @@
 /**
  * The membership configuration: the cluster's nodes, their addresses and votes, and the quorum options (votequorum(5)).
  *
- * The initial one comes from quorate.yaml. After the first change at run time it is stored in the revisions, and every
- * node uses the one in the newest revision.
+ * The initial one comes from quorate.yaml. The first revision stores it, and from then on every node uses the one in the
+ * newest revision.
  */
 
 import type { Millis } from "../model/duration.js";

@@ -8,7 +8,7 @@ import { getOwn } from "../model/records.js";
 import { isCliConstraint } from "./cli-constraints.js";
 import { allResources, type Configuration, childResources, type Options, type Resource } from "./configuration.js";
 import { mapResources } from "./editing/map-resources.js";
-import { findRevision } from "./history.js";
+import { findRevision, NO_REVISION } from "./history.js";
 import { definedNames, effectiveValues, possibleValues } from "./options/attribute-sets.js";
 import { changeUnconditionalSets } from "./options/changes.js";
 import { TRACE, TRACE_DIRECTORY } from "./options/tracing.js";
@@ -152,7 +152,7 @@ function inheritedValues(configuration: Configuration, { owner, name }: Setting)
 }
 
 /** The comments of the revisions that load a file. After `--comment` the origin is unknown, and the state is kept. */
-const LOADS_FILE = /^crm configure (apply|load|import) /;
+const LOADS_FILE = /^(crm configure (apply|load|import)|load the first configuration) /;
 
 /** Describes the current state whose latest change was made by loading a file. */
 function stateSetByFiles(history: readonly Revision[]): ReadonlySet<string> {
@@ -160,7 +160,7 @@ function stateSetByFiles(history: readonly Revision[]): ReadonlySet<string> {
   let revision = history.at(-1);
   let untraced = revision ? settingsOf(revision.configuration).map(describe) : [];
   while (revision?.parent && untraced.length > 0) {
-    const parent = findRevision(history, revision.parent);
+    const parent = findRevision([NO_REVISION, ...history], revision.parent);
     if (!parent) break;
     const older = new Set(settingsOf(parent.configuration).map(describe));
     if (LOADS_FILE.test(revision.comment)) for (const each of untraced) if (!older.has(each)) found.add(each);

@@ -3,6 +3,7 @@
 import type { RevisionVersion } from "../cib/revision.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
+import type { PublicText } from "../model/public-text.js";
 import type { Timing } from "../model/timing.js";
 import type { ViewId } from "../model/view-id.js";
 import type { NodeFault } from "./faults.js";
@@ -61,6 +62,10 @@ export interface PeerInfo {
   readonly timing?: Timing;
   /** The sender's key file no longer holds the key that it uses. */
   readonly hasWrongKeyFile?: boolean;
+  /** The digest of the sender's quorate.yaml, while the sender is ready to load its resources (peers/node-file.ts). */
+  readonly fileDigest?: string;
+  /** See `NodeFileReport`. */
+  readonly fileProblem?: PublicText;
   /** Why the lease gate of the sender does not work. */
   readonly gateProblem?: string;
   /** The problem that the sender has with etcd. */

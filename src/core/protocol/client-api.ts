@@ -315,7 +315,7 @@ export interface ClusterState {
   readonly peers: readonly PeerReport[];
 }
 
-export const MISMATCH_SETTINGS = ["token", "key", "key-file", "cluster", "protocol", "address"] as const;
+export const MISMATCH_SETTINGS = ["token", "key", "key-file", "cluster", "protocol", "address", "file"] as const;
 
 export interface Mismatch {
   readonly node: NodeName;

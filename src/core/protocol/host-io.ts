@@ -13,6 +13,7 @@ import type { AddressRepair } from "../cib/address-repair.js";
 import type { CheckResult } from "../cib/check-results.js";
 import type { CheckRun } from "../cib/check-settings.js";
 import type { MachineFacts } from "../cib/conditions.js";
+import type { Configuration } from "../cib/configuration.js";
 import type { ClusterKey, Keyring } from "../cib/credentials.js";
 import type { Feature } from "../cib/feature-level.js";
 import type { EtcdOptions, MembershipConfig, WitnessOptions } from "../cib/membership-config.js";
@@ -103,6 +104,10 @@ export type NodeInput =
    * than the configured one. Anyone can cause this input, so it must affect nothing but the display.
    */
   | { readonly kind: "heartbeat-hint"; readonly from: NodeName; readonly hint: HeartbeatHint }
+  /** A heartbeat came from an address that no node has. Anyone can cause this input. */
+  | { readonly kind: "unknown-sender"; readonly address: Name }
+  /** quorate.yaml has changed, or how it compares with the cluster. At first it has no resources and no problem. */
+  | { readonly kind: "node-file"; readonly file: NodeFileReport }
   /** The content of the key file has changed. `key` is absent if the file is unusable. */
   | { readonly kind: "key-file"; readonly key?: ClusterKey }
   /** Completes `generate-key`. */
@@ -114,8 +119,21 @@ export type NodeInput =
   | { readonly kind: "restart" }
   /** The facts about this machine have changed. There are none at first. The end of sbd is reported within a second. */
   | { readonly kind: "machine-facts"; readonly facts: MachineFacts }
-  /** The peer's machine has answered a `probe-machine`. */
-  | { readonly kind: "machine-responded"; readonly peer: NodeName };
+  /** The peer's machine has answered a `probe-machine`. `hasDaemon` means that it accepted the connection. */
+  | { readonly kind: "machine-responded"; readonly peer: NodeName; readonly hasDaemon: boolean };
+
+export interface NodeFileReport {
+  /** Absent if the file is invalid or has no resources. */
+  readonly content?: FileContent;
+  /** Why the file is invalid or differs from the cluster, and the remedy. Continues "quorate.yaml on NODE". */
+  readonly problem?: PublicText;
+}
+
+export interface FileContent {
+  readonly configuration: Configuration;
+  /** Covers the cluster's name, the membership configuration and `configuration`. */
+  readonly digest: string;
+}
 
 export type NodeEffect =
   /** Sends the heartbeat on every link. */

@@ -64,6 +64,11 @@ function checkExpectedVotes({ expectedVotes }: QuorumOptions, votes: readonly nu
   report("expected_votes", `expected_votes is ${expectedVotes}, but ${reason}`);
 }
 
+/** Whether the configuration would be valid with two_node. */
+export function allowsTwoNode(config: MembershipConfig): boolean {
+  return validateMembership({ ...config, quorum: { ...config.quorum, twoNode: true } }).length === 0;
+}
+
 function checkTwoNode(quorum: QuorumOptions, votes: readonly number[], report: ReportProblem): void {
   if (votes.length !== 2) {
     report("two_node", `two_node is for clusters of exactly two nodes; this one has ${votes.length}`);

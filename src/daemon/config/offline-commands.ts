@@ -3,12 +3,15 @@
 import { join } from "node:path";
 import { findAddressConflicts } from "../../core/cib/address-conflicts.js";
 import { pendingRepairs, withRepairs } from "../../core/cib/address-repair.js";
+import type { Configuration } from "../../core/cib/configuration.js";
 import { describeMembershipChanges } from "../../core/cib/membership-changes.js";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import { clusterProperty } from "../../core/cib/options/registry.js";
 import { formatVersion, type Revision } from "../../core/cib/revision.js";
+import { describeFileDrift } from "../../core/joining/file-drift.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { validateMembership } from "../../core/quorum/membership-validation.js";
+import { formatProblem } from "../../formats/common/problem.js";
 import type { DaemonSettings } from "../daemon.js";
 import { ExitCode, StartupError } from "../program.js";
 import { readAddressRepair, writeAddressRepair } from "../store/address-repair-file.js";
@@ -16,19 +19,23 @@ import { HistoryFile } from "../store/history-file.js";
 import { checkNodeStateFormat } from "../store/state-format.js";
 import { findLockHolder, lockStateDirectory } from "../store/state-lock.js";
 import { bindError, isLocalAddress } from "../system/local-addresses.js";
+import { inFileWorker } from "./node-file.js";
 import { repairAdvice } from "./own-address.js";
 
 /** Returns the lines to print. Throws StartupError if the daemon could not join its cluster. Writes nothing. */
 export async function checkNode(settings: DaemonSettings): Promise<readonly string[]> {
-  const { config, configFile, self } = settings;
+  const { config, file, self } = settings;
+  const configFile = file.path;
+  const configuration = await checkResources(settings);
   const history = await readHistory(settings);
   const newest = history.at(-1);
   const repairs = pendingRepairs(await readAddressRepair(config.stateDir), history);
   const effective = newest?.membership ? withRepairs(newest.membership, repairs) : config.membership;
   const source = newest?.membership ? `revision ${formatVersion(newest.version)} in ${config.stateDir}` : configFile;
-  const differences = describeMembershipChanges(config.membership, effective);
+  const cluster = newest && { name: config.cluster, membership: effective, revisions: history };
+  const drift = cluster && describeFileDrift({ ...file.config, path: file.path, configuration }, cluster);
   const warnings = [
-    ...(differences.length > 0 ? [`${source} takes precedence over the file: ${differences.join("; ")}`] : []),
+    ...(drift ? [`the file ${drift}`] : []),
     ...(newest ? findAddressConflicts(newest.configuration, effective) : []),
   ];
   const addresses = effective.nodes[self]?.addresses;
@@ -48,6 +55,14 @@ export async function checkNode(settings: DaemonSettings): Promise<readonly stri
   return [...lines, `${configFile}: valid; this machine is ${self}`];
 }
 
+/** Returns the file's cluster configuration, if it has one. Throws StartupError with the position of each problem. */
+export async function checkResources({ file }: DaemonSettings): Promise<Configuration | undefined> {
+  if (!file.config.hasResources) return undefined;
+  const parsed = await inFileWorker(console, (worker) => worker.call("parse", file.text, file.path, true));
+  if (parsed.kind === "ok") return parsed.content?.configuration;
+  throw new StartupError(ExitCode.configuration, parsed.problems.map(formatProblem).join("\n"));
+}
+
 async function findBindProblems({ config }: DaemonSettings, addresses: readonly string[]): Promise<string[]> {
   if ((await findLockHolder(config.stateDir)) !== undefined) return [];
   const errors = await Promise.all(addresses.map((address) => bindError(address, config.port)));
@@ -59,7 +74,7 @@ async function findBindProblems({ config }: DaemonSettings, addresses: readonly 
  * StartupError, or StateDirectoryInUse while the daemon runs.
  */
 export async function repairAddresses(settings: DaemonSettings): Promise<readonly string[]> {
-  const { config, configFile } = settings;
+  const { config, path: configFile } = settings.file;
   const newest = (await readHistory(settings)).at(-1);
   if (!newest?.membership) {
     requireUsable(settings, config.membership, newest);
@@ -87,7 +102,8 @@ export async function repairAddresses(settings: DaemonSettings): Promise<readonl
 }
 
 function requireUsable(settings: DaemonSettings, repaired: MembershipConfig, newest: Revision | undefined): void {
-  const { config, configFile, self } = settings;
+  const { self } = settings;
+  const { config, path: configFile } = settings.file;
   const otherDifferences = describeMembershipChanges(repaired, config.membership);
   const problems = [
     ...otherDifferences.map(

@@ -15,11 +15,11 @@ const REMINDER_MS = 30_000;
 
 interface LocalNode {
   readonly self: NodeName;
-  readonly configFile: string;
+  readonly file: { readonly path: string };
 }
 
-export function repairAdvice({ configFile }: Pick<LocalNode, "configFile">): string {
-  return `if the address has changed, stop quorated, correct ${configFile} and run \`quorated --repair-addresses\``;
+export function repairAdvice({ file }: Pick<LocalNode, "file">): string {
+  return `if the address has changed, stop quorated, correct ${file.path} and run \`quorated --repair-addresses\``;
 }
 
 /**

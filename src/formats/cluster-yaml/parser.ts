@@ -134,7 +134,11 @@ export function printWithSources(
 
 function readDocument(text: string, report: ReportProblem) {
   const root = readYaml(text, report);
-  if (!root) return undefined;
+  return root && readConfigurationItem(root, report);
+}
+
+/** Reads a configuration without validating it. `root` may be part of a larger document. */
+export function readConfigurationItem(root: YamlItem, report: ReportProblem) {
   const document = new SettingsDocument(root, "the cluster configuration", report);
   const configuration = document.validate(CONFIGURATION) ?? document.salvage(CONFIGURATION);
   const sourceMap = new SourceMap();

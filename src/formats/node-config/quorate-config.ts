@@ -18,6 +18,8 @@ export interface QuorateConfig {
   readonly linkMode: "passive" | "active";
   /** The initial membership configuration, used until the cluster has stored one. */
   readonly membership: MembershipConfig;
+  /** The file has `setup` or `configuration`, which file-configuration.ts parses. */
+  readonly hasResources?: true;
   /** Holds epochs and configuration revisions. Must survive a reboot. */
   readonly stateDir: string;
   /** Holds sockets, pid files and the temporary files of agents. */

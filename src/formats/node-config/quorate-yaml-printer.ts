@@ -1,8 +1,10 @@
 /** Prints a new `quorate.yaml` without default values, or updates the membership in an existing one. */
+
 import { Document, isMap, isSeq, parseDocument } from "yaml";
 import { DEFAULT_QUORUM, type MembershipConfig, nodesById } from "../../core/cib/membership-config.js";
 import { quorumValues } from "../../core/cib/options/quorum-options.js";
 import { formatDuration } from "../../core/model/duration.js";
+import { allowsTwoNode } from "../../core/quorum/membership-validation.js";
 import { DEFAULT_PORT, DEFAULT_TOKEN_MS, type QuorateConfig } from "./quorate-config.js";
 
 export type PrintedConfig = Pick<
@@ -45,7 +47,10 @@ function nodeEntry(name: string, { nodes }: MembershipConfig): object {
   return { name, id, ...addressKey, ...(votes === 1 ? {} : { votes }) };
 }
 
-function nonDefaultQuorumValues({ quorum }: MembershipConfig): Readonly<Record<string, string>> {
-  const defaults = quorumValues(DEFAULT_QUORUM);
+function nonDefaultQuorumValues(membership: MembershipConfig): Readonly<Record<string, string>> {
+  const { quorum } = membership;
+  const defaults = { ...quorumValues({ ...DEFAULT_QUORUM, waitForAll: quorum.twoNode }) };
+  // The default for a pair depends on the rest of the file.
+  if (allowsTwoNode(membership)) delete defaults.two_node;
   return Object.fromEntries(Object.entries(quorumValues(quorum)).filter(([name, value]) => defaults[name] !== value));
 }

@@ -9,7 +9,8 @@
  *     quorum: { two_node: true }
  *
  * A node with several links has `addresses: [A, B]`, in link order. The options under `quorum` are those of
- * votequorum(5). `nodes` and `quorum` only bootstrap the cluster: later changes are stored as revisions.
+ * votequorum(5). `nodes` and `quorum` only bootstrap the cluster: later changes are stored as revisions. So do `setup`
+ * and `configuration`, which file-configuration.ts parses.
  */
 
 import * as z from "zod/mini";
@@ -24,7 +25,13 @@ import { canonicalAddress, isHostAddress, parseIpAddress } from "../../core/mode
 import { isNodeName } from "../../core/model/names.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { MAX_TOKEN_MS, MIN_TOKEN_MS } from "../../core/model/timing.js";
-import { MAX_LINKS, MAX_NODE_ID, MAX_NODE_VOTES, validateMembership } from "../../core/quorum/membership-validation.js";
+import {
+  allowsTwoNode,
+  MAX_LINKS,
+  MAX_NODE_ID,
+  MAX_NODE_VOTES,
+  validateMembership,
+} from "../../core/quorum/membership-validation.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
 import {
@@ -85,6 +92,8 @@ const SETTINGS = mapping({
   watchdog: z.optional(mapping({ device: ABSOLUTE_PATH, timeout: z.optional(duration(1000)) })),
   reboot: z.optional(scalar("a command, such as systemctl reboot --force --force", (text) => text.trim() || undefined)),
   log: LOG_LEVEL,
+  setup: z.optional(z.unknown()),
+  configuration: z.optional(z.unknown()),
 });
 
 /** The input of the checks that span several keys, which run even if other parts of the file are invalid. */
@@ -116,6 +125,7 @@ export function parseQuorateYaml(text: string, file: string): SettingsResult<Quo
       port: settings.port,
       linkMode: settings.link_mode,
       membership,
+      ...((document.has(["setup"]) || document.has(["configuration"])) && { hasResources: true }),
       stateDir: settings.state,
       runDir: settings.run,
       ...(watchdog && { watchdog: { device: watchdog.device, ...defined({ timeoutMs: watchdog.timeout }) } }),
@@ -219,5 +229,8 @@ function readQuorum(
     if (about.kind === "quorum") document.report(["quorum", about.option], message);
     if (about.kind === "nodes") document.report([], message);
   }
-  return options;
+  // As after `crm cluster join`, a pair has two_node unless it uses watchdog fencing (`quorumForSize`).
+  const usesWatchdog = document.has(["configuration", "properties", "stonith-watchdog-timeout"]);
+  if (values.two_node !== undefined || usesWatchdog || !allowsTwoNode({ nodes, quorum: options })) return options;
+  return readQuorumOptions({ ...values, two_node: "true" }, nodes).options;
 }

@@ -11,7 +11,19 @@ import type {
   PeerInfo,
   Stall,
 } from "../../core/membership/heartbeat.js";
-import { count, enumeration, flag, list, name, number, optional, optionalItems, record, text } from "../codec.js";
+import {
+  count,
+  enumeration,
+  flag,
+  list,
+  name,
+  number,
+  optional,
+  optionalItems,
+  publicText,
+  record,
+  text,
+} from "../codec.js";
 import { member, revisionVersion, timing, viewId } from "./common.js";
 
 const stall = record<Stall>({ lateMs: number, time: number });
@@ -58,6 +70,8 @@ export const heartbeat = record<Heartbeat>({
       tokenMs: optional(number),
       timing: optional(timing),
       hasWrongKeyFile: optional(flag),
+      fileDigest: optional(text),
+      fileProblem: optional(publicText),
       gateProblem: optional(text),
       etcdProblem: optional(text),
       bootId: optional(count),

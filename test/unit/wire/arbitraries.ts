@@ -765,7 +765,12 @@ export const heartbeat: fc.Arbitrary<Heartbeat> = withOptional(
       { watchdogArmed: fc.boolean(), quorate: fc.boolean(), numbers: fc.array(count, few) },
       { quorateMs: number },
     ),
-    peerInfo: fc.record({ version: text, clock: count, bootId: fc.integer({ min: 0, max: 2 ** 32 - 1 }) }),
+    peerInfo: fc.record({
+      version: text,
+      clock: count,
+      bootId: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
+      fileDigest: text,
+    }),
   },
 );
 

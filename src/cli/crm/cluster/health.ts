@@ -5,7 +5,6 @@
  * are checked on the local node only.
  */
 
-import { describeMembershipChanges } from "../../../core/cib/membership-changes.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState, Mismatch } from "../../../core/protocol/client-api.js";
@@ -81,7 +80,7 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
       okText: "readable by root only",
     },
     { subject: "disk", problems: checkDisk(local), okText: `${Math.round(local.freeBytes / 1e6)} MB free` },
-    { subject: "quorate.yaml", problems: checkNodeConfig(state, local), okText: "matches the cluster's node list" },
+    { subject: "quorate.yaml", problems: describeMismatches(state, "file"), okText: "matches the cluster's node list" },
   ];
 }
 
@@ -220,11 +219,4 @@ function checkDisk({ freeBytes, config }: LocalHealth): readonly string[] {
   return [
     `only ${Math.round(freeBytes / 1e6)} MB free in ${config?.stateDir}; changes cannot be saved once the disk is full`,
   ];
-}
-
-function checkNodeConfig({ membership }: ClusterState, { config }: LocalHealth): readonly string[] {
-  const differences = config ? describeMembershipChanges(config.membership, membership) : [];
-  return differences.length === 0
-    ? []
-    : [`differs from the cluster's membership configuration, which takes precedence: ${differences.join("; ")}`];
 }

@@ -92,6 +92,11 @@ async function parse(
 ): Promise<ConfigurationResult> {
   switch (format) {
     case "yaml": {
+      // Only quorate.yaml has this key.
+      if (/^cluster *:/m.test(text)) {
+        const { parseFileConfiguration } = await import("../../../formats/node-config/file-configuration.js");
+        return parseFileConfiguration(text, file, context);
+      }
       const { parseClusterYaml } = await import("../../../formats/cluster-yaml/parser.js");
       return parseClusterYaml(text, file, context);
     }

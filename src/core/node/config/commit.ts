@@ -19,7 +19,13 @@ import { newestFeatureUsed } from "../../cib/feature-level.js";
 import { isEmptyVersion } from "../../cib/history.js";
 import type { ManagedFiles } from "../../cib/managed-files.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
-import { formatVersion, type PendingChange, type Revision, type SecretValues } from "../../cib/revision.js";
+import {
+  formatVersion,
+  type PendingChange,
+  type Revision,
+  type RevisionVersion,
+  type SecretValues,
+} from "../../cib/revision.js";
 import { referencedSecrets } from "../../cib/secret-values.js";
 import { isError, validateChange } from "../../cib/validation/validate.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";
@@ -27,7 +33,7 @@ import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import type { Refusal } from "../../model/refusal.js";
-import type { Timing } from "../../model/timing.js";
+import { steadyTiming, type Timing } from "../../model/timing.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import { describeMissingVotes } from "../../quorum/missing-votes.js";
@@ -70,6 +76,8 @@ export interface RevisionDraft {
   /** Defaults to the current timing. */
   readonly timing?: Timing | undefined;
   readonly pending?: PendingChange;
+  /** Replaces the next version of this view (requests/first-configuration.ts). */
+  readonly version?: RevisionVersion;
 }
 
 /** Returns the reason why no new change may be written now, or undefined. */
@@ -242,19 +250,24 @@ export function onChangeCompleted(
   replyToClient(context, client, { kind: "done", message });
 }
 
-/** Broadcasts a new revision. `dc.writing` blocks further proposals until this one is committed or rolled back. */
+/**
+ * Broadcasts a new revision. `dc.writing` blocks further proposals until this one is committed or rolled back.
+ *
+ * The first revision stores the membership configuration and the token of quorate.yaml, so that a later edit of one
+ * node's file cannot separate it from the others.
+ */
 export function proposeRevision(
   context: StepContext,
   draft: RevisionDraft,
   buildContinuation: (revision: Revision) => Continuation,
 ): void {
   const {
-    membership: membershipConfig,
+    membership = currentMembershipConfig(context.state),
     previousMembership,
     requestId,
     secrets: _secrets,
     credentials = context.dc.replication.revision.credentials,
-    timing = context.dc.replication.revision.timing,
+    timing = context.dc.replication.revision.timing ?? steadyTiming(context.state.fileTokenMs),
     files = context.dc.replication.revision.files,
     ...content
   } = draft;
@@ -262,13 +275,13 @@ export function proposeRevision(
   const feature = newestFeatureUsed({ ...draft, timing, files }, context.state.settings.features);
   const revision: Revision = {
     ...nextVersion(context, context.dc.replication.revision),
-    ...(membershipConfig ? { membership: membershipConfig } : {}),
+    membership,
     ...(previousMembership ? { previousMembership } : {}),
     ...(requestId ? { requestId } : {}),
     ...content,
     ...(secrets ? { secrets } : {}),
     ...(credentials ? { credentials } : {}),
-    ...(timing ? { timing } : {}),
+    timing,
     ...(files ? { files } : {}),
     ...(feature ? { featureLevel: feature.level } : {}),
     time: context.now.wall,

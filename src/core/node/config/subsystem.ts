@@ -4,6 +4,7 @@ import { isRotating } from "../../cib/credentials.js";
 import type { Revision } from "../../cib/revision.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { recordKeyFile } from "../peers/mismatches.js";
+import { awaitsFirstConfiguration } from "../peers/node-file.js";
 import { syncHistory } from "../replication/history-sync.js";
 import {
   commitIfWitnessStored,
@@ -75,6 +76,8 @@ export const CONFIG = {
     if (context.state.dc?.phase !== "ready") return;
     if (commitIfWitnessStored(context) || completePreflight(context)) context.resumeAfterWrite();
     completePendingChange(context);
+    // An automatic change would become the first revision, in place of the file.
+    if (awaitsFirstConfiguration(context.state)) return;
     maintainMembershipConfig(context);
     maintainCredentials(context);
     maintainTiming(context);

@@ -19,6 +19,7 @@ import { type PublicText, publicText } from "../../model/public-text.js";
 import type { Mismatch } from "../../protocol/client-api.js";
 import type { HeartbeatHint } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
+import { fileMismatches } from "./node-file.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
 
@@ -73,13 +74,16 @@ export function mismatchReports(state: NodeState): readonly Mismatch[] {
     return [
       ...(isTokenFromFile && tokenMs !== fileTokenMs ? [tokenMismatch(state, node, tokenMs)] : []),
       ...((node === settings.self ? state.peers.hasWrongKeyFile : hasWrongKeyFile) ? [keyFileMismatch(node)] : []),
+      ...fileMismatches(state, node),
     ];
   });
 }
 
-function tokenMismatch({ settings, fileTokenMs }: NodeState, node: NodeName, tokenMs: Millis): Mismatch {
+function tokenMismatch(state: NodeState, node: NodeName, tokenMs: Millis): Mismatch {
+  const { settings, fileTokenMs } = state;
+  const consequence = newestRevision(state).timing ? "all nodes follow the DC" : "failover is unsafe";
   const remedy = "set one token timeout for all nodes, for example with `crm cluster timing default`";
-  const message = publicText`${node} has token timeout ${formatDuration(tokenMs)} but ${settings.self} has ${formatDuration(fileTokenMs)}, so failover is unsafe; ${remedy}`;
+  const message = publicText`${node} has token timeout ${formatDuration(tokenMs)} but ${settings.self} has ${formatDuration(fileTokenMs)}, so ${consequence}; ${remedy}`;
   return { node, setting: "token", message };
 }
 

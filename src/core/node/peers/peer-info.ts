@@ -4,12 +4,15 @@
  * A delayed heartbeat looks like a clock that is behind. Clock skew is therefore reported only after every heartbeat
  * has shown it for some time, and a single heartbeat without skew clears it.
  */
+
 import { BASE_FEATURE_LEVEL, supportedLevel } from "../../cib/feature-level.js";
 import type { Heartbeat, PeerInfo } from "../../membership/heartbeat.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
+import { pick } from "../../model/records.js";
 import type { PeerReport } from "../../protocol/client-api.js";
 import { newestRevision } from "../context/queries.js";
+import { localFileInfo } from "./node-file.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
 
@@ -28,6 +31,7 @@ export function localPeerInfo({ state, now }: StepContext): PeerInfo {
     ...(state.settings.bootId !== undefined && { bootId: state.settings.bootId }),
     ...(timing && { timing }),
     ...(state.peers.hasWrongKeyFile && { hasWrongKeyFile: true }),
+    ...localFileInfo(state),
   };
 }
 
@@ -43,6 +47,8 @@ export function recordPeerInfo(context: StepContext, from: NodeName, { peerInfo:
   const sameSettings = sameBuild && previous.tokenMs === tokenMs && previous.hasWrongKeyFile === hasWrongKeyFile;
   if (
     sameSettings &&
+    previous.file.fileDigest === received.fileDigest &&
+    previous.file.fileProblem === received.fileProblem &&
     previous.gateProblem === gateProblem &&
     previous.etcdProblem === etcdProblem &&
     isSkewed === (previous.skew !== undefined) &&
@@ -50,10 +56,11 @@ export function recordPeerInfo(context: StepContext, from: NodeName, { peerInfo:
   )
     return;
   const skew = isSkewed ? { skew: { aheadMs, since: previous?.skew?.since ?? context.now.mono } } : {};
+  const file = pick(received, "fileDigest", "fileProblem");
   setPeersState(context, {
     peerInfo: {
       ...peerInfo,
-      [from]: { version, featureLevel, tokenMs, hasWrongKeyFile, gateProblem, etcdProblem, ...skew },
+      [from]: { version, featureLevel, tokenMs, hasWrongKeyFile, file, gateProblem, etcdProblem, ...skew },
     },
   });
 }

@@ -2,12 +2,18 @@
 
 import { createLinks, type LinksState } from "../../links/links.js";
 import type { NodeFault } from "../../membership/faults.js";
-import type { Stall } from "../../membership/heartbeat.js";
+import type { PeerInfo, Stall } from "../../membership/heartbeat.js";
 import { NEVER } from "../../membership/state.js";
 import type { Millis } from "../../model/duration.js";
-import type { NodeName } from "../../model/names.js";
+import type { Name, NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
-import type { ConnectionSample, DiskState, HeartbeatHint, NodeSettings } from "../../protocol/host-io.js";
+import type {
+  ConnectionSample,
+  DiskState,
+  HeartbeatHint,
+  NodeFileReport,
+  NodeSettings,
+} from "../../protocol/host-io.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Journal } from "../journal/state.js";
@@ -35,6 +41,9 @@ export interface PeersSlice {
   readonly hintedAt: Readonly<Record<NodeName, number>>;
   /** A restarted daemon would not find the cluster key in the key file. */
   readonly hasWrongKeyFile: boolean;
+  readonly file: NodeFileReport;
+  /** The daemon with another file that was noticed last, and the monotonic time of that (node-file.ts). */
+  readonly outsider: { readonly name: Name; readonly seenAt: number } | undefined;
 }
 
 export function initialPeersState(settings: NodeSettings, disk: DiskState, now: Now): PeersSlice {
@@ -51,6 +60,8 @@ export function initialPeersState(settings: NodeSettings, disk: DiskState, now: 
     hints: {},
     hintedAt: {},
     hasWrongKeyFile: false,
+    file: {},
+    outsider: undefined,
   };
 }
 
@@ -113,6 +124,7 @@ interface PeerRecord {
   readonly featureLevel: number;
   readonly tokenMs: Millis | undefined;
   readonly hasWrongKeyFile: boolean | undefined;
+  readonly file: Pick<PeerInfo, "fileDigest" | "fileProblem">;
   readonly gateProblem: string | undefined;
   readonly etcdProblem: string | undefined;
   readonly skew?: {

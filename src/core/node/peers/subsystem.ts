@@ -7,15 +7,23 @@ import { rejectRequest } from "./compatibility.js";
 import { onEpochsPersisted } from "./epoch-reservation.js";
 import { updateCarrier } from "./links.js";
 import { expireHints, recordHint } from "./mismatches.js";
+import { expireOutsider, recordOutsider } from "./node-file.js";
 import type { NodeState, StepContext } from "./state.js";
 import { initialPeersState } from "./state.js";
+import { setPeersState } from "./writer.js";
 
 export const PEERS = {
   name: "peers",
 
   initialState: initialPeersState,
   inputs: {
-    time: expireHints,
+    time(context) {
+      expireHints(context);
+      expireOutsider(context);
+    },
+    "node-file": (context, { file }) => setPeersState(context, { file }),
+    "unknown-sender": (context, { address }) => recordOutsider(context, address),
+    "machine-responded": (context, { peer, hasDaemon }) => hasDaemon && recordOutsider(context, peer),
     carrier: (context, input) => updateCarrier(context, input.linksWithoutCarrier),
     "heartbeat-hint": (context, { from, hint }) => recordHint(context, from, hint),
   },
@@ -47,6 +55,8 @@ export const PEERS = {
     a.peers.progress.silent !== b.peers.progress.silent ||
     a.peers.peerInfo !== b.peers.peerInfo ||
     a.peers.hints !== b.peers.hints ||
+    a.peers.file !== b.peers.file ||
+    a.peers.outsider?.name !== b.peers.outsider?.name ||
     a.peers.hasWrongKeyFile !== b.peers.hasWrongKeyFile,
 } as const satisfies Subsystem<NodeState>;
 

@@ -84,25 +84,8 @@ function writeConfiguration(
 ): Refusal | undefined {
   const obstacle = findChangeObstacle(context, configuration);
   if (obstacle) return { code: "no-quorum", message: `cannot change the configuration: ${obstacle}` };
-  const nodeCount = Object.keys(context.state.nodeIds).length;
-  const [limitIssue] = limitIssues(withSecretValues({ configuration, ...(secrets && { secrets }) }), nodeCount);
-  if (limitIssue) return { code: "invalid", message: limitIssue.message };
-  const validationError = validateRevision(context, configuration, context.state.membershipConfig);
-  if (validationError) return validationError;
-  const { missing } = referencedSecrets(configuration, secrets);
-  if (missing !== undefined) {
-    const message =
-      `${missing} refers to a secret that is not stored in this cluster: ` +
-      "give the parameter its real value, then run `crm resource secret RESOURCE stash PARAMETER`";
-    return { code: "invalid", message };
-  }
-  const tokenMs = targetToken(context.state, configuration);
-  const fencingError =
-    watchdogConfigError(context, configuration, tokenMs) ??
-    panicConfigError(context, configuration) ??
-    newLeaseError(currentSchedulerInput(context), configuration);
-  const error = fencingError ?? witnessTimingError(context.state, tokenMs);
-  if (error) return { code: "invalid", message: error };
+  const refusal = checkConfiguration(context, configuration, secrets);
+  if (refusal) return refusal;
   const { membership, previousMembership } = context.dc.replication.revision;
   const client = requestClient(queued);
   const draft = {
@@ -121,4 +104,31 @@ function writeConfiguration(
   if (ticketRefusal) return ticketRefusal;
   proposeChange(context, client, draft, message);
   return undefined;
+}
+
+/** Returns why the cluster cannot use this configuration, or undefined. */
+export function checkConfiguration(
+  context: StepContext,
+  configuration: Configuration,
+  secrets: Revision["secrets"],
+): Refusal | undefined {
+  const nodeCount = Object.keys(context.state.nodeIds).length;
+  const [limitIssue] = limitIssues(withSecretValues({ configuration, ...(secrets && { secrets }) }), nodeCount);
+  if (limitIssue) return { code: "invalid", message: limitIssue.message };
+  const validationError = validateRevision(context, configuration, context.state.membershipConfig);
+  if (validationError) return validationError;
+  const { missing } = referencedSecrets(configuration, secrets);
+  if (missing !== undefined) {
+    const message =
+      `${missing} refers to a secret that is not stored in this cluster: ` +
+      "give the parameter its real value, then run `crm resource secret RESOURCE stash PARAMETER`";
+    return { code: "invalid", message };
+  }
+  const tokenMs = targetToken(context.state, configuration);
+  const fencingError =
+    watchdogConfigError(context, configuration, tokenMs) ??
+    panicConfigError(context, configuration) ??
+    newLeaseError(currentSchedulerInput(context), configuration);
+  const error = fencingError ?? witnessTimingError(context.state, tokenMs);
+  return error ? { code: "invalid", message: error } : undefined;
 }

@@ -20,8 +20,16 @@ export interface RequestsDcSlice {
   readonly queue: readonly QueuedRequest[];
   /** Move requests that the scheduler is checking, by correlation ID. */
   readonly pendingMoves: Readonly<Record<number, { readonly queued: QueuedRequest; readonly move: OneShotMove }>>;
+  /** The consecutive rounds without an objection to the first configuration, and the monotonic time of the next one. */
+  readonly quietRounds: number;
+  readonly nextRoundAt: number;
 }
 
 export const INITIAL_REQUESTS_STATE: RequestsSlice = { forwardedRequests: [] };
 
-export const INITIAL_REQUESTS_DC_STATE: RequestsDcSlice = { queue: [], pendingMoves: {} };
+export const INITIAL_REQUESTS_DC_STATE: RequestsDcSlice = {
+  queue: [],
+  pendingMoves: {},
+  quietRounds: 0,
+  nextRoundAt: Number.NEGATIVE_INFINITY,
+};

@@ -5,6 +5,7 @@ import type { Subsystem } from "../context/subsystem.js";
 import { findCheckRun } from "../executor/checks.js";
 import { recordObtained } from "../files/distribution.js";
 import { handleDcRequest } from "./dispatch.js";
+import { firstConfigurationDeadline, loadFirstConfiguration } from "./first-configuration.js";
 import { relayResponse } from "./forwarding.js";
 import { answerHostTask } from "./host-tasks.js";
 import type { NodeState } from "./state.js";
@@ -34,4 +35,6 @@ export const REQUESTS = {
     request: (context, { id, author, request }, from) =>
       handleDcRequest(context, { from: from.node, id, author, request }),
   },
+  reconcile: loadFirstConfiguration,
+  deadline: firstConfigurationDeadline,
 } as const satisfies Subsystem<NodeState>;

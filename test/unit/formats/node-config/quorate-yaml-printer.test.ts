@@ -16,7 +16,7 @@ test("omits defaults from a new file, which parses back to the same settings", (
     tokenMs: 1000,
     port: 5405,
     linkMode: "passive",
-    membership: membershipConfig("lb1 lb2"),
+    membership: membershipConfig("lb1 lb2 lb3"),
   } as const;
   const text = printQuorateYaml(plain);
   assert.deepEqual(text.split("\n").slice(1), [
@@ -25,6 +25,7 @@ test("omits defaults from a new file, which parses back to the same settings", (
     "nodes:",
     "  - { name: lb1, id: 1, address: 198.18.0.1 }",
     "  - { name: lb2, id: 2, address: 198.18.0.2 }",
+    "  - { name: lb3, id: 3, address: 198.18.0.3 }",
     "",
   ]);
   const membership = membershipConfig("lb1:2 lb2:0 lb3", {

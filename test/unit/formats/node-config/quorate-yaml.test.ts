@@ -36,7 +36,7 @@ describe("quorate.yaml", () => {
           lb1: { id: 1, addresses: ["198.18.0.1"], votes: 1 },
           lb2: { id: 2, addresses: ["198.18.0.2"], votes: 1 },
         },
-        quorum: DEFAULT_QUORUM,
+        quorum: { ...DEFAULT_QUORUM, twoNode: true, waitForAll: true },
       },
       stateDir: "/var/lib/quorate",
       runDir: "/run/quorate",

@@ -8,8 +8,11 @@ quorate_cluster: web
 # The inventory group that contains the nodes.
 quorate_group: cluster
 
-# Further quorate.yaml settings, such as { quorum: { two_node: true } }. A change restarts the daemons.
-# To change the token without a restart, set the property `timing` in the file that quorate_resources names.
+# The keys `setup` and `configuration` of quorate.yaml. If both are empty, the role leaves the resources alone.
+quorate_setup: []
+quorate_configuration: {}
+
+# Further quorate.yaml settings, such as { quorum: { witness: 192.0.2.13 } }.
 quorate_options: {}
 
 # Generated once and stored next to the inventory. With Ansible Vault, set the key here instead.

@@ -69,8 +69,10 @@
     dest: /etc/quorate/quorate.yaml
     owner: root
     group: root
-    mode: "0644"
+    # A cluster configuration may contain the passwords of fence devices.
+    mode: "{{ '0600' if quorate_configuration else '0644' }}"
     validate: quorated --config %s --check
+  diff: "{{ ansible_diff_mode and not quorate_configuration }}"
   notify: Restart the node
 
 - name: Enable the daemon at boot

@@ -1,15 +1,5 @@
 ---
-# Runs on one node after all are set up. quorate_resources is the path of the cluster configuration on the controller.
-- name: Copy the cluster configuration
-  ansible.builtin.template:
-    src: "{{ quorate_resources }}"
-    dest: /etc/quorate/resources.yaml
-    owner: root
-    group: root
-    mode: "0600"
-  # It contains fence device passwords.
-  diff: false
-
+# Runs on one node after all are set up. A new cluster loads its resources by itself, but not later changes.
 - name: Wait for quorum
   ansible.builtin.command: crm cluster status
   register: quorate_status
@@ -18,7 +8,8 @@
   retries: 30
   delay: 1
 
-- name: Load the cluster configuration if it has changed
-  ansible.builtin.command: crm configure apply /etc/quorate/resources.yaml
+- name: Apply the resources if they have changed
+  ansible.builtin.command: crm configure apply /etc/quorate/quorate.yaml
   register: quorate_apply
   changed_when: "'nothing was changed' not in quorate_apply.stderr"
+  when: quorate_setup | length > 0 or quorate_configuration | length > 0

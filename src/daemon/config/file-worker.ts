@@ -1,0 +1,39 @@
+/** The worker that parses quorate.yaml with its resources. It is started for one call (node-file.ts). */
+import { createHash } from "node:crypto";
+import { checkAgainstAgents, lookUpAgents } from "../../agents/agent-checks.js";
+import { cachedAgentMetadata } from "../../agents/metadata-cache.js";
+import { nodeIdsByName } from "../../core/cib/membership-config.js";
+import type { FileContent } from "../../core/protocol/host-io.js";
+import type { Problem } from "../../formats/common/problem.js";
+import { parseFileConfiguration } from "../../formats/node-config/file-configuration.js";
+import type { QuorateConfig } from "../../formats/node-config/quorate-config.js";
+import { parseQuorateYaml } from "../../formats/node-config/quorate-yaml.js";
+import { withMembership } from "../../formats/node-config/quorate-yaml-printer.js";
+import { connectToMain } from "../workers/worker-process.js";
+
+export type ParsedFile =
+  | { readonly kind: "ok"; readonly config: QuorateConfig; readonly content?: FileContent }
+  | { readonly kind: "problems"; readonly problems: readonly Problem[] };
+
+export const FILE_SERVICE = { parse, withMembership };
+
+/** `checksAgents` also compares the resources with the metadata of the agents on this machine. */
+async function parse(text: string, path: string, checksAgents: boolean): Promise<ParsedFile> {
+  const settings = parseQuorateYaml(text, path);
+  if (settings.kind === "problems" || !settings.config.hasResources) return settings;
+  const { cluster, membership } = settings.config;
+  const result = parseFileConfiguration(text, path, { nodeIds: nodeIdsByName(membership) });
+  if (result.kind === "problems") return result;
+  const { configuration } = result;
+  const agents = checksAgents && (await lookUpAgents(configuration, cachedAgentMetadata));
+  const issues = agents ? checkAgainstAgents(configuration, agents, configuration) : [];
+  const problems = issues.filter(({ severity }) => severity === "error").map(result.locate);
+  if (problems.length > 0) return { kind: "problems", problems };
+  const shared = JSON.stringify([cluster, Object.entries(membership.nodes).sort(), membership.quorum, configuration]);
+  const digest = createHash("sha256").update(shared).digest("hex").slice(0, 16);
+  return { ...settings, content: { configuration, digest } };
+}
+
+export function runFileWorker(): void {
+  connectToMain(FILE_SERVICE);
+}

@@ -1,0 +1,104 @@
+/**
+ * Parses the cluster configuration in `quorate.yaml`.
+ *
+ *     setup:
+ *       - address: { vip: 192.0.2.53, check: dns://127.0.0.1/example.org, prefer: ns1 }
+ *     configuration:
+ *       properties: { timing: fast }
+ *
+ * `configuration` is cluster YAML, on top of the defaults of `crm cluster init`. Each entry of `setup` then adds what
+ * the `crm setup` command of that name would add.
+ */
+import * as z from "zod/mini";
+import { type Configuration, EMPTY_CONFIGURATION, type Options } from "../../core/cib/configuration.js";
+import { definedNames, effectiveValues } from "../../core/cib/options/attribute-sets.js";
+import { changeUnconditionalSets } from "../../core/cib/options/changes.js";
+import { initialConfiguration } from "../../core/joining/initial-configuration.js";
+import { nearestName } from "../../core/model/nearest-name.js";
+import { readConfigurationItem } from "../cluster-yaml/parser.js";
+import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
+import { createProblemList, quoted, START_OF_FILE } from "../common/problem.js";
+import { type KeyPath, mapping, SettingsDocument } from "../common/settings-schema.js";
+import { SourceMap } from "../common/source-map.js";
+import { readMapping, readYaml } from "../common/yaml-item.js";
+import { applySetup, SetupConflict } from "../setups/configuration.js";
+import { parseSetup, SETUP_OPTIONS, type SetupKind, SetupOptionError, type SetupValues } from "../setups/options.js";
+
+/** An option that may be repeated on the command line takes a list. */
+const OPTION = z.optional(
+  z.pipe(
+    z.transform((value) => (typeof value === "string" ? [value] : value)),
+    z.array(z.string()),
+  ),
+);
+
+const SETUP = mapping(
+  Object.fromEntries(
+    Object.entries(SETUP_OPTIONS).map(([kind, words]) => [
+      kind,
+      z.optional(mapping(Object.fromEntries(words.map((word) => [word, OPTION])))),
+    ]),
+  ),
+);
+
+const SETUPS = z.object({ setup: z._default(z.array(SETUP), []) });
+
+/** Ignores the other keys of the file, which `parseQuorateYaml` checks. */
+export function parseFileConfiguration(text: string, file: string, context: ConfigurationContext): ConfigurationResult {
+  const { problems, report } = createProblemList(file);
+  const root = readYaml(text, report);
+  if (!root) return { kind: "problems", problems };
+  const document = new SettingsDocument(root, "quorate.yaml", report);
+  const item = readMapping(root, "quorate.yaml", report).find(({ key }) => key === "configuration")?.value;
+  if (!item && !document.has(["setup"])) report(START_OF_FILE, 'the file has neither "setup" nor "configuration"');
+  const written = item && readConfigurationItem(item, report);
+  const sourceMap = written?.sourceMap ?? new SourceMap();
+  const entries = (document.validate(SETUPS)?.setup ?? []).flatMap((entry, index) =>
+    Object.entries(entry).map(([kind, values]) => ({ kind, values, path: ["setup", index, kind] })),
+  );
+  let configuration = withInitialDefaults(written?.configuration ?? EMPTY_CONFIGURATION);
+  const names = new Set<string>();
+  for (const { kind, values, path } of entries) {
+    try {
+      const setup = parseSetup(kind as SetupKind, values as SetupValues);
+      if (names.has(setup.name))
+        throw new SetupOptionError("name", `${quoted(setup.name)} is already in use: give each entry its own name`);
+      names.add(setup.name);
+      checkPreferredNode(document, [...path, "prefer"], values?.prefer ?? [], Object.keys(context.nodeIds));
+      configuration = applySetup(configuration, setup).configuration;
+    } catch (error) {
+      if (error instanceof SetupOptionError)
+        document.report([...path, error.option], `${error.option} ${error.message}`);
+      else if (error instanceof SetupConflict) document.report(path, error.message);
+      else throw error;
+    }
+    // Validation reports the new objects at the entry that created them.
+    for (const section of ["resources", "constraints"] as const)
+      for (const { id } of configuration[section])
+        if (!sourceMap.has([section, id])) sourceMap.record([section, id], document.position(path));
+  }
+  return validateParsed(configuration, context, { file, sourceMap, problems, report });
+}
+
+function checkPreferredNode(
+  document: SettingsDocument,
+  path: KeyPath,
+  preferred: readonly string[],
+  nodes: readonly string[],
+): void {
+  for (const node of preferred.filter((each) => !nodes.includes(each)))
+    document.report(path, `prefer names ${quoted(node)}, which is not in the list of nodes`, nearestName(node, nodes));
+}
+
+function withInitialDefaults(configuration: Configuration): Configuration {
+  const initial = initialConfiguration(undefined);
+  const complete = (options: Options, defaults: Options) => {
+    const missing = Object.entries(effectiveValues(defaults)).filter(([name]) => !definedNames(options).includes(name));
+    return changeUnconditionalSets(options, { set: Object.fromEntries(missing), remove: [] });
+  };
+  return {
+    ...configuration,
+    properties: complete(configuration.properties, initial.properties),
+    rscDefaults: complete(configuration.rscDefaults, initial.rscDefaults),
+  };
+}
