@@ -64,7 +64,7 @@ function initDirectory(): string {
 
 export function ocfAgentPath({ provider = "heartbeat", type }: AgentName): string | undefined {
   if (!SAFE_NAME.test(provider) || !SAFE_NAME.test(type)) return undefined;
-  return join(provider === OWN_PROVIDER ? OWN_AGENTS : join(ocfRoot(), "resource.d", provider), type);
+  return join(providerDirectory(provider), type);
 }
 
 /** Searches this package first, then the system path. Undefined for an invalid name. */

@@ -50,11 +50,7 @@ export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<Ru
     child.once("error", (error) => finish({ kind: "failed", reason: `cannot run the agent: ${error.message}` }));
     child.once("close", (rc, signal) => {
       if (rc === null) finish({ kind: "failed", reason: `the agent was killed by ${signal}` });
-      else finish({ kind: "exited", rc, output: decodeUtf8(output), errors: decodeUtf8(errors) });
+      else finish({ kind: "exited", rc, output: `${Buffer.concat(output)}`, errors: `${Buffer.concat(errors)}` });
     });
   });
-}
-
-function decodeUtf8(chunks: readonly Buffer[]): string {
-  return Buffer.concat(chunks).toString("utf8");
 }

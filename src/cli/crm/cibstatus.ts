@@ -39,7 +39,6 @@ export const CIBSTATUS: Commands = {
     summary: "List the simulated events.",
     run: async ({ session }) => {
       session.print(session.syntheticEvents.map((flag) => flag.replace("--", "").replace("=", " ")));
-      return ExitCode.ok;
     },
   },
   origin: {
@@ -47,7 +46,6 @@ export const CIBSTATUS: Commands = {
     summary: "Show where the status comes from: a file or `live`.",
     run: async ({ session }) => {
       session.print([session.statusFile ?? "live"]);
-      return ExitCode.ok;
     },
   },
   load: {
@@ -151,21 +149,18 @@ async function injectQuorum({ args, session }: Invocation): Promise<number> {
   return injectEvent(session, `--quorum=${value ? 1 : 0}`);
 }
 
-async function load({ args: [source = ""], session }: Invocation): Promise<number> {
+async function load({ args: [source = ""], session }: Invocation): Promise<void> {
   const file = source === "live" ? undefined : resolve(source);
   if (file !== undefined) await (await import("./configure/plan.js")).readStatusFile(file);
   session.statusFile = file;
   session.syntheticEvents = [];
-  return ExitCode.ok;
 }
 
-async function save({ args: [file = ""], session }: Invocation): Promise<number> {
+async function save({ args: [file = ""], session }: Invocation): Promise<void> {
   await (await import("./configure/plan.js")).runSimulation(session, [`--save-input=${resolve(file)}`]);
   session.info(`saved the status to ${file}`);
-  return ExitCode.ok;
 }
 
-async function simulate({ session }: Invocation, mode: string): Promise<number> {
+async function simulate({ session }: Invocation, mode: string): Promise<void> {
   session.print(await (await import("./configure/plan.js")).runSimulation(session, [mode, "--why"]));
-  return ExitCode.ok;
 }

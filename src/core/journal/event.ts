@@ -205,3 +205,5 @@ export interface CommandSummary {
   readonly names: readonly Name[];
   readonly comment: string;
 }
+
+export type EventOf<Kind extends JournalEvent["kind"]> = Extract<JournalEvent, { kind: Kind }>;

@@ -21,12 +21,8 @@ export function nearestName(word: string, candidates: Iterable<string>): string 
 
 /** ` (did you mean "NAME"?)` for the closest candidate, or `otherwise` if none is close enough. */
 export function suggestName(word: string, candidates: Iterable<string>, otherwise = ""): string {
-  return formatHint(nearestName(word, candidates)) || otherwise;
-}
-
-/** Like `suggestName`, for a name that has already been found. */
-export function formatHint(name: string | undefined): string {
-  return name === undefined ? "" : ` (did you mean "${name}"?)`;
+  const name = nearestName(word, candidates);
+  return name === undefined ? otherwise : ` (did you mean "${name}"?)`;
 }
 
 /** The restricted Damerau-Levenshtein distance, with three rows of its table at a time. */

@@ -7,13 +7,11 @@
  */
 import { isFailedOperation } from "../../core/cib/operation-result.js";
 import { entryKey, type JournalEntry } from "../../core/journal/entry.js";
-import type { DispatchedAction, JournalEvent } from "../../core/journal/event.js";
+import type { DispatchedAction, EventOf, JournalEvent } from "../../core/journal/event.js";
 import { append } from "../../core/model/collections.js";
 import { primitiveId } from "../../core/model/names.js";
 import { isBookkeeping } from "../text/journal-entries.js";
 import type { EntryGroup, IncidentKind } from "./incident.js";
-
-export type EventOf<K extends JournalEvent["kind"]> = Extract<JournalEvent, { kind: K }>;
 
 /** A transition without a recorded cause continues the incident that was active at most this long before. */
 const FOLLOW_UP_MS = 2000;

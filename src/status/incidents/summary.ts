@@ -2,12 +2,13 @@
 
 import { isFailedOperation } from "../../core/cib/operation-result.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
+import type { EventOf } from "../../core/journal/event.js";
 import { at } from "../../core/model/collections.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { sameViewId } from "../../core/model/view-id.js";
 import { operationName } from "../history.js";
 import { describeEntry, type FindEntry } from "../text/journal-entries.js";
-import { type EventOf, failuresIn, isAttributeUpdate, isFailureGroup, isFencingConfirmation } from "./grouping.js";
+import { failuresIn, isAttributeUpdate, isFailureGroup, isFencingConfirmation } from "./grouping.js";
 import type { EntryGroup, Incident, IncidentOutcome, IncidentPhase } from "./incident.js";
 import { listResources, type TimedAction, timedActions } from "./phases.js";
 

@@ -5,7 +5,7 @@ import { formatAgent } from "../../core/cib/configuration.js";
 import { isFailedOperation } from "../../core/cib/operation-result.js";
 import { lastFailureKey, operationKey } from "../../core/cib/status.js";
 import { passiveResources } from "../../core/impact/passive-resources.js";
-import { append } from "../../core/model/collections.js";
+import { groupBy, sum } from "../../core/model/collections.js";
 import { primitiveId, sortedNames } from "../../core/model/names.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { INFINITY } from "../../core/model/score.js";
@@ -19,8 +19,7 @@ import type { Label, ResourceRow, Standby, Tone } from "./schema.js";
 
 export function resourceRows(model: StatusModel, services: Assessment): ResourceRow[] {
   return model.view.resources.flatMap((resource) => {
-    const byPrimitive = new Map<string, InstanceView[]>();
-    for (const instance of instanceViews(resource)) append(byPrimitive, primitiveId(instance.historyId), instance);
+    const byPrimitive = groupBy(instanceViews(resource), ({ historyId }) => primitiveId(historyId));
     const rows = [...byPrimitive].map(([id, instances]) => primitiveRow(id, instances, model, services));
     const group = rows[0]?.group;
     return group === undefined ? rows : [groupRow(group, rows), ...rows];
@@ -51,10 +50,7 @@ function primitiveRow(id: string, instances: InstanceView[], model: StatusModel,
     servingOn: serving,
     disabled: instances.every(({ disabled, orphan }) => disabled || orphan),
     ...sinceOf(instances, model),
-    failures: Math.min(
-      INFINITY,
-      failCounts.reduce((sum, { count }) => sum + count, 0),
-    ),
+    failures: Math.min(INFINITY, sum(failCounts.map(({ count }) => count))),
     ...lastFailureOf(instances, model),
     ...(standby && { standby }),
   };
@@ -181,10 +177,7 @@ function groupRow(id: string, members: readonly ResourceRow[]): ResourceRow {
     servingOn: worst.servingOn.filter((node) => members.every(({ servingOn }) => servingOn.includes(node))),
     disabled: members.every(({ disabled }) => disabled),
     ...(times.length > 0 && { since: Math.max(...times) }),
-    failures: Math.min(
-      INFINITY,
-      members.reduce((sum, { failures }) => sum + failures, 0),
-    ),
+    failures: Math.min(INFINITY, sum(members.map(({ failures }) => failures))),
     ...(standby && { standby }),
   };
 }

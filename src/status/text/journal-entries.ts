@@ -4,7 +4,7 @@ import { failureAttributeResource } from "../../core/cib/failure-attributes.js";
 import { formatVersion } from "../../core/cib/revision.js";
 import { describeSchedulerError, type FencingRecord } from "../../core/cib/status.js";
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
-import type { CommandSummary, DispatchedAction, JournalEvent, ServingEnd } from "../../core/journal/event.js";
+import type { CommandSummary, DispatchedAction, EventOf, ServingEnd } from "../../core/journal/event.js";
 import { describeRolloutEvent } from "../../core/journal/rollout-text.js";
 import { formatElapsed } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
@@ -13,8 +13,6 @@ import type { SummaryLine } from "../../core/scheduler/graph.js";
 import { describeFencing, fencingActionNoun } from "./fencing-lines.js";
 import type { Style } from "./lines.js";
 import { describeStall } from "./stall-lines.js";
-
-type EventOf<K extends JournalEvent["kind"]> = Extract<JournalEvent, { kind: K }>;
 
 export interface EntryDescription {
   readonly text: string;

@@ -209,12 +209,7 @@ export async function findUnprotected(caller: Caller, command: string): Promise<
 function userLookup(names: string | undefined, context: ProbeContext): () => Promise<readonly User[]> {
   if (!names) return async () => [];
   return refreshed(USER_AGE_MS, async () => {
-    const found = await Promise.all(
-      names
-        .trim()
-        .split(/\s+/)
-        .map((name) => findUser(callerOf(context), name)),
-    );
+    const found = await Promise.all((names.match(/\S+/g) ?? []).map((name) => findUser(callerOf(context), name)));
     return found.filter((user) => user !== undefined);
   });
 }

@@ -10,7 +10,15 @@ import { basename, dirname } from "node:path";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { removeFile, replaceFile } from "../../safe-path.js";
-import { type AgentCall, AgentFailure, type BuiltInAgent, failure, notConfigured, waitUntil } from "../agent.js";
+import {
+  type AgentCall,
+  AgentFailure,
+  type BuiltInAgent,
+  failure,
+  notConfigured,
+  notInstalled,
+  waitUntil,
+} from "../agent.js";
 import { readParameters, timeToMs } from "../parameters.js";
 import { noteChildren, ProcessGroup } from "../process-group.js";
 import { listChildren, readProcess, sessionSerialOf } from "../processes.js";
@@ -153,7 +161,7 @@ async function checkReadiness(call: AgentCall, settings: Settings): Promise<void
 /** The test runs in a shell, because the paths may be on a file system that does not answer. */
 async function requireOnNode(call: AgentCall, test: string, args: readonly string[], problem: string): Promise<void> {
   const { rc } = await runProgram(call, ["/bin/sh", "-c", test, "sh", ...args]);
-  if (rc !== 0) throw new AgentFailure(OcfRc.notInstalled, `parameter ${problem}`);
+  if (rc !== 0) throw notInstalled(`parameter ${problem}`);
 }
 
 function warnOfCompetingUnit(settings: Settings): void {
@@ -164,8 +172,7 @@ function warnOfCompetingUnit(settings: Settings): void {
 /** Undefined if the program runs as the agent's own user. */
 async function otherUser(call: AgentCall, { user: name }: Settings) {
   const user = name ? await findUser(call, name) : undefined;
-  if (name && !user)
-    throw new AgentFailure(OcfRc.notInstalled, `parameter user: user ${name} does not exist on this node`);
+  if (name && !user) throw notInstalled(`parameter user: user ${name} does not exist on this node`);
   return user?.uid === process.getuid?.() ? undefined : user;
 }
 

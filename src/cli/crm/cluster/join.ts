@@ -72,7 +72,7 @@ export const JOIN: Command = {
 /** The comment for the configuration history. It omits the token, because many users can read the history. */
 const HISTORY_COMMENT = "crm cluster join";
 
-async function join(call: Invocation): Promise<number> {
+async function join(call: Invocation): Promise<void> {
   const { options, session } = call;
   const token = parseToken(await readTokenText(call));
   const existingConfig = readNodeConfig();
@@ -127,7 +127,6 @@ async function join(call: Invocation): Promise<number> {
   const warning = pairWarning(state, state.revision.configuration);
   if (warning) session.warn(`until a third node joins, ${warning}`);
   if (state.revision.configuration.resources.length === 0) log(`when all machines have joined, ${SETUP_HINT}`);
-  return ExitCode.ok;
 }
 
 async function testNetwork(session: Session, token: JoinToken, addresses: readonly string[]): Promise<void> {

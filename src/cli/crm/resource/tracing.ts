@@ -39,7 +39,7 @@ export const TRACING: Commands = {
 
 const DEFAULT_TRACE_DIRECTORY = "/var/lib/quorate/trace";
 
-async function trace(call: Invocation): Promise<number> {
+async function trace(call: Invocation): Promise<void> {
   const state = await call.session.state();
   const args = [...call.args];
   const directory = args.at(-1)?.startsWith("/") ? args.pop() : undefined;
@@ -58,10 +58,9 @@ async function trace(call: Invocation): Promise<number> {
       `Trace for ${traceName(primitive, selector)} is written to ${location} on each node that runs it`,
     );
   }
-  return ExitCode.ok;
 }
 
-async function untrace(call: Invocation): Promise<number> {
+async function untrace(call: Invocation): Promise<void> {
   const state = await call.session.state();
   const [id = "", operation, ...extraArgs] = call.args;
   for (const primitive of containedPrimitives(state, id)) {
@@ -76,7 +75,6 @@ async function untrace(call: Invocation): Promise<number> {
     );
     call.session.info(`Stop tracing ${traceName(primitive, selector)}`);
   }
-  return ExitCode.ok;
 }
 
 function notTracedError({ id }: Primitive, selector: string, activeSelectors: readonly string[]): CommandError {

@@ -4,9 +4,7 @@
  */
 import { isContentHash } from "../../cib/file-changes.js";
 import { FILE_LIMITS } from "../../cib/managed-files.js";
-import { memberNames } from "../../membership/view.js";
-import type { Refusal } from "../../model/refusal.js";
-import type { Request, RequestOrigin, Response } from "../../protocol/client-api.js";
+import type { Request, Response } from "../../protocol/client-api.js";
 import { batchChunks, type ChunkRef } from "../../protocol/content-chunks.js";
 import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
 import { reserveContents, runTask } from "./contents.js";
@@ -15,18 +13,6 @@ import { setFilesState } from "./writer.js";
 
 /** For clients. A member asks for one batch at a time, and would take a refusal for a lack of the content. */
 const MAX_RUNNING = 16;
-
-/** The DC relays the request and its response, and stores nothing. */
-export function relayFileRead(
-  context: StepContext,
-  client: RequestOrigin,
-  { node, path }: Extract<Request, { kind: "read-node-file" }>,
-): Refusal | undefined {
-  const { view } = context.dc;
-  if (!memberNames(view).includes(node)) return { code: "invalid", message: `${node} is not online` };
-  context.send([node], { kind: "read-file", view: view.id, ...client, path });
-  return undefined;
-}
 
 export function serveContentRequest(
   context: StepContext,

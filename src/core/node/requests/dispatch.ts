@@ -15,7 +15,6 @@ import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js
 import { attributeChangeError } from "../controller/attribute-dampening.js";
 import { distributeContents, needsDistribution } from "../files/distribution.js";
 import { changeFiles, reloadResource } from "../files/requests.js";
-import { relayFileRead } from "../files/served-tasks.js";
 import { checkReadiness } from "../readiness/dc.js";
 import { relayResourceCheck } from "../readiness/proposals.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -26,11 +25,10 @@ import { editConfiguration, replaceConfiguration, restoreBackup, updateSecret } 
 import { findEarlierAttempt, isValidRead } from "./deduplication.js";
 import { clearFencingHistory, confirmFenced, fenceNode } from "./fencing.js";
 import { guardRequest } from "./guard.js";
-import { relayHostTask } from "./host-tasks.js";
+import { relayToMember } from "./host-tasks.js";
 import { clearResourceHistory, failResource, type MoveRequest, moveResource, restartResource } from "./resources.js";
 import type { StepContext } from "./state.js";
 import { changeTicket } from "./tickets.js";
-import { relayTrafficQuery } from "./traffic.js";
 import { setRequestsDcState } from "./writer.js";
 
 /** Handles a request from a client on any node, or queues it until the DC is ready for it. */
@@ -57,9 +55,8 @@ function beginRequest(context: StepContext, queued: QueuedRequest): void {
     confirmAttributes(context, client, request.node);
   else if (request.kind === "check-readiness") checkReadiness(context, client);
   else if (request.kind === "check-resource") refuse(context, client, relayResourceCheck(context, client, request));
-  else if (request.kind === "read-node-file") refuse(context, client, relayFileRead(context, client, request));
-  else if (request.kind === "get-traffic") refuse(context, client, relayTrafficQuery(context, client, request));
-  else if (request.kind === "inspect-host") refuse(context, client, relayHostTask(context, client, request));
+  else if (request.kind === "read-node-file" || request.kind === "get-traffic" || request.kind === "inspect-host")
+    refuse(context, client, relayToMember(context, client, request));
   else if (request.kind === "move") moveResource(context, queued, request);
   else if (request.validateOnly)
     answerValidation(
@@ -134,7 +131,7 @@ function executeRequest(
     case "replace-configuration":
       return replaceConfiguration(context, queued, request);
     case "change-host":
-      return relayHostTask(context, client, request);
+      return relayToMember(context, client, request);
     case "restore-backup":
       return restoreBackup(context, queued, request);
     case "edit":

@@ -1,18 +1,22 @@
-/** Relays `inspect-host` and `change-host` requests from the DC to the member that they name, and the answer back. */
+/** Relays a request from the DC to the member that it names, and the answer of a host task back to the client. */
 import { memberNames } from "../../membership/view.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { Request, RequestOrigin, Response } from "../../protocol/client-api.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import type { StepContext } from "./state.js";
 
-export function relayHostTask(
+export function relayToMember(
   context: StepContext,
   client: RequestOrigin,
-  { node, task, subject }: Extract<Request, { kind: "inspect-host" | "change-host" }>,
+  request: Extract<Request, { kind: "inspect-host" | "change-host" | "get-traffic" | "read-node-file" }>,
 ): Refusal | undefined {
   const { view } = context.dc;
-  if (!memberNames(view).includes(node)) return { code: "invalid", message: `${node} is not online` };
-  context.send([node], { kind: "run-host-task", view: view.id, ...client, task, subject });
+  if (!memberNames(view).includes(request.node)) return { code: "invalid", message: `${request.node} is not online` };
+  const [to, origin] = [[request.node], { view: view.id, ...client }];
+  if (request.kind === "read-node-file") context.send(to, { kind: "read-file", ...origin, path: request.path });
+  else if (request.kind === "get-traffic")
+    context.send(to, { kind: "read-traffic", ...origin, resource: request.resource, since: request.since });
+  else context.send(to, { kind: "run-host-task", ...origin, task: request.task, subject: request.subject });
   return undefined;
 }
 

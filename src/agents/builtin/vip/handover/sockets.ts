@@ -1,6 +1,7 @@
 /** Lists the TCP connections and listeners of virtual addresses, and resets connections. */
 import { isIP } from "node:net";
 import type { Address, Connection, Listener } from "../../../../core/handover/state.js";
+import { unlessThrown } from "../../../../core/model/invariant.js";
 import { AF_INET, familyOf, hostPrefix } from "../../../../linux/inet.js";
 import { TRANSLATED_CONNECTIONS } from "../../../../linux/netlink/conntrack.js";
 import { NETLINK_NETFILTER, NETLINK_SOCK_DIAG, sharedSocket } from "../../../../linux/netlink/socket.js";
@@ -95,11 +96,8 @@ export function tickleClients(lines: readonly string[]): void {
 function tickleClient(line: string): void {
   const [, address = "", port, client = "", clientPort] = /^(\S+) (\d+) (\S+) (\d+)$/.exec(line) ?? [];
   if (isIP(address) === 0 || isIP(address) !== isIP(client)) return;
-  try {
-    tickle({ address, port: Number(port) }, { address: client, port: Number(clientPort) });
-  } catch {
-    // Without a tickle, a client is reset when it next sends.
-  }
+  // Without a tickle, a client is reset when it next sends.
+  unlessThrown(() => tickle({ address, port: Number(port) }, { address: client, port: Number(clientPort) }));
 }
 
 /** Leaves out connections within this host. They need no forwarding, and any user can open them by the thousand. */
