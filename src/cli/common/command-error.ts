@@ -44,6 +44,20 @@ export function noSuchObject(message: string): CommandError {
   return new CommandError(ExitCode.noSuchObject, message);
 }
 
+/** A failure for which there is no more specific exit code. */
+export function commandFailed(message: string): CommandError {
+  return new CommandError(ExitCode.error, message);
+}
+
+/** The command would endanger a service, and has changed nothing. */
+export function unsafe(message: string): CommandError {
+  return new CommandError(ExitCode.unsafe, message);
+}
+
+export function alreadyExists(message: string): CommandError {
+  return new CommandError(ExitCode.alreadyExists, message);
+}
+
 const MAX_LINE_LENGTH = 2000;
 
 /** The lines of the message, with very long ones shortened. */

@@ -4,8 +4,7 @@ import { installedAgents, installedTypes, OWN_PROVIDER, ocfProviders } from "../
 import { readMetadataText } from "../../agents/metadata-run.js";
 import { parseAgent, type Values } from "../../core/cib/configuration.js";
 import { element, textElement } from "../../formats/xml/element.js";
-import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
+import { commandFailed, noSuchObject, usageError } from "../common/command-error.js";
 import { type CommandOutput, multiLine } from "../common/output.js";
 import { formatNameList } from "./queries.js";
 
@@ -36,7 +35,7 @@ export function listAgents(spec: string): CommandOutput {
   const agentClass = STANDARDS.find((each) => each === standard);
   if (!agentClass) throw usageError(`unknown agent standard '${standard}': use one of ${STANDARDS.join(", ")}`);
   const agents = provider === OWN_PROVIDER ? ownAgents() : installedTypes(agentClass, provider);
-  if (agents.length === 0) throw new CommandError(ExitCode.error, `No agents found for ${spec}`);
+  if (agents.length === 0) throw commandFailed(`No agents found for ${spec}`);
   const attributes = { standard, ...(provider === undefined ? {} : { provider }) };
   return {
     lines: agents,

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import { EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { formatVersion } from "../../core/cib/revision.js";
 import { confirmationRequest } from "../../core/protocol/client-api.js";
-import { CommandError, usageError } from "../common/command-error.js";
+import { alreadyExists, CommandError, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { ShadowCib, shadowNames } from "../operations/backends/shadow.js";
 import { formatChanges } from "../operations/change-lines.js";
@@ -63,7 +63,7 @@ async function createShadow({ args, session }: Invocation): Promise<void> {
 
 async function checkNameIsFree(name: string, { options }: Session, force: boolean): Promise<void> {
   if (force || options.force || !(await shadowNames()).includes(name)) return;
-  throw new CommandError(ExitCode.alreadyExists, `shadow CIB ${name} already exists; add --force to overwrite it`);
+  throw alreadyExists(`shadow CIB ${name} already exists; add --force to overwrite it`);
 }
 
 async function useShadow({ args, session }: Invocation): Promise<void> {

@@ -9,7 +9,7 @@ import { formatDuration, parseDuration } from "../../core/model/duration.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { formatDate } from "../../status/text/date.js";
-import { CommandError, usageError } from "../common/command-error.js";
+import { CommandError, commandFailed, unsafe, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { fenceNode, waitForState } from "../operations/fence.js";
 import { requireNode } from "../operations/object-names.js";
@@ -79,8 +79,7 @@ export async function testFencing({ args, options, session }: Invocation): Promi
     throw usageError(`--timeout must be a duration such as 5min, not '${String(options.timeout)}'`);
   const allResponding = await monitorDevices(session, node, state);
   if (options.askOnly === true) return allResponding ? ExitCode.ok : ExitCode.error;
-  if (!allResponding)
-    throw new CommandError(ExitCode.error, `a fence device of ${node} is not responding; the node was not fenced`);
+  if (!allResponding) throw commandFailed(`a fence device of ${node} is not responding; the node was not fenced`);
   await fenceAndVerify(session, node, state, timeoutMs);
   return ExitCode.ok;
 }
@@ -94,8 +93,7 @@ async function monitorDevices(session: Session, node: NodeName, state: ClusterSt
   const devices = [...new Set([...levels.flat(), ...dynamic])];
   const watchdog = describeWatchdog(node, state);
   if (devices.length === 0 && !watchdog) {
-    throw new CommandError(
-      ExitCode.error,
+    throw commandFailed(
       `no fence device is configured for ${node}; to list the available agents, run: crm ra list stonith`,
     );
   }
@@ -109,7 +107,7 @@ async function monitorDevices(session: Session, node: NodeName, state: ClusterSt
   }
   for (const device of fenceDevices(state.revision.configuration).filter(({ id }) => devices.includes(id))) {
     const failure = sbdFailure(device, node, state.status.nodes[node]);
-    if (failure) throw new CommandError(ExitCode.error, `${failure.text}; the node was not fenced`);
+    if (failure) throw commandFailed(`${failure.text}; the node was not fenced`);
   }
   if (watchdog) session.print([`${watchdog}: armed`]);
   return allSucceeded;
@@ -131,12 +129,11 @@ async function fenceAndVerify(
 ): Promise<void> {
   const nodeStatus = initialState.status.nodes[node];
   if (nodeStatus?.state !== "member")
-    throw new CommandError(
-      ExitCode.unsafe,
+    throw unsafe(
       `${node} is not online, so fencing it cannot be verified; start it, or add --ask-only to check only its devices`,
     );
   if (node === initialState.self) {
-    throw new CommandError(ExitCode.unsafe, `${node} is the local node; run the test from another node`);
+    throw unsafe(`${node} is the local node; run the test from another node`);
   }
   const notice = [`${node} will be fenced, and its resources will be recovered on other nodes.`];
   await session.approve([{ kind: "fence", node }], { question: `Do you want to fence ${node}`, notice });
@@ -151,7 +148,7 @@ async function fenceAndVerify(
 }
 
 function fencingFailure({ target, reason }: FencingRecord): CommandError {
-  return new CommandError(ExitCode.error, `${target} could not be fenced: ${reason}; the cluster will keep trying`);
+  return commandFailed(`${target} could not be fenced: ${reason}; the cluster will keep trying`);
 }
 
 /** A device can report success wrongly. Checks that the node stopped sending heartbeats or has a new incarnation. */

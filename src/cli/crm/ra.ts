@@ -2,8 +2,7 @@
 import type { AgentMetadata, AgentParameter } from "../../agents/metadata.js";
 import { type AgentClass, type AgentName, formatAgent, parseAgent, type Values } from "../../core/cib/configuration.js";
 import { suggestName } from "../../core/model/nearest-name.js";
-import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
+import { CommandError, commandFailed, noSuchObject, usageError } from "../common/command-error.js";
 import { parseParameters, runValidation } from "../operations/agent-validation.js";
 import type { Session } from "../operations/session.js";
 import { formatColumns, wrapText } from "./columns.js";
@@ -43,7 +42,7 @@ export const RA: Commands = {
       const result = await readAgentMetadata(agent);
       if (result.kind !== "metadata") {
         const reason = result.kind === "unreadable" ? result.reason : "it is not installed on this node";
-        throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${reason}`);
+        throw commandFailed(`${formatAgent(agent)}: ${reason}`);
       }
       session.print(formatAgentInfo(agent, result.metadata));
     },

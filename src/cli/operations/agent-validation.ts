@@ -1,7 +1,6 @@
 /** Runs an OCF agent's validate-all action on this node, for `crm ra validate` and `crm_resource --validate`. */
 import { type AgentName, formatAgent, type Values } from "../../core/cib/configuration.js";
-import { CommandError, usageError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
+import { commandFailed, usageError } from "../common/command-error.js";
 
 const VALIDATION_TIMEOUT_MS = 60_000;
 
@@ -19,7 +18,7 @@ export async function runValidation(agent: AgentName, parameters: Values) {
     env: { ...agentEnvironment(agent, "validate"), ...toEnvironment(parameters) },
     timeLimitMs: VALIDATION_TIMEOUT_MS,
   });
-  if (result.kind === "failed") throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${result.reason}`);
+  if (result.kind === "failed") throw commandFailed(`${formatAgent(agent)}: ${result.reason}`);
   return result;
 }
 

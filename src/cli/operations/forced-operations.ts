@@ -8,7 +8,7 @@ import { parseDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
-import { CommandError, usageError } from "../common/command-error.js";
+import { unsafe, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { CommandOutput } from "../common/output.js";
 import { requireResource } from "./object-names.js";
@@ -69,7 +69,7 @@ function refuseIfActive(state: ClusterState, id: string): void {
   const conflicts = isCloned ? activeNodes.filter((node) => node === state.self) : activeNodes;
   if (conflicts.length === 0) return;
   const problem = `${id} is active on ${conflicts.join(" ")} already, so this could create a second instance`;
-  throw new CommandError(ExitCode.unsafe, `${problem}; use --force to run the operation anyway`);
+  throw unsafe(`${problem}; use --force to run the operation anyway`);
 }
 
 function parseTimeoutMs(text: string | undefined): number | undefined {

@@ -1,5 +1,5 @@
 /** The part of a `Session` that the code below it uses: the review of changes, and waiting. `Session` documents it. */
-import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
+import type { ClusterState, Request, RequestOf, Response } from "../../core/protocol/client-api.js";
 import type { NodeFile } from "../../core/protocol/file-tasks.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Output } from "../common/output.js";
@@ -43,9 +43,7 @@ export interface SessionServices {
   states(): AsyncIterable<ClusterState>;
   validate(request: Request): Promise<void>;
   requestLive(request: Request): Promise<string>;
-  runForcedOperation(
-    request: Extract<Request, { kind: "check-resource" }>,
-  ): Promise<Extract<Response, { kind: "operation" }>>;
+  runForcedOperation(request: RequestOf<"check-resource">): Promise<Extract<Response, { kind: "operation" }>>;
   nodeFile(node: string, path: string): Promise<NodeFile | undefined>;
 }
 

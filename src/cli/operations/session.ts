@@ -17,12 +17,18 @@ import type { JournalEntry } from "../../core/journal/entry.js";
 import { errorMessage } from "../../core/model/invariant.js";
 import type { Pattern } from "../../core/model/pattern.js";
 import { printable } from "../../core/model/printable.js";
-import { type ClusterState, REQUEST_CLASSES, type Request, type Response } from "../../core/protocol/client-api.js";
+import {
+  type ClusterState,
+  REQUEST_CLASSES,
+  type Request,
+  type RequestOf,
+  type Response,
+} from "../../core/protocol/client-api.js";
 import type { NodeFile } from "../../core/protocol/file-tasks.js";
 import { problemText } from "../../formats/common/problem.js";
 import type { XmlElement } from "../../formats/xml/element.js";
 import { type Environment, refuseUnsupportedEnvironment } from "../common/cib-environment.js";
-import { asCommandError, CommandError, RequestError } from "../common/command-error.js";
+import { asCommandError, CommandError, commandFailed, RequestError, unsafe } from "../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../common/exit-codes.js";
 import type { Output } from "../common/output.js";
 import type { Terminal } from "../common/terminal.js";
@@ -153,7 +159,7 @@ export class Session implements SessionServices {
   async revisions(): Promise<readonly Revision[]> {
     const response = await this.exchange({ kind: "get-history" });
     if (response.kind === "history") return response.revisions;
-    throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected the configuration history");
+    throw commandFailed("unexpected response from the daemon: expected the configuration history");
   }
 
   /** All journal entries of this node or of the selected report, in order. */
@@ -161,7 +167,7 @@ export class Session implements SessionServices {
     if (this.report !== undefined) return (await import("./saved-journal.js")).readReportJournal(this.report);
     const response = await this.exchange({ kind: "get-journal" });
     if (response.kind === "journal") return response.entries;
-    throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected the journal");
+    throw commandFailed("unexpected response from the daemon: expected the journal");
   }
 
   /** Whether the current command has changed the cluster. */
@@ -273,25 +279,24 @@ export class Session implements SessionServices {
 
   /** Runs an agent operation or a readiness check, bypassing the scheduler, and returns its result. */
   async runForcedOperation(
-    request: Extract<Request, { kind: "force-operation" | "check-resource" }>,
+    request: RequestOf<"force-operation" | "check-resource">,
   ): Promise<Extract<Response, { kind: "operation" }>> {
     const response = await this.exchange(request);
     if (response.kind === "operation") return response;
-    throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected an operation result");
+    throw commandFailed("unexpected response from the daemon: expected an operation result");
   }
 
   /** A file on the disk of a member, or undefined if it has none. Only root may read it. */
   async nodeFile(node: string, path: string): Promise<NodeFile | undefined> {
     const response = await this.exchange({ kind: "read-node-file", node, path });
-    if (response.kind !== "node-file")
-      throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected a file");
+    if (response.kind !== "node-file") throw commandFailed("unexpected response from the daemon: expected a file");
     return response.file;
   }
 
   async joinTokens(): Promise<readonly JoinTokenInfo[]> {
     const response = await this.exchange({ kind: "get-join-tokens" });
     if (response.kind === "join-tokens") return response.tokens;
-    throw new CommandError(ExitCode.error, `expected join tokens from the daemon, but got a ${response.kind} response`);
+    throw commandFailed(`expected join tokens from the daemon, but got a ${response.kind} response`);
   }
 
   /** Asks the daemon to generate a join token. The token is not yet recorded in the cluster. */
@@ -318,7 +323,7 @@ export class Session implements SessionServices {
     if (this.options.yes || this.options.force || this.options.dryRun) return true;
     if (!this.terminal.isTty) {
       const reason = `confirmation required: "${question}?"; run the command again with --yes`;
-      throw new CommandError(ExitCode.unsafe, reason);
+      throw unsafe(reason);
     }
     for (const line of notice) this.terminal.printError(line);
     for (;;) {
@@ -371,7 +376,7 @@ export class Session implements SessionServices {
   private async daemonState(): Promise<ClusterState> {
     const response = await this.exchange({ kind: "get-state" });
     if (response.kind === "state") return response.state;
-    throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected the cluster state");
+    throw commandFailed("unexpected response from the daemon: expected the cluster state");
   }
 
   private async exchange(request: Request): Promise<Response> {

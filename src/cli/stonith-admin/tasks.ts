@@ -20,7 +20,7 @@ import { fencingLines } from "../../status/text/fencing-lines.js";
 import { plainText } from "../../status/text/lines.js";
 import { commandXml, resultXml } from "../../status/xml/envelope.js";
 import { fencingXml } from "../../status/xml/history-xml.js";
-import { CommandError } from "../common/command-error.js";
+import { CommandError, commandFailed } from "../common/command-error.js";
 import { ExitCode, exitCodeText } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
 import { multiLine } from "../common/output.js";
@@ -135,7 +135,7 @@ async function canFence(session: Session, state: ClusterState, id: string, node:
 
 async function printMetadata(session: Session, agent: string): Promise<number> {
   const text = await readMetadataText({ class: "stonith", type: agent });
-  if (typeof text !== "string") throw new CommandError(ExitCode.error, `${agent}: ${text.reason}`);
+  if (typeof text !== "string") throw commandFailed(`${agent}: ${text.reason}`);
   session.print([multiLine(text)]);
   return ExitCode.ok;
 }
@@ -223,5 +223,5 @@ async function fence(session: Session, task: FenceTask, timeoutMs: number): Prom
     ...(tag === undefined ? {} : { tag }),
   });
   if (record.state === "succeeded") return ExitCode.ok;
-  throw new CommandError(ExitCode.error, `${task.action} of ${node} failed: ${record.reason}`);
+  throw commandFailed(`${task.action} of ${node} failed: ${record.reason}`);
 }

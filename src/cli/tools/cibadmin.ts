@@ -5,7 +5,7 @@ import { CIB_FEATURE_SET, CIB_SCHEMA } from "../../formats/cib-xml/printer.js";
 import { element, type XmlElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";
 import { elementAt, pathOf } from "../../formats/xml/tree.js";
-import { CommandError, usageError } from "../common/command-error.js";
+import { unsafe, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { type CommandOutput, multiLine } from "../common/output.js";
@@ -106,10 +106,7 @@ function output(root: XmlElement): CommandOutput {
 
 async function erase(options: ParsedOptions, session: Session): Promise<number> {
   if (!options.has("force"))
-    throw new CommandError(
-      ExitCode.unsafe,
-      "--erase deletes all resources, constraints and options; add --force to confirm",
-    );
+    throw unsafe("--erase deletes all resources, constraints and options; add --force to confirm");
   const { validateAndStage } = await import("../operations/staging.js");
   const state = await session.pendingChanges.state();
   const { nodes } = state.revision.configuration;

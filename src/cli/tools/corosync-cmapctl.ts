@@ -3,9 +3,8 @@ import { nodesById } from "../../core/cib/membership-config.js";
 import { memberNames } from "../../core/membership/view.js";
 import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { CommandError, usageError } from "../common/command-error.js";
+import { commandFailed, usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
-import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import { currentTiming } from "../operations/timing.js";
 import { defineTool } from "../operations/tool.js";
@@ -49,7 +48,7 @@ async function run(options: ParsedOptions, session: Session): Promise<void> {
   for (const operand of operands.length > 0 ? operands : [""]) {
     const keys = sortedKeys(entries).filter((key) => (isExact ? key === operand : key.startsWith(operand)));
     // pcs looks for corosync's name of the error.
-    if (keys.length === 0) throw new CommandError(ExitCode.error, `no key ${operand} (Error CS_ERR_NOT_EXIST)`);
+    if (keys.length === 0) throw commandFailed(`no key ${operand} (Error CS_ERR_NOT_EXIST)`);
     for (const key of keys) {
       const [type, value] = entries[key] as Entry;
       session.print([isExact && options.has("quiet") ? String(value) : `${key} (${type}) = ${value}`]);

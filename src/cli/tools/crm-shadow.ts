@@ -5,7 +5,7 @@
  * starts a shell with that variable, or with --batch prints how to set it.
  */
 import { spawnSync } from "node:child_process";
-import { CommandError, usageError } from "../common/command-error.js";
+import { noSuchObject, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { CommandOutput } from "../common/output.js";
@@ -75,7 +75,7 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
 
 function activeShadow(session: Session): ShadowCib {
   if (session.shadow !== undefined) return new ShadowCib(session.shadow, session);
-  throw new CommandError(ExitCode.noSuchObject, "no shadow CIB is active: set the environment variable CIB_shadow");
+  throw noSuchObject("no shadow CIB is active: set the environment variable CIB_shadow");
 }
 
 function textOutput(lines: readonly string[]): CommandOutput {

@@ -2,7 +2,7 @@
 import { nodesById } from "../../core/cib/membership-config.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
-import { CommandError, usageError } from "../common/command-error.js";
+import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { CommandOutput } from "../common/output.js";
@@ -36,7 +36,7 @@ function query(options: ParsedOptions, state: ClusterState): CommandOutput {
   const quiet = options.has("quiet");
   switch (selectCommand(options, ["dc_lookup", "nodes", "status", "pacemakerd"])) {
     case "dc_lookup":
-      if (dc === undefined) throw new CommandError(ExitCode.noSuchObject, "the cluster has no DC");
+      if (dc === undefined) throw noSuchObject("the cluster has no DC");
       return { lines: [quiet ? dc : `Designated Controller is: ${dc}`], xml: [element("dc", { node_name: dc })] };
     case "nodes":
       return listNodes(options, state);

@@ -2,7 +2,7 @@
 
 import { isLoopback } from "../../web/connections.js";
 import type { ServerOptions } from "../../web/server.js";
-import { asCommandError, CommandError, usageError } from "../common/command-error.js";
+import { asCommandError, commandFailed, usageError } from "../common/command-error.js";
 import {
   formatHelp,
   HELP_OPTION,
@@ -60,7 +60,7 @@ export async function quorateWeb(argv: readonly string[]): Promise<number> {
     const settings = readSettings(options);
     const { startServer } = await import("../../web/server.js");
     const stop = await startServer({ ...settings, version, log }).catch((error: Error) => {
-      throw new CommandError(ExitCode.error, `cannot start: ${error.message}`);
+      throw commandFailed(`cannot start: ${error.message}`);
     });
     const { tls, host, port } = settings;
     log(`${tls ? "https" : "http"}://${host.includes(":") ? `[${host}]` : host}:${port}/`);

@@ -13,7 +13,7 @@ import type { Millis } from "../model/duration.js";
 import type { Name, NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
 import type { PublicText } from "../model/public-text.js";
-import type { RefusalCode } from "../model/refusal.js";
+import type { Refusal } from "../model/refusal.js";
 import type { SummaryLine } from "../scheduler/graph.js";
 
 export type JournalEvent =
@@ -94,7 +94,7 @@ export type JournalEvent =
       readonly kind: "command";
       readonly author: Name;
       readonly command: CommandSummary;
-      readonly refused?: CommandRefusal;
+      readonly refused?: Refusal;
     }
   /** The daemon on the entry's node stalled for `lateMs`. */
   | { readonly kind: "stall"; readonly lateMs: Millis; readonly tokenMs: Millis; readonly suggestedTokenMs: Millis }
@@ -174,11 +174,6 @@ export interface ServingEnd {
   readonly reason: "stopped" | "failed" | "lease-ended" | "no-server" | "disabled" | "check-failed";
   /** The part of the service, or the check, to which the reason applies. */
   readonly resource: ResourceId;
-}
-
-export interface CommandRefusal {
-  readonly code: RefusalCode;
-  readonly message: string;
 }
 
 type DiskComponent = "epoch" | "configuration" | "journal" | "state";

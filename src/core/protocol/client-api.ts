@@ -378,3 +378,5 @@ export interface QueuedRequest {
   /** The hashes of the contents that every member has stored for this request (node/files/distribution.ts). */
   readonly distributed?: readonly string[];
 }
+
+export type RequestOf<Kind extends Request["kind"]> = Extract<Request, { kind: Kind }>;

@@ -260,3 +260,5 @@ export interface TrafficQuery {
   readonly resource: ResourceId;
   readonly since: number;
 }
+
+export type MessageOf<Kind extends PeerMessage["kind"]> = Extract<PeerMessage, { kind: Kind }>;

@@ -46,7 +46,13 @@ import { primitiveId } from "../../core/model/names.js";
 import { assumePublic } from "../../core/model/public-text.js";
 import { mapValues, memoize } from "../../core/model/records.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
-import { type ClusterState, confirmationRequest, type Request, type Response } from "../../core/protocol/client-api.js";
+import {
+  type ClusterState,
+  confirmationRequest,
+  type Request,
+  type RequestOf,
+  type Response,
+} from "../../core/protocol/client-api.js";
 import { configurationElement } from "../../formats/cib-xml/printer.js";
 import { readConfigurationElement } from "../../formats/cib-xml/reader.js";
 import { childOf, element, type XmlElement } from "../../formats/xml/element.js";
@@ -105,7 +111,7 @@ export class AccessControl {
   private authorizeTrafficQuery(
     name: string,
     permissions: readonly Permission[] | undefined,
-    { kind, resource, node, since }: Extract<Request, { kind: "get-traffic" }>,
+    { kind, resource, node, since }: RequestOf<"get-traffic">,
   ): AccessDecision {
     if (Math.max(resource.length, node.length) > LIMITS.nameLength)
       return refused(`a name is longer than ${LIMITS.nameLength} characters`, "invalid");
@@ -262,11 +268,7 @@ export class AccessControl {
     return edited.kind === "refused" ? edited : checkElements(name, permissions, before, edited.configuration);
   }
 
-  private authorizeEdit(
-    name: string,
-    permissions: readonly Permission[],
-    request: Extract<Request, { kind: "edit" }>,
-  ): AccessDecision {
+  private authorizeEdit(name: string, permissions: readonly Permission[], request: RequestOf<"edit">): AccessDecision {
     const { configuration, nodes, version: base } = this.currentRevision();
     const edited = applyEdit(configuration, request.edit, nodes);
     if (edited.kind === "refused") return edited;
@@ -293,7 +295,7 @@ export class AccessControl {
   private authorizeReplacement(
     name: string,
     permissions: readonly Permission[],
-    request: Extract<Request, { kind: "replace-configuration" }>,
+    request: RequestOf<"replace-configuration">,
   ): AccessDecision {
     const { configuration: current, version } = this.currentRevision();
     if (request.base && compareVersions(request.base, version) !== 0)

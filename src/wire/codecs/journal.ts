@@ -3,7 +3,6 @@
 import * as enums from "#enums";
 import type { EntryId, JournalEntry, JournalNote } from "../../core/journal/entry.js";
 import type {
-  CommandRefusal,
   CommandSummary,
   DispatchedAction,
   JournalEvent,
@@ -11,6 +10,7 @@ import type {
   ServingPeriod,
 } from "../../core/journal/event.js";
 import type { JournalSpan } from "../../core/journal/span.js";
+import type { Refusal } from "../../core/model/refusal.js";
 import type { ServiceFault, SummaryLine } from "../../core/scheduler/graph.js";
 import {
   count,
@@ -122,7 +122,7 @@ const event = union<JournalEvent>({
   command: {
     author: text,
     command: commandSummary,
-    refused: optional(record<CommandRefusal>({ code: refusalCode, message: text })),
+    refused: optional(record<Refusal>({ code: refusalCode, message: text })),
   },
   stall: { lateMs: number, tokenMs: number, suggestedTokenMs: number },
   disk: {

@@ -7,7 +7,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { type BackendServer, backendServers, serverName } from "../../../status/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { mayRunResources } from "../../../status/two-node.js";
-import { CommandError, usageError } from "../../common/command-error.js";
+import { CommandError, commandFailed, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { PendingChanges } from "../../operations/pending-changes.js";
 import { findActiveNodes } from "../../operations/resource-location.js";
@@ -107,7 +107,7 @@ export async function waitForServers(
   for (const target of targets) {
     const name = `${serverName(target)} of ${target.resource}`;
     if (!isDeepStrictEqual(findServer(target, servers)?.override ?? {}, target.override))
-      throw new CommandError(ExitCode.error, `${name} was changed by another command; see: crm backend list`);
+      throw commandFailed(`${name} was changed by another command; see: crm backend list`);
     session.info(`${name}: ${target.override.state ? "no sessions remain" : "applied on all nodes"}`);
   }
 }

@@ -23,7 +23,7 @@ import type { QuorateConfig } from "../../../formats/node-config/quorate-config.
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
 import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
 import { clusterName } from "../../../status/cluster-name.js";
-import { CommandError } from "../../common/command-error.js";
+import { alreadyExists, CommandError, commandFailed, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { findAgentIssues, formatIssue } from "../../operations/configuration-issues.js";
 import { waitForState } from "../../operations/fence.js";
@@ -157,8 +157,7 @@ function printOverwrite(session: Session, state: ClusterState, backup: Backup, {
 
 function refuseConfigured(session: Session, state: ClusterState): void {
   if (session.options.force || !isConfigured(state)) return;
-  throw new CommandError(
-    ExitCode.alreadyExists,
+  throw alreadyExists(
     `the cluster ${clusterName(state)} is already configured; nothing was changed. To replace its configuration, ` +
       "secrets and managed files, run: crm --force cluster restore FILE",
   );
@@ -180,8 +179,7 @@ async function refuseRunningNodes(saved: MembershipConfig, port: number, target:
   );
   const running = (await Promise.all(probes)).flat();
   if (running.length === 0) return;
-  throw new CommandError(
-    ExitCode.unsafe,
+  throw unsafe(
     `the old cluster is still running on ${running.join(", ")}, so resources could run twice; the backup was not ` +
       "loaded. Run `crm cluster stop` and `crm cluster disable` there, or restore with --stopped",
   );
@@ -298,8 +296,5 @@ async function waitForFiles(session: Session, { revision: { files } }: Backup): 
   );
   if (errors.length === 0) return;
   const summary = "the backup was restored, but some nodes cannot install its files; they retry until you repair this:";
-  throw new CommandError(
-    ExitCode.error,
-    [summary, ...errors.map(({ node, detail }) => `${node}: ${detail}`)].join("\n"),
-  );
+  throw commandFailed([summary, ...errors.map(({ node, detail }) => `${node}: ${detail}`)].join("\n"));
 }

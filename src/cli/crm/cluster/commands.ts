@@ -8,7 +8,7 @@ import { formatDuration } from "../../../core/model/duration.js";
 import { TIMING_PROFILES } from "../../../core/model/timing.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { quorumLines } from "../../../status/text/quorum-lines.js";
-import { usageError } from "../../common/command-error.js";
+import { CommandEnded, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { waitForRotation } from "../../operations/key-rotation.js";
 import { removeNodes } from "../../operations/node-removal.js";
@@ -23,7 +23,7 @@ import { DRILL } from "./drill.js";
 import { ETCD } from "./etcd.js";
 import { INIT } from "./init.js";
 import { JOIN } from "./join.js";
-import { addNodeEdit, checkQuorumOption, membershipChangeRequest, parseQuorumSettings } from "./membership-requests.js";
+import { addNodeEdit, changeMembership, checkQuorumOption, parseQuorumSettings } from "./membership-requests.js";
 import { REMOTE_COMMANDS } from "./remote-commands.js";
 import { RENAME } from "./rename.js";
 import { TOKEN } from "./token.js";
@@ -39,7 +39,6 @@ const TIMING: Command = {
     const { args, session } = call;
     if (args[0] !== undefined) await setTiming(call, args[0]);
     session.print(timingLines(await session.state()));
-    return ExitCode.ok;
   },
 };
 
@@ -92,48 +91,34 @@ export const CLUSTER: Commands = {
   },
 };
 
-async function quorumCommand({ args, session, line }: Invocation): Promise<number> {
-  const [action = "show", ...rest] = args;
+async function quorumCommand(call: Invocation): Promise<void> {
+  const [action = "show", ...rest] = call.args;
+  const { session } = call;
   switch (action) {
     case "show":
       if (rest.length > 0) throw usageError(`unexpected argument '${rest[0]}' after show`);
-      session.print(quorumLines(await session.state()));
-      return ExitCode.ok;
+      return session.print(quorumLines(await session.state()));
     case "set":
-      return changeQuorumOptions({ set: parseQuorumSettings(rest), remove: [] });
+      return changeMembership(call, { kind: "quorum", set: parseQuorumSettings(rest), remove: [] });
     case "unset":
       if (rest.length === 0) throw usageError("specify the options to reset: crm cluster quorum unset NAME...");
-      return changeQuorumOptions({ set: {}, remove: rest.map(checkQuorumOption) });
-    case "cancel-wait":
-      return cancelWait();
+      return changeMembership(call, { kind: "quorum", set: {}, remove: rest.map(checkQuorumOption) });
+    case "cancel-wait": {
+      const warning = "If one of the missing nodes is running, two partitions may start resources at the same time.";
+      if (!(await session.confirm("Do you confirm that all missing nodes are powered off", [warning])))
+        throw new CommandEnded(reportDeclined(session));
+      return session.info(await session.request({ kind: "cancel-wait-for-all" }));
+    }
     default:
       throw usageError(`unknown action '${action}': use show, set, unset or cancel-wait`);
   }
-
-  async function changeQuorumOptions(options: { set: Readonly<Record<string, string>>; remove: readonly string[] }) {
-    const message = await session.request(
-      membershipChangeRequest({ kind: "quorum", ...options }, line, session.options.force),
-    );
-    if (message) session.info(message);
-    return ExitCode.ok;
-  }
-
-  async function cancelWait() {
-    const warning = "If one of the missing nodes is running, two partitions may start resources at the same time.";
-    if (!(await session.confirm("Do you confirm that all missing nodes are powered off", [warning])))
-      return reportDeclined(session);
-    session.info(await session.request({ kind: "cancel-wait-for-all" }));
-    return ExitCode.ok;
-  }
 }
 
-async function addNode({ args, session, line }: Invocation): Promise<number> {
-  const message = await session.request(membershipChangeRequest(addNodeEdit(args), line, session.options.force));
-  if (message) session.info(message);
-  session.info(
-    `added ${args[0]} to the cluster; give it the current key file and a quorate.yaml that lists all nodes, then run \`crm cluster start\` there`,
+async function addNode(call: Invocation): Promise<void> {
+  await changeMembership(call, addNodeEdit(call.args));
+  call.session.info(
+    `added ${call.args[0]} to the cluster; give it the current key file and a quorate.yaml that lists all nodes, then run \`crm cluster start\` there`,
   );
-  return ExitCode.ok;
 }
 
 async function rotateKey({ options, session, line }: Invocation): Promise<number> {

@@ -9,7 +9,7 @@ import { findHostProcesses } from "../../../agents/host-programs.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { asCommandError, CommandError, usageError } from "../../common/command-error.js";
+import { asCommandError, CommandError, commandFailed, unsafe, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { waitForState } from "../../operations/fence.js";
 import type { Session } from "../../operations/session.js";
@@ -89,10 +89,7 @@ async function isMember(session: Session): Promise<boolean> {
 async function killSbdDaemon({ session }: Invocation, { self }: ClusterState): Promise<number> {
   const pids = findHostProcesses("sbd");
   if (pids.length === 0) {
-    throw new CommandError(
-      ExitCode.error,
-      `sbd is not running on ${self}; to test the watchdog that quorated feeds, use --kill-corosync`,
-    );
+    throw commandFailed(`sbd is not running on ${self}; to test the watchdog that quorated feeds, use --kill-corosync`);
   }
   const notice = `The sbd watchdog will reboot ${self}. Run \`crm history log\` on another node to see the outcome.`;
   await approveFault(session, `kill sbd on ${self}`, notice);
@@ -105,7 +102,7 @@ async function killSbdDaemon({ session }: Invocation, { self }: ClusterState): P
 async function testSplitBrain({ session }: Invocation, state: ClusterState): Promise<number> {
   const { self, membership, status } = state;
   const peers = sortedKeys(membership.nodes).filter((node) => node !== self && status.nodes[node]?.state === "member");
-  if (peers.length === 0) throw new CommandError(ExitCode.unsafe, `cannot isolate ${self}: no other node is online`);
+  if (peers.length === 0) throw unsafe(`cannot isolate ${self}: no other node is online`);
   const notice = `One side will be fenced. If it is ${self}, run \`crm history log\` on another node to see the outcome.`;
   await approveFault(session, `isolate ${self} from ${peers.join(" ")}`, notice);
   const earlierFencingIds = new Set(status.fencing.map(({ id }) => id));
@@ -177,5 +174,5 @@ function buildDropRules(addresses: readonly string[], durationMs: Millis): strin
 
 async function runNft(script: string): Promise<void> {
   const { code, stderr } = await runProcess("nft", ["-f", "-"], Buffer.from(script));
-  if (code !== 0) throw new CommandError(ExitCode.error, `nft: ${stderr.trim()}`);
+  if (code !== 0) throw commandFailed(`nft: ${stderr.trim()}`);
 }

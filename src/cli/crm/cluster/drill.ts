@@ -11,7 +11,7 @@ import type { ClusterState, Request } from "../../../core/protocol/client-api.js
 import { type ClusterView, instanceViews } from "../../../core/scheduler/current.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { findOutages, type Outage } from "../../../status/outages.js";
-import { CommandError } from "../../common/command-error.js";
+import { CommandError, commandFailed, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { standbyRequest } from "../../operations/node-attributes.js";
 import { requireNode } from "../../operations/object-names.js";
@@ -130,7 +130,7 @@ function servicesOn({ resources }: ClusterView, node: NodeName): readonly string
 async function interruptible<T>(waiting: Promise<T>): Promise<T> {
   let interrupt = () => {};
   const interrupted = new Promise<never>((_resolve, reject) => {
-    interrupt = () => reject(new CommandError(ExitCode.error, "the drill was interrupted"));
+    interrupt = () => reject(commandFailed("the drill was interrupted"));
   });
   process.once("SIGINT", interrupt);
   return Promise.race([waiting, interrupted]).finally(() => process.off("SIGINT", interrupt));
@@ -144,8 +144,7 @@ function busiestNode(state: ClusterState): NodeName {
 }
 
 function checkReady(state: ClusterState, node: NodeName, services: readonly string[]): void {
-  if (services.length === 0)
-    throw new CommandError(ExitCode.error, `no resources are running on ${node}; specify another node`);
+  if (services.length === 0) throw commandFailed(`no resources are running on ${node}; specify another node`);
   const activity = describeActivity(state);
   if (activity)
     throw new CommandError(ExitCode.temporary, `the cluster is busy (${activity}); try again when it is idle`);
@@ -153,10 +152,7 @@ function checkReady(state: ClusterState, node: NodeName, services: readonly stri
     ({ name, online, standby }) => name !== node && online && !standby,
   );
   if (takeoverNodes.length === 0)
-    throw new CommandError(
-      ExitCode.unsafe,
-      `no other node can take over the resources of ${node}; start one or take it out of standby`,
-    );
+    throw unsafe(`no other node can take over the resources of ${node}; start one or take it out of standby`);
 }
 
 function clusterView(state: ClusterState) {

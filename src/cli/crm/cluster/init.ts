@@ -12,7 +12,7 @@ import { initialConfiguration } from "../../../core/joining/initial-configuratio
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
 import { DEFAULT_PORT, DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
-import { CommandError, notSupported, usageError } from "../../common/command-error.js";
+import { alreadyExists, notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { reportDeclined, type Session } from "../../operations/session.js";
 import { requireTiming, setTiming } from "../../operations/timing.js";
@@ -213,10 +213,7 @@ function configurationStep(session: Session, name: string, adminIp: string | und
       if (!(await isDaemonReachable()) || (await waitUntilMember(session)).revision.time === 0) return false;
       const command = `crm configure primitive admin-ip ocf:quorate:vip params ip=${adminIp}`;
       if (adminIp !== undefined)
-        throw new CommandError(
-          ExitCode.alreadyExists,
-          `the cluster is already configured; to add the address, run: ${command}`,
-        );
+        throw alreadyExists(`the cluster is already configured; to add the address, run: ${command}`);
       return true;
     },
     run: async () => {

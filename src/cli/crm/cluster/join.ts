@@ -21,7 +21,7 @@ import type { Millis } from "../../../core/model/duration.js";
 import type { RefusalCode } from "../../../core/model/refusal.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
-import { CommandError, notSupported, RequestError, usageError } from "../../common/command-error.js";
+import { CommandError, commandFailed, notSupported, RequestError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { readText } from "../../operations/configuration-text.js";
 import { pairWarning } from "../../operations/pair-quorum.js";
@@ -160,10 +160,7 @@ async function fetchToken(host: string): Promise<string> {
   const { code, stdout, stderr } = await runOverSsh([host], "crm cluster token");
   const token = code === 0 ? stdout.toString().trim().split(" ").at(-1) : undefined;
   if (token) return token;
-  throw new CommandError(
-    ExitCode.error,
-    `cannot get a join token from ${host}: ${stderr.trim() || `exit code ${code}`}`,
-  );
+  throw commandFailed(`cannot get a join token from ${host}: ${stderr.trim() || `exit code ${code}`}`);
 }
 
 async function readTokenText({

@@ -5,8 +5,7 @@ import { findSourceAddresses } from "../../../client/join-client.js";
 import { canonicalAddress, isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
 import { isNodeName, type NodeName } from "../../../core/model/names.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
-import { CommandError, usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { commandFailed, usageError } from "../../common/command-error.js";
 import { findKeepalivedAddresses } from "./keepalived-addresses.js";
 
 /** An arbitrary external address, used only to look up the source address of the default route. No packet is sent. */
@@ -24,7 +23,7 @@ export function machineName(): NodeName {
   const name = hostname().split(".")[0] ?? "";
   if (isNodeName(name) && name !== "localhost") return name;
   const remedy = "set a unique one, for example: hostnamectl set-hostname lb1";
-  throw new CommandError(ExitCode.error, `the host name "${name}" cannot be used as a node name; ${remedy}`);
+  throw commandFailed(`the host name "${name}" cannot be used as a node name; ${remedy}`);
 }
 
 /**
@@ -44,10 +43,7 @@ export async function chooseAddresses(interfaces: readonly string[]): Promise<re
   const defaultRouteAddresses = await findSourceAddresses(EXTERNAL_TARGET).catch(() => []);
   if (defaultRouteAddresses.length > 0 && defaultRouteAddresses.every(isOwn)) return defaultRouteAddresses;
   const available = localAddresses.map(({ device, address }) => `${device} (${address})`).join(", ") || "none";
-  throw new CommandError(
-    ExitCode.error,
-    `cannot choose an address for the cluster link; specify one with -i (available: ${available})`,
-  );
+  throw commandFailed(`cannot choose an address for the cluster link; specify one with -i (available: ${available})`);
 }
 
 /** Throws CommandError if keepalived can move one of the addresses to another machine. */

@@ -9,9 +9,20 @@ import { suggestName } from "../../../core/model/nearest-name.js";
 import type { Request } from "../../../core/protocol/client-api.js";
 import type { MembershipEdit } from "../../../core/quorum/membership-edits.js";
 import { notSupported, usageError } from "../../common/command-error.js";
+import type { Invocation } from "../command.js";
 
 export function membershipChangeRequest(edit: MembershipEdit, comment: string, force = false): Request {
   return { kind: "change-membership", edits: [edit], force, comment };
+}
+
+/** Requests the change, and prints the cluster's reply, or else `summary`. */
+export async function changeMembership(
+  { session, line }: Invocation,
+  edit: MembershipEdit,
+  summary = "",
+): Promise<void> {
+  const message = (await session.request(membershipChangeRequest(edit, line, session.options.force))) || summary;
+  if (message) session.info(message);
 }
 
 /** `NAME ADDRESS[,ADDRESS] [ID] [VOTES]` */

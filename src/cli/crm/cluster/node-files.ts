@@ -12,7 +12,7 @@ import { mapValues } from "../../../core/model/records.js";
 import { formatProblem } from "../../../formats/common/problem.js";
 import { DEFAULT_PATHS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
-import { CommandError } from "../../common/command-error.js";
+import { alreadyExists, CommandError, commandFailed } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { isDaemonReachable } from "./service.js";
 import type { SetupStep } from "./steps.js";
@@ -37,14 +37,11 @@ export function readNodeConfig(): QuorateConfig | undefined {
 export function refuseOtherCluster(existing: QuorateConfig | undefined, cluster: string | undefined): void {
   if (existing && cluster !== undefined && existing.cluster !== cluster) {
     const remedy = `to leave it, run \`crm cluster stop\`, then move /etc/quorate and ${existing.stateDir} elsewhere`;
-    throw new CommandError(
-      ExitCode.alreadyExists,
-      `this machine already belongs to the cluster ${existing.cluster}; ${remedy}`,
-    );
+    throw alreadyExists(`this machine already belongs to the cluster ${existing.cluster}; ${remedy}`);
   }
   if (existing || !hasState(stateDir)) return;
   const reason = `${stateDir} contains state from an earlier cluster`;
-  throw new CommandError(ExitCode.alreadyExists, `${reason}; move it elsewhere and try again`);
+  throw alreadyExists(`${reason}; move it elsewhere and try again`);
 }
 
 /** Whether a daemon has ever run with this state directory. */
@@ -66,7 +63,7 @@ export function refuseWithoutKey({ keyFile: path, cluster }: QuorateConfig): voi
 export function refuseOtherWatchdog(existing: QuorateConfig | undefined, device: unknown): void {
   if (!existing || device === undefined || existing.watchdog?.device === device) return;
   const remedy = `add \`watchdog: { device: ${device} }\` to it, then run: crm cluster restart`;
-  throw new CommandError(ExitCode.alreadyExists, `${configFile} already exists; ${remedy}`);
+  throw alreadyExists(`${configFile} already exists; ${remedy}`);
 }
 
 /** The step that writes quorate.yaml. `getText` is called only when the step runs. */
@@ -87,7 +84,7 @@ export function keyStep(getKey: () => Uint8Array): SetupStep {
 /** Writes `text` as quorate.yaml and generates a cluster key if there is none. Throws if quorate.yaml exists. */
 export async function createNodeFiles(text: string): Promise<void> {
   if (existsSync(configFile)) {
-    throw new CommandError(ExitCode.alreadyExists, `${configFile} already exists; move it elsewhere and try again`);
+    throw alreadyExists(`${configFile} already exists; move it elsewhere and try again`);
   }
   const key = keyStep(generateKey);
   if (!key.isDone()) await key.run();
@@ -104,16 +101,12 @@ export async function removeOutdatedKey({ key, knownKeyIds }: JoinWelcome): Prom
   const existingKey = Buffer.from(readFileSync(keyFile, "latin1").trim(), "hex");
   if (existingKey.equals(key)) return;
   if (!knownKeyIds.includes(keyId(existingKey))) {
-    throw new CommandError(
-      ExitCode.alreadyExists,
+    throw alreadyExists(
       `${keyFile} already exists and holds the key of another cluster; move it elsewhere and try again`,
     );
   }
   if (await isDaemonReachable()) {
-    throw new CommandError(
-      ExitCode.error,
-      "quorated is running with an outdated key: run `crm cluster stop`, then join again",
-    );
+    throw commandFailed("quorated is running with an outdated key: run `crm cluster stop`, then join again");
   }
   rmSync(keyFile);
 }

@@ -9,7 +9,7 @@ import type { NodeName } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { contentHash } from "../../../formats/managed-files/content.js";
-import { CommandError } from "../../common/command-error.js";
+import { CommandError, commandFailed, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { exactValue } from "../../common/output.js";
 import { type NodeCopy, printDifferences } from "../../operations/changes/files.js";
@@ -114,7 +114,7 @@ function readRemoteCopies(nodes: readonly RemoteNode[], file: string): Promise<N
 async function checkCopy(file: string, { revision }: ClusterState, session: Session): Promise<void> {
   // The copies would count as drift, and no resource would be reloaded.
   if (findFile(revision.files?.current ?? [], file))
-    throw new CommandError(ExitCode.unsafe, `${file} is a managed file; to distribute it, run: crm file push ${file}`);
+    throw unsafe(`${file} is a managed file; to distribute it, run: crm file push ${file}`);
   for (const resource of allResources(revision.configuration)) {
     if (resource.kind !== "primitive" || resource.agent.class !== "ocf") continue;
     const { params } = primitiveValues(resource, revision.configuration);
@@ -151,7 +151,7 @@ async function unifiedDiff(
 }
 
 function remoteError({ node, address }: RemoteNode, { code, stderr }: ProcessResult): CommandError {
-  return new CommandError(ExitCode.error, `${node}: ${stderr.trim() || `exit code ${code}`} (ssh ${address})`);
+  return commandFailed(`${node}: ${stderr.trim() || `exit code ${code}`} (ssh ${address})`);
 }
 
 function readLocalFile(file: string): Buffer {

@@ -7,8 +7,7 @@
 
 import { isNodeName } from "../../../core/model/names.js";
 import { clusterName } from "../../../status/cluster-name.js";
-import { CommandError, usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { alreadyExists, usageError } from "../../common/command-error.js";
 import type { Command, Invocation } from "../command.js";
 
 /** Returns `name`, or throws CommandError if it is not a valid cluster name. */
@@ -27,7 +26,7 @@ async function rename({ args, session, line }: Invocation): Promise<void> {
   const name = parseClusterName(args[0] ?? "");
   const state = await session.state();
   const oldName = clusterName(state);
-  if (name === oldName) throw new CommandError(ExitCode.alreadyExists, `the cluster is already named ${name}`);
+  if (name === oldName) throw alreadyExists(`the cluster is already named ${name}`);
   const edit = { kind: "property", set: { "cluster-name": name }, remove: [] } as const;
   await session.request({ kind: "edit", edit, comment: line });
   session.info(`renamed the cluster from ${oldName} to ${name}`);

@@ -6,8 +6,7 @@ import { memberNames } from "../../../core/membership/view.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { strandedMembers } from "../../../core/quorum/stranded-members.js";
-import { CommandError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { commandFailed } from "../../common/command-error.js";
 import { waitForState } from "../../operations/fence.js";
 import type { Session } from "../../operations/session.js";
 
@@ -18,7 +17,7 @@ const REJOIN_TIMEOUT_MS: Millis = 30_000;
 /** Refuses a restart that would get this node fenced, or stop all resources. `before` is the current state. */
 export async function requireSafeRestart(session: Session, before: ClusterState): Promise<void> {
   const keyProblem = findKeyProblem(before);
-  if (keyProblem) throw new CommandError(ExitCode.error, `not restarted: ${keyProblem}`);
+  if (keyProblem) throw commandFailed(`not restarted: ${keyProblem}`);
   const obstacle = findRestartObstacle(before);
   if (obstacle === undefined) return;
   session.info(`${obstacle}; waiting up to ${WAIT_MS / 1000} s for more nodes`);

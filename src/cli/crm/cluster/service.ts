@@ -11,7 +11,7 @@ import { promisify } from "node:util";
 import { ClusterClient } from "../../../client/cluster-client.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
-import { CommandError } from "../../common/command-error.js";
+import { CommandError, commandFailed } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { QUORATED, QUORATED_UNIT } from "../../common/installation.js";
 
@@ -76,10 +76,7 @@ const BACKGROUND_SERVICE: Service = {
     closeSync(log);
     const exited = once(daemon, "exit").then(([code]) => {
       const output = readFileSync(LOG_FILE).subarray(logOffset).toString().trim();
-      throw new CommandError(
-        ExitCode.error,
-        output || `quorated exited during startup with code ${code}; see ${LOG_FILE}`,
-      );
+      throw commandFailed(output || `quorated exited during startup with code ${code}; see ${LOG_FILE}`);
     });
     // Without the abort, polling would keep the command alive after the daemon has exited.
     const polling = new AbortController();
@@ -90,10 +87,7 @@ const BACKGROUND_SERVICE: Service = {
   },
   stop: () => checkExit(execFileAsync(process.execPath, [QUORATED, "--stop"])),
   enable: async () => {
-    throw new CommandError(
-      ExitCode.error,
-      "systemd is not running; configure this machine's init system to start quorated at boot",
-    );
+    throw commandFailed("systemd is not running; configure this machine's init system to start quorated at boot");
   },
 };
 
@@ -112,7 +106,7 @@ export function crashDaemon(): Promise<void> {
 
 async function checkExit(execution: Promise<unknown>): Promise<void> {
   await execution.catch(({ stderr, message }: Error & { readonly stderr?: string }) => {
-    throw new CommandError(ExitCode.error, stderr?.trim() || message);
+    throw commandFailed(stderr?.trim() || message);
   });
 }
 

@@ -3,8 +3,7 @@ import { keyId, parseJoinToken } from "../../../client/join-client.js";
 import { DEFAULT_TOKEN_TTL_MS } from "../../../core/joining/admission.js";
 import { formatDuration, parseDuration } from "../../../core/model/duration.js";
 import { formatDate } from "../../../status/text/date.js";
-import { CommandError, usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { commandFailed, usageError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
 import { formatTable } from "../columns.js";
 import type { Command, Invocation } from "../command.js";
@@ -38,7 +37,7 @@ async function tokenCommand({ args: [action = "create", id], options, session }:
 export async function createToken(session: Session, maxUses: number, ttlMs = DEFAULT_TOKEN_TTL_MS): Promise<void> {
   const encodedToken = await session.generateJoinToken();
   const secret = parseJoinToken(encodedToken)?.secret;
-  if (!secret) throw new CommandError(ExitCode.error, "the daemon returned a malformed join token");
+  if (!secret) throw commandFailed("the daemon returned a malformed join token");
   const id = keyId(secret);
   await session.request({
     kind: "change-credentials",

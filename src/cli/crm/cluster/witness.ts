@@ -10,7 +10,7 @@ import { execFile } from "node:child_process";
 import { lookup } from "node:dns/promises";
 import { promisify } from "node:util";
 import { ETCD_WITNESS } from "../../../core/cib/membership-config.js";
-import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
+import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { QUORATED } from "../../common/installation.js";
 import { withPairQuorum } from "../../operations/pair-quorum.js";
@@ -85,7 +85,7 @@ async function fetchWitnessKey(): Promise<string> {
   return query.then(
     ({ stdout }) => stdout.trim(),
     ({ stderr }: { readonly stderr: string }) => {
-      throw new CommandError(ExitCode.error, stderr.trim());
+      throw commandFailed(stderr.trim());
     },
   );
 }

@@ -10,7 +10,7 @@ import { removeObjects, sectionIds } from "../../../core/cib/editing/removal.js"
 import { withConfiguration } from "../../../core/impact/change.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { definedIds } from "../../../formats/crm/parser.js";
-import { CommandError } from "../../common/command-error.js";
+import { CommandError, commandFailed } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import { stageChange } from "../../operations/staging.js";
@@ -93,5 +93,5 @@ async function runEditor(file: string): Promise<void> {
   const editor = process.env.VISUAL || process.env.EDITOR || "vi";
   const child = spawn("/bin/sh", ["-c", `${editor} "$1"`, "sh", file], { stdio: "inherit" });
   const code = await new Promise<number | null>((resolve) => child.once("close", resolve));
-  if (code !== 0) throw new CommandError(ExitCode.error, `the editor (${editor}) failed; nothing was changed`);
+  if (code !== 0) throw commandFailed(`the editor (${editor}) failed; nothing was changed`);
 }

@@ -15,8 +15,7 @@ import { formatScore } from "../../../core/model/score.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
 import { readCib } from "../../../formats/cib-xml/reader.js";
-import { CommandError, usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { unsafe, usageError } from "../../common/command-error.js";
 import { documentState } from "../../operations/backends/file-state.js";
 import { reportDeclined, type Session } from "../../operations/session.js";
 import { stageChange } from "../../operations/staging.js";
@@ -101,7 +100,7 @@ async function choosePlacement(call: Invocation, saved: ClusterState): Promise<C
     return configuration;
   }
   if (!options.keepPlacement && !(yes || no || force || dryRun || session.terminal.isTty))
-    throw new CommandError(ExitCode.unsafe, `nothing was changed: ${CHOICES}`);
+    throw unsafe(`nothing was changed: ${CHOICES}`);
   const kept = keepPlacement(saved, configuration, Date.now());
   if (kept.pins.length > 0) {
     for (const pin of kept.pins) session.info(`to keep the placement: ${formatPin(pin)}`);

@@ -6,7 +6,7 @@ import { type FileUpdate, findFile } from "../../../core/cib/managed-files.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
 import type { ImportedFile } from "../../../formats/keepalived/lvs.js";
-import { CommandError } from "../../common/command-error.js";
+import { CommandError, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Invocation } from "../command.js";
 import { clusterState, managedFiles } from "../file/paths.js";
@@ -58,8 +58,7 @@ async function checkFile({ session }: Invocation, { resource, agent }: ImportedF
   const { rc, reason } = await session.runForcedOperation({ kind: "check-resource", node, operation });
   if (rc === OcfRc.degraded) session.warn(`${node}: ${reason}`);
   else if (rc !== OcfRc.ok)
-    throw new CommandError(
-      ExitCode.unsafe,
+    throw unsafe(
       `${resource} could not start on ${node}: ${reason || describeExitCode(rc)}; the configuration was not changed. ` +
         "Repair that, and run the command again",
     );

@@ -8,8 +8,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { problemText } from "../../../formats/common/problem.js";
-import { CommandError, notSupported } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { alreadyExists, notSupported } from "../../common/command-error.js";
 import { findIssues } from "../../operations/configuration-issues.js";
 import { objectIds } from "../../operations/object-names.js";
 import { stageChange } from "../../operations/staging.js";
@@ -36,7 +35,7 @@ export async function define(keyword: string, call: Invocation): Promise<number>
   const wouldOverwrite = id !== undefined && !isDeepStrictEqual(configuration, before);
   if (wouldOverwrite && !call.session.options.force) {
     const advice = `change it with \`crm configure edit ${id}\` or \`crm configure set\`, or add --force to replace it`;
-    throw new CommandError(ExitCode.alreadyExists, `${id} already exists; ${advice}`);
+    throw alreadyExists(`${id} already exists; ${advice}`);
   }
   return stageChange(call, state, configuration, warnings);
 }

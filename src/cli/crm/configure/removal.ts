@@ -5,7 +5,7 @@ import { EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { removeObjects, sectionIds } from "../../../core/cib/editing/removal.js";
 import { renameObject } from "../../../core/cib/editing/renaming.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { CommandError, usageError } from "../../common/command-error.js";
+import { alreadyExists, unsafe, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { objectIds, unknownObject } from "../../operations/object-names.js";
 import { findActiveNodes } from "../../operations/resource-location.js";
@@ -29,7 +29,7 @@ export function planRemoval(ids: readonly string[], state: ClusterState, force: 
   const { emptied, referring, configuration: afterRemoval } = removeObjects(configuration, ids);
   if (referring.length > 0 && !force) {
     const reason = `still used by ${referring.join(", ")}`;
-    throw new CommandError(ExitCode.unsafe, `${ids.join(" ")}: ${reason}; delete those as well, or add --force`);
+    throw unsafe(`${ids.join(" ")}: ${reason}; delete those as well, or add --force`);
   }
   const remainingIds = objectIds(afterRemoval);
   return {
@@ -59,12 +59,11 @@ export async function rename(call: Invocation): Promise<number> {
   const { configuration } = state.revision;
   const knownIds = objectIds(configuration);
   if (!knownIds.includes(oldId)) throw unknownObject(oldId, knownIds);
-  if (knownIds.includes(newId))
-    throw new CommandError(ExitCode.alreadyExists, `${newId} already exists; choose another id`);
+  if (knownIds.includes(newId)) throw alreadyExists(`${newId} already exists; choose another id`);
   const nodes = findActiveNodes(oldId, state, Date.now());
   if (nodes.length > 0 && !session.options.force) {
     const reason = `${oldId} is running on ${nodes.join(" ")} and would be restarted as ${newId}`;
-    throw new CommandError(ExitCode.unsafe, `${reason}; stop it first, or add --force`);
+    throw unsafe(`${reason}; stop it first, or add --force`);
   }
   return validateAndStage(call, state, renameObject(configuration, oldId, newId));
 }

@@ -1,15 +1,14 @@
 import { resolve } from "node:path";
 import { findFile, type ManagedFile } from "../../../core/cib/managed-files.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { CommandError, noSuchObject } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { noSuchObject, usageError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
 
 /** Managed files are not part of the CIB, so a shadow CIB or a CIB file cannot stand in for the cluster. */
 export function clusterState(session: Session): Promise<ClusterState> {
   session.refuseFile();
   if (session.isLive) return session.liveState();
-  throw new CommandError(ExitCode.usage, "a shadow CIB has no managed files; to leave it, run: crm cib use live");
+  throw usageError("a shadow CIB has no managed files; to leave it, run: crm cib use live");
 }
 
 export function managedFiles(state: ClusterState): readonly ManagedFile[] {

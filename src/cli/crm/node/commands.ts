@@ -5,8 +5,7 @@ import { parseBoolean } from "../../../core/model/boolean.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import { getOwn } from "../../../core/model/records.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
-import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { noSuchObject, usageError } from "../../common/command-error.js";
 import { currentValues } from "../../operations/current-values.js";
 import {
   permanentAttributeRequest,
@@ -15,7 +14,7 @@ import {
 } from "../../operations/node-attributes.js";
 import { removeNodes } from "../../operations/node-removal.js";
 import { requireNode } from "../../operations/object-names.js";
-import { membershipChangeRequest, parseWholeNumber } from "../cluster/membership-requests.js";
+import { changeMembership, parseWholeNumber } from "../cluster/membership-requests.js";
 import type { Commands, Invocation } from "../command.js";
 
 const ALL_NODES_OPTION = [{ flags: "--all", summary: "Apply to all nodes." }];
@@ -71,15 +70,10 @@ export const NODE: Commands = {
   votes: {
     arguments: "<node> <votes>",
     summary: "Set the number of quorum votes of a node.",
-    run: async ({ args, session, line }) => {
-      const node = requireNode(await session.state(), args[0] ?? "");
-      const edit = {
-        kind: "node-votes",
-        node,
-        votes: parseWholeNumber("the number of votes", args[1] ?? ""),
-      } as const;
-      const message = await session.request(membershipChangeRequest(edit, line, session.options.force));
-      if (message) session.info(message);
+    run: async (call) => {
+      const node = requireNode(await call.session.state(), call.args[0] ?? "");
+      const votes = parseWholeNumber("the number of votes", call.args[1] ?? "");
+      await changeMembership(call, { kind: "node-votes", node, votes });
     },
   },
   show: {
@@ -239,6 +233,6 @@ function attributeChange(action: string, name: string, value: string | undefined
       if (value !== undefined) throw usageError(`unexpected argument '${value}' after delete ${name}`);
       return { set: {}, remove: [name] };
     default:
-      throw new CommandError(ExitCode.usage, `unknown action '${action}': use set, delete or show`);
+      throw usageError(`unknown action '${action}': use set, delete or show`);
   }
 }

@@ -5,13 +5,13 @@ import type { Edit } from "../../../core/cib/editing/edits.js";
 import { possibleValues } from "../../../core/cib/options/attribute-sets.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { INFINITY } from "../../../core/model/score.js";
-import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
+import type { ClusterState, Request, RequestOf } from "../../../core/protocol/client-api.js";
 import { DEFAULT_DISPLAY } from "../../../status/display-options.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { findResource } from "../../../status/resources.js";
 import { plainText } from "../../../status/text/lines.js";
 import { resourceLines } from "../../../status/text/resource-lines.js";
-import { CommandError, usageError } from "../../common/command-error.js";
+import { CommandError, commandFailed, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { currentValues } from "../../operations/current-values.js";
 import { scheduleCurrentState } from "../../operations/explanation.js";
@@ -206,7 +206,7 @@ function promotableClone({ revision }: ClusterState, id: string): string {
     (resource) => resource.id === id || (resource.kind === "clone" && resource.child.id === id),
   );
   if (topLevel?.kind === "clone" && parseBoolean(currentValues(topLevel.meta).promotable ?? "")) return topLevel.id;
-  throw new CommandError(ExitCode.error, `${id} is not a promotable resource; specify a clone with promotable=true`);
+  throw commandFailed(`${id} is not a promotable resource; specify a clone with promotable=true`);
 }
 
 async function setMetaAttribute({ args, session, line }: Invocation, option: string, value: string): Promise<void> {
@@ -293,7 +293,7 @@ export function parseMove(
   state: ClusterState,
   hasForceOption: boolean,
   nowMs: number,
-): LocationEdit | Extract<Request, { kind: "move" }> {
+): LocationEdit | RequestOf<"move"> {
   const { resource, node, force, until: positionalExpiry } = parsePlacement(args, state, nowMs);
   const until = typeof options.for === "string" ? parseExpiry(options.for, nowMs) : positionalExpiry;
   if (node === undefined && !force && !hasForceOption)

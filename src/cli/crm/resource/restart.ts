@@ -3,8 +3,7 @@ import { allResources, primitivesOf } from "../../../core/cib/configuration.js";
 import type { OperationRecord } from "../../../core/cib/status.js";
 import { type NodeName, primitiveId, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { CommandError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { commandFailed } from "../../common/command-error.js";
 import { findActiveNodes } from "../../operations/resource-location.js";
 import type { Session } from "../../operations/session.js";
 import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
@@ -18,7 +17,7 @@ export async function restartResource(
 ): Promise<void> {
   const previousNodes = findActiveNodes(id, before, Date.now());
   if (previousNodes.length === 0) {
-    throw new CommandError(ExitCode.error, `${id} is not running; to start it, run: crm resource start ${id}`);
+    throw commandFailed(`${id} is not running; to start it, run: crm resource start ${id}`);
   }
   session.info(await session.request({ kind: "restart", resource: id }));
   const progress = new RestartProgress(id, before);
@@ -31,12 +30,10 @@ export async function restartResource(
     timeoutMs,
   );
   const nodes = findActiveNodes(id, after, Date.now());
-  if (nodes.length === 0)
-    throw new CommandError(ExitCode.error, `${id} did not start again; for the reason, run: crm why ${id}`);
+  if (nodes.length === 0) throw commandFailed(`${id} did not start again; for the reason, run: crm why ${id}`);
   const missing = previousNodes.filter((node) => !nodes.includes(node));
   if (nodes.length < previousNodes.length)
-    throw new CommandError(
-      ExitCode.error,
+    throw commandFailed(
       `${id} did not start again on ${missing.join(" ")}, so the restart went no further; for the reason, run: crm why ${id}`,
     );
   session.info(`${id} is running on ${nodes.join(" ")}`);

@@ -7,8 +7,7 @@ import { OBSCURED } from "../../../core/cib/passwords.js";
 import { lookUpSecret, SECRET_CHANGES, secretNames } from "../../../core/cib/secret-values.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { type CommandError, commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import { exactValue } from "../../common/output.js";
 import { readText } from "../../operations/configuration-text.js";
 import { requireResource } from "../../operations/object-names.js";
@@ -49,8 +48,7 @@ function readSecret({ revision }: ClusterState, resource: string, name: string):
   }
   const value = lookUpSecret(revision.secrets, resource, name);
   if (value !== undefined) return value;
-  throw new CommandError(
-    ExitCode.error,
+  throw commandFailed(
     "only root and members of haclient can read secrets; with enable-acl, the `write cib` permission is required",
   );
 }

@@ -19,8 +19,7 @@ import {
 import { formatDuration, type Millis, parseDuration } from "../../../core/model/duration.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { alreadyExists, type CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { requireResource } from "../../operations/object-names.js";
 import type { Commands, Invocation } from "../command.js";
 
@@ -79,7 +78,7 @@ async function untrace(call: Invocation): Promise<void> {
 
 function notTracedError({ id }: Primitive, selector: string, activeSelectors: readonly string[]): CommandError {
   const hint = activeSelectors.length > 0 ? `; traced operations: ${activeSelectors.join(" ")}` : "";
-  return new CommandError(ExitCode.alreadyExists, `${selector} of ${id} is not traced individually${hint}`);
+  return alreadyExists(`${selector} of ${id} is not traced individually${hint}`);
 }
 
 function traceName({ id }: Primitive, selector: string): string {

@@ -4,7 +4,7 @@ import { findTicket } from "../../../core/cib/tickets.js";
 import { formatDuration, parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { constraintWarnings, watchdogWarnings } from "../../../status/ticket-warnings.js";
-import { CommandError, usageError } from "../../common/command-error.js";
+import { commandFailed, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
 import type { Command, CommandOption, Invocation } from "../command.js";
@@ -66,7 +66,7 @@ export const SWITCHOVER: Command = {
     if (holder !== site) {
       const outcome = holder === undefined ? "no site holds it now" : `${holder} holds it`;
       const cause = problem ?? `see \`crm status\` at ${site}`;
-      throw new CommandError(ExitCode.error, `ticket ${ticket} did not move to ${site}, and ${outcome}: ${cause}`);
+      throw commandFailed(`ticket ${ticket} did not move to ${site}, and ${outcome}: ${cause}`);
     }
     session.print([`ticket ${ticket} is granted to ${site}`]);
     return ExitCode.ok;

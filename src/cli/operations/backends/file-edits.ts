@@ -3,7 +3,7 @@
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { applyTicketChange, findTicket, type TicketChange } from "../../../core/cib/tickets.js";
 import { ticketChangeError } from "../../../core/cib/validation/tickets.js";
-import type { Request } from "../../../core/protocol/client-api.js";
+import type { RequestOf } from "../../../core/protocol/client-api.js";
 import { makeXmlId } from "../../../formats/cib-xml/ids.js";
 import { printTicket } from "../../../formats/cib-xml/print-status.js";
 import { CIB_SCHEMA, configurationElement } from "../../../formats/cib-xml/printer.js";
@@ -50,7 +50,7 @@ function withNodeIds(section: XmlElement, { status }: CibDocument): XmlElement {
 export function withTransientAttributes(
   cib: XmlElement,
   { status }: CibDocument,
-  { node, set, remove }: Extract<Request, { kind: "set-status-attributes" }>,
+  { node, set, remove }: RequestOf<"set-status-attributes">,
 ): XmlElement {
   const id = status.imported.nodes.find(({ name }) => name === node)?.id;
   if (id === undefined) throw noSuchObject(`the CIB has no node "${node}"`);

@@ -4,8 +4,7 @@ import * as fs from "node:fs";
 import { dirname, join } from "node:path";
 import { openForWriting, withPinnedPath } from "../../../agents/safe-path.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
-import { CommandError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { commandFailed } from "../../common/command-error.js";
 
 /**
  * Writes atomically, follows safe symbolic links, and keeps the mode and the owner. Returns false, and writes nothing, if
@@ -18,7 +17,7 @@ export function rewriteFile(path: string, text: string, expected: string): boole
   try {
     return withPinnedPath(path, { follow: true }, (target) => rewriteEntry(target, text, expected));
   } catch (error) {
-    throw new CommandError(ExitCode.error, `cannot write ${path}: ${(error as Error).message}`);
+    throw commandFailed(`cannot write ${path}: ${(error as Error).message}`);
   }
 }
 

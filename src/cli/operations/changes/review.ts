@@ -6,7 +6,7 @@ import type { Change } from "../../../core/impact/change.js";
 import { describeImpact, type Impact, type Severity } from "../../../core/impact/consequence.js";
 import { applyChanges } from "../../../core/impact/predict.js";
 import type { Request } from "../../../core/protocol/client-api.js";
-import { CommandEnded, CommandError } from "../../common/command-error.js";
+import { CommandEnded, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Confirmation } from "../pending-changes.js";
 import { reportDeclined, type SessionServices } from "../session-services.js";
@@ -46,7 +46,7 @@ export async function review(session: SessionServices, proposal: Proposal): Prom
   if (isRefused) {
     const advice = "nothing was changed; to make the change anyway, run the command again with --force";
     const refusal = "this change would be refused because of its impact, unless you add --force";
-    throw new CommandError(ExitCode.unsafe, dryRun ? refusal : [...harms, advice].join("\n"));
+    throw unsafe(dryRun ? refusal : [...harms, advice].join("\n"));
   }
   if (dryRun) throw new CommandEnded(ExitCode.ok);
 
@@ -54,10 +54,7 @@ export async function review(session: SessionServices, proposal: Proposal): Prom
     news.filter((each) => each.kind === "unprotected" && each.protection.kind === "availability-mode"),
   );
   if (stepDown.length > 0 && !isInteractive && !yes && !force && !isTool)
-    throw new CommandError(
-      ExitCode.unsafe,
-      [...stepDown, "nothing was changed; to accept this, run the command again with --yes"].join("\n"),
-    );
+    throw unsafe([...stepDown, "nothing was changed; to accept this, run the command again with --yes"].join("\n"));
 
   const asksAboutImpact = isInteractive && harms.length > 0;
   if (confirmation || asksAboutImpact) {

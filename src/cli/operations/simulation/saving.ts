@@ -8,8 +8,7 @@ import { changeUnconditionalSets } from "../../../core/cib/options/changes.js";
 import { errorMessage } from "../../../core/model/invariant.js";
 import { hasWatchdog, type ScheduleInput } from "../../../core/scheduler/input.js";
 import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
-import { CommandError, usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { commandFailed, usageError } from "../../common/command-error.js";
 import type { SimulateOptions, SimulationSource } from "./options.js";
 import type { LoadedCluster } from "./source.js";
 
@@ -71,6 +70,6 @@ function writeOutput(path: string, text: string): void {
     if (path === "-") writeFileSync(1, text);
     else writePrivateFile(path, text);
   } catch (error) {
-    throw new CommandError(ExitCode.error, `cannot write ${path}: ${errorMessage(error)}`);
+    throw commandFailed(`cannot write ${path}: ${errorMessage(error)}`);
   }
 }

@@ -7,7 +7,7 @@ import { CIB_SCHEMA } from "../../../formats/cib-xml/printer.js";
 import { upgradeCib } from "../../../formats/cib-xml/upgrade.js";
 import { element, type XmlElement } from "../../../formats/xml/element.js";
 import { elementAt, updateAt } from "../../../formats/xml/tree.js";
-import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
+import { CommandError, noSuchObject, unsafe, usageError } from "../../common/command-error.js";
 import type { ParsedOptions } from "../../common/command-line.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
@@ -36,7 +36,7 @@ const MAX_BACKOFF_MS = 500;
 
 export async function changeCib(command: ChangeCommand, options: ParsedOptions, session: Session): Promise<void> {
   if ((command === "delete-all" || command === "upgrade") && !options.has("force"))
-    throw new CommandError(ExitCode.unsafe, `--${command} can change the whole CIB; add --force to confirm`);
+    throw unsafe(`--${command} can change the whole CIB; add --force to confirm`);
   const needsInput = !["bump", "upgrade"].includes(command) && !(command.startsWith("delete") && options.has("xpath"));
   const input = needsInput ? await readInput(options) : undefined;
   // The input can contain passwords, so it stays out of the history.

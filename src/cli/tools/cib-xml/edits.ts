@@ -4,7 +4,7 @@
  */
 import { element, type XmlElement } from "../../../formats/xml/element.js";
 import { type Address, elementAt, findElement, removeAt, updateAt, withChild } from "../../../formats/xml/tree.js";
-import { CommandError, noSuchObject } from "../../common/command-error.js";
+import { alreadyExists, CommandError, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 
 /** Adds `input` to the scope. If `input` is the scope's own element, such as `<resources>`, adds its children. */
@@ -12,7 +12,7 @@ export function createElement(cib: XmlElement, scope: Address, input: XmlElement
   return updateAt(cib, scope, (section) =>
     (input.tag === section.tag ? input.children : [input]).reduce((parent, child) => {
       if (!parent.children.some(isSameObject(child))) return withChild(parent, child);
-      throw new CommandError(ExitCode.alreadyExists, `${describe(child)} already exists; use --modify or --replace`);
+      throw alreadyExists(`${describe(child)} already exists; use --modify or --replace`);
     }, section),
   );
 }

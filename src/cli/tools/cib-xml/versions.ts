@@ -4,7 +4,7 @@ import { diffXml } from "../../../formats/xml/diff.js";
 import { childOf, element, type XmlElement } from "../../../formats/xml/element.js";
 import { applyPatch, PatchError } from "../../../formats/xml/patch.js";
 import { printXmlFlat } from "../../../formats/xml/printer.js";
-import { CommandError } from "../../common/command-error.js";
+import { CommandError, commandFailed } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 
 /** The attributes of `<cib>` that make up its version, most significant first. */
@@ -61,7 +61,7 @@ export function applyCibPatch(cib: XmlElement, patch: XmlElement, checkVersions:
     return version ? patched : withVersionOf(cib, patched);
   } catch (error) {
     if (!(error instanceof PatchError)) throw error;
-    throw new CommandError(ExitCode.error, `cannot apply the patch: ${error.message}`);
+    throw commandFailed(`cannot apply the patch: ${error.message}`);
   }
 }
 

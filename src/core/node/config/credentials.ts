@@ -19,7 +19,7 @@ import { memberNames } from "../../membership/view.js";
 import { formatDuration } from "../../model/duration.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
-import type { CredentialChange, QueuedRequest, Request } from "../../protocol/client-api.js";
+import type { CredentialChange, QueuedRequest, RequestOf } from "../../protocol/client-api.js";
 import { currentMembershipConfig, newestRevision } from "../context/queries.js";
 import { findWriteObstacle, proposeRevision, type RevisionDraft } from "./commit.js";
 import { advanceRotation, type CredentialUpdate, offlineParticipants } from "./key-rotation.js";
@@ -31,7 +31,7 @@ type CredentialChangeOf<Kind> = Extract<CredentialChange, { kind: Kind }>;
 export function changeCredentials(
   context: StepContext,
   queued: QueuedRequest,
-  { change, comment }: Extract<Request, { kind: "change-credentials" }>,
+  { change, comment }: RequestOf<"change-credentials">,
 ): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot change or use keys and join tokens: ${obstacle}` };

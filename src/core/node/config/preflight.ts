@@ -14,7 +14,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { viewKey } from "../../model/view-id.js";
-import type { PeerMessage } from "../../protocol/peer-messages.js";
+import type { MessageOf } from "../../protocol/peer-messages.js";
 import { PREFLIGHT_TIMEOUT_MS, type PreflightLink } from "../../protocol/preflight.js";
 import { currentMembershipConfig } from "../context/queries.js";
 import { findEtcdObstacle } from "../etcd/connection.js";
@@ -108,7 +108,7 @@ function changedLinks(
 export function recordPreflightResult(
   context: StepContext,
   from: NodeName,
-  { id, problem }: Extract<PeerMessage, { kind: "preflight-result" }>,
+  { id, problem }: MessageOf<"preflight-result">,
 ): void {
   const { preflight } = context.dc.config;
   if (preflight?.id !== id) return;
@@ -129,10 +129,7 @@ export function takeFinishedPreflight(context: StepContext): { change: Membershi
 
 // --- On every member ---
 
-export function runPreflight(
-  context: StepContext,
-  { view, preflight }: Extract<PeerMessage, { kind: "run-preflight" }>,
-): void {
+export function runPreflight(context: StepContext, { view, preflight }: MessageOf<"run-preflight">): void {
   const correlationId = context.allocateCorrelationId();
   setConfigState(context, { runningPreflight: { correlationId, view, id: preflight.id } });
   context.emit({ kind: "run-preflight", correlationId, preflight });

@@ -45,7 +45,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
-import type { QueuedRequest, Request, RequestOrigin } from "../../protocol/client-api.js";
+import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { adaptMembership } from "../../quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../quorum/membership-edits.js";
 import { validateMembership } from "../../quorum/membership-validation.js";
@@ -101,7 +101,7 @@ const JOINT_COMMENT_PREFIX = "prepares: ";
 export function changeMembership(
   context: StepContext,
   queued: QueuedRequest,
-  request: Extract<Request, { kind: "change-membership" }>,
+  request: RequestOf<"change-membership">,
   credentials?: Credentials,
 ): Refusal | undefined {
   const oldConfig = currentMembershipConfig(context.state);

@@ -11,14 +11,14 @@ import { effectiveValues, primitiveValues } from "../../cib/options/attribute-se
 import { readOption } from "../../cib/options/option.js";
 import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
 import type { ResourceId } from "../../model/names.js";
-import type { Request } from "../../protocol/client-api.js";
+import type { RequestOf } from "../../protocol/client-api.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
 import { journalLocalCommand, summariseCommand } from "../journal/dc-events.js";
 import type { StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
-type ForceRequest = Extract<Request, { kind: "force-operation" }>;
+type ForceRequest = RequestOf<"force-operation">;
 
 const READ_ONLY_OPERATIONS = ["monitor", "validate-all", "meta-data"];
 

@@ -17,7 +17,7 @@ import { actingView } from "../../membership/membership.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { traceCause } from "../../model/trace.js";
 import type { OperationResult, OperationRun } from "../../protocol/host-io.js";
-import type { PeerMessage } from "../../protocol/peer-messages.js";
+import type { MessageOf } from "../../protocol/peer-messages.js";
 import { computeNamedDigest } from "../../scheduler/resolve/digest.js";
 import { newestRevision } from "../context/queries.js";
 import { alertOnOperation } from "../journal/alerts.js";
@@ -40,7 +40,7 @@ const WARNING_UPDATE_INTERVAL_MS = 10_000;
 /** Starts an operation that the DC has dispatched. `adjust` may add parameters to those that the agent gets. */
 export function executeOperation(
   context: StepContext,
-  message: Extract<PeerMessage, { kind: "execute" }>,
+  message: MessageOf<"execute">,
   adjust = (spec: OperationSpec) => spec,
 ): void {
   const { callId, expectedRc, digest } = message;

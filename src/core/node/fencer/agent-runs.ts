@@ -11,7 +11,7 @@ import type { FenceAgentResult } from "../../fencing/agent-call.js";
 import { actingView } from "../../membership/membership.js";
 import { HEARTBEATS_PER_TOKEN, sameMember, silenceMs } from "../../membership/state.js";
 import type { Member } from "../../membership/view.js";
-import type { PeerMessage } from "../../protocol/peer-messages.js";
+import type { MessageOf } from "../../protocol/peer-messages.js";
 import type { FenceRun, StepContext } from "./state.js";
 import { setFencerState } from "./writer.js";
 
@@ -21,7 +21,7 @@ const KEPT_FENCE_RESULTS = 100;
 /** How long a later DC may use the result of a power command. */
 const TAKEOVER_WINDOW_MS = 60_000;
 
-type FenceCommand = Extract<PeerMessage, { kind: "execute-fence" }>;
+type FenceCommand = MessageOf<"execute-fence">;
 
 /** Starts the agent. A repeated request gets the result of the first run. */
 export function runFenceAgent(context: StepContext, message: FenceCommand): void {

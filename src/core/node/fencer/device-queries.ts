@@ -6,12 +6,12 @@ import { withSecretValues } from "../../cib/secret-values.js";
 import type { FenceAgentResult } from "../../fencing/agent-call.js";
 import { buildAgentSpec, fenceDevices } from "../../fencing/device.js";
 import { devicePort, isValidAnswer } from "../../fencing/targets.js";
-import type { Request, Response } from "../../protocol/client-api.js";
+import type { RequestOf, Response } from "../../protocol/client-api.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "./state.js";
 import { setFencerState } from "./writer.js";
 
-type DeviceQueryRequest = Extract<Request, { kind: "query-device" }>;
+type DeviceQueryRequest = RequestOf<"query-device">;
 
 export function queryDevice(context: StepContext, id: number, { device: name, query, node }: DeviceQueryRequest): void {
   const configuration = withSecretValues(newestRevision(context.state));

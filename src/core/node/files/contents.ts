@@ -16,7 +16,7 @@ import type { Millis } from "../../model/duration.js";
 import { sameViewId } from "../../model/view-id.js";
 import { batchChunks, CHUNK_BYTES, isLastChunk } from "../../protocol/content-chunks.js";
 import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
-import type { PeerMessage } from "../../protocol/peer-messages.js";
+import type { MessageOf } from "../../protocol/peer-messages.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
 import type { ContentsState, Demand, NodeState, Search, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
@@ -63,10 +63,7 @@ export function sweepSoon(context: StepContext): void {
   update(context, { sweepAt: context.now.mono });
 }
 
-export function noteCommitted(
-  context: StepContext,
-  { view, version }: Extract<PeerMessage, { kind: "files-committed" }>,
-): void {
+export function noteCommitted(context: StepContext, { view, version }: MessageOf<"files-committed">): void {
   update(context, { committed: { view, version } });
   sweepSoon(context);
 }
@@ -83,10 +80,7 @@ export function reserveContents(context: StepContext, contents: readonly Content
 }
 
 /** The answer follows a new sweep, because an earlier one may be erasing these very contents. */
-export function handleDemand(
-  context: StepContext,
-  { view, id, contents }: Extract<PeerMessage, { kind: "obtain-contents" }>,
-): void {
+export function handleDemand(context: StepContext, { view, id, contents }: MessageOf<"obtain-contents">): void {
   const demand = { view, id, contents, until: context.now.mono + DEMAND_TIMEOUT_MS };
   reserveContents(context, contents);
   update(context, { demands: [...context.state.files.contents.demands, demand] });
@@ -178,7 +172,7 @@ function withNextPeer({ view, peers, error }: Search): Search {
   return { view, peers: peers.slice(1), skipped: [], error };
 }
 
-export function handleChunks(context: StepContext, { id, chunks }: Extract<PeerMessage, { kind: "chunks" }>): void {
+export function handleChunks(context: StepContext, { id, chunks }: MessageOf<"chunks">): void {
   const { job, search } = context.state.files.contents;
   if (job?.kind !== "fetch" || job.id !== id || !search) return;
   const lacking = job.chunks.map(({ hash }) => hash).filter((hash) => !chunks.some((chunk) => chunk.hash === hash));

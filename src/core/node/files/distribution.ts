@@ -10,7 +10,7 @@ import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
 import type { QueuedRequest, Request } from "../../protocol/client-api.js";
-import type { PeerMessage } from "../../protocol/peer-messages.js";
+import type { MessageOf } from "../../protocol/peer-messages.js";
 import { findChangeObstacle, isWriting } from "../config/commit.js";
 import { replyToClient } from "../context/reply.js";
 import { hasOnDisk } from "../replication/history-sync.js";
@@ -39,7 +39,7 @@ export function distributeContents(context: StepContext, queued: QueuedRequest):
 export function recordObtained(
   context: StepContext,
   from: NodeName,
-  { id, error }: Extract<PeerMessage, { kind: "contents-obtained" }>,
+  { id, error }: MessageOf<"contents-obtained">,
 ): QueuedRequest | undefined {
   const { distributions } = context.dc.files;
   const distribution = distributions.find((each) => each.id === id);

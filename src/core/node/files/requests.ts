@@ -4,7 +4,7 @@ import { NO_FILES } from "../../cib/managed-files.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
-import type { QueuedRequest, Request, RequestOrigin } from "../../protocol/client-api.js";
+import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { standbysFirst } from "../../scheduler/reload-order.js";
 import { findChangeObstacle, proposeRevision } from "../config/commit.js";
 import { replyToClient } from "../context/reply.js";
@@ -18,7 +18,7 @@ const MAX_RELOAD_REQUESTS = 16;
 export function changeFiles(
   context: StepContext,
   { from, id, author }: QueuedRequest,
-  request: Extract<Request, { kind: "roll-out-files" | "unregister-files" }>,
+  request: RequestOf<"roll-out-files" | "unregister-files">,
 ): Refusal | undefined {
   const obstacle = findChangeObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot change the managed files: ${obstacle}` };
@@ -40,7 +40,7 @@ export function changeFiles(
 export function reloadResource(
   context: StepContext,
   client: RequestOrigin,
-  { resource: id, node }: Extract<Request, { kind: "reload" }>,
+  { resource: id, node }: RequestOf<"reload">,
 ): Refusal | undefined {
   const { revision } = context.dc.replication;
   const { view } = context.dc;

@@ -4,7 +4,7 @@
  */
 import { isContentHash } from "../../cib/file-changes.js";
 import { FILE_LIMITS } from "../../cib/managed-files.js";
-import type { Request, Response } from "../../protocol/client-api.js";
+import type { RequestOf, Response } from "../../protocol/client-api.js";
 import { batchChunks, type ChunkRef } from "../../protocol/content-chunks.js";
 import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
 import { reserveContents, runTask } from "./contents.js";
@@ -17,7 +17,7 @@ const MAX_RUNNING = 16;
 export function serveContentRequest(
   context: StepContext,
   id: number,
-  request: Extract<Request, { kind: "store-contents" | "read-contents" }>,
+  request: RequestOf<"store-contents" | "read-contents">,
 ): void {
   const isValid = ({ hash, size, offset }: ChunkRef) =>
     isContentHash(hash) && size <= FILE_LIMITS.fileBytes && offset <= size;

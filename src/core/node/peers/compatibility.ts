@@ -13,7 +13,7 @@ import type { Heartbeat } from "../../membership/heartbeat.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { Request } from "../../protocol/client-api.js";
-import type { PeerMessage } from "../../protocol/peer-messages.js";
+import type { MessageOf } from "../../protocol/peer-messages.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "./state.js";
 
@@ -57,7 +57,7 @@ export function checkRequiredLevel(context: StepContext, { peerInfo, revision }:
   );
 }
 
-type UnreadableRevision = Extract<PeerMessage, { kind: "unreadable-revision" }>;
+type UnreadableRevision = MessageOf<"unreadable-revision">;
 
 /**
  * Answers the DC if it asked this node to write the revision. Returns why this node must leave the cluster if the
@@ -79,7 +79,7 @@ export function rejectRevision(
 export function rejectRequest(
   context: StepContext,
   from: NodeName,
-  { view, id, reason }: Extract<PeerMessage, { kind: "unreadable-request" }>,
+  { view, id, reason }: MessageOf<"unreadable-request">,
 ): void {
   const message = `the DC cannot decode this request (${reason}): upgrade Quorate on ${context.self} first`;
   context.send([from], { kind: "response", view, id, response: { kind: "refused", code: "invalid", message } });

@@ -14,7 +14,7 @@ import { OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import { cause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
-import type { PeerMessage } from "../../protocol/peer-messages.js";
+import type { MessageOf } from "../../protocol/peer-messages.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { storeCheckResults } from "./check-results.js";
@@ -27,7 +27,7 @@ const REQUEST_TIMEOUT_MS: Millis = 5000;
 export function handleReadinessReport(
   context: StepContext,
   node: NodeName,
-  { problems, addresses, checks, round }: Extract<PeerMessage, { kind: "readiness" }>,
+  { problems, addresses, checks, round }: MessageOf<"readiness">,
 ): void {
   const status = context.state.status.nodes[node];
   if (context.dc.phase === "gathering" || !status) return;

@@ -4,9 +4,9 @@
  */
 import { memberNames } from "../../membership/view.js";
 import type { Refusal } from "../../model/refusal.js";
-import type { Request, RequestOrigin } from "../../protocol/client-api.js";
+import type { RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import type { ReadinessResult } from "../../protocol/host-io.js";
-import type { PeerMessage } from "../../protocol/peer-messages.js";
+import type { MessageOf } from "../../protocol/peer-messages.js";
 import type { StepContext } from "./state.js";
 import { setReadinessState } from "./writer.js";
 
@@ -17,7 +17,7 @@ const SAFE_NAME = /^\w[\w.:@-]*$/;
 export function relayResourceCheck(
   context: StepContext,
   client: RequestOrigin,
-  { node, operation }: Extract<Request, { kind: "check-resource" }>,
+  { node, operation }: RequestOf<"check-resource">,
 ): Refusal | undefined {
   const { view } = context.dc;
   if (!memberNames(view).includes(node)) return { code: "invalid", message: `${node} is not online` };
@@ -31,7 +31,7 @@ export function relayResourceCheck(
 
 export function startResourceCheck(
   context: StepContext,
-  { view, node, id, operation }: Extract<PeerMessage, { kind: "check-resource" }>,
+  { view, node, id, operation }: MessageOf<"check-resource">,
 ): void {
   const { resourceChecks } = context.state.readiness;
   if (resourceChecks.length >= MAX_RUNNING) {

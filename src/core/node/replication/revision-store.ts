@@ -21,7 +21,7 @@ import {
   type RevisionVersion,
 } from "../../cib/revision.js";
 import { storedText } from "../../model/trace.js";
-import type { PeerMessage } from "../../protocol/peer-messages.js";
+import type { MessageOf } from "../../protocol/peer-messages.js";
 import type { WritePurpose } from "../context/state.js";
 import { acknowledge } from "./broadcast.js";
 import type { NodeState, StepContext } from "./state.js";
@@ -114,7 +114,7 @@ function describeOrphan({ revision, supersededBy }: Orphan): string {
   return `revision ${orphan} by ${revision.author} is orphaned: it was superseded by ${winner}, which does not include it`;
 }
 
-export function writeRevision(context: StepContext, message: Extract<PeerMessage, { kind: "write-revision" }>): void {
+export function writeRevision(context: StepContext, message: MessageOf<"write-revision">): void {
   const { view, number, revision } = message;
   if (isOnDisk(context.state, revision.version)) {
     acknowledge(context, message, "");

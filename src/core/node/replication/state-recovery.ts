@@ -30,7 +30,7 @@ import { isEmptyVersion } from "../../cib/history.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
-import type { MemberReport, PeerMessage } from "../../protocol/peer-messages.js";
+import type { MemberReport, MessageOf } from "../../protocol/peer-messages.js";
 import type { WritePurpose } from "../context/state.js";
 import { acknowledge, replicate } from "./broadcast.js";
 import { hasOnDisk, isInBackoff, startBackoff } from "./history-sync.js";
@@ -77,10 +77,7 @@ export function onRecoveryAcknowledged(context: StepContext, nodes: readonly Nod
   }
 }
 
-export function persistRecovery(
-  context: StepContext,
-  { view, number }: Extract<PeerMessage, { kind: "recovered" }>,
-): void {
+export function persistRecovery(context: StepContext, { view, number }: MessageOf<"recovered">): void {
   context.persist({ kind: "recovered" }, { kind: "recovered", view, number });
 }
 

@@ -4,7 +4,7 @@ import { isPrivateAttribute } from "../../cib/private-attributes.js";
 import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause } from "../../model/trace.js";
-import type { Request, RequestOrigin } from "../../protocol/client-api.js";
+import type { RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { replyToClient } from "../context/reply.js";
 import { cancelDampening, dampenChange } from "../controller/attribute-dampening.js";
 import { requestRevalidation } from "../controller/revalidation.js";
@@ -17,10 +17,7 @@ import type { StepContext } from "./state.js";
  * Returns true if the request needs neither a journal entry nor a scheduler run: it repeats the current values, as
  * agents do at every monitor, or it has a delay and was passed to dampening.
  */
-export function absorbAttributeUpdate(
-  context: StepContext,
-  request: Extract<Request, { kind: "set-status-attributes" }>,
-): boolean {
+export function absorbAttributeUpdate(context: StepContext, request: RequestOf<"set-status-attributes">): boolean {
   const { node, set, remove, delayMs } = request;
   const attributes = context.state.status.nodes[node]?.attributes;
   if (!attributes || !isNode(context, node)) return false;
@@ -38,7 +35,7 @@ export function absorbAttributeUpdate(
 export function setAttributes(
   context: StepContext,
   client: RequestOrigin,
-  request: Extract<Request, { kind: "set-status-attributes" }>,
+  request: RequestOf<"set-status-attributes">,
 ): Refusal | undefined {
   const { node, set, remove } = request;
   if (!isNode(context, node)) return nodeNotFound(node);

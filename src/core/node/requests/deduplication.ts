@@ -9,7 +9,7 @@ import { compareVersions, formatVersion, includesVersion, isSameVersion, type Re
 import type { StatusChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Refusal } from "../../model/refusal.js";
-import { REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
+import { REQUEST_CLASSES, type Request, type RequestOf } from "../../protocol/client-api.js";
 import { nodesToRemove } from "../context/queries.js";
 import type { StepContext } from "./state.js";
 
@@ -69,10 +69,7 @@ export function recordRequest(request: Request): readonly StatusChange[] {
  * True if a client read a configuration that took effect and was not stale. Newer revisions from the reader's own view
  * do not make it stale: they cannot have been acknowledged before the reader's node had them.
  */
-export function isValidRead(
-  context: StepContext,
-  { version, epoch }: Extract<Request, { kind: "confirm-configuration" }>,
-): boolean {
+export function isValidRead(context: StepContext, { version, epoch }: RequestOf<"confirm-configuration">): boolean {
   const { revision: current } = context.dc.replication;
   const read = findRevision([NO_REVISION, ...context.state.revisions], version);
   if (read && deepEqual(read.configuration, current.configuration)) return true;

@@ -8,7 +8,13 @@
 import { formatVersion } from "../../cib/revision.js";
 import { assertNever } from "../../model/invariant.js";
 import type { Refusal } from "../../model/refusal.js";
-import { type QueuedRequest, REQUEST_CLASSES, type Request, type RequestOrigin } from "../../protocol/client-api.js";
+import {
+  type QueuedRequest,
+  REQUEST_CLASSES,
+  type Request,
+  type RequestOf,
+  type RequestOrigin,
+} from "../../protocol/client-api.js";
 import { confirmCurrentRevision, findWriteObstacle, isWriting } from "../config/commit.js";
 import { changeCredentials } from "../config/credentials.js";
 import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js";
@@ -84,7 +90,7 @@ function confirmApplied(context: StepContext, client: RequestOrigin, request: Re
   return undefined;
 }
 
-type ConfirmRequest = Extract<Request, { kind: "confirm-configuration" }>;
+type ConfirmRequest = RequestOf<"confirm-configuration">;
 
 function confirmRead(context: StepContext, client: RequestOrigin, request: ConfirmRequest): Refusal | undefined {
   if (isValidRead(context, request)) return confirmCurrentRevision(context, client, "");

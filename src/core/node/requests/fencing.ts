@@ -7,7 +7,7 @@ import type { NodeName } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause } from "../../model/trace.js";
-import type { QueuedRequest, Request, RequestOrigin } from "../../protocol/client-api.js";
+import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { describeGap, nodeFencing } from "../../scheduler/protection.js";
 import { replyToClient } from "../context/reply.js";
@@ -26,7 +26,7 @@ import type { StepContext } from "./state.js";
 export function fenceNode(
   context: StepContext,
   queued: QueuedRequest,
-  { node, action }: Extract<Request, { kind: "fence" }>,
+  { node, action }: RequestOf<"fence">,
 ): Refusal | undefined {
   if (!isNode(context, node)) return nodeNotFound(node);
   clearFencingBackoff(context, node);

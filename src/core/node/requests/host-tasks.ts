@@ -1,14 +1,14 @@
 /** Relays a request from the DC to the member that it names, and the answer of a host task back to the client. */
 import { memberNames } from "../../membership/view.js";
 import type { Refusal } from "../../model/refusal.js";
-import type { Request, RequestOrigin, Response } from "../../protocol/client-api.js";
+import type { RequestOf, RequestOrigin, Response } from "../../protocol/client-api.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import type { StepContext } from "./state.js";
 
 export function relayToMember(
   context: StepContext,
   client: RequestOrigin,
-  request: Extract<Request, { kind: "inspect-host" | "change-host" | "get-traffic" | "read-node-file" }>,
+  request: RequestOf<"inspect-host" | "change-host" | "get-traffic" | "read-node-file">,
 ): Refusal | undefined {
   const { view } = context.dc;
   if (!memberNames(view).includes(request.node)) return { code: "invalid", message: `${request.node} is not online` };

@@ -10,7 +10,7 @@ import { OcfRc } from "../../model/ocf.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { OneShotMove } from "../../planner/scheduler-job.js";
-import type { QueuedRequest, Request, RequestOrigin } from "../../protocol/client-api.js";
+import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { checkedView, tryView } from "../../scheduler/checked-view.js";
 import { activeNodeNames, instanceViews } from "../../scheduler/current.js";
 import type { ResourceView } from "../../scheduler/view.js";
@@ -28,7 +28,7 @@ import { addOneShotRequest } from "./one-shot.js";
 import type { StepContext } from "./state.js";
 import { setRequestsDcState } from "./writer.js";
 
-export type MoveRequest = Extract<Request, { kind: "move" }>;
+export type MoveRequest = RequestOf<"move">;
 
 /** Starts a scheduler job that checks whether the move would have a lasting effect. `handleMoveChecked` continues. */
 export function moveResource(context: StepContext, queued: QueuedRequest, request: MoveRequest): void {
@@ -107,7 +107,7 @@ function lastCallId(status: NodeStatus | undefined): number {
 export function clearResourceHistory(
   context: StepContext,
   client: RequestOrigin,
-  request: Extract<Request, { kind: "cleanup" | "refresh" }>,
+  request: RequestOf<"cleanup" | "refresh">,
 ): Refusal | undefined {
   const { resource, node } = request;
   if (node !== undefined && !isNode(context, node)) return nodeNotFound(node);
@@ -169,7 +169,7 @@ function isSuccessfulMigration(record: OperationRecord): boolean {
 export function failResource(
   context: StepContext,
   queued: QueuedRequest,
-  { resource, node }: Extract<Request, { kind: "fail" }>,
+  { resource, node }: RequestOf<"fail">,
 ): Refusal | undefined {
   if (!isNode(context, node)) return nodeNotFound(node);
   const ids = historyIds(context, resource);

@@ -15,7 +15,7 @@ import {
 import { ticketChangeError } from "../../cib/validation/tickets.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Refusal } from "../../model/refusal.js";
-import type { Request, RequestOrigin } from "../../protocol/client-api.js";
+import type { RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { confirmCurrentRevision, findWriteObstacle } from "../config/commit.js";
 import { setTicket } from "../controller/tickets.js";
 import { recordRequest } from "./deduplication.js";
@@ -24,7 +24,7 @@ import type { StepContext } from "./state.js";
 export function changeTicket(
   context: StepContext,
   client: RequestOrigin,
-  request: Extract<Request, { kind: "change-ticket" }>,
+  request: RequestOf<"change-ticket">,
 ): Refusal | undefined {
   const { tickets } = context.state.status;
   const { ticket: name } = request;

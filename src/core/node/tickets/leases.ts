@@ -9,7 +9,7 @@ import { actingView } from "../../membership/membership.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { mapValues } from "../../model/records.js";
-import type { PeerMessage, RemainingTicketLeases } from "../../protocol/peer-messages.js";
+import type { MessageOf, RemainingTicketLeases } from "../../protocol/peer-messages.js";
 import { pollIntervalMs } from "../../tickets/timing.js";
 import type { NodeState, StepContext, TicketLease } from "./state.js";
 import { setTicketsState } from "./writer.js";
@@ -37,7 +37,7 @@ export function mergeLeases(context: StepContext, leases: RemainingTicketLeases,
 export function answerLeaseQuery(
   context: StepContext,
   from: NodeName,
-  { view, sentAt }: Extract<PeerMessage, { kind: "fetch-ticket-leases" }>,
+  { view, sentAt }: MessageOf<"fetch-ticket-leases">,
 ): void {
   context.send([from], { kind: "ticket-leases", view, sentAt, leases: remainingTicketLeases(context) });
 }

@@ -4,7 +4,7 @@ import type { MembershipConfig } from "../../cib/membership-config.js";
 import { findTicket } from "../../cib/tickets.js";
 import type { Millis } from "../../model/duration.js";
 import type { Refusal } from "../../model/refusal.js";
-import type { Request, RequestOrigin } from "../../protocol/client-api.js";
+import type { RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { covers, type Guarantee } from "../../tickets/records.js";
 import { hasRecorded, requestSwitchover, reserveGuarantee } from "../../tickets/requests.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -16,7 +16,7 @@ import type { StepContext } from "./state.js";
 export function switchTicket(
   context: StepContext,
   client: RequestOrigin,
-  { ticket, site, force }: Extract<Request, { kind: "switch-ticket" }>,
+  { ticket, site, force }: RequestOf<"switch-ticket">,
 ): Refusal | undefined {
   const { state, now } = context;
   const options = findTicket(state.membershipConfig.tickets, ticket);
