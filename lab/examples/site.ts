@@ -89,8 +89,8 @@ export class Site {
       const resources = readFileSync(join(exampleDirectory(setup), setup.resources), "utf8");
       await cluster.load(resources.replaceAll("/usr/lib/quorate", PROJECT), setup.resources);
     } else {
-      const [, ...args] = documentedCommands("health-checks.md", setup.resources.recipe).trim().split(" ");
-      await cluster.crm(...args);
+      const [, ...args] = documentedCommands("health-checks.md", setup.resources.recipe).match(/'[^']*'|\S+/g) ?? [];
+      await cluster.crm(...args.map((word) => word.replaceAll("'", "")));
     }
     await site.waitUntilSettled();
     return site;
