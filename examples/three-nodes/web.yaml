@@ -12,6 +12,7 @@ resources:
     params: { switch: /run/power, pcmk_host_list: lb1 lb2 lb3 }
     op: { monitor: { interval: 30s } }
   web:
+    meta: { requires: fencing } # without this, a lease protects the address, and no fence device is needed
     group:
       vip:
         agent: ocf:quorate:vip

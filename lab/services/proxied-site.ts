@@ -20,13 +20,14 @@ export function proxiedSite(lab: Lab, names: readonly string[], ip: string): str
   const conf = join(lab.settings.directory, "haproxy.cfg");
   writeFileSync(conf, HAPROXY_CONFIG);
   const op = { monitor: { interval: "1s", timeout: "20s" } };
+  const meta = { requires: "fencing" };
   return stringify({
     properties: { "stonith-enabled": true },
     rsc_defaults: { "resource-stickiness": 100 },
     resources: {
       power: lab.fenceDevice(names),
-      proxies: { clone: { proxy: { agent: "ocf:quorate:haproxy", params: { conf }, op } } },
-      vip: { agent: "ocf:quorate:vip", params: { ip, nic: "eth0" }, op },
+      proxies: { clone: { proxy: { agent: "ocf:quorate:haproxy", params: { conf }, meta, op } } },
+      vip: { agent: "ocf:quorate:vip", params: { ip, nic: "eth0" }, meta, op },
     },
     constraints: {
       "vip-with-proxy": { colocation: "vip", with: "proxies", score: "INFINITY" },

@@ -21,6 +21,8 @@ function siteGroup(): object {
   const params = { ip: SITE_ADDRESS, cidr_netmask: 24, nic: "eth0" };
   const command = `${process.execPath} ${WEB_SERVER} site ${SITE_PORT}`;
   return {
+    // The tests of this site are about fencing, which a leased address would not wait for.
+    meta: { requires: "fencing" },
     group: {
       vip: { agent: "ocf:quorate:vip", params, op },
       web: { agent: "ocf:quorate:process", params: { command }, op },

@@ -121,5 +121,5 @@ function resources(conf: string, power: object): string {
   const proxy = { agent: "ocf:quorate:haproxy", params: { conf, pidfile: "/run/proxy.pid" }, op };
   const vip = { agent: "ocf:quorate:vip", params: { ip: SITE_ADDRESS, nic: "eth0" }, op };
   // The address comes first, so that requests are already arriving when HAProxy starts.
-  return stringify({ resources: { power, site: { group: { vip, proxy } } } });
+  return stringify({ resources: { power, site: { group: { vip, proxy }, meta: { requires: "fencing" } } } });
 }

@@ -35,9 +35,9 @@ frontend site
 `;
 
 const clusterConfig = (address: string) => `
-  primitive proxy ocf:quorate:haproxy op monitor interval=2s
+  primitive proxy ocf:quorate:haproxy op monitor interval=2s meta requires=fencing
   clone proxies proxy
-  primitive vip ocf:quorate:vip params ip=${address} op monitor interval=2s meta resource-stickiness=100
+  primitive vip ocf:quorate:vip params ip=${address} op monitor interval=2s meta requires=fencing resource-stickiness=100
   colocation vip-with-proxy inf: vip proxies
   order proxy-first Mandatory: proxies vip
 `;

@@ -189,7 +189,7 @@ function configuration(powerDirectory: string, nodes: string): string {
   return stringify({
     resources: {
       power: { agent: "stonith:fence_lab", params: { switch: powerDirectory, pcmk_host_list: nodes } },
-      site: { group: { ...Object.fromEntries(vips), web } },
+      site: { group: { ...Object.fromEntries(vips), web }, meta: { requires: "fencing" } },
     },
   });
 }
