@@ -72,7 +72,7 @@ haproxy is running on lb1 and will move to lb3.
       to change that: crm resource cleanup haproxy lb1
   * haproxy is in group g-web after vip, which will run on lb3
 Protection of vip: fence device fence-lb1.
-Protection of haproxy: fence device fence-lb1.
+Protection of haproxy: not needed (may run on several nodes).
 `,
   ],
   [

@@ -61,8 +61,8 @@ function transitions(before: Cluster): string[] {
 for (const lines of [[], [ORDER]]) {
   test(`a clone restarts node by node, and its address migrates away first ${lines.length ? "with" : "without"} an order`, () => {
     const [first, second, third = "", fourth, ...rest] = transitions(withRestart(loadBalancer(...lines), "proxies"));
-    assert.equal(first, "stop proxy on n2, start proxy on n2");
-    assert.equal(second, "stop proxy on n3, start proxy on n3");
+    assert.equal(first, "stop proxy on n2, start proxy on n2, monitor_2000 proxy on n2");
+    assert.equal(second, "stop proxy on n3, start proxy on n3, monitor_2000 proxy on n3");
     assert.match(third, /^migrate_to vip on n1, migrate_from vip on n[23], .*stop proxy on n1, .*start proxy on n1/);
     assert.match(fourth ?? "", /migrate_from vip on n1/);
     assert.deepEqual(rest, []);
