@@ -86,8 +86,8 @@ test("disabled fencing is OK if addresses are leased and all other resources may
     };
     return health(clusterState({ configuration, nodes: { lb1: member(running(LEASED_VIP, HAPROXY)) } }));
   };
-  assert.match(healthWith({ requires: "quorum" }), /^0/);
-  assert.equal(healthWith({}), "1 CLUSTER WARN: fencing: off (unsafe)");
+  assert.match(healthWith({}), /^0/);
+  assert.equal(healthWith({ requires: "fencing" }), "1 CLUSTER WARN: fencing: off (unsafe)");
 });
 
 test("a degraded resource is a warning", () => {
