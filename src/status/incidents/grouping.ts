@@ -179,7 +179,8 @@ class Grouping {
     for (const { fault, from, change, subject } of summary) {
       const group = fault?.kind === "check" ? this.#open.get(`check ${fault.id} ${from}`) : undefined;
       if (!group || !isUnstable(group, time)) continue;
-      if (change === "stop") this.#open.set(`resource ${primitiveId(subject)}`, group);
+      // A recovery ends as a stop if the check fails on the target too.
+      if (change === "stop" || change === "recover") this.#open.set(`resource ${primitiveId(subject)}`, group);
       found ??= group;
     }
     return found;
