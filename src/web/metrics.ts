@@ -26,7 +26,6 @@ import { ticketViews } from "../status/tickets.js";
 type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: number | boolean];
 
 interface Metric {
-  readonly name: string;
   readonly help: string;
   readonly samples: (status: StatusModel, services: Assessment) => readonly Sample[];
 }
@@ -37,27 +36,24 @@ const SERVER_STATES = ["ready", "drain", "maint"] as const;
 const FILE_STATES = ["current", "candidate", "drifted", "outdated", "offline"] as const;
 const FENCING_STATES = ["pending", "succeeded", "failed"] as const;
 
-const METRICS: readonly Metric[] = [
-  {
-    name: "info",
+/** By name, without the prefix `quorate_`. */
+const METRICS: Readonly<Record<string, Metric>> = {
+  info: {
     help: "Always 1. The labels give the cluster name, the local node and its version",
     samples: ({ state: { cluster, self, version } }) => [[{ cluster, node: self, version }, 1]],
   },
-  {
-    name: "health",
+  health: {
     help: "Overall health as reported by crm_mon -s: 0 OK, 1 WARN, 2 CRIT",
     samples: (status, services) => [[{}, checkHealth(status, services).exitCode]],
   },
-  {
-    name: "service_state",
+  service_state: {
     help: "Whether a service is in the given state, as its clients see it",
     samples: (_, services) =>
       services.flatMap(({ id: service, state: current }) =>
         SERVICE_STATES.map((state): Sample => [{ service, state }, state === current]),
       ),
   },
-  {
-    name: "service_survives_loss",
+  service_survives_loss: {
     help: "Whether a service would survive the loss of an online node. Absent if it is down, or if the cluster cannot tell",
     samples: (_, services) =>
       services.flatMap(({ id: service, losses }) =>
@@ -66,27 +62,23 @@ const METRICS: readonly Metric[] = [
           .map(({ node, outcome }): Sample => [{ service, node }, outcome === "survives"]),
       ),
   },
-  {
-    name: "check_passing",
+  check_passing: {
     help: "Whether a health check passes on a node. Absent if it has no result there",
     samples: (status) => checkRows(status).map(({ id: check, node, state }) => [{ check, node }, state === "passing"]),
   },
-  {
-    name: "check_changed_seconds",
+  check_changed_seconds: {
     help: "Unix time since which a health check has been passing or failing on a node",
     samples: (status) => checkRows(status).map(({ id: check, node, since }) => [{ check, node }, since / 1000]),
   },
-  {
-    name: "check_problem",
+  check_problem: {
     help: "Always 1, while a health check fails on a node where it should pass",
     samples: (status) =>
       checkRows(status)
         .filter(({ status: { tone } }) => tone === "bad")
         .map(({ id: check, node, reason }) => [{ check, node, reason }, 1]),
   },
-  { name: "quorate", help: "Whether the local partition has quorum", samples: ({ state }) => [[{}, state.quorate]] },
-  {
-    name: "votes",
+  quorate: { help: "Whether the local partition has quorum", samples: ({ state }) => [[{}, state.quorate]] },
+  votes: {
     help: "Number of votes: counted, expected, and needed for quorum",
     samples: ({ state }) => {
       const { votes, expected, requiredVotes } = voteCounts(state);
@@ -97,18 +89,15 @@ const METRICS: readonly Metric[] = [
       ];
     },
   },
-  {
-    name: "maintenance_mode",
+  maintenance_mode: {
     help: "Whether the cluster is in maintenance mode",
     samples: ({ view }) => [[{}, view.settings.options["maintenance-mode"]]],
   },
-  {
-    name: "configuration_changed_seconds",
+  configuration_changed_seconds: {
     help: "Unix time of the last configuration change",
     samples: ({ state }) => [[{}, state.revision.time / 1000]],
   },
-  {
-    name: "node",
+  node: {
     help: "Whether a node is in the given state. A node can be in several states",
     samples: ({ view }) =>
       view.nodes.flatMap((node) => {
@@ -116,13 +105,11 @@ const METRICS: readonly Metric[] = [
         return NODE_STATES.map((state): Sample => [{ node: node.name, state }, flags[state]]);
       }),
   },
-  {
-    name: "node_dc",
+  node_dc: {
     help: "Whether a node is the DC",
     samples: ({ view, state }) => view.nodes.map(({ name }) => [{ node: name }, name === state.dc]),
   },
-  {
-    name: "node_mismatch",
+  node_mismatch: {
     help: "Whether a node differs from the local node in a setting that must match, such as the token timeout or the key",
     samples: ({ view, state: { mismatches = [] } }) =>
       view.nodes.flatMap(({ name: node }) =>
@@ -134,28 +121,23 @@ const METRICS: readonly Metric[] = [
         ),
       ),
   },
-  {
-    name: "link_up",
+  link_up: {
     help: "Whether a link between the local node and a peer is up",
     samples: ({ state }) => state.links.map(({ peer, link, up }) => [{ peer, link }, up]),
   },
-  {
-    name: "resource_active",
+  resource_active: {
     help: "Instances of a resource that are, or may be, active on a node",
     samples: (status) => countPerNode(status, () => true),
   },
-  {
-    name: "resource_promoted",
+  resource_promoted: {
     help: "Instances of a resource that are promoted on a node",
     samples: (status) => countPerNode(status, ({ role }) => role === "Promoted"),
   },
-  {
-    name: "resource_failed",
+  resource_failed: {
     help: "Instances of a resource that have failed on a node",
     samples: (status) => countPerNode(status, ({ failed }) => failed),
   },
-  {
-    name: "resource_managed",
+  resource_managed: {
     help: "Whether a resource is managed",
     samples: (status) =>
       groupByResource(status).map(([resource, instances]) => [
@@ -163,8 +145,7 @@ const METRICS: readonly Metric[] = [
         instances.every((instance) => instance.managed),
       ]),
   },
-  {
-    name: "readiness_problem",
+  readiness_problem: {
     help: "Always 1, while a readiness check reports a problem. Unless the state is warning, the node cannot take over the service",
     samples: ({ view }) =>
       takeoverProblems(view).map(({ node, service, resource, state, reason }) => [
@@ -172,8 +153,7 @@ const METRICS: readonly Metric[] = [
         1,
       ]),
   },
-  {
-    name: "resource_fail_count",
+  resource_fail_count: {
     help: "Fail count of a resource on a node",
     samples: (status) =>
       status.view.nodes.flatMap(({ name: node }) =>
@@ -182,8 +162,7 @@ const METRICS: readonly Metric[] = [
         ),
       ),
   },
-  {
-    name: "resource_banned",
+  resource_banned: {
     help: "Whether a resource is banned from a node because of failures",
     samples: (status) => {
       const bans = failureBans(status);
@@ -193,8 +172,7 @@ const METRICS: readonly Metric[] = [
       ]);
     },
   },
-  {
-    name: "fencing_proved_seconds",
+  fencing_proved_seconds: {
     help: "Unix time at which a device last fenced the node successfully, or 0",
     samples: ({ view, state }) =>
       view.nodes.map(({ name }) => [
@@ -202,8 +180,7 @@ const METRICS: readonly Metric[] = [
         (lastConfirmedFencing(state.status.fencing, name)?.time ?? 0) / 1000,
       ]),
   },
-  {
-    name: "fencing_actions",
+  fencing_actions: {
     help: "Number of actions against a node in the fencing history",
     samples: ({ view, state }) =>
       view.nodes.flatMap(({ name: node }) =>
@@ -213,8 +190,7 @@ const METRICS: readonly Metric[] = [
         }),
       ),
   },
-  {
-    name: "backend_servers",
+  backend_servers: {
     help: "Number of servers in a proxy backend, as reported by its agent",
     samples: (status) => {
       const reports = status.view.nodes.map(({ name: node }) => ({ node, backends: nodeBackends(node, status) }));
@@ -230,16 +206,14 @@ const METRICS: readonly Metric[] = [
       );
     },
   },
-  {
-    name: "backend_server_state",
+  backend_server_state: {
     help: "Whether a backend server is in the given administrative state, as set with crm backend",
     samples: (status) =>
       backendServers(status).flatMap(({ resource, backend, server, state: current }) =>
         SERVER_STATES.map((state): Sample => [{ resource, backend, server, state }, state === current]),
       ),
   },
-  {
-    name: "backend_server_up",
+  backend_server_up: {
     help: "Whether a backend server passes the health check of the proxy on a node. Absent if it is not checked",
     samples: (status) =>
       backendServers(status).flatMap(({ resource, backend, server, reports }) =>
@@ -248,26 +222,22 @@ const METRICS: readonly Metric[] = [
           .map(({ node, health }): Sample => [{ resource, backend, server, node }, health === "up"]),
       ),
   },
-  {
-    name: "backend_server_weight",
+  backend_server_weight: {
     help: "Weight of a backend server",
     samples: (status) =>
       backendServers(status).flatMap(({ resource, backend, server, weight }): Sample[] =>
         weight === undefined ? [] : [[{ resource, backend, server }, weight]],
       ),
   },
-  {
-    name: "ticket_granted",
+  ticket_granted: {
     help: "Whether a ticket is granted to this site",
     samples: ({ state }) => ticketViews(state).map(({ name, granted }) => [{ ticket: name }, granted]),
   },
-  {
-    name: "ticket_standby",
+  ticket_standby: {
     help: "Whether a ticket is in standby at this site",
     samples: ({ state }) => ticketViews(state).map(({ name, standby }) => [{ ticket: name }, standby]),
   },
-  {
-    name: "file_state",
+  file_state: {
     help: "Whether a node's copy of a managed file is in the given state",
     samples: ({
       view,
@@ -283,8 +253,7 @@ const METRICS: readonly Metric[] = [
         }),
       ),
   },
-  {
-    name: "certificate_expiry_seconds",
+  certificate_expiry_seconds: {
     help: "Unix time at which the first certificate in a managed file expires",
     samples: ({
       state: {
@@ -295,7 +264,7 @@ const METRICS: readonly Metric[] = [
         expires === undefined ? [] : [[{ path }, expires / 1000]],
       ),
   },
-];
+};
 
 /** Renders the metrics. `status` is undefined if the daemon is unreachable; only `quorate_up 0` is reported then. */
 export async function renderMetrics(
@@ -305,12 +274,14 @@ export async function renderMetrics(
   const registry = new Registry();
   const up = createGauge(registry, "up", "Whether the local cluster daemon responds", []);
   up.set(status ? 1 : 0);
-  if (status) for (const metric of METRICS) addMetric(registry, metric, metric.samples(status, services));
+  if (status)
+    for (const [name, { help, samples }] of Object.entries(METRICS))
+      addMetric(registry, name, help, samples(status, services));
   // Prometheus reserves the suffix _count for histograms and summaries, but allows it for untyped metrics.
   return (await registry.metrics()).replace(/^(# TYPE \w+_count) gauge$/gm, "$1 untyped");
 }
 
-function addMetric(registry: Registry, { name, help }: Metric, metricSamples: readonly Sample[]): void {
+function addMetric(registry: Registry, name: string, help: string, metricSamples: readonly Sample[]): void {
   const [first] = metricSamples;
   // prom-client would report 0 for a gauge without samples.
   if (!first) return;

@@ -26,6 +26,9 @@ import type { Chunk, ChunkRef } from "./content-chunks.js";
 import type { HostTask } from "./host-tasks.js";
 import type { Preflight } from "./preflight.js";
 
+/** A message that belongs to a view. */
+type InView<Kind, Fields = unknown> = Readonly<{ kind: Kind; view: ViewId } & Fields>;
+
 export type PeerMessage =
   | MembershipMessage
 
@@ -36,127 +39,76 @@ export type PeerMessage =
   /** Data that a resource agent passes to the resource's next holder (node/executor/handover-data.ts). */
   | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
   /** Tells the DC that the sender's watchdog is armed with this timeout until the sender leaves the cluster. */
-  | { readonly kind: "watchdog-armed"; readonly view: ViewId; readonly watchdogMs: Millis }
+  | InView<"watchdog-armed", { watchdogMs: Millis }>
   /** For the DC, which answers once every member has stored the facts. */
-  | { readonly kind: "machine-facts"; readonly view: ViewId; readonly facts: MachineFacts }
-  | { readonly kind: "machine-facts-stored"; readonly view: ViewId; readonly facts: MachineFacts }
+  | InView<"machine-facts", { facts: MachineFacts }>
+  | InView<"machine-facts-stored", { facts: MachineFacts }>
 
   // Readiness.
   /** The conditions that the sender finds itself, for the DC. `round` answers a `check-readiness`, or is 0. */
-  | {
-      readonly kind: "readiness";
-      readonly view: ViewId;
-      readonly problems: NodeConditions["readiness"];
-      readonly addresses: NodeConditions["addresses"];
-      readonly checks: NodeConditions["checks"];
-      readonly round: number;
-    }
-  | { readonly kind: "check-readiness"; readonly view: ViewId; readonly round: number }
+  | InView<
+      "readiness",
+      {
+        problems: NodeConditions["readiness"];
+        addresses: NodeConditions["addresses"];
+        checks: NodeConditions["checks"];
+        round: number;
+      }
+    >
+  | InView<"check-readiness", { round: number }>
   /** The DC relays a `check-resource` request, which `node` received as `id`, to the member that it names. */
-  | {
-      readonly kind: "check-resource";
-      readonly view: ViewId;
-      readonly node: NodeName;
-      readonly id: number;
-      readonly operation: OperationSpec;
-    }
+  | InView<"check-resource", { node: NodeName; id: number; operation: OperationSpec }>
   /** The same for a `read-node-file` request. */
-  | {
-      readonly kind: "read-file";
-      readonly view: ViewId;
-      readonly node: NodeName;
-      readonly id: number;
-      readonly path: string;
-    }
+  | InView<"read-file", { node: NodeName; id: number; path: string }>
   /** The DC relays a `get-traffic` request in the same way. */
   | TrafficQuery
   | HostTask
   /** A member's answer to a relayed request. */
-  | {
-      readonly kind: "relayed-response";
-      readonly view: ViewId;
-      readonly node: NodeName;
-      readonly id: number;
-      readonly response: Response;
-    }
+  | InView<"relayed-response", { node: NodeName; id: number; response: Response }>
 
   // Managed files and reloads.
   /** The state of the sender's managed files, for the DC. Without `report`, it withdraws the last one. */
-  | { readonly kind: "file-report"; readonly view: ViewId; readonly report?: FileReport }
+  | InView<"file-report", { report?: FileReport }>
   /** Asks another member for one batch of chunks. It answers with those that it has. */
-  | { readonly kind: "fetch-chunks"; readonly view: ViewId; readonly id: number; readonly chunks: readonly ChunkRef[] }
-  | { readonly kind: "chunks"; readonly view: ViewId; readonly id: number; readonly chunks: readonly Chunk[] }
+  | InView<"fetch-chunks", { id: number; chunks: readonly ChunkRef[] }>
+  | InView<"chunks", { id: number; chunks: readonly Chunk[] }>
   /** Answered when the receiver has the contents on disk. `error` is empty on success. */
-  | {
-      readonly kind: "obtain-contents";
-      readonly view: ViewId;
-      readonly id: number;
-      readonly contents: readonly ContentRef[];
-    }
-  | { readonly kind: "contents-obtained"; readonly view: ViewId; readonly id: number; readonly error: string }
+  | InView<"obtain-contents", { id: number; contents: readonly ContentRef[] }>
+  | InView<"contents-obtained", { id: number; error: string }>
   /** Every member has this revision on disk, and it is in effect. Contents that only older ones name may be erased. */
-  | { readonly kind: "files-committed"; readonly view: ViewId; readonly version: RevisionVersion }
+  | InView<"files-committed", { version: RevisionVersion }>
   /** Reloads and monitors the receiver's instances of a primitive. Answered by `reloaded`; `error` is empty on success. */
-  | { readonly kind: "reload"; readonly view: ViewId; readonly id: number; readonly resource: ResourceId }
-  | { readonly kind: "reloaded"; readonly view: ViewId; readonly id: number; readonly error: string }
+  | InView<"reload", { id: number; resource: ResourceId }>
+  | InView<"reloaded", { id: number; error: string }>
 
   // Join: a new view synchronises the configuration and status of all members.
   /** Sent to the coordinator by each member after it has installed the view. */
-  | { readonly kind: "report"; readonly view: ViewId; readonly report: MemberReport }
-  | { readonly kind: "fetch-revision"; readonly view: ViewId; readonly version: RevisionVersion }
-  | { readonly kind: "revision"; readonly view: ViewId; readonly revision: Revision }
-  | { readonly kind: "fetch-status"; readonly view: ViewId }
-  | { readonly kind: "status"; readonly view: ViewId; readonly status: ClusterStatus }
-  | { readonly kind: "snapshot"; readonly view: ViewId; readonly number: number; readonly status: ClusterStatus }
+  | InView<"report", { report: MemberReport }>
+  | InView<"fetch-revision", { version: RevisionVersion }>
+  | InView<"revision", { revision: Revision }>
+  | InView<"fetch-status">
+  | InView<"status", { status: ClusterStatus }>
+  | InView<"snapshot", { number: number; status: ClusterStatus }>
 
   // Replication: the DC numbers the changes within a view, and members acknowledge each one.
-  | {
-      readonly kind: "change-status";
-      readonly view: ViewId;
-      readonly number: number;
-      readonly changes: readonly StatusChange[];
-    }
-  | { readonly kind: "write-revision"; readonly view: ViewId; readonly number: number; readonly revision: Revision }
+  | InView<"change-status", { number: number; changes: readonly StatusChange[] }>
+  | InView<"write-revision", { number: number; revision: Revision }>
   /** Sent in a quorate view once the member has stored everything that it could ever have acknowledged. */
-  | { readonly kind: "recovered"; readonly view: ViewId; readonly number: number }
+  | InView<"recovered", { number: number }>
   /** The change was applied, and synced to disk if it is a revision. A non-empty `error` reports a failure. */
-  | { readonly kind: "acknowledge"; readonly view: ViewId; readonly number: number; readonly error: string }
+  | InView<"acknowledge", { number: number; error: string }>
 
   // The test of a membership change, before it is written. An empty `problem` means that it passed.
-  | { readonly kind: "run-preflight"; readonly view: ViewId; readonly preflight: Preflight }
-  | { readonly kind: "preflight-result"; readonly view: ViewId; readonly id: string; readonly problem: string }
+  | InView<"run-preflight", { preflight: Preflight }>
+  | InView<"preflight-result", { id: string; problem: string }>
 
   // Execution of resource operations and fencing actions.
-  | {
-      readonly kind: "execute";
-      readonly view: ViewId;
-      readonly callId: number;
-      readonly operation: OperationSpec;
-      readonly expectedRc: number;
-      readonly digest: string;
-    }
-  | {
-      readonly kind: "cancel";
-      readonly view: ViewId;
-      readonly resource: ResourceId;
-      readonly operation: string;
-      readonly interval: number;
-    }
+  | InView<"execute", { callId: number; operation: OperationSpec; expectedRc: number; digest: string }>
+  | InView<"cancel", { resource: ResourceId; operation: string; interval: number }>
   /** The result of an operation on the sender, including repeats of a recurring monitor. */
-  | { readonly kind: "executed"; readonly view: ViewId; readonly record: OperationRecord }
-  | {
-      readonly kind: "execute-fence";
-      readonly view: ViewId;
-      readonly correlationId: number;
-      readonly run: FenceAgentSpec;
-      readonly origin?: PowerCommandOrigin;
-    }
-  | {
-      readonly kind: "executed-fence";
-      readonly view: ViewId;
-      readonly correlationId: number;
-      readonly result: FenceAgentResult;
-    }
+  | InView<"executed", { record: OperationRecord }>
+  | InView<"execute-fence", { correlationId: number; run: FenceAgentSpec; origin?: PowerCommandOrigin }>
+  | InView<"executed-fence", { correlationId: number; result: FenceAgentResult }>
 
   // Never sent: the codec substitutes these for a message whose revision or request it cannot decode completely.
   | {
@@ -167,40 +119,29 @@ export type PeerMessage =
       readonly version: RevisionVersion;
       readonly reason: string;
     }
-  | { readonly kind: "unreadable-request"; readonly view: ViewId; readonly id: number; readonly reason: string }
+  | InView<"unreadable-request", { id: number; reason: string }>
 
   // Journal replication.
   /** New entries, from the DC to all members. */
-  | { readonly kind: "journal"; readonly view: ViewId; readonly entries: readonly JournalEntry[] }
+  | InView<"journal", { entries: readonly JournalEntry[] }>
   /** The entries that the sender has. Members send it to a new DC, which fetches theirs and then sends its own. */
-  | { readonly kind: "journal-spans"; readonly view: ViewId; readonly spans: readonly JournalSpan[] }
+  | InView<"journal-spans", { spans: readonly JournalSpan[] }>
   /** Answered by one `fetched-journal` with those of the requested entries that the receiver has. */
-  | { readonly kind: "fetch-journal"; readonly view: ViewId; readonly spans: readonly JournalSpan[] }
-  | { readonly kind: "fetched-journal"; readonly view: ViewId; readonly entries: readonly JournalEntry[] }
+  | InView<"fetch-journal", { spans: readonly JournalSpan[] }>
+  | InView<"fetched-journal", { entries: readonly JournalEntry[] }>
   /** Local events of the sender, which the DC turns into journal entries. */
-  | { readonly kind: "journal-notes"; readonly view: ViewId; readonly notes: readonly JournalNote[] }
+  | InView<"journal-notes", { notes: readonly JournalNote[] }>
 
   // Client requests forwarded to the DC, their responses, and shutdown.
-  | {
-      readonly kind: "request";
-      readonly view: ViewId;
-      readonly id: number;
-      readonly author: string;
-      readonly request: Request;
-    }
-  | { readonly kind: "response"; readonly view: ViewId; readonly id: number; readonly response: Response }
+  | InView<"request", { id: number; author: string; request: Request }>
+  | InView<"response", { id: number; response: Response }>
   /** A member asks the DC for the leases of automatic tickets. The answer repeats `sentAt`, the member's monotonic time. */
-  | { readonly kind: "fetch-ticket-leases"; readonly view: ViewId; readonly sentAt: number }
-  | {
-      readonly kind: "ticket-leases";
-      readonly view: ViewId;
-      readonly sentAt: number;
-      readonly leases: RemainingTicketLeases;
-    }
-  | { readonly kind: "request-shutdown"; readonly view: ViewId }
-  | { readonly kind: "grant-shutdown"; readonly view: ViewId }
+  | InView<"fetch-ticket-leases", { sentAt: number }>
+  | InView<"ticket-leases", { sentAt: number; leases: RemainingTicketLeases }>
+  | InView<"request-shutdown">
+  | InView<"grant-shutdown">
   /** Announces a restart of the sender's daemon, for which the peers should wait up to `timeoutMs` (node/shutdown/restart.ts). */
-  | { readonly kind: "request-restart"; readonly view: ViewId; readonly timeoutMs: Millis }
+  | InView<"request-restart", { timeoutMs: Millis }>
   | { readonly kind: "grant-restart"; readonly view: ViewId };
 
 /** The state that a member reports to the DC of a new view. */
