@@ -26,8 +26,7 @@ import {
   onNoticedRevisionPersisted,
   reconfigurationDeadline,
 } from "./reconfiguration.js";
-import type { NodeState } from "./state.js";
-import { initialConfigDcState, initialConfigState } from "./state.js";
+import { initialConfigDcState, initialConfigState, type NodeState } from "./state.js";
 import { applyTiming, maintainTiming, timingDeadline } from "./timing.js";
 
 export const CONFIG = {

@@ -8,8 +8,7 @@ import { onEpochsPersisted } from "./epoch-reservation.js";
 import { updateCarrier } from "./links.js";
 import { expireHints, recordHint } from "./mismatches.js";
 import { expireOutsider, recordOutsider } from "./node-file.js";
-import type { NodeState, StepContext } from "./state.js";
-import { initialPeersState } from "./state.js";
+import { initialPeersState, type NodeState, type StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
 
 export const PEERS = {

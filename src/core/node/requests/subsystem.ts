@@ -8,8 +8,7 @@ import { handleDcRequest } from "./dispatch.js";
 import { firstConfigurationDeadline, loadFirstConfiguration } from "./first-configuration.js";
 import { relayResponse } from "./forwarding.js";
 import { answerHostTask } from "./host-tasks.js";
-import type { NodeState } from "./state.js";
-import { INITIAL_REQUESTS_DC_STATE, INITIAL_REQUESTS_STATE } from "./state.js";
+import { INITIAL_REQUESTS_DC_STATE, INITIAL_REQUESTS_STATE, type NodeState } from "./state.js";
 import { answerTrafficQuery } from "./traffic.js";
 
 export const REQUESTS = {
