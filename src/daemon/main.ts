@@ -13,6 +13,7 @@ import { readClusterKey } from "./config/cluster-key.js";
 import { findLocalNode, thisMachine, withStoredIdentity } from "./config/local-node.js";
 import { checkNode, checkResources, repairAddresses } from "./config/offline-commands.js";
 import { waitUntilRecognized } from "./config/own-address.js";
+import { choosePort, recordPort } from "./config/port-in-use.js";
 import { Daemon, type DaemonSettings } from "./daemon.js";
 import { openLog } from "./log.js";
 import {
@@ -111,9 +112,10 @@ async function readSettings(file: string, mayWait: boolean): Promise<DaemonSetti
   const key = await readClusterKey(config.keyFile);
   const errors = [self, key].flatMap((each) => (each.ok ? [] : [`${file}: ${each.reason}`]));
   if (!self.ok || !key.ok) throw new StartupError(ExitCode.configuration, errors.join("\n"));
+  const port = await choosePort(config, self.name);
   return {
-    config,
-    file: { path: file, text, config: parsed.config },
+    config: { ...config, port },
+    file: { path: file, text, config: parsed.config, port },
     self: self.name,
     clusterKey: key.key,
     version: await programVersion(),
@@ -154,6 +156,7 @@ async function run(settings: DaemonSettings): Promise<void> {
     if (error.name === "AbortError") onExit("stopped while waiting for its address", false);
     throw toStartupError(settings.config, error);
   });
+  await recordPort(settings.config).catch((error) => log.logger.warn(`cannot record the port: ${error.message}`));
 }
 
 function toStartupError(config: QuorateConfig, error: Error): StartupError {

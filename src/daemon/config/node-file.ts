@@ -32,6 +32,8 @@ export interface StartupFile {
   readonly path: Name;
   readonly text: string;
   readonly config: QuorateConfig;
+  /** The port that the daemon uses, which may be an earlier one than the file's (port-in-use.ts). */
+  readonly port: number;
 }
 
 interface NodeFileHost {
@@ -149,12 +151,11 @@ export class NodeFile {
       const { line, column } = parsed.problems[0] ?? START_OF_FILE;
       return publicText`is invalid at ${path}:${line}:${column}, and has no effect; \`quorated --check\` there explains why`;
     }
+    if (parsed.config.port !== startup.port) return publicText`has a new port; stop all nodes, and then start them`;
     const file = { ...parsed.config, path, configuration: parsed.content?.configuration };
     const drift = describeFileDrift(file, this.host.cluster());
     if (drift || deepEqual(daemonSettings(parsed.config), daemonSettings(startup.config))) return drift;
-    return parsed.config.port === startup.config.port
-      ? publicText`has settings that the daemon does not use yet; run \`crm cluster restart\` there`
-      : publicText`has a new port; stop all nodes, and then start them`;
+    return publicText`has settings that the daemon does not use yet; run \`crm cluster restart\` there`;
   }
 }
 
@@ -162,6 +163,7 @@ function daemonSettings({
   cluster: _,
   membership: _membership,
   hasResources: _hasResources,
+  port: _port,
   ...settings
 }: QuorateConfig) {
   return settings;

@@ -28,7 +28,7 @@ function watch(context: TestContext, text: string) {
   let cluster = { name: "web", membership: parsed.config.membership, revisions: [revision] };
   const reports: NodeFileReport[] = [];
   const host = { cluster: () => cluster, report: (report: NodeFileReport) => reports.push(report) };
-  const file = new NodeFile({ path, text, config: parsed.config }, host, logLines().logger);
+  const file = new NodeFile({ path, text, config: parsed.config, port: 5405 }, host, logLines().logger);
   context.after(() => file.close());
   const commit = (membership = cluster.membership) => {
     cluster = { ...cluster, membership, revisions: [revision] };
