@@ -13,6 +13,6 @@ fc.configureGlobal({ seed: Number(process.env.TEST_SEED ?? 1) });
 tuneCompilerForSimulation();
 const file = sourcePath(process.argv[1] ?? "");
 if (file.endsWith(".test.ts")) {
-  prepareTestFile(file);
+  await prepareTestFile(file);
   process.once("exit", () => recordUsage(file));
 }

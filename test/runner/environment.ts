@@ -1,21 +1,38 @@
 /** Prepares a process for a test file: its priority, and an environment that does not depend on the host. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { constants, getPriority, setPriority, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { isComputation, suiteOf } from "./suites.js";
 
 /** Leaves a computation a quarter of a busy core. At the lowest priority, any other load would stall `npm test`. */
 const FAST_COMPUTATION_NICENESS = 5;
+/** Leaves a computation of the full suite a tenth of a core that a lab wants too. */
+const SESSION_NICENESS = 10;
 
 /** The variables with which a user configures Quorate's programs. */
 const USER_SETTINGS = /^(CIB_|OCF_|HA_|PCMK_|(VISUAL|EDITOR|PAGER|NO_COLOR|FORCE_COLOR|NOTIFY_SOCKET|JOURNAL_STREAM)$)/;
 
-export function prepareTestFile(file: string): void {
+export async function prepareTestFile(file: string): Promise<void> {
   const isFast = suiteOf(file) === "fast";
   // The runner overlaps computations with all other files, which must not be delayed by them.
-  if (isComputation(file))
-    setPriority(Math.max(getPriority(), isFast ? FAST_COMPUTATION_NICENESS : constants.priority.PRIORITY_LOW));
+  if (isComputation(file) && isFast) setPriority(Math.max(getPriority(), FAST_COMPUTATION_NICENESS));
+  else if (isComputation(file)) await giveWayToLabs();
   if (/^test\/(unit|cli)\//.test(file)) hideHost();
+}
+
+/**
+ * With autogroups, the kernel shares the CPU equally between sessions, and a nice value counts only within its session
+ * (sched(7)). Labs start many sessions, so a computation gives way to them only from a session with a low priority.
+ */
+async function giveWayToLabs(): Promise<void> {
+  const { systemCall } = await import("../../src/linux/libc.js");
+  setPriority(constants.priority.PRIORITY_LOW);
+  try {
+    systemCall("int setsid()")();
+    writeFileSync("/proc/self/autogroup", String(SESSION_NICENESS));
+  } catch {
+    // The process leads a group because it was started by hand, or the kernel has no autogroups.
+  }
 }
 
 /** Points every search path at the fixtures or at nothing, so that it makes no difference what the host has installed. */

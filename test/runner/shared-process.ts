@@ -26,7 +26,7 @@ function claim(index: number): boolean {
 }
 
 // The files are all of one kind.
-prepareTestFile(files[0] ?? "");
+await prepareTestFile(files[0] ?? "");
 for (const [index, file] of files.entries()) {
   if (!claim(index)) continue;
   await import(compiledPath(file)).catch((error) => test(`${file} loads`, () => Promise.reject(error)));
