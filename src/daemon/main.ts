@@ -103,9 +103,8 @@ async function readSettings(file: string, mayWait: boolean): Promise<DaemonSetti
   const advice = "create a cluster with `crm cluster init`, or join one with `crm cluster join`";
   const text = await readConfigFile(PROGRAM, file, advice);
   const parsed = parseQuorateYaml(text, file);
-  if (parsed.kind === "problems") {
+  if (parsed.kind === "problems")
     throw new StartupError(ExitCode.configuration, parsed.problems.map(formatProblem).join("\n"));
-  }
   const config = await withStoredIdentity(parsed.config);
   if (mayWait) await waitUntilRecognized(config);
   const self = findLocalNode(config, thisMachine());

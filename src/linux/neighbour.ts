@@ -3,14 +3,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { AF_INET, AF_INET6, addressBytes, familyOf, RawSocket } from "./inet.js";
 import { MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_DGRAM, sendto, setSocketOption, socket } from "./libc.js";
 import type { Link, LinkHardware } from "./netlink/links.js";
-import {
-  NEIGHBOURS,
-  type Neighbour,
-  type NeighbourEntry,
-  removeNeighbour,
-  setNeighbourState,
-  useNeighbour,
-} from "./netlink/neighbours.js";
+import type { Neighbour, NeighbourEntry } from "./netlink/neighbours.js";
+import { NEIGHBOURS, removeNeighbour, setNeighbourState, useNeighbour } from "./netlink/neighbours.js";
 import { NETLINK_ROUTE, sharedSocket } from "./netlink/socket.js";
 import { readSetting } from "./sysctl.js";
 

@@ -1,13 +1,8 @@
 /** The state of proxy backends, as reported by resource agents. */
 
 import { type Backend, backendsIn } from "../core/cib/backend-attributes.js";
-import {
-  haproxyResources,
-  parseServerStates,
-  reportingProxies,
-  type ServerOverride,
-  serverStatesOf,
-} from "../core/cib/server-states.js";
+import type { ServerOverride } from "../core/cib/server-states.js";
+import { haproxyResources, parseServerStates, reportingProxies, serverStatesOf } from "../core/cib/server-states.js";
 import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../core/model/names.js";
 import type { ProxyInstance } from "../core/protocol/traffic.js";
 import { instanceViews } from "../core/scheduler/current.js";

@@ -60,9 +60,8 @@ function finishedRecords(operations: Readonly<Record<string, OperationRecord>>):
   const calls = new Map<string, OperationRecord>();
   for (const key of sortedKeys(operations)) {
     const record = operations[key];
-    if (record && record.outcome !== "pending") {
+    if (record && record.outcome !== "pending")
       calls.set(JSON.stringify([record.resource, record.operation, record.interval, record.callId]), record);
-    }
   }
   return [...calls.values()].sort((a, b) => a.callId - b.callId);
 }

@@ -1,14 +1,8 @@
 /**
  * Key handling of the live screen. Pure: a key that acts on the cluster returns a `crm` command for screen.ts to run.
  */
-import {
-  type DisplayOptions,
-  type FencingHistoryLevel,
-  SUMMARY_SECTIONS,
-  toggleSections,
-  withFencingLevel,
-  withSections,
-} from "../status/display-options.js";
+import type { DisplayOptions, FencingHistoryLevel } from "../status/display-options.js";
+import { SUMMARY_SECTIONS, toggleSections, withFencingLevel, withSections } from "../status/display-options.js";
 import { availableActions, type CrmCommand } from "./actions.js";
 import { bodyHeight, lastPageTop } from "./frame.js";
 import { findItem, type LiveModel, type Page, rebuildTables, selectableItems } from "./model.js";

@@ -66,9 +66,8 @@ export function locateResource(state: ClusterState, id: string, quiet: boolean):
 export function showResourceXml(state: ClusterState, id: string, raw: boolean): CommandOutput {
   const resourceId = requireResource(state, id);
   const config = allResources(obscureSecrets(state.revision.configuration)).find((each) => each.id === resourceId);
-  if (!raw && config?.kind === "primitive" && config.template !== undefined) {
+  if (!raw && config?.kind === "primitive" && config.template !== undefined)
     throw notSupported(`--query-xml for a resource with a template (${config.template})`, "use --query-xml-raw");
-  }
   const status = buildStatusModel(state, Date.now());
   const resource = findResource(status.view.resources, resourceId);
   const tree = resource ? resourceTree(resource, status, DEFAULT_DISPLAY).map(plainText) : [];

@@ -94,8 +94,7 @@ function formatStatus(statusType: string, state: ClusterState): readonly string[
 function parseStatusType(word: string): string {
   const known = ["ring", "quorum", "qdevice"];
   const match = matchWord(word, new Map([...known, "qnetd"].map((each) => [each, each])));
-  if (match.kind === "unknown" || match.kind === "ambiguous") {
+  if (match.kind === "unknown" || match.kind === "ambiguous")
     throw usageError(`unknown argument '${word}', known: ${known.join(", ")}`);
-  }
   return match.value;
 }

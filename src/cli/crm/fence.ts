@@ -132,9 +132,7 @@ async function fenceAndVerify(
     throw unsafe(
       `${node} is not online, so fencing it cannot be verified; start it, or add --ask-only to check only its devices`,
     );
-  if (node === initialState.self) {
-    throw unsafe(`${node} is the local node; run the test from another node`);
-  }
+  if (node === initialState.self) throw unsafe(`${node} is the local node; run the test from another node`);
   const notice = [`${node} will be fenced, and its resources will be recovered on other nodes.`];
   await session.approve([{ kind: "fence", node }], { question: `Do you want to fence ${node}`, notice });
   const startMs = performance.now();

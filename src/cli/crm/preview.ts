@@ -39,9 +39,8 @@ export async function simulate({ options, session }: Invocation): Promise<void> 
   const nodesOption = (option: string) =>
     ((options[option] ?? []) as readonly string[]).map((name) => requireNode(state, name));
   const nodes = { down: nodesOption("down"), fail: nodesOption("fail"), up: nodesOption("up") };
-  if (Object.values(nodes).every(({ length }) => length === 0)) {
+  if (Object.values(nodes).every(({ length }) => length === 0))
     throw usageError("specify an event with --down NODE, --fail NODE or --up NODE; crm_simulate supports more events");
-  }
   const [{ applyNodeEvents }, { runScheduler }, { buildSchedulerInput }] = await Promise.all([
     import("../../core/impact/node-events.js"),
     import("../../core/scheduler/pipeline.js"),

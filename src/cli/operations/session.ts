@@ -17,13 +17,8 @@ import type { JournalEntry } from "../../core/journal/entry.js";
 import { errorMessage } from "../../core/model/invariant.js";
 import type { Pattern } from "../../core/model/pattern.js";
 import { printable } from "../../core/model/printable.js";
-import {
-  type ClusterState,
-  REQUEST_CLASSES,
-  type Request,
-  type RequestOf,
-  type Response,
-} from "../../core/protocol/client-api.js";
+import type { ClusterState, Request, RequestOf, Response } from "../../core/protocol/client-api.js";
+import { REQUEST_CLASSES } from "../../core/protocol/client-api.js";
 import type { NodeFile } from "../../core/protocol/file-tasks.js";
 import { problemText } from "../../formats/common/problem.js";
 import type { XmlElement } from "../../formats/xml/element.js";

@@ -110,9 +110,8 @@ function readTarget(options: ParsedOptions, environment: Environment): Attribute
   if (type === "crm_config") return { kind: "option", name, ...(set && { set }) };
   if (type === "rsc_defaults" || type === "op_defaults") return { kind: "default", name, section: type };
   if (type === "tickets") throw notSupported("--type tickets", "use crm_ticket");
-  if (type !== "nodes" && type !== "status") {
+  if (type !== "nodes" && type !== "status")
     throw notSupported(`--type ${type}`, "use crm_config, rsc_defaults, op_defaults, nodes or status");
-  }
   const effectiveLifetime = readLifetime(lifetime ?? (type === "status" ? "reboot" : "forever"));
   if (options.has("name")) return { kind: "node", name, lifetime: effectiveLifetime };
   const pattern = compilePattern(name);

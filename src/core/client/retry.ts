@@ -54,9 +54,8 @@ type AttemptFailure = Extract<AttemptResult, { kind: "refused" | "not-sent" | "n
 
 /** Decides whether to retry after an attempt. `now` is monotonic time in milliseconds. */
 export function afterAttempt(previous: Submission, result: AttemptResult, now: number): RetryStep {
-  if (result.kind !== "refused" && result.kind !== "not-sent" && result.kind !== "no-answer") {
+  if (result.kind !== "refused" && result.kind !== "not-sent" && result.kind !== "no-answer")
     return { kind: "finished", response: result };
-  }
   const code = classifyFailure(previous.request, result);
   const submission = code === "outcome-unknown" ? { uncertainError: result.message, ...previous } : previous;
   if (now < submission.retryUntil && mayRetry(submission, result, code)) return { kind: "retry", submission };

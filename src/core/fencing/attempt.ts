@@ -17,14 +17,8 @@ import type { FenceAgentResult } from "./agent-call.js";
 import { deviceDelay } from "./delay.js";
 import { type FenceDevice, fenceDevices, maxTries } from "./device.js";
 import { candidateExecutors, isBusy, runOrQueueCommand, withProgress } from "./device-command.js";
-import {
-  type DeviceCommand,
-  type FencerEnvironment,
-  type FencerState,
-  type FencerStep,
-  type FencingAttempt,
-  withAttempt,
-} from "./fencer-state.js";
+import type { DeviceCommand, FencerEnvironment, FencerState, FencerStep, FencingAttempt } from "./fencer-state.js";
+import { withAttempt } from "./fencer-state.js";
 import {
   abandonPowerOn,
   cancelAttempt,

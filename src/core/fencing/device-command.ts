@@ -8,14 +8,8 @@ import type { NodeName, ResourceId } from "../model/names.js";
 import type { Now } from "../model/step.js";
 import { cause, trace } from "../model/trace.js";
 import { actionLimit, buildAgentSpec, type FenceDevice } from "./device.js";
-import {
-  type DeviceCommand,
-  type FencerEnvironment,
-  type FencerState,
-  type FencerStep,
-  type FencingAttempt,
-  withAttempt,
-} from "./fencer-state.js";
+import type { DeviceCommand, FencerEnvironment, FencerState, FencerStep, FencingAttempt } from "./fencer-state.js";
+import { withAttempt } from "./fencer-state.js";
 import { failAttempt, interruptedAttempts, pendingRecord } from "./outcome.js";
 import { devicePort } from "./targets.js";
 

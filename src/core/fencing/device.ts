@@ -47,9 +47,8 @@ function devicesIn(
         };
   const params = { ...inherited.params, ...own.params };
   const meta = { ...inherited.meta, ...own.meta };
-  if (resource.kind !== "primitive") {
+  if (resource.kind !== "primitive")
     return childResources(resource).flatMap((child) => devicesIn(child, configuration, { params, meta }));
-  }
   if (readOption(RESOURCE_META, meta, "target-role") === "Stopped") return [];
   const unfences = readOption(RESOURCE_META, meta, "provides") === "unfencing";
   return [{ id: resource.id, agent: resource.agent.type, params, unfences }];

@@ -92,9 +92,8 @@ function handleRequest(state: FencerState, fenceRequest: FenceRequest, env: Fenc
     const seconds = Math.ceil((retry.notBefore - now.mono) / 1000);
     return rejectRequest(state, fenceRequest, `attempt ${retry.count} failed; retrying in ${seconds} s`);
   }
-  if (current?.phase.kind === "running") {
+  if (current?.phase.kind === "running")
     return { state: withAttempt(state, { ...current, nextRequest: fenceRequest }), effects: [] };
-  }
   return startAttempt(state, fenceRequest, env, now);
 }
 

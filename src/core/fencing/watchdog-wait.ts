@@ -13,13 +13,8 @@ import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { chainStep, type Now } from "../model/step.js";
 import { type Cause, cause, trace } from "../model/trace.js";
-import {
-  type FencerEnvironment,
-  type FencerState,
-  type FencerStep,
-  type FencingAttempt,
-  withAttempt,
-} from "./fencer-state.js";
+import type { FencerEnvironment, FencerState, FencerStep, FencingAttempt } from "./fencer-state.js";
+import { withAttempt } from "./fencer-state.js";
 import { failAttempt, pendingRecord, succeedAttempt } from "./outcome.js";
 import { checkWatchdogTiming, watchdogTimeout } from "./watchdog.js";
 

@@ -6,20 +6,8 @@
 import type { Millis } from "../model/duration.js";
 import { abortHold } from "./move.js";
 import { doneFlag, forwardingFlag, holdingFlag, reportedRound, sentFlag } from "./reports.js";
-import {
-  type Address,
-  addressOf,
-  type Connection,
-  type DrainId,
-  type Effect,
-  type Forward,
-  type HandoverState,
-  type Hold,
-  isRemote,
-  SETTLE_MS,
-  type Step,
-  without,
-} from "./state.js";
+import type { Address, Connection, DrainId, Effect, Forward, HandoverState, Hold, Step } from "./state.js";
+import { addressOf, isRemote, SETTLE_MS, without } from "./state.js";
 
 export const POLL_INTERVAL_MS: Millis = 1000;
 /** How long the other side's report may be missing, as it is while its daemon restarts. */

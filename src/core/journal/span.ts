@@ -94,9 +94,8 @@ export function entriesIn(
   for (const entry of entries) {
     if (found.length >= count) break;
     const { view, number } = entry.id;
-    if (spans.some((span) => span.first <= number && number <= span.last && sameViewId(span.view, view))) {
+    if (spans.some((span) => span.first <= number && number <= span.last && sameViewId(span.view, view)))
       found.push(entry);
-    }
   }
   return found;
 }

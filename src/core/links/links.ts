@@ -197,9 +197,8 @@ export function handleLinkHeartbeat(
   // A heartbeat from an earlier incarnation says nothing about the links now. Membership will discard it.
   if (incarnation < knownIncarnation) return { state, effects: EMPTY, isNew: true };
   const recorded = recordReceipt(state, rank, link, wall);
-  if (incarnation === knownIncarnation && number <= (state.numbers[rank] as number)) {
+  if (incarnation === knownIncarnation && number <= (state.numbers[rank] as number))
     return { state: recorded.state, effects: recorded.effects, isNew: false };
-  }
   const numbers = recorded.state.numbers.with(rank, number);
   const incarnations =
     incarnation === knownIncarnation
@@ -275,9 +274,8 @@ function evaluateLinks(state: LinksState, rank: number): readonly boolean[] {
   const missedRounds = receiving.map(
     (_, link) => state.round - (state.lastReceivedRound[rank * state.count + link] as number),
   );
-  if (missedRounds.every((rounds) => rounds >= LINK_TIMEOUT_ROUNDS)) {
+  if (missedRounds.every((rounds) => rounds >= LINK_TIMEOUT_ROUNDS))
     return missedRounds.every((rounds) => rounds >= PEER_TIMEOUT_ROUNDS) ? receiving.map(() => false) : receiving;
-  }
   return receiving.map((received, link) => {
     return (
       (missedRounds[link] as number) < LINK_TIMEOUT_ROUNDS &&

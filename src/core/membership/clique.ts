@@ -11,16 +11,8 @@
  * a better result. It is exact on small inputs. On a badly fragmented network it returns the best result within its
  * budget.
  */
-import {
-  addRank,
-  compareSets,
-  differenceSize,
-  hasRank,
-  intersection,
-  type NodeSet,
-  sizeOf,
-  withRank,
-} from "./node-set.js";
+import type { NodeSet } from "./node-set.js";
+import { addRank, compareSets, differenceSize, hasRank, intersection, sizeOf, withRank } from "./node-set.js";
 
 /**
  * Tie-breakers between cliques of equal size: more nodes of `sound`, more nodes of `kept`, containing `first`, and then

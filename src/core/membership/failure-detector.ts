@@ -18,16 +18,13 @@ import { chooseCoordinator, findCandidateView, findSoundMajority } from "./candi
 import type { Heartbeat, OverduePeer } from "./heartbeat.js";
 import { hasRank, type NodeSet, setFromRanks, withRank } from "./node-set.js";
 import { findPacketLoss, gradePaths, measureLoss } from "./path-quality.js";
+import type { MembershipEffect, MembershipState, MembershipStep, Peer } from "./state.js";
 import {
   buildRoster,
   HEARTBEATS_PER_TOKEN,
   isExcluded,
-  type MembershipEffect,
-  type MembershipState,
-  type MembershipStep,
   NEVER,
   overdueAfterMs,
-  type Peer,
   sameMembers,
   silenceMs,
   updateState,
@@ -64,9 +61,8 @@ export function recordHeartbeat(
   const lastHeartbeatAt = [...state.lastHeartbeatAt];
   lastHeartbeatAt[rank] = now;
   const paths = measureLoss(state, from, heartbeat);
-  if (previous && isUnchanged(state, previous, heartbeat)) {
+  if (previous && isUnchanged(state, previous, heartbeat))
     return { state: updateState(state, { lastHeartbeatAt, paths }), review: wasOverdue ? "soon" : "none" };
-  }
   const peer = buildPeer(state, previous, heartbeat, now);
   const restarted = previous?.incarnation !== peer.incarnation;
   const peers = restarted ? applyPeerRestart(state, from, peer.incarnation) : state.peers;

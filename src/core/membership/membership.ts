@@ -172,9 +172,8 @@ export function membershipDeadline(state: MembershipState): number {
   if (state.left) return Number.POSITIVE_INFINITY;
   let deadline = Math.min(state.nextHeartbeatAt, state.reviewAt, state.nextTimeoutAt);
   if (state.urgent.length > 0) deadline = Math.min(deadline, state.nextUrgentHeartbeatAt);
-  if (state.attempt.kind !== "none" && state.attempt.kind !== "preparing") {
+  if (state.attempt.kind !== "none" && state.attempt.kind !== "preparing")
     deadline = Math.min(deadline, state.attempt.deadline);
-  }
   return deadline;
 }
 
@@ -427,9 +426,8 @@ function proposalDueAt(state: MembershipState, proposed: readonly Member[], now:
       state.idleSince + ISOLATION_TOKENS * tokenMs,
     );
   }
-  if (!state.acting || !state.view) {
+  if (!state.acting || !state.view)
     return Math.max(notBefore, hasAllNodes ? Math.min(batchEnd, state.graceUntil) : state.graceUntil);
-  }
   const lost = state.view.members.filter((member) => !proposed.some((other) => sameMember(member, other)));
   const silent = lost.filter((member) => !state.reachable.some((other) => other.node === member.node));
   if (silent.length > 0) return Math.max(notBefore, suspectsResolvedAt(state, proposed, silent, now));

@@ -7,17 +7,15 @@
  */
 
 import type { Values } from "../cib/configuration.js";
-import {
-  type EtcdOptions,
-  isEtcdWitness,
-  MAX_TICKET_LEASE_MS,
-  type MembershipConfig,
-  type MembershipNode,
-  MIN_TICKET_LEASE_MS,
-  type QuorumOptions,
-  type TicketOptions,
-  type TieBreaker,
+import type {
+  EtcdOptions,
+  MembershipConfig,
+  MembershipNode,
+  QuorumOptions,
+  TicketOptions,
+  TieBreaker,
 } from "../cib/membership-config.js";
+import { isEtcdWitness, MAX_TICKET_LEASE_MS, MIN_TICKET_LEASE_MS } from "../cib/membership-config.js";
 import { editedQuorumValues, readQuorumOptions } from "../cib/options/quorum-options.js";
 import { ticketNameError } from "../cib/validation/tickets.js";
 import { validateEtcdOptions } from "../etcd/validation.js";

@@ -50,9 +50,8 @@ function checkQuorumOptions(config: MembershipConfig): readonly MembershipProble
   checkExpectedVotes(quorum, votes, report);
   if (quorum.twoNode) checkTwoNode(quorum, votes, report);
   if (quorum.witness) checkWitness(quorum, quorum.witness, hasWeightedVotes, report);
-  if (quorum.lastManStanding && hasWeightedVotes) {
+  if (quorum.lastManStanding && hasWeightedVotes)
     report("last_man_standing", "last_man_standing needs every node to have one vote");
-  }
   return [...problems, ...checkTieBreakerNodes(config)];
 }
 
@@ -73,9 +72,8 @@ function checkTwoNode(quorum: QuorumOptions, votes: readonly number[], report: R
   if (votes.length !== 2) {
     report("two_node", `two_node is for clusters of exactly two nodes; this one has ${votes.length}`);
   } else if (votes.some((each) => each !== 1)) report("two_node", "two_node needs both nodes to have one vote");
-  if (quorum.expectedVotes !== undefined && quorum.expectedVotes > 2) {
+  if (quorum.expectedVotes !== undefined && quorum.expectedVotes > 2)
     report("expected_votes", `expected_votes is ${quorum.expectedVotes}, but with two_node it must be 2`);
-  }
   const conflictText = "cannot be combined with two_node, which makes each node quorate on its own";
   if (quorum.autoTieBreaker) report("auto_tie_breaker", `auto_tie_breaker ${conflictText}`);
   if (quorum.lastManStanding) report("last_man_standing", `last_man_standing ${conflictText}`);
@@ -88,19 +86,16 @@ function checkWitness(
   hasWeightedVotes: boolean,
   report: ReportProblem,
 ): void {
-  if (quorum.autoTieBreaker) {
+  if (quorum.autoTieBreaker)
     report("auto_tie_breaker", "auto_tie_breaker cannot be combined with a witness, which breaks ties itself");
-  }
   if (quorum.lastManStanding) {
     const advice = "use witness_algorithm: lms";
     report("last_man_standing", `last_man_standing cannot be combined with a witness: ${advice}`);
   }
-  if (witness.tieBreaker.kind === "nodes" && witness.tieBreaker.nodes.length > 1) {
+  if (witness.tieBreaker.kind === "nodes" && witness.tieBreaker.nodes.length > 1)
     report("witness_tie_breaker", "witness_tie_breaker must be lowest, highest or one node");
-  }
-  if (witness.algorithm === "ffsplit" && hasWeightedVotes) {
+  if (witness.algorithm === "ffsplit" && hasWeightedVotes)
     report("witness_algorithm", "witness_algorithm ffsplit needs every node to have one vote");
-  }
 }
 
 /** Reports tie-breakers that are not cluster nodes. */
@@ -140,15 +135,12 @@ function checkNode(
   const report = (field: keyof MembershipNode | "name", message: string) => {
     problems.push({ about: { kind: "node", node: name, field }, message });
   };
-  if (!isNodeName(name)) {
+  if (!isNodeName(name))
     report("name", `"${name}" is not a valid node name: use letters, digits, ".", "_" and "-", but not digits alone`);
-  }
-  if (!(Number.isInteger(id) && id >= 1 && id <= MAX_NODE_ID)) {
+  if (!(Number.isInteger(id) && id >= 1 && id <= MAX_NODE_ID))
     report("id", `the id of ${name} is ${id}, but must be a whole number from 1 to ${MAX_NODE_ID}`);
-  }
-  if (!(Number.isInteger(votes) && votes >= 0 && votes <= MAX_NODE_VOTES)) {
+  if (!(Number.isInteger(votes) && votes >= 0 && votes <= MAX_NODE_VOTES))
     report("votes", `the votes of ${name} are ${votes}, but must be a whole number from 0 to ${MAX_NODE_VOTES}`);
-  }
   if (addresses.length < 1 || addresses.length > MAX_LINKS) {
     report("addresses", `${name} has ${addresses.length} addresses, but must have 1 to ${MAX_LINKS}`);
   } else if (addresses.length !== referenceAddresses.length) {

@@ -264,9 +264,8 @@ function handleAnswer(
   const claim = inFlight && response.claimAcknowledged ? { claimSentAt: inFlight.at } : {};
   const limit = response.longestLeaseMs === undefined ? {} : { longestLeaseMs: response.longestLeaseMs };
   const next: WitnessClientState = { ...rest, ...claim, ...limit, nextAt, lastError: "" };
-  if (!inFlight?.view || !sameSubject(inFlight, state.voteRequest) || response.verdict === "noted") {
+  if (!inFlight?.view || !sameSubject(inFlight, state.voteRequest) || response.verdict === "noted")
     return { state: next, effects };
-  }
   const { verdict, reason, holderEpoch } = response;
   const outranked = holderEpoch === undefined ? [] : [{ kind: "outranked", epoch: holderEpoch } as const];
   const lease = verdict === "granted" ? leaseFrom(inFlight, inFlight.view, response, now) : {};

@@ -111,9 +111,8 @@ function validateKeyFile(path: string, file: Stats, text: string, hint: string):
       ok: false,
       reason: `the key file ${path} is accessible to other users (mode ${octal(file.mode)}); run: chmod 600 ${path}`,
     };
-  if (!/^[0-9a-fA-F]*$/.test(digits)) {
+  if (!/^[0-9a-fA-F]*$/.test(digits))
     return { ok: false, reason: `the key file ${path} contains characters other than hexadecimal digits; ${hint}` };
-  }
   if (digits.length !== DIGITS) {
     return {
       ok: false,

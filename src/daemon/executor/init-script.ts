@@ -24,9 +24,8 @@ export async function runInitScript(
   const path = initScriptPath(agent);
   const action = ACTIONS[operation];
   if (path === undefined) return notRun(`${JSON.stringify(agent.type)} is not a valid init script name`);
-  if (action === undefined) {
+  if (action === undefined)
     return { kind: "exited", rc: OcfRc.unimplemented, stdout: "", stderr: `init scripts do not support ${operation}` };
-  }
   const result = await run({ path, args: [action], environment: ENVIRONMENT, input: "", timeoutMs });
   if (result.kind === "exited")
     return { ...result, rc: action === "status" ? statusRc(result.rc) : actionRc(result.rc) };

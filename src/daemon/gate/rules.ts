@@ -6,16 +6,14 @@ import { GATE_TABLE, gateSet } from "../../agents/builtin/vip/gate.js";
 import type { Millis } from "../../core/model/duration.js";
 import { AF_INET, AF_INET6, addressBytes, type Family, familyOf } from "../../linux/inet.js";
 import { type Message, uint32 } from "../../linux/netlink/message.js";
+import type { FilterChain, SetElement, Table } from "../../linux/netlink/nftables.js";
 import {
   addElements,
   addTable,
   addTimeoutSet,
   deleteElements,
   deleteTable,
-  type FilterChain,
-  type SetElement,
   setFilterChain,
-  type Table,
 } from "../../linux/netlink/nftables.js";
 import { ARP_SENDER, dropDifference, ipField, type Rule } from "../../linux/netlink/nftables-rules.js";
 

@@ -46,13 +46,8 @@ import { primitiveId } from "../../core/model/names.js";
 import { assumePublic } from "../../core/model/public-text.js";
 import { mapValues, memoize } from "../../core/model/records.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
-import {
-  type ClusterState,
-  confirmationRequest,
-  type Request,
-  type RequestOf,
-  type Response,
-} from "../../core/protocol/client-api.js";
+import type { ClusterState, Request, RequestOf, Response } from "../../core/protocol/client-api.js";
+import { confirmationRequest } from "../../core/protocol/client-api.js";
 import { configurationElement } from "../../formats/cib-xml/printer.js";
 import { readConfigurationElement } from "../../formats/cib-xml/reader.js";
 import { childOf, element, type XmlElement } from "../../formats/xml/element.js";

@@ -16,15 +16,8 @@
  * heartbeats must name the receiver's current incarnation, which no earlier recording does
  * (test/unit/core/node/recorded-heartbeats.test.ts).
  */
-import {
-  createCipheriv,
-  createDecipheriv,
-  createHash,
-  createHmac,
-  createSecretKey,
-  type KeyObject,
-  randomBytes,
-} from "node:crypto";
+import type { KeyObject } from "node:crypto";
+import { createCipheriv, createDecipheriv, createHash, createHmac, createSecretKey, randomBytes } from "node:crypto";
 import type { NodeName } from "../../core/model/names.js";
 import { PROTOCOL } from "../../wire/frames.js";
 import { acceptedKeys, deriveKey, type LinkKeys } from "../config/cluster-key.js";

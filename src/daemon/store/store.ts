@@ -143,9 +143,8 @@ export class Store {
   /** Resolves with undefined when the record is synced, or with an error message. Never rejects. */
   persist(record: DiskRecord): Promise<string | undefined> {
     if (record.kind === "journal") return this.tryWrite([record]);
-    if (this.queue.length >= MAX_QUEUED_WRITES) {
+    if (this.queue.length >= MAX_QUEUED_WRITES)
       return Promise.resolve(`the disk is too slow: ${MAX_QUEUED_WRITES} writes are queued`);
-    }
     return new Promise((done) => {
       this.queue.push({ record, done });
       this.draining ??= this.drain();

@@ -22,15 +22,8 @@ import { announceAddresses, probeNeighbours } from "../../linux/neighbour.js";
 import { listTcpSockets } from "../../linux/netlink/tcp-sockets.js";
 import { socketsOf } from "../../linux/programs.js";
 import { findUntrustedComponent } from "../../linux/root-controlled.js";
-import {
-  type Directories,
-  findUnmanaged,
-  isUnitEnabled,
-  readRecord,
-  restore,
-  restoreCommand,
-  retire,
-} from "./retirement.js";
+import type { Directories } from "./retirement.js";
+import { findUnmanaged, isUnitEnabled, readRecord, restore, restoreCommand, retire } from "./retirement.js";
 
 /** A result must fit into one peer message. */
 const MAX_RESULT_LENGTH = 1024 * 1024;

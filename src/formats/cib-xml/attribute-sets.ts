@@ -44,9 +44,8 @@ export class AttributeSetReader {
   resolve(element: XmlElement): XmlElement {
     const reference = element.attributes["id-ref"];
     const target = resolveIdRef(element, this.byId);
-    if (reference !== undefined && target === element) {
+    if (reference !== undefined && target === element)
       this.problems.error(element, `id-ref to ${quoted(reference)}, but no <${element.tag}> has this id`, "id-ref");
-    }
     return target;
   }
 

@@ -62,9 +62,8 @@ export class AttributeReader {
     const text = element.attributes[attribute];
     if (text === undefined) return undefined;
     const value = parse(text);
-    if (value === undefined) {
+    if (value === undefined)
       this.problems.warning(element, `${quoted(text)} is not a valid ${typeName} and is ignored`, attribute);
-    }
     return value;
   }
 }

@@ -13,13 +13,8 @@
  * one run. Validation sees the document without the parts that have syntax errors.
  */
 import * as z from "zod/mini";
-import {
-  ALERT_SUBJECTS,
-  type Alert,
-  type AlertRecipient,
-  type Configuration,
-  EMPTY_CONFIGURATION,
-} from "../../core/cib/configuration.js";
+import type { Alert, AlertRecipient, Configuration } from "../../core/cib/configuration.js";
+import { ALERT_SUBJECTS, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import { operationPaths } from "../../core/cib/validation/resource-paths.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";

@@ -5,13 +5,8 @@
  *     cl-api: { clone: { api: { agent: ocf:heartbeat:nginx } }, meta: { interleave: true } }
  */
 import * as z from "zod/mini";
-import {
-  type Clone,
-  type Group,
-  type OperationConfig,
-  type Primitive,
-  parseAgent,
-} from "../../core/cib/configuration.js";
+import type { Clone, Group, OperationConfig, Primitive } from "../../core/cib/configuration.js";
+import { parseAgent } from "../../core/cib/configuration.js";
 import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { INVALID_AGENT, invalidAgentMessage } from "../common/invalid-agent.js";
 import { selected } from "../common/settings-schema.js";

@@ -151,9 +151,8 @@ function parseNodeChange(
     addresses[Number(link)] = value;
     return { kind: "edit", edit: { kind: "node-addresses", node, addresses } };
   }
-  if (key === "quorum_votes" && /^\d{1,6}$/.test(value)) {
+  if (key === "quorum_votes" && /^\d{1,6}$/.test(value))
     return { kind: "edit", edit: { kind: "node-votes", node, votes: Number(value) } };
-  }
   const reason = key === "quorum_votes" ? `${path} must be a whole number` : `${path} cannot be changed`;
   return { kind: "refused", reason };
 }

@@ -15,16 +15,8 @@ import { quoted } from "../common/problem.js";
 import type { RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
 import { pairPositions } from "./options.js";
-import {
-  expectWord,
-  findSections,
-  isWord,
-  type Pair,
-  type Reporter,
-  readPairs,
-  readSections,
-  readValues,
-} from "./pairs.js";
+import type { Pair, Reporter } from "./pairs.js";
+import { expectWord, findSections, isWord, readPairs, readSections, readValues } from "./pairs.js";
 import { printPairs } from "./print-options.js";
 import { type Line, type Token, word as wordToken } from "./tokens.js";
 

@@ -24,17 +24,8 @@ import type { SourceMap } from "../common/source-map.js";
 import { type Written, withSpelling } from "../common/spelling.js";
 import type { CrmBuilder } from "./builder.js";
 import type { Word } from "./lexer.js";
-import {
-  expectWord,
-  isPair,
-  isWord,
-  keywordOf,
-  labelOf,
-  type Pair,
-  parseScoreWord,
-  readPair,
-  writtenScore,
-} from "./pairs.js";
+import type { Pair } from "./pairs.js";
+import { expectWord, isPair, isWord, keywordOf, labelOf, parseScoreWord, readPair, writtenScore } from "./pairs.js";
 import { detachBrackets, readSets, SET_MARKER, writtenIn } from "./resource-sets.js";
 import { readRule } from "./rules.js";
 

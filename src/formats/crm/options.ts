@@ -20,16 +20,8 @@ import { defined } from "../common/defined.js";
 import { withSpelling } from "../common/spelling.js";
 import type { RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
-import {
-  isWord,
-  type Pair,
-  parseScoreWord,
-  type Reporter,
-  readAttribute,
-  readValues,
-  type Section,
-  writtenScore,
-} from "./pairs.js";
+import type { Pair, Reporter, Section } from "./pairs.js";
+import { isWord, parseScoreWord, readAttribute, readValues, writtenScore } from "./pairs.js";
 import { readRule } from "./rules.js";
 
 export interface ParsedAttributes {

@@ -32,14 +32,8 @@ import { parseScore } from "../../core/model/score.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
 import { defined } from "../common/defined.js";
 import { parseFencingTarget } from "../common/fencing-target.js";
-import {
-  createProblemList,
-  type Position,
-  type Problem,
-  quoted,
-  START_OF_FILE,
-  sortedProblems,
-} from "../common/problem.js";
+import type { Position, Problem } from "../common/problem.js";
+import { createProblemList, quoted, START_OF_FILE, sortedProblems } from "../common/problem.js";
 import { SourceMap } from "../common/source-map.js";
 import { type ParsedRole, readRole, readTarget, readUser } from "./access.js";
 import { readAlert } from "./alerts.js";
@@ -47,16 +41,8 @@ import { CrmBuilder, type RelativePosition } from "./builder.js";
 import { ConstraintReader } from "./constraints.js";
 import { type Statement, splitStatements, type Word } from "./lexer.js";
 import { OptionStatements, readOptions, readSet, toAttributeSet } from "./options.js";
-import {
-  expectWord,
-  findSections,
-  isPair,
-  isWord,
-  labelOf,
-  type Reporter,
-  readSections,
-  skipDescription,
-} from "./pairs.js";
+import type { Reporter } from "./pairs.js";
+import { expectWord, findSections, isPair, isWord, labelOf, readSections, skipDescription } from "./pairs.js";
 import { isNodeId } from "./reference-targets.js";
 import { expandReferences } from "./references.js";
 import { CrmResourceReader } from "./resources.js";

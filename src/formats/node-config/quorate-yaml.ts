@@ -34,20 +34,18 @@ import {
 } from "../../core/quorum/membership-validation.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
+import type { KeyPath, SettingsDocument, SettingsResult } from "../common/settings-schema.js";
 import {
   ABSOLUTE_PATH,
   duration,
   ifValid,
   integer,
-  type KeyPath,
   LOG_LEVEL,
   mapping,
   nonEmptyList,
   oneOf,
   PORT,
   parseSettings,
-  type SettingsDocument,
-  type SettingsResult,
   scalar,
   textMatching,
 } from "../common/settings-schema.js";

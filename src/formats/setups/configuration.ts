@@ -1,13 +1,7 @@
 /** Adds a set-up to a configuration, changes it there, or removes it. Never touches what belongs to something else. */
 import { listChecks } from "../../core/cib/checks.js";
-import {
-  allResources,
-  type Configuration,
-  type Constraint,
-  childResources,
-  descendantsOf,
-  type Resource,
-} from "../../core/cib/configuration.js";
+import type { Configuration, Constraint, Resource } from "../../core/cib/configuration.js";
+import { allResources, childResources, descendantsOf } from "../../core/cib/configuration.js";
 import { constraintReferences } from "../../core/cib/editing/references.js";
 import { removeObjects } from "../../core/cib/editing/removal.js";
 import { effectiveValues, possibleValues } from "../../core/cib/options/attribute-sets.js";

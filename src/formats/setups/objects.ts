@@ -25,15 +25,8 @@ import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
-import {
-  type AddressFamily,
-  CHECK_CRITERIA,
-  type ProxySettings,
-  SETUP_OPTIONS,
-  type Setup,
-  type SetupKind,
-  type UnitSettings,
-} from "./options.js";
+import type { AddressFamily, ProxySettings, Setup, SetupKind, UnitSettings } from "./options.js";
+import { CHECK_CRITERIA, SETUP_OPTIONS } from "./options.js";
 
 /** Exceeds the stickiness of the addresses, so that they return to the preferred node. */
 const PREFERENCE: Score = 1000;

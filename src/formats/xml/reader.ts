@@ -90,9 +90,8 @@ class XmlReader {
   ) {}
 
   readDocument(): XmlElement {
-    if (this.text.length > this.limits.length) {
+    if (this.text.length > this.limits.length)
       throw new XmlSyntaxError(0, `the document is longer than ${this.limits.length} characters`);
-    }
     if (this.text.startsWith("\ufeff")) this.offset = 1;
     while (this.offset < this.text.length) this.readNext();
     const unclosed = this.openElements.at(-1);
@@ -165,9 +164,8 @@ class XmlReader {
     if (this.root) throw new XmlSyntaxError(offset, "more than one root element");
     if (++this.elementCount > this.limits.elements)
       throw new XmlSyntaxError(offset, `the document has more than ${this.limits.elements} elements`);
-    if (this.openElements.length >= this.limits.depth) {
+    if (this.openElements.length >= this.limits.depth)
       throw new XmlSyntaxError(offset, `elements are nested more than ${this.limits.depth} levels deep`);
-    }
     const tag = this.readName();
     const opened: OpenElement = { tag, attributes: this.readAttributes(), children: [], offset };
     const isSelfClosing = this.text[this.offset] === "/";

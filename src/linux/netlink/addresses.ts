@@ -1,16 +1,7 @@
 /** The IP addresses of interfaces (rtnetlink(7), struct ifaddrmsg). */
 import { AF_INET6, addressBytes, addressText, familyOf, isFamily } from "../inet.js";
-import {
-  Attributes,
-  attribute,
-  cString,
-  type Message,
-  message,
-  NLM_F_CREATE,
-  NLM_F_DUMP,
-  NLM_F_REPLACE,
-  uint32,
-} from "./message.js";
+import type { Message } from "./message.js";
+import { Attributes, attribute, cString, message, NLM_F_CREATE, NLM_F_DUMP, NLM_F_REPLACE, uint32 } from "./message.js";
 import type { Dump } from "./socket.js";
 
 export const RTM_NEWADDR = 20;

@@ -55,9 +55,8 @@ export function statusText(model: StatusModel, options: DisplayOptions): readonl
 function nodeAndResourceSections(model: StatusModel, options: DisplayOptions): Line[][] {
   const showsNodes = options.sections.has("nodes");
   const showsResources = options.sections.has("resources");
-  if (options.groupByNode && showsResources) {
+  if (options.groupByNode && showsResources)
     return [nodesWithResources(model, options), options.inactive ? inactiveLines(model, options) : []];
-  }
   return [showsNodes ? nodeLines(model, options) : [], showsResources ? resourceLines(model, options) : []];
 }
 
@@ -71,7 +70,6 @@ function nodesWithResources(model: StatusModel, options: DisplayOptions): Line[]
   return [heading("Node List:"), ...nodeItems];
 }
 
-/** The section for the connections that continue on an address's previous node. */
 function checkLines(model: StatusModel, options: DisplayOptions): Line[] {
   if (!options.sections.has("resources")) return [];
   const rows = checkRows(model).filter(
@@ -91,6 +89,7 @@ function checkLines(model: StatusModel, options: DisplayOptions): Line[] {
   return items.length > 0 ? [heading("Health Checks:"), ...items] : [];
 }
 
+/** The section for the connections that continue on an address's previous node. */
 function drainLines(model: StatusModel, options: DisplayOptions): Line[] {
   const drains = listDrains(model.state).filter(({ node }) => isNodeShown(node, model, options));
   if (!options.sections.has("resources") || drains.length === 0) return [];

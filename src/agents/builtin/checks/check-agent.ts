@@ -9,15 +9,8 @@ import { parseDuration } from "../../../core/model/duration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../../core/model/names.js";
 import { OcfRc } from "../../../core/model/ocf.js";
-import {
-  type AgentCall,
-  AgentFailure,
-  type BuiltInAgent,
-  failure,
-  notConfigured,
-  readIfPresent,
-  replaceRunFile,
-} from "../agent.js";
+import type { AgentCall, BuiltInAgent } from "../agent.js";
+import { AgentFailure, failure, notConfigured, readIfPresent, replaceRunFile } from "../agent.js";
 import { runProgram } from "../programs.js";
 import { CHECK_DESCRIPTION, PING_DESCRIPTION } from "./description.js";
 import { commandProbe, interfaceProbe, NO_SUCH_USER, ProcessProbe, UNPROTECTED, UnitProbe } from "./local-probes.js";

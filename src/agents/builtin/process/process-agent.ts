@@ -10,15 +10,8 @@ import { basename, dirname } from "node:path";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { removeFile, replaceFile } from "../../safe-path.js";
-import {
-  type AgentCall,
-  AgentFailure,
-  type BuiltInAgent,
-  failure,
-  notConfigured,
-  notInstalled,
-  waitUntil,
-} from "../agent.js";
+import type { AgentCall, BuiltInAgent } from "../agent.js";
+import { AgentFailure, failure, notConfigured, notInstalled, waitUntil } from "../agent.js";
 import { readParameters, timeToMs } from "../parameters.js";
 import { noteChildren, ProcessGroup } from "../process-group.js";
 import { listChildren, readProcess, sessionSerialOf } from "../processes.js";

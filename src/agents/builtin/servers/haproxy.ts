@@ -18,15 +18,8 @@ import { HAPROXY_DESCRIPTION } from "./descriptions.js";
 import { fromPath, readText, type SourceReader, statFile, toPath } from "./files.js";
 import { listPaths, listStatements } from "./haproxy-configuration.js";
 import { ServerOutageWatch } from "./haproxy-outages.js";
-import {
-  countSessions,
-  countTraffic,
-  type HaproxyServer,
-  isBackendKnownUp,
-  isUp,
-  parseStatistics,
-  type ServerStatistics,
-} from "./haproxy-replies.js";
+import type { HaproxyServer, ServerStatistics } from "./haproxy-replies.js";
+import { countSessions, countTraffic, isBackendKnownUp, isUp, parseStatistics } from "./haproxy-replies.js";
 import {
   enforceStates,
   launchText,
@@ -38,15 +31,8 @@ import {
 import { parseListener } from "./ports.js";
 import { checkCreatable } from "./readiness.js";
 import { type NoReply, querySocket } from "./requests.js";
-import {
-  type Configuration,
-  errorIn,
-  type Inspection,
-  problemOf,
-  type Server,
-  type ServerHealth,
-  type ServerKind,
-} from "./server.js";
+import type { Configuration, Inspection, Server, ServerHealth, ServerKind } from "./server.js";
+import { errorIn, problemOf } from "./server.js";
 import { countAttributes, resourceOf, stateAttributes } from "./server-attributes.js";
 import { TrafficLog } from "./traffic-log.js";
 

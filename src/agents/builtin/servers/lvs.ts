@@ -21,14 +21,8 @@ import { LVS_DESCRIPTION } from "./descriptions.js";
 import { fromPath, readText, type SourceReader, toPath } from "./files.js";
 import { compareWithTable, parseIpvsTable, type TableComparison } from "./ipvs-table.js";
 import { checkCreatable, enableSetting } from "./readiness.js";
-import {
-  type Configuration,
-  type Inspection,
-  problemOf,
-  type Server,
-  type ServerHealth,
-  type ServerKind,
-} from "./server.js";
+import type { Configuration, Inspection, Server, ServerHealth, ServerKind } from "./server.js";
+import { problemOf } from "./server.js";
 import { countAttributes, resourceOf, type ServerState, stateAttributes } from "./server-attributes.js";
 
 const IPVS_TABLE = "/proc/net/ip_vs";

@@ -5,12 +5,8 @@ import type { Configuration, Options, Values } from "../../../core/cib/configura
 import { mapResources } from "../../../core/cib/editing/map-resources.js";
 import { nodeReferences, withoutNode } from "../../../core/cib/editing/node-references.js";
 import { renameNodes } from "../../../core/cib/editing/node-renaming.js";
-import {
-  isEtcdWitness,
-  type MembershipConfig,
-  nodesById,
-  type TieBreaker,
-} from "../../../core/cib/membership-config.js";
+import type { MembershipConfig, TieBreaker } from "../../../core/cib/membership-config.js";
+import { isEtcdWitness, nodesById } from "../../../core/cib/membership-config.js";
 import { mapSets } from "../../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../../core/cib/options/changes.js";
 import { QUORUM_OPTION_NAMES, quorumValues } from "../../../core/cib/options/quorum-options.js";

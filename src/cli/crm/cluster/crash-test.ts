@@ -88,9 +88,8 @@ async function isMember(session: Session): Promise<boolean> {
 
 async function killSbdDaemon({ session }: Invocation, { self }: ClusterState): Promise<number> {
   const pids = findHostProcesses("sbd");
-  if (pids.length === 0) {
+  if (pids.length === 0)
     throw commandFailed(`sbd is not running on ${self}; to test the watchdog that quorated feeds, use --kill-corosync`);
-  }
   const notice = `The sbd watchdog will reboot ${self}. Run \`crm history log\` on another node to see the outcome.`;
   await approveFault(session, `kill sbd on ${self}`, notice);
   for (const pid of pids) process.kill(pid, "SIGKILL");

@@ -6,14 +6,8 @@
  * repeated requests until the node has first come online, so an interrupted join can be run again. The two-node
  * quorum options are set once the second node has joined (core/joining/admission.ts).
  */
-import {
-  findSourceAddresses,
-  type JoinToken,
-  type JoinWelcome,
-  MemberUnreachable,
-  parseJoinToken,
-  requestJoin,
-} from "../../../client/join-client.js";
+import type { JoinToken, JoinWelcome } from "../../../client/join-client.js";
+import { findSourceAddresses, MemberUnreachable, parseJoinToken, requestJoin } from "../../../client/join-client.js";
 import { findBlockedPorts } from "../../../client/join-path-test.js";
 import { usesWatchdogFencing } from "../../../core/cib/options/registry.js";
 import { type JoiningNode, NEW_TOKEN_HINT, quorumForSize } from "../../../core/joining/admission.js";
@@ -205,9 +199,8 @@ async function requestWithRetry(token: JoinToken, joiner: JoiningNode): Promise<
     });
     if (response.kind === "welcome") return response;
     outcomeUnknown ||= response.code === "outcome-unknown";
-    if (!RETRYABLE_CODES.includes(response.code) || performance.now() > deadline) {
+    if (!RETRYABLE_CODES.includes(response.code) || performance.now() > deadline)
       throw new RequestError(outcomeUnknown ? "outcome-unknown" : response.code, response.message);
-    }
     await new Promise((resolve) => setTimeout(resolve, RETRY_INTERVAL_MS));
   }
 }

@@ -83,9 +83,7 @@ export function keyStep(getKey: () => Uint8Array): SetupStep {
 
 /** Writes `text` as quorate.yaml and generates a cluster key if there is none. Throws if quorate.yaml exists. */
 export async function createNodeFiles(text: string): Promise<void> {
-  if (existsSync(configFile)) {
-    throw alreadyExists(`${configFile} already exists; move it elsewhere and try again`);
-  }
+  if (existsSync(configFile)) throw alreadyExists(`${configFile} already exists; move it elsewhere and try again`);
   const key = keyStep(generateKey);
   if (!key.isDone()) await key.run();
   await configStep(() => text).run();
@@ -105,9 +103,8 @@ export async function removeOutdatedKey({ key, knownKeyIds }: JoinWelcome): Prom
       `${keyFile} already exists and holds the key of another cluster; move it elsewhere and try again`,
     );
   }
-  if (await isDaemonReachable()) {
+  if (await isDaemonReachable())
     throw commandFailed("quorated is running with an outdated key: run `crm cluster stop`, then join again");
-  }
   rmSync(keyFile);
 }
 

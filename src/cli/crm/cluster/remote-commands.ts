@@ -16,15 +16,8 @@ import { type NodeCopy, printDifferences } from "../../operations/changes/files.
 import type { Session } from "../../operations/session.js";
 import type { Commands, Invocation } from "../command.js";
 import { validateWithAgent } from "../ra.js";
-import {
-  forEachNode,
-  type ProcessResult,
-  type RemoteNode,
-  resolveTargetNodes,
-  runOnNode,
-  runProcess,
-  splitLines,
-} from "./ssh.js";
+import type { ProcessResult, RemoteNode } from "./ssh.js";
+import { forEachNode, resolveTargetNodes, runOnNode, runProcess, splitLines } from "./ssh.js";
 
 export const REMOTE_COMMANDS: Commands = {
   run: {

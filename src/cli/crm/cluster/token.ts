@@ -60,9 +60,8 @@ async function revokeToken(session: Session, idOrToken: string | undefined, all:
   const secret = parseJoinToken(idOrToken ?? "")?.secret;
   const id = secret ? keyId(secret) : idOrToken;
   // Anything else could be part of a token, which must not reach the journal.
-  if (all ? id !== undefined : !/^[0-9a-f]{12}$/.test(id ?? "")) {
+  if (all ? id !== undefined : !/^[0-9a-f]{12}$/.test(id ?? ""))
     throw usageError("specify either an id from `crm cluster token list`, or --all");
-  }
   const subject = id ? `join token ${id}` : "all join tokens";
   const change = { kind: "revoke-token", ...(id && { id }) } as const;
   await session.request({ kind: "change-credentials", change, comment: `revoke ${subject}` });

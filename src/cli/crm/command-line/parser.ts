@@ -219,9 +219,8 @@ export function parseCommandLine(
     /^["']-/.test(written?.[index] ?? "") && !written?.[index - 1]?.startsWith("--");
   const words = rest.map((word, index) => (isQuotedArgument(index) || /^-(\d|inf)/i.test(word) ? ESCAPE + word : word));
   // Missing arguments are not an error when help is requested.
-  if (words.some((word) => word === "-h" || word === "--help")) {
+  if (words.some((word) => word === "-h" || word === "--help"))
     return { args: [], commandOptions: {}, common: readCommonOptions({}), help: true };
-  }
   runParser(parser, words);
   const parsed = parser.opts();
   let position = -1;

@@ -4,14 +4,8 @@ import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { isSameData } from "../../../core/cib/file-changes.js";
 import { fileState } from "../../../core/cib/file-status.js";
-import {
-  type FileData,
-  type FileSettings,
-  type FileTemplate,
-  type FileUpdate,
-  findFile,
-  listPaths,
-} from "../../../core/cib/managed-files.js";
+import type { FileData, FileSettings, FileTemplate, FileUpdate } from "../../../core/cib/managed-files.js";
+import { findFile, listPaths } from "../../../core/cib/managed-files.js";
 import { deepEqual } from "../../../core/model/deep-equal.js";
 import { pick } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";

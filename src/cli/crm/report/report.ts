@@ -11,12 +11,8 @@ import { closeSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } f
 import { arch, hostname, release, tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { openForWriting, removeFile, withPinnedPath, writePrivateFile } from "../../../agents/safe-path.js";
-import {
-  type Projection,
-  PUBLIC_PROJECTION,
-  projectJournal,
-  projectResponse,
-} from "../../../core/access/projection.js";
+import type { Projection } from "../../../core/access/projection.js";
+import { PUBLIC_PROJECTION, projectJournal, projectResponse } from "../../../core/access/projection.js";
 import { reportProjection } from "../../../core/access/redaction.js";
 import { errorMessage } from "../../../core/model/invariant.js";
 import { asCommandError, CommandError, notSupported, usageError } from "../../common/command-error.js";

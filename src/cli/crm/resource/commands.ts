@@ -299,9 +299,8 @@ export function parseMove(
   if (node === undefined && !force && !hasForceOption)
     throw usageError("Move requires either a target node or 'force'");
   const from = node === undefined ? onlyActiveNode(resource, state, nowMs) : undefined;
-  if (options.pin !== true && until === undefined && options.promoted !== true) {
+  if (options.pin !== true && until === undefined && options.promoted !== true)
     return from === undefined ? { kind: "move", resource, to: node } : { kind: "move", resource, from };
-  }
   return locationEdit(
     resource,
     node ?? from ?? "",

@@ -16,9 +16,8 @@ export async function restartResource(
   timeoutMs?: number,
 ): Promise<void> {
   const previousNodes = findActiveNodes(id, before, Date.now());
-  if (previousNodes.length === 0) {
+  if (previousNodes.length === 0)
     throw commandFailed(`${id} is not running; to start it, run: crm resource start ${id}`);
-  }
   session.info(await session.request({ kind: "restart", resource: id }));
   const progress = new RestartProgress(id, before);
   const after = await waitUntilQuiet(

@@ -14,13 +14,8 @@ import {
   type SetupPlan,
 } from "../../../formats/setups/configuration.js";
 import { setupOf } from "../../../formats/setups/objects.js";
-import {
-  parseSetup,
-  SETUP_OPTIONS,
-  type Setup,
-  type SetupKind,
-  SetupOptionError,
-} from "../../../formats/setups/options.js";
+import type { Setup, SetupKind } from "../../../formats/setups/options.js";
+import { parseSetup, SETUP_OPTIONS, SetupOptionError } from "../../../formats/setups/options.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { formatChanges } from "../../operations/change-lines.js";

@@ -2,13 +2,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { buildSchedulerInput } from "../../../client/scheduler-input.js";
-import {
-  allResources,
-  type Configuration,
-  EMPTY_CONFIGURATION,
-  primitivesOf,
-  type Resource,
-} from "../../../core/cib/configuration.js";
+import type { Configuration, Resource } from "../../../core/cib/configuration.js";
+import { allResources, EMPTY_CONFIGURATION, primitivesOf } from "../../../core/cib/configuration.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../../core/model/names.js";
 import { INFINITY } from "../../../core/model/score.js";

@@ -64,9 +64,8 @@ export function resolveInjectedResult(
   const primitive = resolve(input).resourcesById.get(primitiveId(resource));
   if (primitive?.kind !== "primitive") throw noSuchObject(`${text}: there is no primitive resource '${resource}'`);
   const unique = primitive.clone?.unique;
-  if (unique && resource === primitive.id) {
+  if (unique && resource === primitive.id)
     throw usageError(`${text}: ${resource} is in a unique clone; name an instance, such as ${resource}:0`);
-  }
   const expectedRc = expectedExitCode(primitive.operation(injected.operation, injected.interval));
   return { ...injected, resource: unique ? resource : primitive.id, agent: primitive.agent, expectedRc };
 }

@@ -1,21 +1,19 @@
 /** Describes the differences between two configurations, one line for each. Passwords are obscured. */
 import { formatDuration } from "../../model/duration.js";
 import { formatScore } from "../../model/score.js";
-import {
-  type Alert,
-  allResources,
-  type Configuration,
-  type Constraint,
-  formatAgent,
-  formatLevelTarget,
-  type OperationConfig,
-  type Options,
-  type Primitive,
-  type Resource,
-  type Rule,
-  type Template,
-  type Values,
+import type {
+  Alert,
+  Configuration,
+  Constraint,
+  OperationConfig,
+  Options,
+  Primitive,
+  Resource,
+  Rule,
+  Template,
+  Values,
 } from "../configuration.js";
+import { allResources, formatAgent, formatLevelTarget } from "../configuration.js";
 import { isPlain } from "../options/attribute-sets.js";
 import { isSecretName, OBSCURED } from "../passwords.js";
 

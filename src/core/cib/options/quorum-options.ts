@@ -216,9 +216,7 @@ class QuorumOptionReader {
     if (Object.hasOwn(this.nodes, word)) return word;
     const names = sortedKeys(this.nodes);
     const byId = names.find((name) => String(this.nodes[name]?.id) === word);
-    if (byId === undefined) {
-      this.refuse(option, `is "${word}", which is not a cluster node`, nearestName(word, names));
-    }
+    if (byId === undefined) this.refuse(option, `is "${word}", which is not a cluster node`, nearestName(word, names));
     return byId;
   }
 

@@ -4,13 +4,8 @@
  */
 import type { ResourceId } from "../../model/names.js";
 import { INFINITY } from "../../model/score.js";
-import {
-  allResources,
-  type ColocationSetConstraint,
-  type Configuration,
-  type Constraint,
-  type OrderSetConstraint,
-} from "../configuration.js";
+import type { ColocationSetConstraint, Configuration, Constraint, OrderSetConstraint } from "../configuration.js";
+import { allResources } from "../configuration.js";
 import { adjacentPairs, dependentsIn, firstInOrder, lastInOrder, primariesIn } from "../resource-set.js";
 import type { KnownNames } from "./constraints.js";
 import { type Edge, findCycle } from "./find-cycle.js";

@@ -2,16 +2,8 @@
 
 import { ADDRESS_AGENTS, implementsLease, isRoutedAddress, LEASE_AGENTS } from "../address-agents.js";
 import { defaultRequires } from "../agent-defaults.js";
-import {
-  type AgentName,
-  type Configuration,
-  childResources,
-  formatAgent,
-  type Options,
-  type Primitive,
-  primitivesOf,
-  type Resource,
-} from "../configuration.js";
+import type { AgentName, Configuration, Options, Primitive, Resource } from "../configuration.js";
+import { childResources, formatAgent, primitivesOf } from "../configuration.js";
 import { effectiveValues, inPrecedenceOrder } from "../options/attribute-sets.js";
 import { readOption } from "../options/option.js";
 import { CLUSTER_PROPERTIES, usesWatchdogFencing } from "../options/registry.js";

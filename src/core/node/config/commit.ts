@@ -19,13 +19,8 @@ import { newestFeatureUsed } from "../../cib/feature-level.js";
 import { isEmptyVersion } from "../../cib/history.js";
 import type { ManagedFiles } from "../../cib/managed-files.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
-import {
-  formatVersion,
-  type PendingChange,
-  type Revision,
-  type RevisionVersion,
-  type SecretValues,
-} from "../../cib/revision.js";
+import type { PendingChange, Revision, RevisionVersion, SecretValues } from "../../cib/revision.js";
+import { formatVersion } from "../../cib/revision.js";
 import { referencedSecrets } from "../../cib/secret-values.js";
 import { isError, validateChange } from "../../cib/validation/validate.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";

@@ -80,15 +80,13 @@ function createToken(
   const { tokens } = credentials;
   const invalid = (message: string): Refusal => ({ code: "invalid", message });
   if (!/^[0-9a-f]{12}$/.test(id) || !/^[0-9a-f]{32}$/.test(secret)) return invalid("the join token is malformed");
-  if (ttlMs < 1000 || ttlMs > MAX_TOKEN_TTL_MS) {
+  if (ttlMs < 1000 || ttlMs > MAX_TOKEN_TTL_MS)
     return invalid(`the lifetime of a join token must be between 1s and ${formatDuration(MAX_TOKEN_TTL_MS)}`);
-  }
   if (maxUses < 1 || maxUses > MAX_TOKEN_USES) return invalid(`a join token must allow 1 to ${MAX_TOKEN_USES} uses`);
   if (tokens.some((token) => token.id === id))
     return { code: "already-exists", message: `join token ${id} already exists` };
-  if (tokens.length >= MAX_TOKENS) {
+  if (tokens.length >= MAX_TOKENS)
     return invalid(`there are already ${MAX_TOKENS} join tokens: revoke one with \`crm cluster token revoke ID\``);
-  }
   const token = {
     id,
     secret,
@@ -125,9 +123,8 @@ function redeemToken(
     return { code: "already-exists", message };
   }
   if (token.pending.includes(node)) return credentials;
-  if (token.usedBy.includes(node) || token.usedBy.length >= token.maxUses) {
+  if (token.usedBy.includes(node) || token.usedBy.length >= token.maxUses)
     return denied(`has already been used by ${token.usedBy.join(", ")}`);
-  }
   const redeemed = { ...token, usedBy: [...token.usedBy, node], pending: [...token.pending, node] };
   return { ...credentials, tokens: credentials.tokens.map((each) => (each === token ? redeemed : each)) };
 }

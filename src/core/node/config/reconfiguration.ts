@@ -178,13 +178,11 @@ function findRemovalObstacle(context: StepContext, removed: readonly NodeName[],
   const { configuration } = context.dc.replication.revision;
   for (const node of removed) {
     if (isMember(context, node)) return `${node} is a member of the cluster: stop its daemon first`;
-    if (!force && !isKnownDown(context, node) && !isCoveredByLeases(context, node)) {
+    if (!force && !isKnownDown(context, node) && !isCoveredByLeases(context, node))
       return `${node} may still be running resources: fence it (crm node fence ${node}), confirm that it is down (crm node clearstate ${node}), or use crm --force`;
-    }
     const references = nodeReferences(configuration, node);
-    if (!force && references.length > 0) {
+    if (!force && references.length > 0)
       return `${node} is still referenced by ${references.join(", ")}: delete these first, or use crm --force to remove them too`;
-    }
   }
   return undefined;
 }
@@ -235,9 +233,8 @@ function describeDroppedReferences(configuration: Configuration, removed: readon
  */
 function checkQuorumForChange(context: StepContext, target: MembershipConfig, force: boolean): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
-  if (obstacle && (isQuorate(context.state) || !force)) {
+  if (obstacle && (isQuorate(context.state) || !force))
     return { code: "no-quorum", message: `cannot change nodes or votes: ${obstacle}` };
-  }
   if (obstacle) return requireOthersDown(context);
   const oldConfig = currentMembershipConfig(context.state);
   const isWitnessReplaced = replacesWitness(oldConfig, target);

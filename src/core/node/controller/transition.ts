@@ -23,14 +23,8 @@ import { tryView } from "../../scheduler/checked-view.js";
 import { type ChangeKind, changeCode, describeAction, type SummaryLine } from "../../scheduler/graph.js";
 import type { ScheduleInput } from "../../scheduler/input.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
-import {
-  anyReady,
-  beginTransition,
-  isComplete,
-  isFinished,
-  runningActions,
-  type Transition,
-} from "../../transition/transition.js";
+import type { Transition } from "../../transition/transition.js";
+import { anyReady, beginTransition, isComplete, isFinished, runningActions } from "../../transition/transition.js";
 import { driveFencer } from "../fencer/dispatch.js";
 import { awaitsRestartForQuorum } from "../fencer/restart-grace.js";
 import { journalTransitionEnd, journalTransitionStart } from "../journal/dc-events.js";

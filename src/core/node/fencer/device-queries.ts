@@ -52,9 +52,8 @@ export function handleDeviceQueryResult(
 }
 
 function buildResponse(query: DeviceQueryRequest["query"], result: FenceAgentResult): Response {
-  if (!isValidAnswer(query === "status" ? "status" : "list", result)) {
+  if (!isValidAnswer(query === "status" ? "status" : "list", result))
     return { kind: "refused", code: "failed", message: result.exitReason || `exit code ${result.rc}` };
-  }
   const power = result.rc === 0 ? "on" : "off";
   const messages = { monitor: "", list: result.output.trim(), status: power };
   return { kind: "done", message: messages[query] };

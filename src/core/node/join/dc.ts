@@ -105,9 +105,8 @@ function fetchMissingData(
   const ownReplica = holders.includes(context.self) ? { [context.self]: context.state.status } : {};
   setJoinDcState(context, { fetchesSent: true, statusReplicas: ownReplica });
   const { revision } = newest.report;
-  if (!beginMerge(context) && compareVersions(revision, newestRevision(context.state).version) > 0) {
+  if (!beginMerge(context) && compareVersions(revision, newestRevision(context.state).version) > 0)
     context.send([newest.node], { kind: "fetch-revision", view: view.id, version: revision });
-  }
   if (others.length > 0) context.send(others, { kind: "fetch-status", view: view.id });
 }
 

@@ -9,14 +9,8 @@ import { findRevision, isEmptyVersion } from "../../cib/history.js";
 import { changeUnconditionalSets } from "../../cib/options/changes.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { formatPath } from "../../cib/path.js";
-import {
-  compareVersions,
-  formatVersion,
-  includesVersion,
-  isSameVersion,
-  type Revision,
-  type RevisionVersion,
-} from "../../cib/revision.js";
+import type { Revision, RevisionVersion } from "../../cib/revision.js";
+import { compareVersions, formatVersion, includesVersion, isSameVersion } from "../../cib/revision.js";
 import { mergeRevisions } from "../../cib/revision-merge.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";

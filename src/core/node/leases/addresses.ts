@@ -12,15 +12,8 @@ import { isSameVersion, type Revision } from "../../cib/revision.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { assumeFirstLeases } from "../../lease/acks.js";
 import { type HolderEffect, type HolderInput, stepHolder } from "../../lease/holder.js";
-import {
-  addressState,
-  expiredAddresses,
-  gateProblem,
-  type HolderState,
-  heldLeases,
-  type LeaseEffect,
-  onlyRenewed,
-} from "../../lease/state.js";
+import type { HolderState, LeaseEffect } from "../../lease/state.js";
+import { addressState, expiredAddresses, gateProblem, heldLeases, onlyRenewed } from "../../lease/state.js";
 import { EXTENDED_LEASE_MS, leaseMs } from "../../lease/timing.js";
 import type { FaultReport } from "../../membership/faults.js";
 import { memberNames } from "../../membership/view.js";

@@ -14,14 +14,8 @@
  */
 
 import { buildMonitorSpec } from "../../fencing/device.js";
-import {
-  describeFault,
-  type FaultReport,
-  faultsExcept,
-  isLocalFault,
-  isPeerFault,
-  type NodeFault,
-} from "../../membership/faults.js";
+import type { FaultReport, NodeFault } from "../../membership/faults.js";
+import { describeFault, faultsExcept, isLocalFault, isPeerFault } from "../../membership/faults.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { type Exclusions, HEARTBEATS_PER_TOKEN, NEVER, overdueAfterMs, silenceMs } from "../../membership/state.js";
 import { memberNames } from "../../membership/view.js";
@@ -385,9 +379,8 @@ function logFaultChanges(context: StepContext, previous: readonly NodeFault[], c
     if (isPeerFault(fault) || isLocalFault(fault)) logFault(context, context.self, fault);
   }
   for (const { kind, subject } of faultsExcept(previous, current)) {
-    if (kind === "connection" && Object.hasOwn(context.state.nodeIds, subject)) {
+    if (kind === "connection" && Object.hasOwn(context.state.nodeIds, subject))
       context.trace("info", "node.connection-restored", { peer: subject }, `connection to ${subject} restored`);
-    }
   }
 }
 

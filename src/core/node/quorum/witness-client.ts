@@ -8,12 +8,8 @@
  * stall.
  * Never: votes count while one witness replaces another, since the two could grant them to different partitions.
  */
-import {
-  isEtcdWitness,
-  type MembershipConfig,
-  type WitnessOptions,
-  witnessIdentity,
-} from "../../cib/membership-config.js";
+import type { MembershipConfig, WitnessOptions } from "../../cib/membership-config.js";
+import { isEtcdWitness, witnessIdentity } from "../../cib/membership-config.js";
 import type { EtcdResult } from "../../etcd/messages.js";
 import { currentClaimMs } from "../../lease/claims.js";
 import { memberNames } from "../../membership/view.js";

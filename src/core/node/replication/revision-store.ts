@@ -5,21 +5,10 @@
  * disk to each DC, which sends it again.
  */
 
-import {
-  findOrphans,
-  findRevision,
-  isEmptyVersion,
-  type Orphan,
-  truncateHistory,
-  withRevision,
-} from "../../cib/history.js";
-import {
-  formatVersion,
-  includesVersion,
-  isSameVersion,
-  type Revision,
-  type RevisionVersion,
-} from "../../cib/revision.js";
+import type { Orphan } from "../../cib/history.js";
+import { findOrphans, findRevision, isEmptyVersion, truncateHistory, withRevision } from "../../cib/history.js";
+import type { Revision, RevisionVersion } from "../../cib/revision.js";
+import { formatVersion, includesVersion, isSameVersion } from "../../cib/revision.js";
 import { storedText } from "../../model/trace.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
 import type { WritePurpose } from "../context/state.js";

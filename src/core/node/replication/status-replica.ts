@@ -1,13 +1,8 @@
 /** This node's replica of the status section. Every write to it is in this file. */
 
 import type { MembershipConfig } from "../../cib/membership-config.js";
-import {
-  type ClusterStatus,
-  NEW_NODE_STATUS,
-  type NodeStatus,
-  type OneShotRequest,
-  type OperationRecord,
-} from "../../cib/status.js";
+import type { ClusterStatus, NodeStatus, OneShotRequest, OperationRecord } from "../../cib/status.js";
+import { NEW_NODE_STATUS } from "../../cib/status.js";
 import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";

@@ -8,13 +8,8 @@
 import { formatVersion } from "../../cib/revision.js";
 import { assertNever } from "../../model/invariant.js";
 import type { Refusal } from "../../model/refusal.js";
-import {
-  type QueuedRequest,
-  REQUEST_CLASSES,
-  type Request,
-  type RequestOf,
-  type RequestOrigin,
-} from "../../protocol/client-api.js";
+import type { QueuedRequest, Request, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
+import { REQUEST_CLASSES } from "../../protocol/client-api.js";
 import { confirmCurrentRevision, findWriteObstacle, isWriting } from "../config/commit.js";
 import { changeCredentials } from "../config/credentials.js";
 import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js";

@@ -87,9 +87,8 @@ export function confirmFenced(
 ): Refusal | undefined {
   const status = context.state.status.nodes[node];
   if (!status || !isNode(context, node)) return nodeNotFound(node);
-  if (memberNames(context.dc.view).includes(node)) {
+  if (memberNames(context.dc.view).includes(node))
     return { code: "unsafe", message: `cannot confirm that ${node} is down: it is a member of the cluster right now` };
-  }
   markFenced(context, node, status.incarnation);
   const record = {
     id: `manual.${context.now.wall}.${node}`,

@@ -59,9 +59,8 @@ function resolveMove(
   const node = to ?? from;
   if (node === undefined || !isNode(context, node)) return { kind: "refused", ...nodeNotFound(node ?? "") };
   const activeNodes = activeNodeNames(topLevel);
-  if (to !== undefined && activeNodes.length === 1 && activeNodes[0] === to) {
+  if (to !== undefined && activeNodes.length === 1 && activeNodes[0] === to)
     return { kind: "refused", code: "already-exists", message: `${request.resource} is already on ${to}` };
-  }
   return {
     kind: "move",
     resource: topLevel.id,

@@ -1,13 +1,8 @@
 /** Begins and ends the periods in which this node provides each service, from its own operations, leases and checks. */
 
 import { ADDRESS_AGENTS, releasesResource } from "../../cib/address-agents.js";
-import {
-  type Backend,
-  backendsIn,
-  type EstimatedTime,
-  hasNoServerUp,
-  newServerChange,
-} from "../../cib/backend-attributes.js";
+import type { Backend, EstimatedTime } from "../../cib/backend-attributes.js";
+import { backendsIn, hasNoServerUp, newServerChange } from "../../cib/backend-attributes.js";
 import { isNeededBy, listChecks } from "../../cib/checks.js";
 import { constraintReferences } from "../../cib/editing/references.js";
 import { isFailedOperation, withoutDegraded } from "../../cib/operation-result.js";

@@ -149,9 +149,8 @@ function stateBans(context: CompileContext, instance: ObservedInstance): Prefere
   if (role === "Unpromoted") bans.push(promotionBan({ kind: "target-role", role }));
   if (context.settings.options["stop-all-resources"]) bans.push(ban({ kind: "stop-all-resources" }));
   if (lockedTo !== undefined) bans.push(ban({ kind: "shutdown-lock", node: lockedTo }, (node) => node !== lockedTo));
-  if (multipleActivePolicy(context, instance) === "stop_only") {
+  if (multipleActivePolicy(context, instance) === "stop_only")
     bans.push(ban({ kind: "multiple-active", policy: "stop_only" }));
-  }
   for (const failure of instance.bans) bans.push(failureBan(failure));
   for (const { node, failure } of instance.active) {
     // Quorate rule: while an instance is restarted after a failed promote, another instance is promoted instead.
@@ -229,9 +228,8 @@ function quorumRestriction(context: CompileContext, instance: ObservedInstance):
   const noNewPromotion = isPromoted(instance) ? [] : [promotionBan(source)];
   const keepOnly = { bans: [ban(source, isInactiveOn), ...noNewPromotion], startBlocked: source };
 
-  if (policy === "demote" && clone?.promotable) {
+  if (policy === "demote" && clone?.promotable)
     return { bans: [ban(source, isInactiveOn), promotionBan(source)], startBlocked: source };
-  }
   if (policy !== "ignore" && policy !== "freeze") return { bans: [ban(source)], startBlocked: source };
   // Quorate rule: only a majority can grant a lease, whatever the policy.
   if (requires === "lease") return keepOnly;

@@ -22,21 +22,18 @@ const clusterConditions = memoize((context: CompileContext) => ({
 export function findFixedReason(context: CompileContext, instance: ObservedInstance): Source | undefined {
   const { resource, active } = instance;
   const { blockedGroups } = clusterConditions(context);
-  if (instance.blocked) {
+  if (instance.blocked)
     return { kind: "failure", node: (active.find(({ failure }) => failure) ?? active[0])?.node ?? 0 };
-  }
   if (!isManaged(context, instance)) return { kind: "unmanaged" };
   // Quorate rule: where a live migration leaves the resource is known only when it ends, so wait for its result.
-  if (active.some(({ node, pending }) => pending === "migrate_to" && !context.observation.nodes[node]?.unclean)) {
+  if (active.some(({ node, pending }) => pending === "migrate_to" && !context.observation.nodes[node]?.unclean))
     return { kind: "migrating" };
-  }
   for (const { node } of active) {
     const source = findNodeFixedReason(context, context.observation.nodes[node]);
     if (source) return source;
   }
-  if (multipleActivePolicy(context, instance) === "block" || (resource.group && blockedGroups.has(resource.group))) {
+  if (multipleActivePolicy(context, instance) === "block" || (resource.group && blockedGroups.has(resource.group)))
     return { kind: "multiple-active", policy: "block" };
-  }
   return waitsForFenceDevice(context, instance) ? { kind: "no-fence-device" } : undefined;
 }
 

@@ -18,9 +18,8 @@ import type { Blocker, Fencing, LifeCycleStep } from "./plan.js";
 export function planFencing(model: Model): Fencing[] {
   const action = model.settings.options["stonith-action"] === "reboot" ? "reboot" : "off";
   return model.observation.nodes.flatMap((node): Fencing[] => {
-    if (node.fence && node.unclean) {
+    if (node.fence && node.unclean)
       return [{ node: node.index, action, reason: describeUnclean(node.unclean), ...priorityDelay(model, node) }];
-    }
     return node.unfence
       ? [{ node: node.index, action: "on", reason: publicText`${UNFENCING_REASONS[node.unfence.cause]}` }]
       : [];
@@ -142,9 +141,8 @@ function mayRunUnnoticed(model: Model, step: LifeCycleStep, { node, reported }: 
   if (mayRunEverywhere(model, instance, step) && !(node.unclean && requiresFencing(model, instance, node)))
     return false;
   // A joining node will be probed shortly.
-  if (node.presence === "pending" && !node.unclean) {
+  if (node.presence === "pending" && !node.unclean)
     return model.settings.options["enable-startup-probes"] && !reported.has(instance.historyId);
-  }
   if (isFenceDevice || requires === "nothing") return false;
   if (node.presence === "awaited") return true;
   if (node.presence === "offline" && isLeased(model, instance, node)) return model.input.leases === "running";

@@ -6,15 +6,8 @@ import { append, at } from "../../model/collections.js";
 import type { InstanceOrder, Model } from "../compile/model.js";
 import type { Placement } from "../solve/problem.js";
 import { lifeCycleSteps, type RestartDemands } from "./life-cycle.js";
-import {
-  activityOn,
-  findSteps,
-  findStepsOnSide,
-  instanceAt,
-  isMigrating,
-  isOnSide,
-  type StepsByInstance,
-} from "./lookup.js";
+import type { StepsByInstance } from "./lookup.js";
+import { activityOn, findSteps, findStepsOnSide, instanceAt, isMigrating, isOnSide } from "./lookup.js";
 import { countSatisfied, unexpectedStops } from "./order-dependencies.js";
 import type { LifeCycleStep } from "./plan.js";
 import { handoverFault } from "./service-faults.js";

@@ -352,9 +352,8 @@ export function describeFailure(context: ExplainContext, instance: number, node:
   const record = ban?.record ?? failure?.record;
   if (!record)
     return { code: causeCode("failed", name), text: publicText`${context.name(instance)} failed on ${name}`, command };
-  if (record.operation === "migrate_to" && (classify(record) !== "failure" || record.migrateTarget === name)) {
+  if (record.operation === "migrate_to" && (classify(record) !== "failure" || record.migrateTarget === name))
     return describeFailedMigration(context, instance, record);
-  }
   if (record.operation === "monitor" && record.rc === 0 && record.status === 0) {
     const state = record.expectedRc === OcfRc.notRunning ? "running" : "unpromoted";
     return {

@@ -14,14 +14,8 @@ import type { Term } from "../compile/source.js";
 import { sameValue } from "../solve/network.js";
 import type { Limit } from "../solve/problem.js";
 import { describeSetter } from "./attribute-setters.js";
-import {
-  type Assignment,
-  type ExplainContext,
-  type ExplanationPoint,
-  formatList,
-  hasRole,
-  selects,
-} from "./context.js";
+import type { Assignment, ExplainContext, ExplanationPoint } from "./context.js";
+import { formatList, hasRole, selects } from "./context.js";
 import { describeColocation, describeDependency, describeLimit, describeViolation, selectorName } from "./relations.js";
 import { scoreDifferences, scoreLost, scoreTerms } from "./scores.js";
 import { describeRestriction, describeTerm, ruleAttributes } from "./sources.js";
@@ -122,9 +116,8 @@ export function describeTie(
   const node = context.nodeName(winner.node);
   const code = causeCode(winner.promoted ? "promotion-tie" : "tie", node);
   const tie = publicText`${node} ties with ${formatList(losers)} on ${winner.promoted ? "promotion " : ""}score`;
-  if (!sameValue(context.variable(winner.instance).current, winner)) {
+  if (!sameValue(context.variable(winner.instance).current, winner))
     return { code, text: publicText`${tie} and wins by ${TIE_BREAKERS[context.model.problem.strategy]}` };
-  }
   return {
     code,
     text: publicText`${tie}, and ${context.name(winner.instance)} is already ${winner.promoted ? "promoted " : ""}on ${node}`,
@@ -136,9 +129,8 @@ function whyBetterTrialLost(context: ExplainContext, trial: Trial, candidate: As
   const name = context.name(candidate.instance);
   const anchored = trial.arrivals.find(({ replaces }) => context.variable(replaces).anchored);
   if (anchored) return [{ text: publicText`${context.name(anchored.replaces)} has infinite stickiness` }];
-  if (context.run.solution.exhausted.includes(candidate.instance)) {
+  if (context.run.solution.exhausted.includes(candidate.instance))
     return [{ text: publicText`the search for a better placement of ${name} reached its step limit` }];
-  }
   const relations = trial.arrivals.flatMap(({ replaces }) => context.relationsOf(replaces));
   const withoutInfluence = relations.flatMap((each) =>
     each.kind === "colocation" &&
@@ -304,8 +296,7 @@ export function whyNowhere(context: ExplainContext, instance: number, promoted: 
   const stoppedPrimaries = solution
     .unmetDependencies(candidate)
     .filter(({ kind, primary }) => kind === "requirement" || solution.matching(primary).length === 0);
-  if (stoppedPrimaries.length > 0 && candidates.some((each) => each.promoted === promoted)) {
+  if (stoppedPrimaries.length > 0 && candidates.some((each) => each.promoted === promoted))
     return stoppedPrimaries.map((relation) => missingPrimary(context, relation, candidate, candidate));
-  }
   return nodes.flatMap((each) => whyNot(context, { instance, node: each, promoted }));
 }

@@ -7,15 +7,8 @@ import { OcfRc } from "../../model/ocf.js";
 import type { OperationHistory, ResourceHistory } from "../node-reports.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import { detectDrift, hasHiddenValues } from "./drift.js";
-import {
-  countExpiry,
-  type FailCounter,
-  failureBans,
-  latestFailure,
-  recordExpiry,
-  thresholdBans,
-  totalCount,
-} from "./failures.js";
+import type { FailCounter } from "./failures.js";
+import { countExpiry, failureBans, latestFailure, recordExpiry, thresholdBans, totalCount } from "./failures.js";
 import { foldHistory, type LocalState, NO_HISTORY } from "./history.js";
 import type {
   Activity,

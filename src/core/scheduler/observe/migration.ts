@@ -86,9 +86,8 @@ function migrationProgress(
   const { last, pending, failure } = target.state;
   if (pending?.operation === "migrate_from") return "waiting";
   if (!last) return "unknown";
-  if (last.operation === "migrate_from" && last.migrateSource === source.report.node.name) {
+  if (last.operation === "migrate_from" && last.migrateSource === source.report.node.name)
     return failure?.record === last ? "diverged" : "arrived";
-  }
   if (!happenedAfter(last, departure, globalCallIds)) return "waiting";
   return isProbe(last) && target.activity && source.activity ? "waiting" : "diverged";
 }

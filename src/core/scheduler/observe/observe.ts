@@ -218,9 +218,8 @@ function findCleanups({ settings, nodes }: ObserveContext, instance: ReportedIns
     else if (penalties?.reset) cleanups.push({ node, resource, scope: "failures", cause: penalties.reset });
   }
   const lock = findShutdownLock(settings, instance);
-  if (lock && lock.expiresAt <= settings.now && lock.node.presence === "offline") {
+  if (lock && lock.expiresAt <= settings.now && lock.node.presence === "offline")
     cleanups.push({ node: lock.node.index, resource, scope: "history", cause: "lock-expired" });
-  }
   return cleanups;
 }
 

@@ -63,9 +63,8 @@ export function stepAction(
   notification: Values | undefined,
 ): ActionDraft {
   const { instance, node } = step;
-  if (step.implied) {
+  if (step.implied)
     return { kind: "pseudo", task: `implied ${step.operation} of ${instanceLabel(model, plan, instance)}` };
-  }
   const operation = step.operation === "reload" ? "reload-agent" : step.operation;
   const migration = operation.startsWith("migrate_") ? findMigration(model, plan, instance) : undefined;
   const action = {

@@ -103,9 +103,8 @@ function interchangeableResources(
   resources: readonly ResourceGoals[],
 ): Set<ResourceGoals> {
   const restricted = relations.flatMap((relation) => {
-    if (relation.kind === "colocation") {
+    if (relation.kind === "colocation")
       return Math.abs(relation.score) >= MANDATORY_SCORE ? relation.dependent.variables : [];
-    }
     if (relation.kind !== "limit" || relation.members.role) return [];
     return (relation.total ?? Infinity) < relation.members.variables.length ? relation.members.variables : [];
   });

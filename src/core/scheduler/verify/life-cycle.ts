@@ -1,13 +1,6 @@
 /** Checks that the graph can be executed, and that each instance follows the OCF life cycle. */
-import {
-  missingOrdering,
-  nodeName,
-  type Replay,
-  type RoleChange,
-  type Timeline,
-  unsafeAction,
-  type Violation,
-} from "./replay.js";
+import type { Replay, RoleChange, Timeline, Violation } from "./replay.js";
+import { missingOrdering, nodeName, unsafeAction } from "./replay.js";
 
 export function* checkGraph({ precedence, undeliverable }: Replay): Iterable<Violation> {
   for (const action of precedence.unrunnable) {
@@ -41,9 +34,8 @@ function lifeCycleProblem(
   previous: RoleChange | undefined,
 ): string | undefined {
   const { kind, resource, blocked, active } = timeline.instance;
-  if ((!resource.managed && kind !== "orphan") || blocked || replay.model.observation.nodes[node]?.maintenance) {
+  if ((!resource.managed && kind !== "orphan") || blocked || replay.model.observation.nodes[node]?.maintenance)
     return "changes a resource that is unmanaged, blocked or in maintenance";
-  }
   const isActive = previous ? previous.effect !== "stop" : active.some((activity) => activity.node === node);
   if ((effect === "promote" || effect === "demote") && !isActive) return "is for an instance that is not active there";
   const unprobedNode = effect === "start" ? missingProbe(replay, timeline) : undefined;

@@ -18,15 +18,8 @@ import type { WitnessRequest } from "../messages.js";
 import { type Decision, decide, findStaleRevision, mayAcknowledgeClaim, type Situation } from "./decision.js";
 import { type EtcdDeviceEnvironment, type Observation, observe, publishedAt } from "./observation.js";
 import { nextPresenceRequest, type PresenceState, recordPresenceResult } from "./presence.js";
-import {
-  CLAIMS_PREFIX,
-  type ClaimRecord,
-  decodeRecords,
-  HOLDER_KEY,
-  NODES_PREFIX,
-  REVISION_KEY,
-  type Stored,
-} from "./records.js";
+import type { ClaimRecord, Stored } from "./records.js";
+import { CLAIMS_PREFIX, decodeRecords, HOLDER_KEY, NODES_PREFIX, REVISION_KEY } from "./records.js";
 
 export interface EtcdDeviceState {
   readonly query?: Query;

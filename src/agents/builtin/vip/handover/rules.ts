@@ -5,14 +5,8 @@
  * forwarding node never see them.
  */
 import { isIPv6 } from "node:net";
-import {
-  type Address,
-  addressOf,
-  type DrainId,
-  type Forward,
-  type Hold,
-  type ListenerWait,
-} from "../../../../core/handover/state.js";
+import type { Address, DrainId, Forward, Hold, ListenerWait } from "../../../../core/handover/state.js";
+import { addressOf } from "../../../../core/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { COUNTERS, deleteTable, transaction } from "../../../../linux/netlink/nftables.js";
 import { NETLINK_NETFILTER, sharedSocket } from "../../../../linux/netlink/socket.js";

@@ -5,13 +5,8 @@ import { unlessThrown } from "../../../../core/model/invariant.js";
 import { AF_INET, familyOf, hostPrefix } from "../../../../linux/inet.js";
 import { TRANSLATED_CONNECTIONS } from "../../../../linux/netlink/conntrack.js";
 import { NETLINK_NETFILTER, NETLINK_SOCK_DIAG, sharedSocket } from "../../../../linux/netlink/socket.js";
-import {
-  type Endpoint,
-  listTcpSockets,
-  OPEN_STATES,
-  type TcpSocket,
-  type TcpState,
-} from "../../../../linux/netlink/tcp-sockets.js";
+import type { Endpoint, TcpSocket, TcpState } from "../../../../linux/netlink/tcp-sockets.js";
+import { listTcpSockets, OPEN_STATES } from "../../../../linux/netlink/tcp-sockets.js";
 import { isSystemUser } from "../../../../linux/programs.js";
 import { readSetting } from "../../../../linux/sysctl.js";
 import { tickle } from "../../../../linux/tickle.js";

@@ -10,11 +10,8 @@ import type { HOST_QUERIES, HostProgram, HostReport } from "../../../../core/pro
 import { currentView } from "../../../../core/scheduler/current.js";
 import { formatProblem } from "../../../../formats/common/problem.js";
 import type { TextFile } from "../../../../formats/keepalived/statements.js";
-import {
-  type ImportContext,
-  type ImportedCluster,
-  importKeepalived,
-} from "../../../../formats/keepalived/translation.js";
+import type { ImportContext, ImportedCluster } from "../../../../formats/keepalived/translation.js";
+import { importKeepalived } from "../../../../formats/keepalived/translation.js";
 import { CommandError, RequestError, usageError } from "../../../common/command-error.js";
 import { ExitCode } from "../../../common/exit-codes.js";
 import { ALERT_AGENTS } from "../../../common/installation.js";

@@ -8,12 +8,8 @@ import { canonicalAddress } from "../../../../core/model/ip-address.js";
 import type { NodeName } from "../../../../core/model/names.js";
 import { INFINITY } from "../../../../core/model/score.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
-import {
-  HOST_PROGRAMS,
-  HOST_PROXIES,
-  type HostProxy,
-  type ProgramReport,
-} from "../../../../core/protocol/host-tasks.js";
+import type { HostProxy, ProgramReport } from "../../../../core/protocol/host-tasks.js";
+import { HOST_PROGRAMS, HOST_PROXIES } from "../../../../core/protocol/host-tasks.js";
 import type { ImportedCluster } from "../../../../formats/keepalived/translation.js";
 import { buildProxy, setupDescription } from "../../../../formats/setups/objects.js";
 import { DEFAULT_NAMES } from "../../../../formats/setups/options.js";
