@@ -13,7 +13,7 @@ import { readClusterKey } from "./config/cluster-key.js";
 import { findLocalNode, thisMachine, withStoredIdentity } from "./config/local-node.js";
 import { checkNode, checkResources, repairAddresses } from "./config/offline-commands.js";
 import { waitUntilRecognized } from "./config/own-address.js";
-import { choosePort, recordPort } from "./config/port-in-use.js";
+import { choosePort, readPreviousSettings } from "./config/previous-settings.js";
 import { Daemon, type DaemonSettings } from "./daemon.js";
 import { openLog } from "./log.js";
 import {
@@ -69,7 +69,7 @@ export async function quorated(argv: readonly string[]): Promise<number> {
     .option("--crash", "Kill the running daemon, for testing. The node counts as lost unless it is restarted in time.");
   return runProgram<Options>(command, argv, async (options) => {
     const startsDaemon = Object.keys(options).every((name) => name === "config");
-    const settings = await readSettings(options.config, startsDaemon);
+    const settings = await readSettings(options, startsDaemon);
     if (options.check) await printResult(settings, checkNode);
     else if (options.repairAddresses) await printResult(settings, repairAddresses);
     else if (options.witnessKey) process.stdout.write(`${formatWitnessKey(settings)}\n`);
@@ -99,22 +99,25 @@ function formatWitnessKey({ config, clusterKey }: DaemonSettings): string {
   return witnessKey(config.cluster, clusterKey).toString("hex");
 }
 
-async function readSettings(file: string, mayWait: boolean): Promise<DaemonSettings> {
+async function readSettings(options: Options, mayWait: boolean): Promise<DaemonSettings> {
+  const file = options.config;
   const advice = "create a cluster with `crm cluster init`, or join one with `crm cluster join`";
   const text = await readConfigFile(PROGRAM, file, advice);
   const parsed = parseQuorateYaml(text, file);
-  if (parsed.kind === "problems")
-    throw new StartupError(ExitCode.configuration, parsed.problems.map(formatProblem).join("\n"));
-  const config = await withStoredIdentity(parsed.config);
+  const previous = options.check || options.repairAddresses ? undefined : await readPreviousSettings(file);
+  const written = parsed.kind === "ok" ? parsed.config : previous;
+  const problems = parsed.kind === "ok" ? [] : parsed.problems.map(formatProblem);
+  if (!written) throw new StartupError(ExitCode.configuration, problems.join("\n"));
+  const config = await withStoredIdentity(written);
   if (mayWait) await waitUntilRecognized(config);
   const self = findLocalNode(config, thisMachine());
   const key = await readClusterKey(config.keyFile);
   const errors = [self, key].flatMap((each) => (each.ok ? [] : [`${file}: ${each.reason}`]));
   if (!self.ok || !key.ok) throw new StartupError(ExitCode.configuration, errors.join("\n"));
-  const port = await choosePort(config, self.name);
+  const port = await choosePort(config, self.name, previous?.port);
   return {
     config: { ...config, port },
-    file: { path: file, text, config: parsed.config, port },
+    file: { path: file, text, config: written, port, isValid: parsed.kind === "ok" },
     self: self.name,
     clusterKey: key.key,
     version: await programVersion(),
@@ -155,7 +158,6 @@ async function run(settings: DaemonSettings): Promise<void> {
     if (error.name === "AbortError") onExit("stopped while waiting for its address", false);
     throw toStartupError(settings.config, error);
   });
-  await recordPort(settings.config).catch((error) => log.logger.warn(`cannot record the port: ${error.message}`));
 }
 
 function toStartupError(config: QuorateConfig, error: Error): StartupError {

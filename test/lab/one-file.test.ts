@@ -43,6 +43,8 @@ setup:
     write(ns1, text.replace("0.100", "0.1000"));
     assert.match((await ns1.run(programArgv("quorated", "--check"))).stderr, /quorate.yaml:6:21: vip /);
     assert.match((await ns1.run(programArgv("crm", "cluster", "start"))).stderr, /quorate.yaml:6:21: vip /);
+    write(ns1, text.replace("198.18.0.100", ns2.address));
+    assert.match((await ns1.run(programArgv("quorated", "--check"))).stderr, /quorate.yaml:6:\d+: .*address of ns2/);
 
     for (const node of nodes) {
       write(node, text);
@@ -57,6 +59,15 @@ setup:
     await crm(ns1, "--force", "configure", "apply", FILE);
     await waitForAddress(ns1, "198.18.0.101");
     await waitForSummary(ns1, /^CLUSTER OK/);
+
+    for (const [line, report] of [
+      ["foo: [", "is invalid"],
+      ["port: 5406", "has a port that is not in use"],
+    ]) {
+      write(ns2, `${edited}${line}\n`);
+      await crm(ns2, "cluster", "restart");
+      await waitForSummary(ns2, new RegExp(`^CLUSTER WARN: quorate.yaml on ns2 ${report}`));
+    }
 
     write(ns2, edited.replace("cluster: dns", "cluster: other").replace(/.*name: ns2.*\n/, ""));
     await crm(ns2, "cluster", "restart");

@@ -48,7 +48,7 @@ export function describeFileDrift(
   const current = revision.configuration;
   const wanted = keepOperatingState(current, restoreIds(file.configuration, current), revisions).configuration;
   if (diffConfigurations(current, wanted).length === 0) return undefined;
-  return publicText`differs from the cluster's configuration; to apply it, run \`crm configure apply ${file.path}\``;
+  return publicText`differs from the cluster's configuration; update the file, or apply it with \`crm configure apply ${file.path}\` on that node`;
 }
 
 function membershipRemedy(current: MembershipConfig, wanted: MembershipConfig): PublicText {

@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { checkAgainstAgents, lookUpAgents } from "../../agents/agent-checks.js";
 import { cachedAgentMetadata } from "../../agents/metadata-cache.js";
+import { findAddressConflicts } from "../../core/cib/address-conflicts.js";
 import { nodeIdsByName } from "../../core/cib/membership-config.js";
 import type { FileContent } from "../../core/protocol/host-io.js";
 import type { Problem } from "../../formats/common/problem.js";
@@ -27,7 +28,12 @@ async function parse(text: string, path: string, checksAgents: boolean): Promise
   const { configuration } = result;
   const agents = checksAgents && (await lookUpAgents(configuration, cachedAgentMetadata));
   const issues = agents ? checkAgainstAgents(configuration, agents, configuration) : [];
-  const problems = issues.filter(({ severity }) => severity === "error").map(result.locate);
+  const conflicts = configuration.resources.flatMap((resource) =>
+    findAddressConflicts({ ...configuration, resources: [resource] }, membership).map(
+      (message) => ({ severity: "error", path: ["resources", resource.id], part: "value", message }) as const,
+    ),
+  );
+  const problems = [...issues, ...conflicts].filter(({ severity }) => severity === "error").map(result.locate);
   if (problems.length > 0) return { kind: "problems", problems };
   const shared = JSON.stringify([cluster, Object.entries(membership.nodes).sort(), membership.quorum, configuration]);
   const digest = createHash("sha256").update(shared).digest("hex").slice(0, 16);

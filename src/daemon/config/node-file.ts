@@ -18,7 +18,7 @@ import type { Name } from "../../core/model/names.js";
 import { type PublicText, publicText } from "../../core/model/public-text.js";
 import type { NodeFileReport } from "../../core/protocol/host-io.js";
 import { formatProblem, START_OF_FILE } from "../../formats/common/problem.js";
-import type { QuorateConfig } from "../../formats/node-config/quorate-config.js";
+import { lastValidPath, type QuorateConfig } from "../../formats/node-config/quorate-config.js";
 import { withMembership } from "../../formats/node-config/quorate-yaml-printer.js";
 import type { WorkerLogger } from "../log.js";
 import { replaceFile } from "../store/durable-file.js";
@@ -32,8 +32,10 @@ export interface StartupFile {
   readonly path: Name;
   readonly text: string;
   readonly config: QuorateConfig;
-  /** The port that the daemon uses, which may be an earlier one than the file's (port-in-use.ts). */
+  /** The port that the daemon uses, which may be an earlier one than the file's (previous-settings.ts). */
   readonly port: number;
+  /** False if `config` comes from the last valid file instead of `text`. */
+  readonly isValid: boolean;
 }
 
 interface NodeFileHost {
@@ -53,6 +55,7 @@ export async function inFileWorker<T>(
 export class NodeFile {
   /** The text that `parsed` describes. Undefined if the file has to be parsed. */
   private text: string | undefined;
+  private copiedText: string | undefined;
   private parsed: ParsedFile;
   private membership: MembershipConfig;
   private revisions: readonly Revision[] | undefined;
@@ -65,7 +68,7 @@ export class NodeFile {
     private readonly host: NodeFileHost,
     private readonly logger: WorkerLogger,
   ) {
-    this.text = startup.config.hasResources ? undefined : startup.text;
+    this.text = startup.config.hasResources || !startup.isValid ? undefined : startup.text;
     this.parsed = { kind: "ok", config: startup.config };
     this.membership = host.cluster().membership;
     this.refresh();
@@ -93,6 +96,7 @@ export class NodeFile {
       const isEdited = await this.read();
       while (this.membership !== this.host.cluster().membership) await this.follow(this.host.cluster().membership);
       if (isEdited || hasClusterChanged) this.report();
+      await this.saveCopy();
     };
     this.queue = this.queue.then(update).catch(({ message }: Error) => {
       this.logger.warn({ reason: message }, `cannot check ${this.startup.path}: ${message}`);
@@ -134,6 +138,14 @@ export class NodeFile {
     }
   }
 
+  private async saveCopy(): Promise<void> {
+    const { parsed, text, startup } = this;
+    if (parsed.kind !== "ok" || parsed.config.port !== startup.port || !text || text === this.copiedText) return;
+    this.copiedText = text;
+    // Nobody edits a file in a read-only directory either.
+    await replaceFile(lastValidPath(startup.path), text).catch(() => undefined);
+  }
+
   private report(): void {
     const content = this.parsed.kind === "ok" ? this.parsed.content : undefined;
     const problem = this.findProblem();
@@ -151,9 +163,10 @@ export class NodeFile {
       const { line, column } = parsed.problems[0] ?? START_OF_FILE;
       return publicText`is invalid at ${path}:${line}:${column}, and has no effect; \`quorated --check\` there explains why`;
     }
-    if (parsed.config.port !== startup.port) return publicText`has a new port; stop all nodes, and then start them`;
     const file = { ...parsed.config, path, configuration: parsed.content?.configuration };
     const drift = describeFileDrift(file, this.host.cluster());
+    if (!drift && parsed.config.port !== startup.port)
+      return publicText`has a port that is not in use; to change it, edit every node, stop them all, and then start them`;
     if (drift || deepEqual(daemonSettings(parsed.config), daemonSettings(startup.config))) return drift;
     return publicText`has settings that the daemon does not use yet; run \`crm cluster restart\` there`;
   }

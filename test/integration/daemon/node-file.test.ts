@@ -28,7 +28,7 @@ function watch(context: TestContext, text: string) {
   let cluster = { name: "web", membership: parsed.config.membership, revisions: [revision] };
   const reports: NodeFileReport[] = [];
   const host = { cluster: () => cluster, report: (report: NodeFileReport) => reports.push(report) };
-  const file = new NodeFile({ path, text, config: parsed.config, port: 5405 }, host, logLines().logger);
+  const file = new NodeFile({ path, text, config: parsed.config, port: 5405, isValid: true }, host, logLines().logger);
   context.after(() => file.close());
   const commit = (membership = cluster.membership) => {
     cluster = { ...cluster, membership, revisions: [revision] };
@@ -68,8 +68,10 @@ test("a node list that was edited is left unchanged, and reported until the clus
 test("an invalid file is reported by position, without its text", async (context) => {
   const text = print(membershipConfig("lb1"));
   const { path, commit, problems } = watch(context, text);
+  await commit();
   writeFileSync(path, `token: hunter2\n${text}`);
   await commit();
   assert.match(problems().at(-1) ?? "", /invalid at \S+quorate.yaml:1:8/);
   assert.doesNotMatch(problems().join(), /hunter2/);
+  assert.equal(readFileSync(`${path}.last-valid`, "utf8"), text);
 });

@@ -8,9 +8,10 @@ import { randomBytes } from "node:crypto";
 import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { type JoinWelcome, keyId } from "../../../client/join-client.js";
+import { unlessThrown } from "../../../core/model/invariant.js";
 import { mapValues } from "../../../core/model/records.js";
 import { formatProblem } from "../../../formats/common/problem.js";
-import { DEFAULT_PATHS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
+import { DEFAULT_PATHS, lastValidPath, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
 import { alreadyExists, CommandError, commandFailed } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -23,12 +24,17 @@ const { configFile, keyFile, stateDir } = mapValues(
   (path) => (process.env.QUORATE_NODE_ROOT ?? "") + path,
 ) as typeof DEFAULT_PATHS;
 
-/** Parses the local quorate.yaml. Returns undefined if there is none; throws CommandError if it is invalid. */
+/** Parses the local quorate.yaml. Returns undefined if there is none; throws CommandError if no version is valid. */
 export function readNodeConfig(): QuorateConfig | undefined {
   if (!existsSync(configFile)) return undefined;
   const parsed = parseQuorateYaml(readFileSync(configFile, "utf8"), configFile);
   if (parsed.kind === "ok") return parsed.config;
-  throw new CommandError(ExitCode.invalidConfiguration, parsed.problems.map(formatProblem).join("\n"));
+  const problems = parsed.problems.map(formatProblem).join("\n");
+  const copy = unlessThrown(() => parseQuorateYaml(readFileSync(lastValidPath(configFile), "utf8"), configFile));
+  if (copy?.kind !== "ok" || !hasState(copy.config.stateDir))
+    throw new CommandError(ExitCode.invalidConfiguration, problems);
+  process.stderr.write(`WARNING: ${problems}\nWARNING: using the last valid version of ${configFile}\n`);
+  return copy.config;
 }
 
 /**
