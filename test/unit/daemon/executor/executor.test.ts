@@ -177,10 +177,6 @@ test("a readiness check uses the best action that the agent has", async (context
   assert.equal(await check("Dummy"), "validate-all 0 ");
   assert.match(await check("Absent"), /^none 5 agent .*Absent is not installed$/);
   const onInterface = (nic: string) => check("vip", { ip: "198.18.0.100", nic });
-  if (process.getuid?.() === 0) {
-    assert.equal(await onInterface("lo"), "ready 0 ");
-    assert.match(await onInterface("absent0"), /^ready 5 .*no interface absent0/);
-  } else {
-    assert.match(await onInterface("lo"), /^ready 4 .*CAP_NET_ADMIN/);
-  }
+  assert.match(await onInterface("lo"), /^ready 6 .*cannot reach an address on lo/);
+  assert.match(await onInterface("absent0"), /^ready 5 .*no interface absent0/);
 });
