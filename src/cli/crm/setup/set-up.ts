@@ -50,7 +50,7 @@ export async function setUp(kind: SetupKind, call: Invocation): Promise<number> 
   session.print(section(`Mode: ${mode.name}`, mode.explanation));
   for (const issue of issues) session.warn(problemText(issue));
   session.print(
-    hasChanges ? formatPlan(expected, plan.configuration) : ["The configuration is already up to date.", ""],
+    hasChanges ? formatPlan(call, expected, plan.configuration) : ["The configuration is already up to date.", ""],
   );
   if (dryRun) session.print(mode.advice);
   if (hasChanges) await commit(call, state, plan, planFrom);
@@ -113,7 +113,7 @@ export async function remove(call: Invocation): Promise<number> {
   refuseMaintenance(state);
   const configuration = removeSetup(current, name);
   await requireValid(state, configuration, false);
-  session.print(formatPlan(state, configuration));
+  session.print(formatPlan(call, state, configuration));
   const paths = (state.revision.files?.current ?? [])
     .filter(({ resources }) => resources.length > 0 && resources.every((id) => ids.includes(id)))
     .map(({ path }) => path);
@@ -161,10 +161,11 @@ function refuseUnrelated(current: Configuration, { kind, name, families, checks 
   );
 }
 
-function formatPlan(state: ClusterState, configuration: Configuration): string[] {
-  const changes = formatChanges(state.revision.configuration, configuration);
+function formatPlan({ session }: Invocation, state: ClusterState, configuration: Configuration): string[] {
+  const changes = section("Changes to the configuration:", formatChanges(state.revision.configuration, configuration));
   const impact = formatImpact({ ...state, revision: { ...state.revision, configuration } });
-  return [...section("Changes to the configuration:", changes), ...impact, ""];
+  // The review of a dry run lists the changes itself.
+  return [...(session.options.dryRun ? [] : changes), ...impact, ""];
 }
 
 /** For the resources `explained`, the printed plan replaces the usual warnings. */
