@@ -8,7 +8,7 @@
  */
 
 import { isStateless } from "../core/cib/agent-defaults.js";
-import { alternativeToDevice, describeWaitForDevice } from "../core/cib/validation/fencing.js";
+import { alternativeToDevice, describeUnprotectedPair, describeWaitForDevice } from "../core/cib/validation/fencing.js";
 import { lastConfirmedFencing } from "../core/fencing/summary.js";
 import { groupBy } from "../core/model/collections.js";
 import { formatRoundedDuration } from "../core/model/duration.js";
@@ -68,6 +68,8 @@ function assessWithoutDevice(view: ClusterView): FencingReadiness {
     return { style: "good", text: `no device (not needed: ${reason})` };
   }
   const [remedies] = waiting.flatMap((each) => pairRemedies(view, each) ?? []);
+  if (remedies && waiting.every((each) => pairRemedies(view, each)))
+    return { style: "bad", text: describeUnprotectedPair(waiting, remedies) };
   const text = describeWaitForDevice(waiting, remedies ? `or ${remedies}` : alternativeToDevice(first));
   return { style: "bad", text };
 }

@@ -1,7 +1,7 @@
 /** Keeps a cluster able to fail over when it shrinks to two voters. */
 import type { Configuration } from "../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../core/cib/membership-config.js";
-import { describeWaitForDevice } from "../../core/cib/validation/fencing.js";
+import { describeUnprotectedPair } from "../../core/cib/validation/fencing.js";
 import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
 import { quorumForSize } from "../../core/joining/admission.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -49,5 +49,5 @@ export function pairWarning(state: ClusterState, configuration: Configuration): 
   if (!view || view.settings.hasFenceDevice) return undefined;
   const waiting = view.settings.primitives.filter((each) => needsFencing(each) && pairRemedies(view, each));
   const [first] = waiting;
-  return first && describeWaitForDevice(waiting, `or ${pairRemedies(view, first)}`);
+  return first && describeUnprotectedPair(waiting, `${pairRemedies(view, first)}`);
 }

@@ -72,13 +72,22 @@ function needsFencing({ primitive: { agent }, candidates }: Requirement): boolea
 
 const MAX_LISTED_RESOURCES = 5;
 
+const ADD_DEVICE = "crm configure primitive fence-NODE stonith:AGENT params ...";
+
 /** Names the resources that wait for a fence device, and both remedies. */
 export function describeWaitForDevice(waiting: readonly { readonly id: string }[], alternative: string): string {
-  const ids = waiting.slice(0, MAX_LISTED_RESOURCES).map(({ id }) => id);
-  const others = waiting.length > ids.length ? ` and ${waiting.length - ids.length} more` : "";
-  const subject =
-    ids.length === 1 ? `${ids[0]} needs fencing and waits` : `${ids.join(", ")}${others} need fencing and wait`;
-  return `${subject} for a fence device; add one: crm configure primitive fence-NODE stonith:AGENT params ...; ${alternative}`;
+  const verb = waiting.length === 1 ? "needs fencing and waits" : "need fencing and wait";
+  return `${listIds(waiting)} ${verb} for a fence device; add one: ${ADD_DEVICE}; ${alternative}`;
+}
+
+/** Names the resources that need no fence device, except in a pair. They may be running already. */
+export function describeUnprotectedPair(waiting: readonly { readonly id: string }[], remedies: string): string {
+  return `a pair has no majority, so ${listIds(waiting)} cannot start or fail over; ${remedies}; or add a fence device: ${ADD_DEVICE}`;
+}
+
+function listIds(resources: readonly { readonly id: string }[]): string {
+  const ids = resources.slice(0, MAX_LISTED_RESOURCES).map(({ id }) => id);
+  return ids.join(", ") + (resources.length > ids.length ? ` and ${resources.length - ids.length} more` : "");
 }
 
 /** Says how a resource that needs fencing could run without a device, in a cluster that has a majority. */
