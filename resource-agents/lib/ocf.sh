@@ -59,21 +59,18 @@ fail_configured() {
 # --- parameters
 
 # param NAME TYPE DEFAULT FLAGS SHORTDESC [LONGDESC]
-# TYPE: string, integer, boolean, or time (seconds: `1.5`, `2s`, `300ms`).
-# FLAGS: a comma-separated list of required, unique and reloadable; `-` for none.
+# TYPE: string, boolean, or time (seconds: `1.5`, `2s`, `300ms`).
+# FLAGS: a comma-separated list of unique and reloadable; `-` for none.
 param() {
   if [ "$ocf_action" = meta-data ]; then
     param_xml "$1" "$2" "$3" "$4" "$5" "${6:-$5}"
   else
-    param_value "$1" "$2" "$3" "$4"
+    param_value "$1" "$2" "$3"
   fi
 }
 
 param_value() {
   eval "value=\${OCF_RESKEY_$1:-\$3}"
-  case $4,$value in
-    *required*,) fail_configured "parameter $1 is required and not set" ;;
-  esac
   [ -z "$value" ] || check_type "$2" || reject_value "$1" "$3"
   eval "OCF_RESKEY_$1=\$value"
 }
@@ -81,10 +78,6 @@ param_value() {
 # check_type TYPE: validates $value and normalises booleans to `true` or `false`. Sets $expected for the error message.
 check_type() {
   case $1 in
-    integer)
-      expected="a whole number"
-      is_integer "$value"
-      ;;
     boolean)
       expected="true or false"
       case $value in
@@ -157,7 +150,7 @@ EOF
 
 param_xml() {
   flags=
-  for flag in required unique reloadable; do
+  for flag in unique reloadable; do
     case $4 in
       *"$flag"*) flags="$flags $flag=\"1\"" ;;
     esac
