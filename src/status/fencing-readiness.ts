@@ -14,12 +14,11 @@ import { groupBy } from "../core/model/collections.js";
 import { formatRoundedDuration } from "../core/model/duration.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../core/model/names.js";
 import type { ClusterView } from "../core/scheduler/current.js";
+import type { Protection, ProtectionScope } from "../core/scheduler/protection.js";
 import {
   allowsFailover,
   describeGap,
   nodeFencing,
-  type Protection,
-  type ProtectionScope,
   pairRemedies,
   protectionOf,
   survivesFencingIfPaused,

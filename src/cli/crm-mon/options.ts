@@ -224,9 +224,8 @@ function includeSections(options: DisplayOptions, list: string): DisplayOptions 
 
 function excludeSections(options: DisplayOptions, list: string): DisplayOptions {
   let display = options;
-  for (const item of splitList(list)) {
+  for (const item of splitList(list))
     display = item === "none" ? withSections(display, SECTIONS) : withoutSections(display, parseSection(item));
-  }
   return display;
 }
 

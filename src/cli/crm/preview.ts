@@ -22,9 +22,8 @@ export async function verify({ args, session }: Invocation): Promise<number> {
     ...findIssues(configuration, state),
     ...(session.options.force ? [] : await findAgentIssues(configuration)),
   ];
-  for (const issue of issues) {
+  for (const issue of issues)
     session.terminal.printError(`${issue.severity === "error" ? "ERROR" : "WARNING"}: ${formatIssue(issue)}`);
-  }
   const run = await scheduleCurrentState(state);
   if (args[0] === "scores") {
     const { scoreLines } = await import("../../core/scheduler/explain/scores.js");

@@ -9,9 +9,8 @@ import { findResource } from "../../status/resources.js";
 /** One line per node on which the resource is active. Only the Promoted role is named. */
 export function locationLines(id: string, resource: ResourceView): string[] {
   const roles = new Map<string, string>();
-  for (const { on } of instanceViews(resource)) {
+  for (const { on } of instanceViews(resource))
     for (const { node, role } of on) roles.set(node, role === "Promoted" ? role : (roles.get(node) ?? ""));
-  }
   if (roles.size === 0) return [`resource ${id} is NOT running`];
   return [...roles].map(([node, role]) => `resource ${id} is running on: ${node} ${role}`);
 }

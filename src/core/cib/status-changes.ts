@@ -10,17 +10,16 @@ import type { NodeName } from "../model/names.js";
 import { NO_CONDITIONS, type NodeConditions } from "./conditions.js";
 import type { Values } from "./configuration.js";
 import { applyReload, isReload } from "./reload-digests.js";
-import {
-  type ClusterStatus,
-  type FencingRecord,
-  type LeaseStatus,
-  NEW_NODE_STATUS,
-  type NodeStatus,
-  type OneShotRequest,
-  type OperationRecord,
-  operationKey,
-  type QuorumStatus,
+import type {
+  ClusterStatus,
+  FencingRecord,
+  LeaseStatus,
+  NodeStatus,
+  OneShotRequest,
+  OperationRecord,
+  QuorumStatus,
 } from "./status.js";
+import { NEW_NODE_STATUS, operationKey } from "./status.js";
 import type { TicketStatus } from "./tickets.js";
 
 /** The number of fencing records that are kept. */

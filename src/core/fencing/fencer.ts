@@ -17,17 +17,16 @@ import type { NodeName } from "../model/names.js";
 import { chainStep, type Now } from "../model/step.js";
 import { cause, storedText, trace } from "../model/trace.js";
 import { advanceAttempt, handleAgentResult, handleDelayExpired, startQueuedCommands } from "./attempt.js";
-import {
-  type FenceRequest,
-  type FencerEffect,
-  type FencerEnvironment,
-  type FencerInput,
-  type FencerState,
-  type FencerStep,
-  type FencingAttempt,
-  newFencer,
-  withAttempt,
+import type {
+  FenceRequest,
+  FencerEffect,
+  FencerEnvironment,
+  FencerInput,
+  FencerState,
+  FencerStep,
+  FencingAttempt,
 } from "./fencer-state.js";
+import { newFencer, withAttempt } from "./fencer-state.js";
 import { cancelAttempt, pendingRecord, repeatedFencingDelay, retryKey } from "./outcome.js";
 import { updateWatchdogWaits } from "./watchdog-wait.js";
 

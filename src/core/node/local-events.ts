@@ -34,7 +34,6 @@ function journalRevisionWrites(context: StepContext, before: NodeState): void {
 
 function journalOrphans(context: StepContext, before: NodeState): void {
   const knownOrphans = findOrphans(before.revisions).map(({ revision }) => formatVersion(revision.version));
-  for (const { revision } of findOrphans(context.state.revisions)) {
+  for (const { revision } of findOrphans(context.state.revisions))
     if (!knownOrphans.includes(formatVersion(revision.version))) journalRevision(context, revision, true);
-  }
 }

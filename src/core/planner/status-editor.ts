@@ -45,9 +45,8 @@ export class StatusEditor {
   private lastCallId = 0;
 
   constructor(private readonly input: ScheduleInput) {
-    for (const { operations } of Object.values(input.status.nodes)) {
+    for (const { operations } of Object.values(input.status.nodes))
       for (const { callId } of Object.values(operations)) this.lastCallId = Math.max(this.lastCallId, callId);
-    }
   }
 
   /** The input with all edits so far. */

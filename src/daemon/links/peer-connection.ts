@@ -133,9 +133,8 @@ export class PeerConnection {
     startSlice();
     this.reader.push(chunk);
     try {
-      for (let bytes = this.reader.next(); bytes && !this.closed; bytes = this.reader.next()) {
+      for (let bytes = this.reader.next(); bytes && !this.closed; bytes = this.reader.next())
         this.receive(peerFrameCodec.decode(bytes));
-      }
     } catch (error) {
       if (!(error instanceof FrameTooLarge)) throw error;
       this.close(error.message);

@@ -204,9 +204,8 @@ export class PeerLinks {
   setKeys({ clusterKey, alternateKey }: LinkKeys): void {
     this.settings = { ...this.settings, clusterKey, alternateKey };
     this.acceptedKeys = acceptedMessageKeys(this.settings);
-    for (const [connection, { keyId }] of this.connectionInfo) {
+    for (const [connection, { keyId }] of this.connectionInfo)
       if (!this.acceptedKeys.has(keyId)) connection.refuse("the cluster key was rotated");
-    }
     for (const peer of this.peers.values()) {
       for (const dial of peer.dials.values()) {
         if (this.acceptedKeys.has(dial.keyId)) continue;
@@ -486,9 +485,8 @@ export class PeerLinks {
   }
 
   private closeOthers(peer: Peer, link: number): void {
-    for (const [other, connection] of peer.connections) {
+    for (const [other, connection] of peer.connections)
       if (other !== link) connection.close(`switched to link ${link}`);
-    }
     this.abortDials(
       peer,
       [...peer.dials.values()].filter((dial) => dial.link !== link && !dial.connection && link === peer.route[0]),

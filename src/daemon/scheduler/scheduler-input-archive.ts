@@ -67,9 +67,8 @@ export class SchedulerInputArchive {
   private async writeAll(inputs: readonly NamedInput[]): Promise<void> {
     // The inputs contain passwords.
     await mkdir(this.directory, { recursive: true, mode: 0o700 });
-    for (const { name, input } of inputs) {
+    for (const { name, input } of inputs)
       await replaceFile(join(this.directory, `${name}.json`), JSON.stringify(input));
-    }
     const names = (await readdir(this.directory)).sort();
     for (const name of names.slice(0, -MAX_FILES)) await rm(join(this.directory, name));
   }

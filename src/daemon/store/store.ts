@@ -116,9 +116,8 @@ export class Store {
   ): Promise<Store> {
     const epochFile = await TwoCopyFile.open(join(directory, "epoch"));
     const incarnationFile = await TwoCopyFile.open(join(directory, "incarnation"));
-    for (const [name, { record }] of [["epoch", epochFile] as const, ["incarnation", incarnationFile] as const]) {
+    for (const [name, { record }] of [["epoch", epochFile] as const, ["incarnation", incarnationFile] as const])
       if (record) checkOwner(join(directory, name), owner, record);
-    }
     const loadedHistory = await HistoryFile.load(join(directory, "history"), owner);
     const assessment = assessStorage(directory, epochFile, loadedHistory, incarnationFile);
     const incarnation = nextIncarnation(parseIncarnation(incarnationFile.record), wallMs);

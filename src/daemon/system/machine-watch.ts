@@ -138,9 +138,8 @@ export class SbdFinder {
     const paths = new Set([path, device.slice(this.root.length)]);
     const directories = (await list(`${this.root}/dev/disk`)).map((name) => `/dev/disk/${name}`);
     for (const directory of [...directories, "/dev/mapper"]) {
-      for (const name of await list(this.root + directory)) {
+      for (const name of await list(this.root + directory))
         if ((await resolve(join(directory, name))) === device) paths.add(join(directory, name));
-      }
     }
     return [...paths];
   }

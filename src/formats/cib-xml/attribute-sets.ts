@@ -65,9 +65,7 @@ export class AttributeSetReader {
   /** If a name occurs more than once, the first value wins. A pair without a value has no effect. */
   private readPairs(set: XmlElement): Values {
     const values: Record<string, string> = {};
-    for (const original of set.children) {
-      if (original.tag === "nvpair") this.readPair(original, values);
-    }
+    for (const original of set.children) if (original.tag === "nvpair") this.readPair(original, values);
     return values;
   }
 

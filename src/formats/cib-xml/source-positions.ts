@@ -40,9 +40,8 @@ class PositionRecorder {
     this.recordSets(["rsc_defaults"], childOf(section, "rsc_defaults"), "meta_attributes");
     this.recordSets(["op_defaults"], childOf(section, "op_defaults"), "meta_attributes");
     for (const node of childrenOf(childOf(section, "nodes"), "node")) this.recordNode(node);
-    for (const resource of childOf(section, "resources")?.children ?? []) {
+    for (const resource of childOf(section, "resources")?.children ?? [])
       this.recordResource([resource.tag === "template" ? "templates" : "resources"], resource);
-    }
     for (const constraint of childOf(section, "constraints")?.children ?? []) this.recordConstraint(constraint);
     for (const level of childrenOf(childOf(section, "fencing-topology"), "fencing-level")) this.recordLevel(level);
     for (const tag of childrenOf(childOf(section, "tags"), "tag"))
@@ -94,9 +93,8 @@ class PositionRecorder {
       path,
       childrenOf(resource, "operations").flatMap((operations) => childrenOf(operations, "op")),
     );
-    for (const child of resource.children) {
+    for (const child of resource.children)
       if (child.tag === "primitive" || child.tag === "group") this.recordResource(path, child);
-    }
   }
 
   private recordOperations(parentPath: Path, operations: readonly XmlElement[]): void {
@@ -119,16 +117,13 @@ class PositionRecorder {
     const path = ["constraints", constraint.attributes.id ?? ""];
     const attributePaths = CONSTRAINT_ATTRIBUTE_PATHS[constraint.tag] ?? {};
     this.record(path, constraint);
-    for (const attribute of Object.keys(constraint.attributes)) {
+    for (const attribute of Object.keys(constraint.attributes))
       this.record([...path, ...(attributePaths[attribute] ?? [attribute])], constraint, attribute);
-    }
-    for (const [index, rule] of childrenOf(constraint, "rule").entries()) {
+    for (const [index, rule] of childrenOf(constraint, "rule").entries())
       this.record([...path, "rules", String(index)], rule);
-    }
     const subject = { rsc_location: "location", rsc_colocation: "colocation", rsc_order: "order" }[constraint.tag];
-    for (const [index, set] of childrenOf(constraint, "resource_set").entries()) {
+    for (const [index, set] of childrenOf(constraint, "resource_set").entries())
       this.recordMembers([...path, ...(subject ? [subject] : []), "sets", String(index)], set);
-    }
   }
 
   private recordAlert(alert: XmlElement): void {

@@ -158,9 +158,8 @@ export class SettingsDocument {
     else if (issue.code === "invalid_type") {
       reportWrongKind(item, subject, YAML_KINDS[issue.expected] ?? "scalar", this.reportAt);
     } else if (issue.code === "unrecognized_keys" && item.kind === "mapping") {
-      for (const { key, at } of item.entries.filter((entry) => issue.keys.includes(entry.key))) {
+      for (const { key, at } of item.entries.filter((entry) => issue.keys.includes(entry.key)))
         this.reportAt(at, `unknown key ${quoted(key)} in ${subject}`, nearestName(key, message.split(" ")));
-      }
     } else {
       const { hint, describe } = (issue.code === "custom" && issue.params) || {};
       this.report(path, describe?.(subject) ?? `${subject} ${message}`, hint);

@@ -81,9 +81,8 @@ export function printCorosyncConf(cluster: string, membership: MembershipConfig,
     // The two components `node.0` form one section, named `node`.
     for (let depth = openSections.length; depth > commonDepth; depth -= 1)
       if (opensSection(openSections, depth - 1)) lines.push(closingBrace(openSections, depth));
-    for (let depth = commonDepth; depth < sections.length; depth += 1) {
+    for (let depth = commonDepth; depth < sections.length; depth += 1)
       if (opensSection(sections, depth)) lines.push(`${indent(sections, depth)}${sectionName(sections, depth)} {`);
-    }
     lines.push(`${indent(sections, sections.length)}${key}: ${value}`);
     openSections = sections;
   }

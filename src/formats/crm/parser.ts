@@ -13,17 +13,16 @@
  * whereas printed text is sorted by id.
  */
 
-import {
-  type AclRole,
-  type AclTarget,
-  type Alert,
-  type Configuration,
-  EMPTY_CONFIGURATION,
-  type FencingLevel,
-  formatLevelTarget,
-  type NodeConfig,
-  type Tag,
+import type {
+  AclRole,
+  AclTarget,
+  Alert,
+  Configuration,
+  FencingLevel,
+  NodeConfig,
+  Tag,
 } from "../../core/cib/configuration.js";
+import { EMPTY_CONFIGURATION, formatLevelTarget } from "../../core/cib/configuration.js";
 import { DEFAULT_SET_IDS, unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import type { Path } from "../../core/cib/path.js";
 import { bundleRefusal } from "../../core/cib/validation/unsupported.js";

@@ -3,19 +3,18 @@
  * continuation lines indented by a tab. Passwords are printed as `******` by default.
  */
 
-import {
-  allResources,
-  type Clone,
-  type Configuration,
-  type Constraint,
-  formatLevelTarget,
-  type Group,
-  type OperationConfig,
-  type Options,
-  type Primitive,
-  type Resource,
-  type Template,
+import type {
+  Clone,
+  Configuration,
+  Constraint,
+  Group,
+  OperationConfig,
+  Options,
+  Primitive,
+  Resource,
+  Template,
 } from "../../core/cib/configuration.js";
+import { allResources, formatLevelTarget } from "../../core/cib/configuration.js";
 import { DEFAULT_SET_IDS, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import { obscureSecrets } from "../../core/cib/passwords.js";

@@ -12,6 +12,7 @@ import type { Millis } from "../../core/model/duration.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
 import { DEFAULT_LONGEST_LEASE_MS } from "../../core/witness/messages.js";
 import { defined } from "../common/defined.js";
+import type { SettingsDocument, SettingsResult } from "../common/settings-schema.js";
 import {
   ABSOLUTE_PATH,
   duration,
@@ -21,8 +22,6 @@ import {
   nonEmptyList,
   PORT,
   parseSettings,
-  type SettingsDocument,
-  type SettingsResult,
   textMatching,
 } from "../common/settings-schema.js";
 
@@ -78,7 +77,6 @@ export function parseWitnessYaml(text: string, file: string): SettingsResult<Wit
 
 function checkUniqueClusters(document: SettingsDocument): void {
   const names = document.extract(VALID_CLUSTER_NAMES)?.clusters.map((cluster) => cluster?.name) ?? [];
-  for (const [index, name] of names.entries()) {
+  for (const [index, name] of names.entries())
     if (name && names.indexOf(name) < index) document.report(["clusters", index], `cluster ${name} is listed twice`);
-  }
 }

@@ -134,9 +134,8 @@ async function init(call: Invocation): Promise<number> {
 function refuseUnsupportedOptions(options: Readonly<Record<string, unknown>>): void {
   if (options.sbdDevice !== undefined)
     throw notSupported("-s/--sbd-device", describeSbdSetup(String(options.sbdDevice)));
-  for (const [name, [flags, alternative]] of Object.entries(UNSUPPORTED_OPTIONS)) {
+  for (const [name, [flags, alternative]] of Object.entries(UNSUPPORTED_OPTIONS))
     if (options[name] !== undefined) throw notSupported(flags.replace(/ <.*/, "").replace(", ", "/"), alternative);
-  }
 }
 
 /** The steps of docs/how-to/watchdog.md, for the given disk. */

@@ -15,12 +15,11 @@ import { preference } from "../preferences.js";
 import { isQuery } from "./command-table.js";
 import { joinMasked } from "./join-arguments.js";
 import { loadCommand } from "./levels.js";
+import type { CommonFlags, LineTarget } from "./parser.js";
 import {
-  type CommonFlags,
   commandHelp,
   effectiveOptions,
   findTarget,
-  type LineTarget,
   mergeOptions,
   parseCommandLine,
   refuseConflictingOptions,

@@ -2,18 +2,17 @@
  * Restores the ids that a text format omits (of rules, conditions, operations, fencing levels, resource sets and alert
  * recipients) from the current configuration. Printing a configuration and loading it again then changes nothing.
  */
-import {
-  type AttributeSet,
-  allResources,
-  type Configuration,
-  type FencingLevel,
-  formatLevelTarget,
-  type OperationConfig,
-  type Options,
-  type Primitive,
-  type Resource,
-  type Template,
+import type {
+  AttributeSet,
+  Configuration,
+  FencingLevel,
+  OperationConfig,
+  Options,
+  Primitive,
+  Resource,
+  Template,
 } from "../configuration.js";
+import { allResources, formatLevelTarget } from "../configuration.js";
 import { isPlain, OPTION_SECTIONS, type OptionSection } from "../options/attribute-sets.js";
 
 /** Returns `configuration` with each element that differs from `base` only in omitted ids replaced by the original. */

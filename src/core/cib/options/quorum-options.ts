@@ -12,15 +12,14 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import { nearestName } from "../../model/nearest-name.js";
 import { getOwn } from "../../model/records.js";
 import type { Values } from "../configuration.js";
-import {
-  DEFAULT_QUORUM,
-  ETCD_WITNESS,
-  type MembershipConfig,
-  type MembershipNode,
-  type QuorumOptions,
-  type TieBreaker,
-  type WitnessOptions,
+import type {
+  MembershipConfig,
+  MembershipNode,
+  QuorumOptions,
+  TieBreaker,
+  WitnessOptions,
 } from "../membership-config.js";
+import { DEFAULT_QUORUM, ETCD_WITNESS } from "../membership-config.js";
 
 /** The description of each option, for help and the option reference. Each ends with its default in parentheses. */
 export const QUORUM_OPTIONS = {
@@ -181,9 +180,8 @@ class QuorumOptionReader {
     const algorithm = this.algorithm();
     const tieBreaker = this.tieBreaker("witness_tie_breaker", this.text("witness_tie_breaker") ?? "lowest");
     if (address === undefined) {
-      for (const option of ["witness_port", "witness_algorithm", "witness_tie_breaker"] as const) {
+      for (const option of ["witness_port", "witness_algorithm", "witness_tie_breaker"] as const)
         if (this.text(option) !== undefined) this.refuse(option, "needs witness: ADDRESS");
-      }
       return undefined;
     }
     if (address === ETCD_WITNESS) {

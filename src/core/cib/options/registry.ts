@@ -10,13 +10,13 @@
 import type { Configuration, Values } from "../configuration.js";
 import { LIMITS } from "../validation/limits.js";
 import { effectiveValues } from "./attribute-sets.js";
+import type { OptionTraits, ValueKind } from "./option.js";
 import {
   BOOLEAN,
   COUNT,
   configuredValue,
   DURATION,
   findOption,
-  type OptionTraits,
   oneOf,
   optionNames,
   ROLE,
@@ -24,7 +24,6 @@ import {
   SCORE,
   TEXT,
   TIMEOUT,
-  type ValueKind,
 } from "./option.js";
 
 function option<Name extends string, const Kind extends ValueKind, Default extends string>(

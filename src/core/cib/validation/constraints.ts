@@ -4,20 +4,19 @@ import { assertNever } from "../../model/invariant.js";
 import { isNodeName, type NodeName, type ResourceId } from "../../model/names.js";
 import { nearestName } from "../../model/nearest-name.js";
 import { patternError } from "../../model/pattern.js";
-import {
-  allResources,
-  type ColocationConstraint,
-  type Configuration,
-  type Constraint,
-  type FencingLevel,
-  formatLevelTarget,
-  type LocationConstraint,
-  type LocationRuleConstraint,
-  type OrderConstraint,
-  type Resource,
-  type ResourceSet,
-  type TicketConstraint,
+import type {
+  ColocationConstraint,
+  Configuration,
+  Constraint,
+  FencingLevel,
+  LocationConstraint,
+  LocationRuleConstraint,
+  OrderConstraint,
+  Resource,
+  ResourceSet,
+  TicketConstraint,
 } from "../configuration.js";
+import { allResources, formatLevelTarget } from "../configuration.js";
 import { expiryTime } from "../constraint-expiry.js";
 import type { Path } from "../path.js";
 import { type Issues, quoteInput, reportUnknownName, warnOfUnknownNode } from "./issue.js";
@@ -180,9 +179,8 @@ export function checkTags(issues: Issues, { tags = [], constraints }: Configurat
     const path = ["tags", id];
     checkId(issues, path, "tag", id);
     if (members.length === 0) issues.error(path, `tag ${id} has no members`);
-    for (const [index, member] of members.entries()) {
+    for (const [index, member] of members.entries())
       if (!names.has(member)) reportUnknownName(issues, [...path, String(index)], "value", "resource", member, names);
-    }
   }
 }
 

@@ -169,9 +169,8 @@ function allocateCallId(context: StepContext, action: ResourceAction): number {
 /** Higher than every recorded or running call, so that call ids order operations across nodes, which clocks cannot. */
 function firstCallId(context: StepContext): number {
   let highest = Math.max(0, ...Object.values(context.dc.reports).map(({ highestCallId }) => highestCallId));
-  for (const { operations } of Object.values(context.state.status.nodes)) {
+  for (const { operations } of Object.values(context.state.status.nodes))
     for (const { callId } of Object.values(operations)) highest = Math.max(highest, callId);
-  }
   return highest + 1;
 }
 

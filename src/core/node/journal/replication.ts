@@ -105,9 +105,8 @@ function sendJournal(context: StepContext): void {
   const { unsent } = context.dc.journal;
   setJournalDcState(context, { unsent: [], sentAt: context.now.mono });
   const others = memberNames(context.dc.view).filter((node) => node !== context.self);
-  for (let from = 0; others.length > 0 && from < unsent.length; from += BATCH_SIZE) {
+  for (let from = 0; others.length > 0 && from < unsent.length; from += BATCH_SIZE)
     context.send(others, { kind: "journal", view: context.dc.view.id, entries: unsent.slice(from, from + BATCH_SIZE) });
-  }
 }
 
 function createEntry(context: StepContext, note: JournalNote, cause?: EntryId): EntryId {

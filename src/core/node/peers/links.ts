@@ -38,12 +38,10 @@ export function reconfigureLinks(context: StepContext): void {
 export function updateCarrier(context: StepContext, linksWithoutCarrier: readonly number[]): void {
   const before = context.state.peers.linksWithoutCarrier;
   setPeersState(context, { linksWithoutCarrier });
-  for (const link of linksWithoutCarrier.filter((each) => !before.includes(each))) {
+  for (const link of linksWithoutCarrier.filter((each) => !before.includes(each)))
     context.trace("warn", "links.carrier-lost", { link }, `link ${link}: the local interface has no carrier`);
-  }
-  for (const link of before.filter((each) => !linksWithoutCarrier.includes(each))) {
+  for (const link of before.filter((each) => !linksWithoutCarrier.includes(each)))
     context.trace("info", "links.carrier-restored", { link }, `link ${link}: the local interface has carrier again`);
-  }
 }
 
 function applyLinksStep(context: StepContext, { state, effects }: LinksStep): void {

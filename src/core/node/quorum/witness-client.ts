@@ -17,13 +17,12 @@ import type { Millis } from "../../model/duration.js";
 import type { WitnessStatus } from "../../protocol/client-api.js";
 import type { WitnessQueryOutcome } from "../../protocol/host-io.js";
 import { evaluateQuorum, maxWitnessVotes, nonVotersOf, sumVotes } from "../../quorum/quorum.js";
+import type { WitnessClientEnvironment, WitnessClientInput } from "../../witness/client.js";
 import {
   awaitsVotes,
   holdsVotes,
   INITIAL_WITNESS_CLIENT,
   stepWitnessClient,
-  type WitnessClientEnvironment,
-  type WitnessClientInput,
   witnessClientDeadline,
 } from "../../witness/client.js";
 import { currentMembershipConfig, currentQuorum, newestRevision } from "../context/queries.js";

@@ -83,9 +83,8 @@ function capacityRelations({ settings, observation }: CompileContext): Capacity<
   const demands = new Map<string, [instance: number, amount: number][]>(
     nodeAttributes.map((attribute) => [attribute, []]),
   );
-  for (const { index, resource } of observation.instances) {
+  for (const { index, resource } of observation.instances)
     for (const [attribute, amount] of Object.entries(resource.utilization)) append(demands, attribute, [index, amount]);
-  }
   return [...demands].map(([attribute, amounts]) => ({
     kind: "capacity",
     available: settings.nodes.map(({ capacity }) => (Object.hasOwn(capacity, attribute) && capacity[attribute]) || 0),

@@ -136,9 +136,8 @@ function addToPrimitives(
     const score = location.scoreOn(node);
     return score === undefined || score <= -INFINITY ? score : 0;
   };
-  for (const primitive of primitivesIn(resource)) {
+  for (const primitive of primitivesIn(resource))
     append(byPrimitive, primitive, leading.has(primitive) ? location : { ...location, scoreOn });
-  }
 }
 
 /** Adds the bans of an opt-in cluster and of exclusive discovery, which both depend on all of the constraints. */

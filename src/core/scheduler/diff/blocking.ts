@@ -23,9 +23,8 @@ export function findBlocked(
       failedDemoteBlocker(model, steps, step);
     if (blocker) blocked.set(step, blocker);
   }
-  for (const { later, tolerance, origin } of dependencies) {
+  for (const { later, tolerance, origin } of dependencies)
     if (tolerance < 0 && origin.kind === "order") block(blocked, later, origin);
-  }
   propagate(blocked, dependencies);
   blockCycles(blocked, steps, dependencies);
   propagate(blocked, dependencies);

@@ -33,9 +33,8 @@ export function findSteps(
   ...operations: StepOperation[]
 ): LifeCycleStep[] {
   const found: LifeCycleStep[] = [];
-  for (const instance of instances) {
+  for (const instance of instances)
     for (const step of at(steps, instance)) if (operations.includes(step.operation)) found.push(step);
-  }
   return found;
 }
 

@@ -146,9 +146,8 @@ export class ExplainContext {
 
 function indexRelations({ problem }: Model): Relation<Source>[][] {
   const index = problem.variables.map((): Relation<Source>[] => []);
-  for (const relation of problem.relations) {
+  for (const relation of problem.relations)
     for (const variable of participants(relation)) index[variable]?.push(relation);
-  }
   return index;
 }
 

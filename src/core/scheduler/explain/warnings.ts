@@ -74,9 +74,8 @@ function contradictions({ relations }: Problem<Source>): Chain[] {
 function chainsTo(target: Selector, byPrimary: ReadonlyMap<string, Chain>): Map<string, Chain> {
   const chains = new Map<string, Chain>([[selectorKey(target), []]]);
   for (const [key, chain] of chains) {
-    for (const link of byPrimary.get(key) ?? []) {
+    for (const link of byPrimary.get(key) ?? [])
       if (!chains.has(selectorKey(link.dependent))) chains.set(selectorKey(link.dependent), [link, ...chain]);
-    }
   }
   return chains;
 }

@@ -88,9 +88,8 @@ class InstanceRegistry {
       else if (existing.activity && status.activity) this.orphan(history).statuses.push(status);
       else if (relevance(status) > relevance(existing)) instance.statuses.splice(-1, 1, status);
     }
-    for (const instance of counters.keys()) {
+    for (const instance of counters.keys())
       if (!statusOn(instance, node)) instance.statuses.push(statusOf(instance, undefined));
-    }
   }
 
   private countersOn(node: NodeSettings): ReadonlyMap<ReportedInstance, readonly FailCounter[]> {

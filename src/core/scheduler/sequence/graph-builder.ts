@@ -35,9 +35,8 @@ export class GraphBuilder {
 
   /** Like `require`, but an ordering is dropped if it would form a cycle with required or earlier preferred ones. */
   prefer(earlier: Vertices, later: Vertices): void {
-    for (const input of this.join(earlier, later)) {
+    for (const input of this.join(earlier, later))
       for (const vertex of later) if (input !== vertex) this.preferences.push({ earlier: input, later: vertex });
-    }
   }
 
   /** Prefers each list to follow the previous one that is not empty. */
@@ -99,9 +98,8 @@ export class GraphBuilder {
     const { drafts, inputs } = this;
     const kept = drafts.map(({ kind }) => kind !== "pseudo");
     const bypass = (input: Vertex) => (kept[input] || at(inputs, input).length > 1 ? input : at(inputs, input));
-    for (const vertex of order) {
+    for (const vertex of order)
       if (at(inputs, vertex).length > 0) inputs[vertex] = [...new Set(at(inputs, vertex).flatMap(bypass))];
-    }
     for (const vertex of [...order].reverse())
       if (kept[vertex]) for (const input of at(inputs, vertex)) kept[input] = true;
     let count = 0;

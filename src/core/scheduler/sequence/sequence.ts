@@ -181,7 +181,6 @@ function addRetries({ model: { settings, observation }, plan, graph }: Transitio
 
 /** See `Serialize` in Pacemaker Explained, "Ordering Properties". */
 function orderSerializations(transition: TransitionBuilder): void {
-  for (const { members } of transition.model.serializations) {
+  for (const { members } of transition.model.serializations)
     transition.graph.serialize(members.map((instances) => transition.vertices(transition.executedSteps(instances))));
-  }
 }

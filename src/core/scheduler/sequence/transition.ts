@@ -28,9 +28,8 @@ export class TransitionBuilder {
     const { graph, vertexOf } = this;
     this.steps = plan.steps.map((steps) => steps.filter(({ blocked }) => !blocked));
     for (const fencing of plan.fencing) vertexOf.set(fencing, graph.add(fenceAction(model, fencing)));
-    for (const step of this.steps.flat()) {
+    for (const step of this.steps.flat())
       vertexOf.set(step, graph.add(stepAction(model, plan, step, variables.get(step.instance))));
-    }
     for (const probe of plan.probes) {
       vertexOf.set(probe, graph.add(probeAction(model, plan, probe)));
       append(this.probes, probe.instance, probe);

@@ -53,9 +53,8 @@ function transitiveDependents<TSource>(
   colocations: readonly Colocation<TSource>[],
 ): Set<number> {
   const dependents = new Map<number, (readonly number[])[]>();
-  for (const { primary, dependent } of colocations) {
+  for (const { primary, dependent } of colocations)
     for (const index of primary.variables) append(dependents, index, dependent.variables);
-  }
   return reachable(
     roots.flatMap(({ dependent }) => dependent.variables),
     (index) => dependents.get(index)?.flat() ?? [],

@@ -152,9 +152,8 @@ function inheritTiers(goals: readonly Goal[]): void {
   }
   for (const cycle of cycles.reverse()) {
     const priority = cycle.reduce((highest, goal) => Math.max(highest, goal.priority), -Infinity);
-    for (const goal of cycle) {
+    for (const goal of cycle)
       for (const primary of primariesOf(goal)) primary.priority = Math.max(primary.priority, priority);
-    }
   }
 }
 
@@ -172,8 +171,7 @@ function assignWeights(goals: readonly Goal[], lowest: bigint, factor: bigint): 
 function scoreRange({ variables, relations }: Problem<unknown>): number {
   let range = 0;
   for (const { candidates } of variables) range += candidates.reduce((max, c) => Math.max(max, Math.abs(c.score)), 0);
-  for (const relation of relations) {
+  for (const relation of relations)
     if (relation.kind === "colocation") range += MANDATORY_SCORE * relation.dependent.variables.length;
-  }
   return range;
 }

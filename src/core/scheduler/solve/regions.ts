@@ -77,9 +77,8 @@ function neighborsOf({ blockIndex }: Incumbent, region: readonly Block[]): Block
   const found = new Set(region);
   for (const block of found) {
     if (found.size >= 2 * region.length) break;
-    for (const { partner, subjects } of block.flatMap((vertex) => vertex.countedBy.concat(vertex.advisory))) {
+    for (const { partner, subjects } of block.flatMap((vertex) => vertex.countedBy.concat(vertex.advisory)))
       if (partner) for (const vertex of [partner, ...subjects]) found.add(blockIndex.blockOf(vertex));
-    }
   }
   return [...found];
 }

@@ -43,9 +43,8 @@ export function search(domains: Domains, request: SearchRequest): SearchResult {
 export function findAdvisoryDependents(scope: readonly Vertex[]): Vertex[] {
   const observers = new Set<Vertex>();
   for (const vertex of scope) {
-    for (const { kind, subjects } of vertex.countedBy) {
+    for (const { kind, subjects } of vertex.countedBy)
       if (kind === "prefer") for (const subject of subjects) observers.add(subject);
-    }
   }
   for (const vertex of scope) observers.delete(vertex);
   return [...observers];
@@ -245,9 +244,8 @@ function compareNodes(domains: Domains, vertex: Vertex, a: number, b: number): n
 /** Quorate rule: spread the instances of a clone, so that losing a node takes out as few of them as possible. */
 function compareSiblings(domains: Domains, vertex: Vertex, a: number, b: number): number {
   let difference = 0;
-  for (const limit of vertex.mandatory) {
+  for (const limit of vertex.mandatory)
     if (limit.relation.kind === "limit") difference += domains.count(limit, a) - domains.count(limit, b);
-  }
   return difference;
 }
 

@@ -55,8 +55,7 @@ function operationsByResource({ observation }: Model, graph: TransitionGraph): R
     const list = lists.get(id) ?? [];
     lists.set(id, list).set(historyId, list);
   }
-  for (const action of graph.actions) {
+  for (const action of graph.actions)
     if (action.kind === "resource" && !isProbe(action)) lists.get(action.resource)?.push(action);
-  }
   return lists;
 }

@@ -37,9 +37,8 @@ function recordedAsRunning({ model }: Replay, timelines: readonly Timeline[]): R
   for (const [name, { histories }] of nodeReports(model.input)) {
     const node = model.observation.nodes.find((each) => each.name === name);
     if (node?.presence !== "online") continue;
-    for (const { resource, operations } of histories) {
+    for (const { resource, operations } of histories)
       if (running.has(resource) && endsRunning(operations)) running.get(resource)?.push(node.index);
-    }
   }
   return running;
 }

@@ -3,12 +3,10 @@ import type { Replay, RoleChange, Timeline, Violation } from "./replay.js";
 import { missingOrdering, nodeName, unsafeAction } from "./replay.js";
 
 export function* checkGraph({ precedence, undeliverable }: Replay): Iterable<Violation> {
-  for (const action of precedence.unrunnable) {
+  for (const action of precedence.unrunnable)
     yield unsafeAction("graph", action, "can never run because of a cycle or an invalid action id");
-  }
-  for (const action of undeliverable) {
+  for (const action of undeliverable)
     yield unsafeAction("graph", action, "is for an unknown resource or a node that is not online");
-  }
 }
 
 export function* checkLifeCycles(replay: Replay): Iterable<Violation> {

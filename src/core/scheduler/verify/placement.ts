@@ -22,9 +22,8 @@ export function* checkPlacement(replay: Replay, blocked: ReadonlySet<number>): I
     const ban = findBan(replay, placed);
     if (ban) yield* reportViolation(replay, placed, ban, isStuck(placed.timeline.instance.index));
   }
-  for (const [placed, id] of bannedByLocation(replay)) {
+  for (const [placed, id] of bannedByLocation(replay))
     yield* reportViolation(replay, placed, `constraint ${id}`, isStuck(placed.timeline.instance.index));
-  }
   for (const relation of relations.map(withWholeGroups)) {
     const placedInstances = findViolators(replay, relation);
     if (placedInstances.length === 0) continue;
@@ -84,9 +83,8 @@ function findBan({ model }: Replay, { timeline, node, promoted }: PlacedInstance
 function* bannedByLocation(replay: Replay): Iterable<readonly [PlacedInstance, string]> {
   for (const ban of replay.model.input.configuration.constraints) {
     if (ban.kind !== "location" || ban.score > -INFINITY || ban.role || ban.until) continue;
-    for (const placed of selectInstances(replay, { variables: replay.model.instancesOf(ban.resource) })) {
+    for (const placed of selectInstances(replay, { variables: replay.model.instancesOf(ban.resource) }))
       if (nodeName(replay, placed.node) === ban.node) yield [placed, ban.id];
-    }
   }
 }
 

@@ -88,9 +88,8 @@ export function replayGraph(model: Model, graph: TransitionGraph): Replay {
 /** Instances of an anonymous clone share their history id, and differ by node. */
 function instanceFinder(instances: readonly ObservedInstance[]): (id: string, node: number) => number | undefined {
   const byId = new Map<string, Map<number | undefined, number>>();
-  for (const { historyId, node, index } of instances) {
+  for (const { historyId, node, index } of instances)
     byId.set(historyId, (byId.get(historyId) ?? new Map()).set(node, index));
-  }
   return (id, node) => byId.get(id)?.get(node) ?? byId.get(id)?.get(undefined);
 }
 
