@@ -50,7 +50,11 @@ export function parseFileConfiguration(text: string, file: string, context: Conf
   if (!root) return { kind: "problems", problems };
   const document = new SettingsDocument(root, "quorate.yaml", report);
   const item = readMapping(root, "quorate.yaml", report).find(({ key }) => key === "configuration")?.value;
-  if (!item && !document.has(["setup"])) report(START_OF_FILE, 'the file has neither "setup" nor "configuration"');
+  if (!item && !document.has(["setup"]))
+    report(
+      START_OF_FILE,
+      'the file has neither "setup" nor "configuration": to delete all resources, write "setup: []"',
+    );
   const written = item && readConfigurationItem(item, report);
   const sourceMap = written?.sourceMap ?? new SourceMap();
   const entries = (document.validate(SETUPS)?.setup ?? []).flatMap((entry, index) =>
