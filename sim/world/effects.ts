@@ -239,8 +239,7 @@ export class Effects<State> {
 
   #probeMachine(daemon: Daemon<State>, peer: NodeName): void {
     const { network } = this.world;
-    const hasDaemon = this.world.machine(peer).daemon !== undefined;
-    const respond = () => this.loop.deliver(daemon, { kind: "machine-responded", peer, hasDaemon });
+    const respond = () => this.loop.deliver(daemon, { kind: "machine-responded", peer });
     for (let link = 0; link < network.linkCount; link++) {
       network.datagram(daemon.node, peer, link, () => {
         if (this.world.machine(peer).responds) network.datagram(peer, daemon.node, link, respond);

@@ -292,9 +292,8 @@ export class Daemon {
       ),
     );
     const onHint: DeliverHint = (from, hint) => loop.input({ kind: "heartbeat-hint", from, hint });
-    const onUnknownSender = (address: string) => loop.input({ kind: "unknown-sender", address });
     const heartbeats = await this.register(
-      HeartbeatLinks.open({ ...common, onHint, onUnknownSender }, this.logger, (from, link, heartbeat) => {
+      HeartbeatLinks.open({ ...common, onHint }, this.logger, (from, link, heartbeat) => {
         messages.onHeartbeat(from, heartbeat.incarnation);
         loop.input({ kind: "heartbeat", from, link, heartbeat, connection: messages.sample(from) });
       }),

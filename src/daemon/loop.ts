@@ -82,7 +82,7 @@ export interface EffectHost {
   readonly setRoute: (peer: NodeName, links: readonly number[]) => void;
   readonly announceAddresses: () => void;
   /** Calls `onResponse` if the machine responds at one of the addresses. */
-  readonly probeMachine: (addresses: readonly string[], onResponse: (hasDaemon: boolean) => void) => void;
+  readonly probeMachine: (addresses: readonly string[], onResponse: () => void) => void;
   readonly setLease: (lease: LeaseEffect) => void;
   readonly useLeaseGate: (enabled: boolean) => void;
   readonly recordActive: (resource: ResourceId, spec: OperationSpec | undefined) => void;
@@ -304,9 +304,7 @@ export class Loop {
         host.setRoute(effect.peer, effect.links);
         break;
       case "probe-machine":
-        host.probeMachine(effect.addresses, (hasDaemon) =>
-          this.input({ kind: "machine-responded", peer: effect.peer, hasDaemon }),
-        );
+        host.probeMachine(effect.addresses, () => this.input({ kind: "machine-responded", peer: effect.peer }));
         break;
       case "network-healed":
         host.announceAddresses();

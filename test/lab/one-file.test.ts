@@ -46,10 +46,12 @@ setup:
     write(ns1, text.replace("198.18.0.100", ns2.address));
     assert.match((await ns1.run(programArgv("quorated", "--check"))).stderr, /quorate.yaml:6:\d+: .*address of ns2/);
 
-    for (const node of nodes) {
-      write(node, text);
-      await crm(node, "cluster", "start");
-    }
+    for (const node of nodes) write(node, text);
+    await crm(ns1, "cluster", "start");
+    await eventually("ns1 says what it waits for", async () =>
+      /is loaded when all nodes have joined; start ns2/.test((await ns1.run(programArgv("crm", "status"))).stdout),
+    );
+    await crm(ns2, "cluster", "start");
     await waitForAddress(ns1, "198.18.0.100");
     await waitForSummary(ns2, /^CLUSTER OK/);
 

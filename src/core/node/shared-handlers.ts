@@ -38,7 +38,6 @@ import { recordHeartbeatAcks } from "./leases/membership-lease.js";
 import { checkRequiredLevel } from "./peers/compatibility.js";
 import { extendReservation } from "./peers/epoch-reservation.js";
 import { receiveOnLink } from "./peers/links.js";
-import { recordOutsider } from "./peers/node-file.js";
 import { recordPeerStall } from "./peers/pause-detection.js";
 import { recordPeerInfo } from "./peers/peer-info.js";
 import { observePeer } from "./peers/progress.js";
@@ -102,9 +101,7 @@ export const SHARED_HANDLERS = {
 
 /** Ignores heartbeats from nodes that are not in the membership configuration. */
 function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
-  const isKnown = Object.hasOwn(context.state.nodeIds, input.from);
-  if (!isKnown) recordOutsider(context, input.from);
-  if (!isKnown || !receiveOnLink(context, input)) return;
+  if (!Object.hasOwn(context.state.nodeIds, input.from) || !receiveOnLink(context, input)) return;
   if (handleFencingEvidence(context, input.from, input.heartbeat)) return;
   if (exitIfOutdated(context, checkRequiredLevel(context, input.heartbeat))) return;
   recordPeerStall(context, input.from, input.heartbeat);

@@ -104,8 +104,6 @@ export type NodeInput =
    * than the configured one. Anyone can cause this input, so it must affect nothing but the display.
    */
   | { readonly kind: "heartbeat-hint"; readonly from: NodeName; readonly hint: HeartbeatHint }
-  /** A heartbeat came from an address that no node has. Anyone can cause this input. */
-  | { readonly kind: "unknown-sender"; readonly address: Name }
   /** quorate.yaml has changed, or how it compares with the cluster. At first it has no resources and no problem. */
   | { readonly kind: "node-file"; readonly file: NodeFileReport }
   /** The content of the key file has changed. `key` is absent if the file is unusable. */
@@ -119,8 +117,8 @@ export type NodeInput =
   | { readonly kind: "restart" }
   /** The facts about this machine have changed. There are none at first. The end of sbd is reported within a second. */
   | { readonly kind: "machine-facts"; readonly facts: MachineFacts }
-  /** The peer's machine has answered a `probe-machine`. `hasDaemon` means that it accepted the connection. */
-  | { readonly kind: "machine-responded"; readonly peer: NodeName; readonly hasDaemon: boolean };
+  /** The peer's machine has answered a `probe-machine`. */
+  | { readonly kind: "machine-responded"; readonly peer: NodeName };
 
 export interface NodeFileReport {
   /** Absent if the file is invalid or has no resources. */

@@ -6,8 +6,6 @@ import type { DropReason } from "./heartbeat-seal.js";
 import type { NodeAddresses } from "./node-addresses.js";
 
 const INTERVAL_MS = 1000;
-/** All addresses outside the cluster share one rate limit. */
-const UNKNOWN_SENDERS = Symbol();
 
 const SETTINGS: Partial<Record<DropReason, "key" | "cluster" | "protocol">> = {
   "wrong key": "key",
@@ -20,12 +18,11 @@ export type DeliverHint = (from: NodeName, hint: HeartbeatHint) => void;
 export class HeartbeatHints {
   /** By address, both as configured and in the form that sockets report. */
   private owners = new Map<string, NodeName>();
-  private readonly deliveredAt = new Map<NodeName | typeof UNKNOWN_SENDERS, number>();
+  private readonly deliveredAt = new Map<NodeName, number>();
 
   constructor(
     nodes: NodeAddresses,
     private readonly deliver: DeliverHint,
-    private readonly onUnknownSender?: (address: string) => void,
   ) {
     this.setNodes(nodes);
   }
@@ -42,11 +39,10 @@ export class HeartbeatHints {
     if (this.ownerOf(address) !== from) this.report(from, { setting: "address", link, address });
   }
 
+  /** Datagrams from addresses outside the cluster are ignored. */
   onRejected(reason: DropReason, address: string): void {
     const setting = SETTINGS[reason];
-    if (!setting && reason !== "unknown node") return;
-    const from = this.ownerOf(address);
-    if (from === undefined && this.isDue(UNKNOWN_SENDERS)) this.onUnknownSender?.(address);
+    const from = setting && this.ownerOf(address);
     if (setting && from) this.report(from, { setting });
   }
 
@@ -55,13 +51,9 @@ export class HeartbeatHints {
   }
 
   private report(from: NodeName, hint: HeartbeatHint): void {
-    if (this.isDue(from)) this.deliver(from, hint);
-  }
-
-  private isDue(sender: NodeName | typeof UNKNOWN_SENDERS): boolean {
     const now = performance.now();
-    if (now - (this.deliveredAt.get(sender) ?? -INTERVAL_MS) < INTERVAL_MS) return false;
-    this.deliveredAt.set(sender, now);
-    return true;
+    if (now - (this.deliveredAt.get(from) ?? -INTERVAL_MS) < INTERVAL_MS) return;
+    this.deliveredAt.set(from, now);
+    this.deliver(from, hint);
   }
 }

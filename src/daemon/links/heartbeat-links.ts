@@ -19,7 +19,6 @@ export interface HeartbeatLinksSettings extends LinkKeys {
   readonly port: number;
   readonly nodes: NodeAddresses;
   readonly onHint?: DeliverHint;
-  readonly onUnknownSender?: (address: string) => void;
 }
 
 export type DeliverHeartbeat = (from: NodeName, link: number, heartbeat: Heartbeat) => void;
@@ -40,11 +39,7 @@ export class HeartbeatLinks {
     private readonly deliver: DeliverHeartbeat,
   ) {
     this.nodes = settings.nodes;
-    this.hints = new HeartbeatHints(
-      settings.nodes,
-      (from, hint) => settings.onHint?.(from, hint),
-      settings.onUnknownSender,
-    );
+    this.hints = new HeartbeatHints(settings.nodes, (from, hint) => settings.onHint?.(from, hint));
   }
 
   /** Rejects if one of this node's addresses is in use, or if none of them is local. */

@@ -19,7 +19,7 @@ import { newestFeatureUsed } from "../../cib/feature-level.js";
 import { isEmptyVersion } from "../../cib/history.js";
 import type { ManagedFiles } from "../../cib/managed-files.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
-import type { PendingChange, Revision, RevisionVersion, SecretValues } from "../../cib/revision.js";
+import type { PendingChange, Revision, SecretValues } from "../../cib/revision.js";
 import { formatVersion } from "../../cib/revision.js";
 import { referencedSecrets } from "../../cib/secret-values.js";
 import { isError, validateChange } from "../../cib/validation/validate.js";
@@ -71,8 +71,6 @@ export interface RevisionDraft {
   /** Defaults to the current timing. */
   readonly timing?: Timing | undefined;
   readonly pending?: PendingChange;
-  /** Replaces the next version of this view (requests/first-configuration.ts). */
-  readonly version?: RevisionVersion;
 }
 
 /** Returns the reason why no new change may be written now, or undefined. */

@@ -5,7 +5,7 @@ import type { NodeFault } from "../../membership/faults.js";
 import type { PeerInfo, Stall } from "../../membership/heartbeat.js";
 import { NEVER } from "../../membership/state.js";
 import type { Millis } from "../../model/duration.js";
-import type { Name, NodeName } from "../../model/names.js";
+import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
 import type {
   ConnectionSample,
@@ -42,8 +42,6 @@ export interface PeersSlice {
   /** A restarted daemon would not find the cluster key in the key file. */
   readonly hasWrongKeyFile: boolean;
   readonly file: NodeFileReport;
-  /** The daemon with another file that was noticed last, and the monotonic time of that (node-file.ts). */
-  readonly outsider: { readonly name: Name; readonly seenAt: number } | undefined;
 }
 
 export function initialPeersState(settings: NodeSettings, disk: DiskState, now: Now): PeersSlice {
@@ -61,7 +59,6 @@ export function initialPeersState(settings: NodeSettings, disk: DiskState, now: 
     hintedAt: {},
     hasWrongKeyFile: false,
     file: {},
-    outsider: undefined,
   };
 }
 

@@ -7,7 +7,6 @@ import { rejectRequest } from "./compatibility.js";
 import { onEpochsPersisted } from "./epoch-reservation.js";
 import { updateCarrier } from "./links.js";
 import { expireHints, recordHint } from "./mismatches.js";
-import { expireOutsider, recordOutsider } from "./node-file.js";
 import { initialPeersState, type NodeState, type StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
 
@@ -16,13 +15,8 @@ export const PEERS = {
 
   initialState: initialPeersState,
   inputs: {
-    time(context) {
-      expireHints(context);
-      expireOutsider(context);
-    },
+    time: expireHints,
     "node-file": (context, { file }) => setPeersState(context, { file }),
-    "unknown-sender": (context, { address }) => recordOutsider(context, address),
-    "machine-responded": (context, { peer, hasDaemon }) => hasDaemon && recordOutsider(context, peer),
     carrier: (context, input) => updateCarrier(context, input.linksWithoutCarrier),
     "heartbeat-hint": (context, { from, hint }) => recordHint(context, from, hint),
   },
@@ -55,7 +49,6 @@ export const PEERS = {
     a.peers.peerInfo !== b.peers.peerInfo ||
     a.peers.hints !== b.peers.hints ||
     a.peers.file !== b.peers.file ||
-    a.peers.outsider?.name !== b.peers.outsider?.name ||
     a.peers.hasWrongKeyFile !== b.peers.hasWrongKeyFile,
 } as const satisfies Subsystem<NodeState>;
 

@@ -20,9 +20,8 @@ export interface RequestsDcSlice {
   readonly queue: readonly QueuedRequest[];
   /** Move requests that the scheduler is checking, by correlation ID. */
   readonly pendingMoves: Readonly<Record<number, { readonly queued: QueuedRequest; readonly move: OneShotMove }>>;
-  /** The consecutive rounds without an objection to the first configuration, and the monotonic time of the next one. */
-  readonly quietRounds: number;
-  readonly nextRoundAt: number;
+  /** The earliest monotonic time of the next attempt to write the first configuration. */
+  readonly nextLoadAt: number;
 }
 
 export const INITIAL_REQUESTS_STATE: RequestsSlice = { forwardedRequests: [] };
@@ -30,6 +29,5 @@ export const INITIAL_REQUESTS_STATE: RequestsSlice = { forwardedRequests: [] };
 export const INITIAL_REQUESTS_DC_STATE: RequestsDcSlice = {
   queue: [],
   pendingMoves: {},
-  quietRounds: 0,
-  nextRoundAt: Number.NEGATIVE_INFINITY,
+  nextLoadAt: Number.NEGATIVE_INFINITY,
 };
