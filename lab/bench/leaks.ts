@@ -43,6 +43,7 @@ primitive crashing ocf:quorate:Dummy params state=${CRASHING_STATE} meta require
 primitive edited ocf:quorate:Dummy meta requires=quorum op monitor interval=500ms
 alert quiet /bin/true
 property failure-retry-max-delay=2s
+rsc_defaults migration-threshold=INFINITY
 `;
 
 const bench = defineBench(

@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { readConfiguration } from "../../sim/scenario/configuration-text.js";
 import { refuseStandby } from "../../src/cli/crm/setup/keepalived/hosts.js";
 import { describeMode } from "../../src/cli/crm/setup/mode.js";
+import { EMPTY_CONFIGURATION } from "../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../src/core/cib/membership-config.js";
 import { idleStatus } from "../../src/core/cib/status.js";
 import { applySetup } from "../../src/formats/setups/configuration.js";
@@ -166,4 +167,12 @@ test("the proxy of a node in standby is not taken over", async () => {
   assert.throws(() => refuseStandby(cluster.state, [node, ...others]), /is in standby/);
   refuseStandby(cluster.state, others);
   await crm(`--force node online ${node}`);
+});
+
+test("the first set-up of a cluster that was never configured brings the defaults of init", async (context) => {
+  const empty = await SimulatedCluster.open("node lb1", { mapConfiguration: () => EMPTY_CONFIGURATION });
+  const commands = await CommandRunner.start(empty.socket);
+  context.after(() => commands.close().then(() => empty.close()));
+  const { stdout, stderr } = await commands.run("crm", "--dry-run setup address --vip 198.18.0.100".split(" "));
+  assert.match(stdout, /migration-threshold: 3/, stderr);
 });

@@ -1,8 +1,14 @@
 /** The commands that create, change and remove a set-up: they check the nodes, show a plan, and commit it. */
 import { isDeepStrictEqual } from "node:util";
-import { allResources, type Configuration, type Resource } from "../../../core/cib/configuration.js";
+import {
+  allResources,
+  type Configuration,
+  EMPTY_CONFIGURATION,
+  type Resource,
+} from "../../../core/cib/configuration.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../../core/cib/options/changes.js";
+import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { problemText } from "../../../formats/common/problem.js";
 import {
@@ -140,9 +146,11 @@ function readOptions(kind: SetupKind, options: Invocation["options"]): Setup {
 }
 
 function planSetup(current: Configuration, setup: Setup, timing: string | undefined): SetupPlan {
+  // A cluster whose quorate.yaml lists only nodes has not had the defaults of `crm cluster init`.
+  const base = isDeepStrictEqual(current, EMPTY_CONFIGURATION) ? initialConfiguration(undefined) : current;
   try {
-    const properties = changeOptions(current.properties, { set: timing ? { timing } : {}, remove: [] });
-    return applySetup({ ...current, properties }, setup);
+    const properties = changeOptions(base.properties, { set: timing ? { timing } : {}, remove: [] });
+    return applySetup({ ...base, properties }, setup);
   } catch (error) {
     if (!(error instanceof SetupConflict)) throw error;
     throw new CommandError(ExitCode.invalidConfiguration, `${error.message}; nothing was changed`);
