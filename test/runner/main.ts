@@ -27,7 +27,7 @@ import { readUsage, USAGE_LOG, usedCpuMs } from "./usage.js";
 /** Only detects hangs. It starts with the file's process, so time spent in the queue does not count. */
 const FILE_TIMEOUT_MS = 1_800_000;
 /** A computation gets almost no CPU time while other tests use all cores. */
-const COMPUTATION_TIMEOUT_MS = 3_600_000;
+const COMPUTATION_TIMEOUT_MS = 7_200_000;
 const CORES = availableParallelism();
 /** Labs have real token timeouts, so each needs a core at times. */
 const CONCURRENT_LABS = Math.min(Math.max(CORES, 2), 4);
