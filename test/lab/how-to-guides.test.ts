@@ -103,7 +103,7 @@ on lb1 crm configure primitive app ocf:quorate:Dummy meta requires=quorum
 const SHRINK = `
 on lb3 crm cluster stop
 on lb1 crm --yes cluster remove lb3
-on lb1 crm status | grep 'lb-vip: availability mode'
+on lb1 crm status | grep 'lb-vip.*: availability mode'
 power off "$(on lb1 crm resource locate lb-vip | awk '{ print $NF }')"
 eventually is_served
 `;
