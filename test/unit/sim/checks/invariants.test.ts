@@ -70,7 +70,8 @@ function violates(name: RegExp) {
 }
 
 describe("S1 after a pause", () => {
-  const leased = { ...EMPTY_CONFIGURATION, resources: [{ ...DB, meta: optionsOf({ requires: "lease" }) }] };
+  const agent = { class: "ocf", provider: "quorate", type: "vip" } as const;
+  const leased = { ...EMPTY_CONFIGURATION, resources: [{ ...DB, agent }] };
 
   it("a resumed node may answer for the rest of its lease, but no longer", () => {
     const world = new World(false, leased);
