@@ -25,7 +25,7 @@ const CASES: readonly Case[] = [
   // The token timeout is well above a daemon's start-up time on a busy host.
   { timing: "within the token timeout", tokenMs: 10_000, restartMs: 100, prefix: "lb" },
   // The peers declare the node lost, then wait one more token timeout for it to return.
-  { timing: "after the token timeout", tokenMs: 6000, restartMs: 6100, prefix: "web" },
+  { timing: "after the token timeout", tokenMs: 10_000, restartMs: 10_100, prefix: "web" },
 ];
 
 await inLab(import.meta.url, () => {
