@@ -142,8 +142,10 @@ export class NodeFile {
     const { parsed, text, startup } = this;
     if (parsed.kind !== "ok" || parsed.config.port !== startup.port || !text || text === this.copiedText) return;
     this.copiedText = text;
+    const copy = lastValidPath(startup.path);
+    if (text === (await readFile(copy, "utf8").catch(() => ""))) return;
     // Nobody edits a file in a read-only directory either.
-    await replaceFile(lastValidPath(startup.path), text).catch(() => undefined);
+    await replaceFile(copy, text).catch(() => undefined);
   }
 
   private report(): void {
