@@ -9,6 +9,7 @@
 import { checkAttributes } from "../cib/check-results.js";
 import { type ConfiguredCheck, listChecks } from "../cib/checks.js";
 import { NO_CONDITIONS } from "../cib/conditions.js";
+import { usesWatchdogFencing } from "../cib/options/registry.js";
 import { preventsStart, readinessProblem } from "../cib/readiness.js";
 import { isAvailabilityMode } from "../fencing/availability-mode.js";
 import { at } from "../model/collections.js";
@@ -184,6 +185,8 @@ function lossPredictor(
       if (hasQuorum && moving.some((each) => !allowsFailover(protectionOf(view, each, node))))
         return fails(`${node} cannot be fenced`);
     }
+    // Whatever `no-quorum-policy` says, the watchdog resets a node that runs resources without quorum.
+    if (!hasQuorum && usesWatchdogFencing(view.input.configuration)) return fails("quorum would be lost");
     if (!isAffordable) return { node, outcome: "unknown", reason: "the losses of nodes were not simulated" };
     try {
       if (!hasThrown) future ??= afterLoss(withPassingChecks(state, node, primaries), node, checks, view.input.now);
