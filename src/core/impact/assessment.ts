@@ -180,7 +180,7 @@ function lossPredictor(
     const primitives = service.parts.map(({ id }) => view.settings.resourcesById.get(id) as PrimitiveSettings);
     if (service.nodes.every((each) => each === node)) {
       const moving = primitives.filter(({ clone }, index) => !clone || at(service.parts, index).mustBePromoted);
-      if (moving.some(({ managed }) => !managed || lost.maintenance)) return fails(NOT_MANAGED);
+      if (moving.some(({ managed }) => !managed)) return fails(NOT_MANAGED);
       if (others.length === 0) return fails("no other node is available");
       if (hasQuorum && moving.some((each) => !allowsFailover(protectionOf(view, each, node))))
         return fails(`${node} cannot be fenced`);
@@ -200,6 +200,8 @@ function lossPredictor(
     );
     if (awaited)
       return { node, outcome: "conditional", reason: `a new instance of ${awaited.resource} can then be promoted` };
+    // A node in maintenance is recovered from like any other, but only once it is known to run nothing.
+    if (nodes.length === 0 && hasQuorum && lost.maintenance) return fails(NOT_MANAGED);
     if (nodes.length === 0)
       return fails(hasQuorum ? findObstacle(service, faults, future, others, view) : "quorum would be lost");
     const primary = checksOf(view, service.parts).find((check) => primaries.includes(check));
