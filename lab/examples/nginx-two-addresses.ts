@@ -34,11 +34,16 @@ async function run(site: Site): Promise<void> {
     await runOnDownFile("touch", "lb2");
     await site.waitForMove("vip1", "lb1");
   });
+  // A standby keeps the connections only if the check passes. It must pass on lb1 first, or vip1 would move.
+  await runOnDownFile("rm", "lb1");
+  await site.waitForCheck("up", ["lb1"]);
+  await runOnDownFile("rm", "lb2");
+  await site.waitForCheck("up", ["lb1", "lb2"]);
+  await site.waitForMove("vip2", "lb2");
   await site.step("crm node standby lb1", "planned", async () => {
     await cluster.crm("node", "standby", "lb1");
     await site.waitForMove("vip1", "lb2");
   });
-  for (const node of ["lb1", "lb2"]) await runOnDownFile("rm", node);
   await site.step("crm node online lb1", "planned", async () => {
     await cluster.crm("node", "online", "lb1");
     await site.waitForMove("vip1", "lb1");
