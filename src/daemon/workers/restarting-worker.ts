@@ -36,6 +36,12 @@ export class RestartingWorker<Remote> {
     return action(this.worker);
   }
 
+  readonly call: WorkerProcess<Remote>["call"] = (method, ...args) =>
+    this.use((worker) => worker.call(method, ...args));
+
+  readonly notify: WorkerProcess<Remote>["notify"] = (method, ...args) =>
+    void this.use((worker) => worker.notify(method, ...args));
+
   terminate(): Promise<void> {
     this.terminated = true;
     return this.worker.terminate();
