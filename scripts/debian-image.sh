@@ -1,8 +1,9 @@
 #!/bin/bash
-# Prints the path of a Debian root file system without Node.js, and creates it first if necessary. Needs root.
+# Prints the path of a Debian root file system, and creates it first if necessary. Needs root.
 #
 #   debian-image.sh systemd     Debian 13, which the systemd lab boots
 #   debian-image.sh vm          the same, plus a kernel and the programs that the VM lab's tests use
+#   debian-image.sh pacemaker   the same as systemd, plus Pacemaker, corosync and crmsh, which are not enabled, and Node.js
 #   debian-image.sh minimal     Debian 12 with little more than the package's dependencies, to reveal undeclared ones
 #   debian-image.sh minimal-12  Debian 12 with only enough to boot and configure the network. apt has its package
 #                               lists, and has downloaded the packages that a load balancer needs
@@ -26,6 +27,11 @@ case "$*" in
     packages=cpio,drbd-utils,e2fsprogs,fence-agents-sbd,ipvsadm,keepalived,klibc-utils,kmod,ldirectord
     packages+=,linux-image-amd64,psmisc,python3-minimal,resource-agents,sbd,tcpdump,udev,xz-utils
     ;;
+  pacemaker)
+    base=$("$0" systemd)
+    suite=${base##*/}
+    packages=corosync,crmsh,nodejs,pacemaker,pacemaker-cli-utils,psmisc,resource-agents
+    ;;
   minimal) suite=bookworm packages=iproute2,nftables,openssl,procps ;;
   bare) suite=bookworm packages=ca-certificates,git,libatomic1 ;;
   minimal-12 | minimal-13)
@@ -34,7 +40,7 @@ case "$*" in
     downloads=haproxy,iproute2,iputils-ping,libatomic1,nftables,passwd,procps
     ;;
   *)
-    echo "usage: debian-image.sh systemd|vm|minimal|minimal-12|minimal-13|bare" >&2
+    echo "usage: debian-image.sh systemd|vm|pacemaker|minimal|minimal-12|minimal-13|bare" >&2
     exit 64
     ;;
 esac
@@ -70,7 +76,11 @@ extend_image() {
   rm -rf "$image.partial"
   cp -a "$base" "$image.partial"
   run_apt --no-install-recommends "$packages"
-  rm -r "$image.partial"/var/cache/apt/archives/*.deb "$image.partial"/var/lib/apt/lists/*
+  rm -f "$image.partial"/etc/systemd/system/multi-user.target.wants/{corosync,pacemaker}.service
+  # Tests install these again.
+  find "$image.partial"/var/cache/apt/archives -name '*.deb' -regextype egrep \
+    ! -regex '.*/(corosync|crmsh|libnode[0-9]*|nodejs|pacemaker|pacemaker-cli-utils)_.*' -delete
+  rm -r "$image.partial"/var/lib/apt/lists/*
   mv "$image.partial" "$image"
 }
 

@@ -1,7 +1,7 @@
 #!/bin/bash
-# package.sh [--deb] [--rpm] [--sbom] [--pinned] [--fast] [DIRECTORY]: packages the last build into DIRECTORY (default:
+# package.sh [--deb] [--compat] [--rpm] [--sbom] [--pinned] [--fast] [DIRECTORY]: packages the last build into DIRECTORY (default:
 # dist), and prints the path of each file. The default is --deb. --fast compresses less. Does not need root.
-# `npm run package` builds first.
+# `npm run package` builds first. --compat makes quorate-pacemaker-compat.deb; --rpm includes its counterpart.
 #
 # The packages contain the Node.js executable $QUORATE_NODE (default: the one in PATH), and have its architecture.
 # --pinned fetches and uses the one that releases contain. Any other major version makes a development build.
@@ -21,10 +21,10 @@ fail() {
 formats=() fast='' pinned='' output=dist
 for argument; do
   case $argument in
-    --deb | --rpm | --sbom) formats+=("${argument#--}") ;;
+    --deb | --compat | --rpm | --sbom) formats+=("${argument#--}") ;;
     --pinned) pinned=yes ;;
     --fast) fast=yes ;;
-    -*) fail "unknown option $argument; usage: package.sh [--deb] [--rpm] [--sbom] [--pinned] [--fast] [DIRECTORY]" ;;
+    -*) fail "unknown option $argument; usage: package.sh [--deb] [--compat] [--rpm] [--sbom] [--pinned] [--fast] [DIRECTORY]" ;;
     *) output=$argument ;;
   esac
 done
@@ -94,16 +94,21 @@ installed_size() {
   find "$1" -printf '%y %s\n' | awk '{ size += $1 == "d" ? 1 : int(($2 + 1023) / 1024) } END { print size }'
 }
 
-build_deb() {
-  local root=$work/debian file=$output/quorate_${version}_$deb_architecture.deb
-  cp -al "$work/root" "$root"
-  install -D -m 644 deploy/debian/lintian-overrides "$root/usr/share/lintian/overrides/quorate"
-  install -D -t "$root/DEBIAN" deploy/debian/{postinst,prerm,postrm}
-  debian_changelog | gzip -9n >"$root/usr/share/doc/quorate/changelog.gz"
+# The files that pcs expects from Pacemaker and corosync.
+stage_compat() {
+  mkdir -p "$work"/compat/{etc/corosync/uidgid.d,usr/lib/pacemaker}
+  for file in bin/pacemaker/*; do ln -s "../quorate/$file" "$work/compat/usr/lib/pacemaker"; done
+}
+
+# pack_deb ROOT CONTROL NAME ARCHITECTURE: makes a package of a directory that has its maintainer scripts.
+pack_deb() {
+  local root=$1 doc=$1/usr/share/doc/$3 file=$output/${3}_${version}_$4.deb
+  install -D -m 644 -t "$doc" deploy/debian/copyright
+  debian_changelog | gzip -9n >"$doc/changelog.gz"
   (cd "$root" && find usr -type f -exec md5sum {} + | sort -k 2) >"$root/DEBIAN/md5sums"
-  sed -e "s/@VERSION@/$version/; s/@RUNTIME_NOTE@/$runtime_note/; s/@ARCHITECTURE@/$deb_architecture/" \
-    -e "s/@LIBRARIES@/$(debian_dependencies)/; s/@SIZE@/$(installed_size "$work/root")/" \
-    deploy/debian/control >"$root/DEBIAN/control"
+  sed -e "s/@VERSION@/$version/; s/@RUNTIME_NOTE@/$runtime_note/; s/@ARCHITECTURE@/$4/" \
+    -e "s/@LIBRARIES@/$(debian_dependencies)/; s/@SIZE@/$(installed_size "$root")/" "$2" >"$work/control"
+  mv "$work/control" "$root/DEBIAN"
   set_times "$root"
   dpkg-deb --root-owner-group -Zxz ${fast:+-Zgzip -z1} --build "$root" "$work/package.deb" >/dev/null
   # Compression is slow. An interrupted build must not leave a truncated package, or destroy the previous one.
@@ -111,10 +116,26 @@ build_deb() {
   echo "$file"
 }
 
+build_deb() {
+  local root=$work/debian
+  cp -al "$work/root" "$root"
+  install -D -m 644 deploy/debian/lintian-overrides "$root/usr/share/lintian/overrides/quorate"
+  install -D -t "$root/DEBIAN" deploy/debian/{postinst,prerm,postrm}
+  install -m 644 -t "$root/DEBIAN" deploy/debian/triggers
+  pack_deb "$root" deploy/debian/control quorate "$deb_architecture"
+}
+
+build_compat() {
+  local root=$work/debian-compat script
+  cp -a "$work/compat" "$root"
+  for script in postinst postrm; do install -D "deploy/debian/compat-$script" "$root/DEBIAN/$script"; done
+  pack_deb "$root" deploy/debian/compat-control quorate-pacemaker-compat all
+}
+
 # Lists the staged files, and the directories that belong to no other package.
 rpm_file_list() {
   cd "$work/root"
-  find . -type d \( -path '*/quorate*' -o -path './etc/*' -o -name pacemaker \) -printf '%%dir "/%P"\n'
+  find . -type d \( -path '*/quorate*' -o -path './etc/*' \) -printf '%%dir "/%P"\n'
   find . ! -type d \( -path '*/licenses/*' -printf '%%license ' -o -true \) -printf '"/%P"\n'
 }
 
@@ -124,10 +145,11 @@ build_rpm() {
   [ -z "$fast" ] || payload=w1.zstdio
   (rpm_file_list) | sort >"$work/files"
   # deb-systemd-invoke is systemctl with Debian's policy for starting services. In a spec file, % begins a macro.
-  for script in postinst prerm postrm; do
+  for script in postinst prerm postrm compat-postrm; do
     sed '1d; s/deb-systemd-invoke/systemctl/; s/%/%%/g' "deploy/debian/$script" >"$work/$script"
   done
   set_times "$work/root"
+  set_times "$work/compat"
   rpmbuild -bb --quiet --target "$rpm_architecture-linux" \
     --define "_topdir $work/rpm" --define "_rpmdir $work/rpm" --define "_dbpath $work/rpm/db" \
     --define "work $work" --define "quorate_version $version" --define "node_version $node_version" \
@@ -147,5 +169,6 @@ build_sbom() {
 }
 
 scripts/package/stage.sh "$work/root" "$node" "$version"
+stage_compat
 mapfile -t binaries < <(find "$work/root/usr/lib/quorate" -type f \( -name node -o -name '*.so.*' -o -name '*.node' \))
 for format in "${formats[@]:-deb}"; do "build_$format"; done

@@ -92,7 +92,7 @@ build_sources
 for architecture in x64 arm64; do
   node=$work/nodejs/$architecture/bin/node
   if [ -e "$node" ]; then
-    QUORATE_NODE=$node "$work/source/scripts/package.sh" --deb --rpm --sbom ${fast:+--fast} "$files" >/dev/null
+    QUORATE_NODE=$node "$work/source/scripts/package.sh" --deb --compat --rpm --sbom ${fast:+--fast} "$files" >/dev/null
   else
     echo "release.sh: warning: no runtime for $architecture, so this release has no packages for it" >&2
   fi

@@ -22,7 +22,7 @@ function whyNodejsUnsuitable(): string | false {
   return status === 0 ? false : stderr.toString().split("\n", 1).join();
 }
 
-export type DebianImage = "systemd" | "minimal" | "minimal-12" | "minimal-13";
+export type DebianImage = "systemd" | "pacemaker" | "minimal" | "minimal-12" | "minimal-13";
 
 /** Returns the path of an image, see scripts/debian-image.sh. Call it outside the lab, which cannot reach a mirror. */
 export function debianImage(kind: DebianImage): string {
@@ -31,10 +31,10 @@ export function debianImage(kind: DebianImage): string {
 }
 
 /** Returns the package's path. Each call uses a new directory, because test files run concurrently. */
-export async function makePackage(): Promise<string> {
+export async function makePackage(kind: "deb" | "compat" = "deb"): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-package-"));
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
   const env = { QUORATE_NODE: process.execPath };
-  const argv = [join(PROJECT, "scripts/package.sh"), "--fast", folder];
+  const argv = [join(PROJECT, "scripts/package.sh"), `--${kind}`, "--fast", folder];
   return (await runOrFail(argv, { env, timeoutMs: 300_000 })).trim();
 }

@@ -19,12 +19,22 @@ function write(path: string, content: string | Buffer): void {
   writeFileSync(file, content);
 }
 
+/** The other names also belong to Pacemaker, crmsh or corosync. */
+const isOwnName = (name: string) => name.startsWith("quorate");
+
+/** deploy/link-commands activates those for the other names. */
+function writeCompletion(name: string, script: string): void {
+  write(`${isOwnName(name) ? "bash-completion" : "quorate"}/completions/${name}`, script);
+}
+
 const programs = programHelp();
 for (const { name, section, text } of manPages(programs)) {
-  write(`man/man${section}/${name}.${section}.gz`, gzipSync(text, { level: 9 }));
+  // man(1) finds a page with a suffix too, but prefers Pacemaker's.
+  write(`man/man${section}/${name}.${section}${isOwnName(name) ? "" : "quorate"}.gz`, gzipSync(text, { level: 9 }));
 }
-write("bash-completion/completions/crm", readFileSync("deploy/bash-completion/crm"));
-for (const [name, help] of programs) write(`bash-completion/completions/${name}`, toolCompletion(name, help));
+for (const name of ["crm", "quorate"])
+  writeCompletion(name, readFileSync("deploy/bash-completion/crm", "utf8").replaceAll("@NAME@", name));
+for (const [name, help] of programs) writeCompletion(name, toolCompletion(name, help));
 const npmPackages = shippedNpmPackages(architecture);
 write("doc/quorate/licenses/npm-packages", npmLicenses(npmPackages));
 write("quorate/sbom.cdx.json", softwareBillOfMaterials({ version, nodejsVersion, nodejsPrefix, npmPackages }));

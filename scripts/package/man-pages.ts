@@ -13,6 +13,7 @@ export interface ManPage {
 
 /** Name, section, page in docs/reference, and summary. */
 const REFERENCE_PAGES = [
+  ["quorate", 8, "crm", "configure and control a Quorate cluster"],
   ["crm", 8, "crm", "configure and control a Quorate cluster"],
   ["quorate.yaml", 5, "quorate-yaml", "configuration file of a Quorate node"],
   ["quorate-witness.yaml", 5, "witness-yaml", "configuration file of the Quorate witness"],

@@ -2,7 +2,8 @@
 # stage.sh ROOT NODE VERSION: copies the last build and the Node.js executable NODE into ROOT, as both packages install
 # them. NODE may be for another architecture.
 #
-# The programs go to /usr/lib/quorate, in the layout of this checkout, and are linked from /usr/sbin like Pacemaker's.
+# The programs go to /usr/lib/quorate, in the layout of this checkout. Only those whose names begin with
+# "quorate" have a link in /usr/sbin. deploy/link-commands adds the others on a host without Pacemaker.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/package/runtime.sh
@@ -10,7 +11,7 @@ cd "$(dirname "$0")/../.."
 root=$1 node=$2 version=$3
 arch=$(runtime_architecture "$node")
 home=$root/usr/lib/quorate doc=$root/usr/share/doc/quorate units=$root/usr/lib/systemd/system
-mkdir -p "$home" "$doc/licenses" "$units" "$root"/{etc/quorate,etc/corosync/uidgid.d,usr/sbin,usr/lib/pacemaker,var/lib/quorate}
+mkdir -p "$home" "$doc/licenses" "$units" "$root"/{etc/quorate,usr/sbin,var/lib/quorate}
 
 copy_programs() {
   cp -a --parents package.json bin dist/{bundles,dashboard} resource-agents alert-agents "$home"
@@ -57,9 +58,8 @@ copy_nodejs() {
 }
 
 link_commands() {
-  node -p 'Object.entries(require("./package.json").bin).flat().join("\n")' |
-    while read -r command && read -r file; do ln -s "../lib/quorate/$file" "$root/usr/sbin/$command"; done
-  for file in bin/pacemaker/*; do ln -s "../quorate/$file" "$root/usr/lib/pacemaker"; done
+  for file in bin/quorate*.js; do ln -s "../lib/quorate/$file" "$root/usr/sbin/$(basename "$file" .js)"; done
+  cp deploy/link-commands "$home"
 }
 
 copy_units() {

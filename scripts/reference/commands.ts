@@ -14,7 +14,8 @@ export async function crmPage(): Promise<string[]> {
   const levels = Object.entries(SUPPORTED_LEVELS);
   const blocks = [
     "# crm",
-    "`crm` configures and controls the cluster. `crm help LEVEL COMMAND` shows the same information as this page.",
+    "`crm` configures and controls the cluster. Its other name, `quorate`, also works [beside crmsh](../how-to/install.md#beside-pacemaker).",
+    "`crm help LEVEL COMMAND` shows the same information as this page.",
     "See also [exit codes](exit-codes.md) and [the shell](../how-to/change-configuration.md#use-the-shell).",
     "Every command that changes something also accepts `--dry-run` after its name.",
     codeBlock("text", globalHelp()),
@@ -83,7 +84,7 @@ async function unsupportedCommandList(): Promise<string> {
 export function programsPage(): string[] {
   const manifest: { bin: Record<string, string> } = JSON.parse(readFileSync("package.json", "utf8"));
   const programs = Object.keys(manifest.bin)
-    .filter((name) => name !== "crm")
+    .filter((name) => name !== "crm" && name !== "quorate")
     .sort();
   return [
     "# Programs",

@@ -15,7 +15,7 @@ import type { Request } from "../core/protocol/client-api.js";
 import type { NodeFileReport, NodeSettings } from "../core/protocol/host-io.js";
 import { DEFAULT_PATHS, type QuorateConfig } from "../formats/node-config/quorate-config.js";
 import { KeyFile, type LinkKeys, toLinkKeys } from "./config/cluster-key.js";
-import { COROSYNC_DIRECTORY, CorosyncConfFile } from "./config/corosync-conf-file.js";
+import { COROSYNC_DIRECTORY, CorosyncConfFile, replacesPacemaker } from "./config/corosync-conf-file.js";
 import { NodeFile, type StartupFile } from "./config/node-file.js";
 import { waitForOwnAddress } from "./config/own-address.js";
 import { EtcdProxy } from "./etcd/etcd-proxy.js";
@@ -191,7 +191,7 @@ export class Daemon {
 
   /** Only the machine's own daemon maintains the file, not one that is run with another configuration. */
   private openCorosyncConf(loop: Loop): CorosyncConfFile | undefined {
-    if (this.settings.file.path !== DEFAULT_PATHS.configFile) return undefined;
+    if (this.settings.file.path !== DEFAULT_PATHS.configFile || !replacesPacemaker()) return undefined;
     const file = new CorosyncConfFile(COROSYNC_DIRECTORY, this.settings.config.cluster, this.logger);
     file.update(loop.state().membership);
     return this.register(file);

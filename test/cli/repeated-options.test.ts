@@ -11,7 +11,7 @@ import { runTool } from "./support/run-tool.js";
 const REFUSAL = /is given twice with different values/;
 const NO_DAEMON = "/nonexistent/quorate.sock";
 /** Aliases of `crm` commands, whose options the first test covers. */
-const ALIASES = ["crm", "crm_report", "cibsecret"];
+const ALIASES = ["crm", "quorate", "crm_report", "cibsecret"];
 /** These are started as processes of their own, because they change the state of the process. */
 const SERVERS = ["quorated", "quorate-witness", "quorate-web"];
 

@@ -43,7 +43,7 @@ async function runActionOnOtherNodes(resource: string, operation: string, sessio
   return forEachNode(session, others, async (remoteNode) => {
     const { code, stdout, stderr } = await runOnNode(
       remoteNode,
-      `crm ${force}maintenance action ${shellQuote(resource)} ${operation}`,
+      `quorate ${force}maintenance action ${shellQuote(resource)} ${operation}`,
     );
     session.print(
       [...splitLines(stdout.toString()), ...splitLines(stderr)].map((line) => `${remoteNode.node}: ${line}`),

@@ -103,7 +103,7 @@ function serviceCommand(verb: string, summary: string, action: ServiceAction): C
       const { includesSelf, others } = await resolveTargetNodes(session, call.options.all === true ? [] : args);
       if (includesSelf) await action(call, localService());
       return forEachNode(session, others, async (remoteNode) => {
-        const result = await runOnNode(remoteNode, `crm ${isStopping ? "--force " : ""}cluster ${verb}`);
+        const result = await runOnNode(remoteNode, `quorate ${isStopping ? "--force " : ""}cluster ${verb}`);
         for (const line of splitLines(result.stderr)) session.terminal.printError(`${remoteNode.node}: ${line}`);
         return result.code === 0;
       });

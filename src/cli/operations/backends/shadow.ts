@@ -7,6 +7,7 @@
  * cannot overwrite later changes. And unless it was saved with a status, it shows the status of the live cluster.
  */
 
+import { lstatSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -19,6 +20,7 @@ import { element, type XmlElement } from "../../../formats/xml/element.js";
 import { printXml } from "../../../formats/xml/printer.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { isRunAsQuorate } from "../../common/terminal.js";
 import { rebasedConfiguration, stateElement } from "./conversion.js";
 import { CibFile } from "./file.js";
 
@@ -104,7 +106,12 @@ function hasStatus({ status }: ClusterState): boolean {
 }
 
 function shadowDirectory(): string {
-  return process.env.CIB_shadow_dir || (process.geteuid?.() === 0 ? ROOT_DIRECTORY : join(homedir(), ".cib"));
+  const isRoot = process.geteuid?.() === 0;
+  if (process.env.CIB_shadow_dir) return process.env.CIB_shadow_dir;
+  // Our crm_shadow is a link. Pacemaker's keeps the standard directories for its own shadows.
+  if (isRunAsQuorate() && lstatSync("/usr/sbin/crm_shadow", { throwIfNoEntry: false })?.isFile())
+    return isRoot ? "/var/lib/quorate/shadows" : join(homedir(), ".cib/quorate");
+  return isRoot ? ROOT_DIRECTORY : join(homedir(), ".cib");
 }
 
 export async function shadowNames(): Promise<readonly string[]> {
