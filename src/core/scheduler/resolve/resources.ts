@@ -242,8 +242,7 @@ function resolveClone(config: Clone, scope: ClusterScope): CloneSettings {
   const layers = [buildLayer(config, scope)];
   const common = resolveCommon(config, layers, scope);
   const typed = readCloneMeta(common.meta);
-  const { promotable, notify, ordered, interleave } = typed;
-  const unique = common.meta["globally-unique"] === undefined ? typed["clone-node-max"] > 1 : typed["globally-unique"];
+  const { promotable, notify, ordered, interleave, "globally-unique": unique } = typed;
   const cloneNodeMax = unique ? typed["clone-node-max"] : Math.min(1, typed["clone-node-max"]);
   const clone: CloneSettings = {
     kind: "clone",
