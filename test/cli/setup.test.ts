@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { readConfiguration } from "../../sim/scenario/configuration-text.js";
-import { refuseStandby } from "../../src/cli/crm/setup/keepalived/hosts.js";
+import { refuseStandby } from "../../src/cli/crm/setup/hosts.js";
 import { describeMode } from "../../src/cli/crm/setup/mode.js";
 import { EMPTY_CONFIGURATION } from "../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../src/core/cib/membership-config.js";

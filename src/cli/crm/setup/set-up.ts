@@ -32,7 +32,7 @@ import { describeActivity, waitUntilIdle, waitUntilQuiet } from "../../operation
 import type { Invocation } from "../command.js";
 import { formatImpact } from "../configure/plan.js";
 import { checkHosts } from "./host-checks.js";
-import { refuseMaintenance, requireLiveCluster } from "./keepalived/hosts.js";
+import { refuseMaintenance, requireLiveCluster } from "./hosts.js";
 import { describeSetupMode } from "./mode.js";
 import { describeUnitStart, findUnitFailure, reportResult } from "./result.js";
 import { idsIn, Steps, section } from "./steps.js";

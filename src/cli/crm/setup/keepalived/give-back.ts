@@ -13,19 +13,21 @@ import { HOST_PROGRAMS, HOST_PROXIES } from "../../../../core/protocol/host-task
 import { ExitCode } from "../../../common/exit-codes.js";
 import { formatChanges } from "../../../operations/change-lines.js";
 import type { Invocation } from "../../command.js";
-import { addressesIn, idsIn, runningNodes, Steps, section, TAG } from "../steps.js";
 import {
   describeRestores,
   type Host,
-  importFromHosts,
   inspectHost,
   inspectHosts,
   offlineNodes,
   refusal,
   refuseMaintenance,
   requireLiveCluster,
-} from "./hosts.js";
+} from "../hosts.js";
+import { addressesIn, idsIn, runningNodes, Steps, section, TAG } from "../steps.js";
+import { importFromHosts } from "./hosts.js";
 import { holdersOf } from "./plan.js";
+
+export const FORCED_RETURN = "crm --force setup to-keepalived";
 
 export async function returnToKeepalived({ session, line: comment }: Invocation): Promise<number> {
   requireLiveCluster(session);
@@ -82,6 +84,7 @@ export async function returnToKeepalived({ session, line: comment }: Invocation)
     () => giveBack(steps, addresses, { mayInterrupt: force }),
     () => resume(steps, hosts),
     "the cluster is still in charge",
+    FORCED_RETURN,
   );
   const now = await inspectHosts(session, await session.state());
   session.print(

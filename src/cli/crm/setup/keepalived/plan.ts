@@ -16,8 +16,9 @@ import { DEFAULT_NAMES } from "../../../../formats/setups/options.js";
 import { usageError } from "../../../common/command-error.js";
 import { objectIds } from "../../../operations/object-names.js";
 import type { Session } from "../../../operations/session.js";
+import { type Host, offlineNodes, refusal } from "../hosts.js";
 import { addressesIn, TAG } from "../steps.js";
-import { type Host, importFromHosts, offlineNodes, refusal } from "./hosts.js";
+import { importFromHosts } from "./hosts.js";
 
 export interface Takeover {
   /** The hosts on which keepalived runs. */

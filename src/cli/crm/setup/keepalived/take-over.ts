@@ -19,18 +19,18 @@ import { requireValid } from "../../../operations/configuration-issues.js";
 import type { Session } from "../../../operations/session.js";
 import type { Invocation } from "../../command.js";
 import { runHostChecks } from "../host-checks.js";
-import { describeMode } from "../mode.js";
-import { addressesIn, idsIn, isHealthy, requireNoFailedStart, runningNodes, Steps, section } from "../steps.js";
-import { giveBack } from "./give-back.js";
 import {
   describeRestores,
-  findDuplicates,
   inspectHost,
   inspectHosts,
   refuseMaintenance,
   refuseStandby,
   requireLiveCluster,
-} from "./hosts.js";
+} from "../hosts.js";
+import { describeMode } from "../mode.js";
+import { addressesIn, idsIn, isHealthy, requireNoFailedStart, runningNodes, Steps, section } from "../steps.js";
+import { FORCED_RETURN, giveBack } from "./give-back.js";
+import { findDuplicates } from "./hosts.js";
 import { holdersOf, type ProxyTakeover, planTakeover, type Takeover, withTakeover } from "./plan.js";
 
 /** By then a backup has claimed the addresses of a silent master, with the default `advert_int` (RFC 5798, section 6.1). */
@@ -83,6 +83,7 @@ export async function takeOver(call: Invocation): Promise<number> {
     },
     () => giveBack(steps, addressesIn(takeover.units), { mayInterrupt: true }),
     "the takeover was rolled back, and keepalived is in charge",
+    FORCED_RETURN,
   );
   reportResult(session, await session.state(), takeover, mode.advice);
   return ExitCode.ok;
