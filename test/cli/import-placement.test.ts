@@ -105,3 +105,16 @@ test("the options are refused where they would have no effect", async () => {
   for (const text of ["totem {\n}\n", savedCib().replace(/<status>.*<\/status>/s, "<status/>")])
     assert.equal((await importCib(text, "--keep-placement")).exitCode, 64);
 });
+
+test("the preview refuses a secret that the cluster lacks, as the load does", async () => {
+  const params = '<instance_attributes id="p"><nvpair id="s" name="state" value="lrm://"/></instance_attributes>';
+  const cib = savedCib().replace(
+    `<primitive id="app" ${AGENT}/>`,
+    `<primitive id="app" ${AGENT}>${params}</primitive>`,
+  );
+  for (const options of [[], ["--apply"]]) {
+    const { exitCode, stderr } = await importCib(cib, ...options);
+    assert.equal(exitCode, ExitCode.invalidConfiguration);
+    assert.match(stderr, /ERROR: configure.import: state of app refers to a secret/);
+  }
+});

@@ -55,6 +55,7 @@ export async function applyCib(call: Invocation, xml: string, readOptions: ReadO
   for (const warning of warnings) session.warn(warning);
   const chosen = await choosePlacement(call, saved);
   if (!chosen) return reportDeclined(session);
+  if (session.isLive) await session.validate({ kind: "replace-configuration", configuration: chosen, comment: "" });
   if (session.isLive && !(await restoreStatus(session, saved, live))) return reportDeclined(session);
   return stageChange(call, live, chosen, [], true);
 }
