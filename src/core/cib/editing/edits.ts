@@ -12,7 +12,6 @@ import {
   type Primitive,
   type Resource,
   type Template,
-  type Values,
 } from "../configuration.js";
 import { hasExpired } from "../constraint-expiry.js";
 import { changeProperties } from "../options/agent-properties.js";
@@ -217,43 +216,13 @@ function clearCliConstraints(
 
 /** A single change to the configuration, as a client requests it. */
 export type Edit =
-  | {
-      readonly kind: "property";
-      readonly set: Values;
-      readonly remove: readonly string[];
-      /** The agent's own property set in which to store the values (options/agent-properties.ts). */
-      readonly propertySet?: string;
-    }
-  | {
-      readonly kind: "node-attribute";
-      readonly node: NodeName;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
-  | {
-      readonly kind: "resource-meta";
-      readonly resource: ResourceId;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
-  | {
-      readonly kind: "resource-params";
-      readonly resource: ResourceId;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
-  | {
-      readonly kind: "resource-utilization";
-      readonly resource: ResourceId;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
-  | {
-      readonly kind: "node-utilization";
-      readonly node: NodeName;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
+  /** `propertySet` is the agent's own property set in which to store the values (options/agent-properties.ts). */
+  | ({ readonly kind: "property"; readonly propertySet?: string } & ValueChanges)
+  | ({ readonly kind: "node-attribute"; readonly node: NodeName } & ValueChanges)
+  | ({ readonly kind: "node-utilization"; readonly node: NodeName } & ValueChanges)
+  | ({ readonly kind: "resource-meta"; readonly resource: ResourceId } & ValueChanges)
+  | ({ readonly kind: "resource-params"; readonly resource: ResourceId } & ValueChanges)
+  | ({ readonly kind: "resource-utilization"; readonly resource: ResourceId } & ValueChanges)
   /** Adds `cli-prefer-RSC` if `score` is INFINITY, or `cli-ban-RSC-on-NODE` if it is -INFINITY. */
   | {
       readonly kind: "add-location";
