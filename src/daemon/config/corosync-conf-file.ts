@@ -4,12 +4,14 @@
  *
  * Any other corosync.conf is left alone, because an administrator needs it to go back to Pacemaker.
  */
+
 import { readlinkSync } from "node:fs";
 import { chmod, lstat, mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { printCorosyncConf } from "../../formats/corosync/paths.js";
+import { ignoreCodes } from "../../linux/errors.js";
 import type { Logger } from "../log.js";
 import { replaceFile } from "../store/durable-file.js";
 
@@ -55,8 +57,8 @@ export class CorosyncConfFile {
   }
 
   private async write(text: string): Promise<void> {
-    if (!(await lstatIfExists(this.directory))) return;
-    const existing = await lstatIfExists(this.path);
+    if (!(await lstat(this.directory).catch(ignoreCodes("ENOENT")))) return;
+    const existing = await lstat(this.path).catch(ignoreCodes("ENOENT"));
     if (existing) {
       const current = existing.isFile() ? await readFile(this.path, "utf8") : "";
       if (current === text) return;
@@ -69,10 +71,4 @@ export class CorosyncConfFile {
     await replaceFile(this.path, text);
     await chmod(this.path, 0o644);
   }
-}
-
-function lstatIfExists(path: string) {
-  return lstat(path).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== "ENOENT") throw error;
-  });
 }

@@ -6,12 +6,14 @@ import type { ResourceId } from "../../core/model/names.js";
 import { connectToMain } from "../workers/worker-process.js";
 import { AlertRunner } from "./alert-runner.js";
 import { Executor, type ExecutorCallbacks, type ExecutorPaths } from "./executor.js";
+import { runFenceAgent } from "./fence-agent.js";
 import { NetworkProber } from "./network-probe.js";
 import { ToolProcess } from "./tool-process.js";
 
 export interface ExecutorService extends Omit<Executor, "checks"> {
   open(paths: Omit<ExecutorPaths, "tools">, activeDevices: Set<ResourceId>): void;
   setCheck: Executor["checks"]["set"];
+  runFenceAgent: typeof runFenceAgent;
   alert(run: AlertRun): void;
   probeNetwork: NetworkProber["probe"];
 }
@@ -33,7 +35,7 @@ export function runExecutorWorker(): void {
     readTraffic: (resource, since) => executor.readTraffic(resource, since),
     runHostTask: (task) => executor.runHostTask(task),
     runFileTask: (task) => executor.runFileTask(task),
-    runFenceAgent: (run) => executor.runFenceAgent(run),
+    runFenceAgent,
     announceAddresses: () => executor.announceAddresses(),
     storeHandoverData: (resource, text) => executor.storeHandoverData(resource, text),
     setLeaseDeadline: (resource, deadline) => executor.setLeaseDeadline(resource, deadline),

@@ -16,22 +16,10 @@ const MAX_OUTPUT_BYTES = 512 * 1024;
 
 const ENVIRONMENT = { PATH: AGENT_PATH, LC_ALL: "C" };
 
-/** Runs the agent named in `spec`. Never rejects: a failure to run it is reported in the result. */
-export async function runFenceAgent(spec: FenceAgentSpec): Promise<FenceAgentResult> {
-  return runTimed(spec, invokeFenceAgent);
-}
-
-/** Like `runFenceAgent`, with an explicit path to the agent. */
-export async function runFenceProgram(path: string, spec: FenceAgentSpec): Promise<FenceAgentResult> {
-  return runTimed(spec, (run) => invokeProgram(path, run));
-}
-
-async function runTimed(
-  spec: FenceAgentSpec,
-  run: (spec: FenceAgentSpec) => Promise<AgentResult>,
-): Promise<FenceAgentResult> {
+/** Runs the agent named in `spec`, or the program at `path`. Never rejects: a failure to run it is in the result. */
+export async function runFenceAgent(spec: FenceAgentSpec, path?: string): Promise<FenceAgentResult> {
   const startedAt = performance.now();
-  const result = await run(spec);
+  const result = await (path === undefined ? invokeFenceAgent(spec) : invokeProgram(path, spec));
   const output = result.kind === "not-run" ? "" : result.stdout;
   const execMs = Math.round(performance.now() - startedAt);
   return { ...toOutcome(result), output, exitReason: exitReason(result, spec.timeoutMs), execMs };

@@ -51,7 +51,7 @@ import { confirmationRequest } from "../../core/protocol/client-api.js";
 import { configurationElement } from "../../formats/cib-xml/printer.js";
 import { readConfigurationElement } from "../../formats/cib-xml/reader.js";
 import { childOf, element, type XmlElement } from "../../formats/xml/element.js";
-import { checkFileRequest, withoutFileHashes } from "./file-access.js";
+import { checkFileRequest, type Refused, withoutFileHashes } from "./file-access.js";
 import type { Caller } from "./peer-credentials.js";
 import { withWrittenMatches } from "./written-permissions.js";
 
@@ -59,8 +59,6 @@ import { withWrittenMatches } from "./written-permissions.js";
 export type AccessDecision =
   | { readonly kind: "allowed"; readonly request: Request; readonly message?: string }
   | Extract<Response, { readonly kind: "done" | "refused" }>;
-
-type Refused = Extract<Response, { readonly kind: "refused" }>;
 
 export class AccessControl {
   /** The visible part of the current configuration, by user. Cached because every status update includes it. */
