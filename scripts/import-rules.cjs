@@ -110,6 +110,18 @@ module.exports = {
     ]),
     forbid("folder-layers", { path: "^sim/" }, { path: "^(src|lab|test)/", pathNot: "^src/(core|formats|wire)/" }),
     forbid("package-homes", { path: "^sim/" }, { path: "node_modules/", pathNot: "node_modules/commander/" }),
+    forbid(
+      "checks-are-independent",
+      { path: "^sim/checks/documented-rules\\.ts$" },
+      { path: "^src/", dependencyTypesNot: ["type-only"] },
+    ),
+    forbid(
+      "checks-are-independent",
+      { path: "^sim/(checks|world)/" },
+      {
+        path: "^src/core/(scheduler/(protection\\.ts|resolve/)|cib/agent-defaults\\.ts|fencing/availability-mode\\.ts)",
+      },
+    ),
     forbid("protobuf-only-in-wire", { path: "^(src|sim)/", pathNot: "^src/wire/" }, { path: "^proto/" }),
     forbid("no-io", { path: "^src/core/" }, { dependencyTypes: ["core"] }),
     // Hashes and the parsers of certificates and keys are pure functions.

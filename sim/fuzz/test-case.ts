@@ -1,5 +1,6 @@
 /** Turns a seed into a test case, and a test case into a scenario. */
 import { formatDuration, type Millis } from "../../src/core/model/duration.js";
+import type { NodeName } from "../../src/core/model/names.js";
 import { Random, type Weighted } from "../random.js";
 import { clusterStep, type DrawnCluster, drawCluster, drawNodeCount } from "./cluster.js";
 import { type DrawnConfiguration, drawConfiguration, drawProperties, loadBalancer } from "./configuration.js";
@@ -16,19 +17,26 @@ export interface TestCase {
   readonly steps: readonly TimedStep[];
 }
 
+/** A test case, with the choices from which its text was made. */
+export interface DrawnTestCase extends TestCase {
+  readonly machines: DrawnCluster;
+  /** The node that a location constraint prefers for the resource that most events concern. */
+  readonly home?: NodeName;
+}
+
 interface Setup {
   readonly cluster: DrawnCluster;
   readonly configuration: DrawnConfiguration;
 }
 
-type Draw = (random: Random, nodeCount: number, durationMs: Millis) => Setup & Pick<TestCase, "steps">;
+type Draw = (random: Random, nodeCount: number, durationMs: Millis) => Setup & Pick<DrawnTestCase, "steps" | "home">;
 
 const DEFAULT_DURATION_MS: Millis = 20_000;
 const LOAD_BALANCER_SHARE = 0.2;
 const ASSESSMENT_SHARE = 0.08;
 const HEALTH_CHECK_SHARE = 0.12;
 
-export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): TestCase {
+export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCase {
   const random = new Random(seed, "test case");
   const nodeCount = nodes ?? drawNodeCount(random);
   const draws: readonly Weighted<Draw>[] = [
@@ -45,7 +53,13 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): TestCase {
   const drawn = draw(random, nodeCount, durationMs);
   const hasCheck = draw === randomEvents && checks.chance(HEALTH_CHECK_SHARE);
   const { cluster, configuration, steps } = hasCheck ? withHealthCheck(checks, drawn) : drawn;
-  return { cluster: clusterStep(cluster, seed), configuration: configuration.lines, steps };
+  return {
+    cluster: clusterStep(cluster, seed),
+    configuration: configuration.lines,
+    steps,
+    machines: cluster,
+    home: drawn.home,
+  };
 }
 
 function drawSetup(random: Random, nodeCount: number): Setup {
@@ -63,10 +77,10 @@ function randomEvents(random: Random, nodeCount: number, durationMs: Millis): Re
   const focus = drawFocus(random, cluster, services);
   const steps = drawTimeline(random, cluster, services, focus, durationMs);
   // A fault matters most on the node that runs the resource.
-  const home = random.chance(0.7) ? [`location home ${focus.service.id} 10: ${focus.node}`] : [];
-  const lines = [...configuration.lines, ...home];
+  const home = random.chance(0.7) ? focus.node : undefined;
+  const lines = [...configuration.lines, ...(home ? [`location home ${focus.service.id} 10: ${home}`] : [])];
   const at = (steps.at(-1)?.at ?? 0) + Math.round(random.between(0, 6000));
-  return { cluster, configuration: { services, lines }, steps: [...steps, { at, text: "check convergence" }] };
+  return { cluster, configuration: { services, lines }, steps: [...steps, { at, text: "check convergence" }], home };
 }
 
 /** Adds a check whose service fails and recovers shortly before other events. */

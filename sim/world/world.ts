@@ -52,7 +52,6 @@ export class World<State> extends WorldState<State> {
   readonly #loop: DaemonLoop<State>;
   readonly #lifecycle: Lifecycle<State>;
   readonly #clients: Clients<State>;
-  #mayHaveReleased = false;
   #simultaneousEvents = 0;
 
   constructor(core: NodeCore<State>, options: WorldOptions, environment?: Environment) {
@@ -129,6 +128,7 @@ export class World<State> extends WorldState<State> {
   shutdown(node: NodeName): void {
     const daemon = this.daemon(node);
     daemon.shutdownRequested = true;
+    this.mayExtendLeases = true;
     this.markActivity();
     this.#loop.deliverAfter(0, daemon, { kind: "shutdown" });
   }
@@ -137,6 +137,7 @@ export class World<State> extends WorldState<State> {
   upgrade(node: NodeName, downMs: Millis): void {
     const daemon = this.daemon(node);
     daemon.restartDelayMs = downMs;
+    this.mayExtendLeases = true;
     this.markActivity();
     this.#loop.deliverAfter(0, daemon, { kind: "restart" });
   }
@@ -248,13 +249,12 @@ export class World<State> extends WorldState<State> {
 
   /** Sends a request to the node's daemon. The result appears in the trace under `label`. */
   request(node: NodeName, label: string, request: Request): void {
-    this.#mayHaveReleased ||= request.kind === "refresh" || request.kind === "cleanup";
     this.#clients.request(node, label, request, this.clientsRetry);
   }
 
-  /** Whether an administrator has cleared operation history, which leaves a deleted resource running for good. */
-  get mayHaveReleased(): boolean {
-    return this.#mayHaveReleased;
+  /** Whether an administrator has let a deleted resource keep running on the node, outside the cluster. */
+  isReleased(node: NodeName, resource: ResourceId): boolean {
+    return this.#clients.released.has(`${resource} on ${node}`);
   }
 
   /** Makes a write that the S2 invariant tracks: a node attribute named after `mark`. */
