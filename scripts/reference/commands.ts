@@ -49,11 +49,11 @@ function commandBlocks(
 ): string[] {
   const fullName = commandName(level, name);
   const [summary = "", syntax] = command.summary.split(" Syntax: ");
-  const usage = syntax ?? command.arguments;
+  const usage = syntax ?? command.arguments ?? "";
   const aliases = (level === undefined ? TOP_COMMANDS : LEVELS[level])?.[name] ?? [];
   const options = (command.options ?? [])
     .filter((option) => option !== DRY_RUN_OPTION)
-    .map((option) => effectiveOption(option, command.arguments !== ""));
+    .map((option) => effectiveOption(option, Boolean(command.arguments)));
   const repeated = options.filter(({ flags, summary }) => described.get(flags) === summary);
   const rows = options
     .filter((option) => !repeated.includes(option))

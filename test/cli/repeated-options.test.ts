@@ -33,7 +33,7 @@ test("every option of every crm command keeps both values or is refused", async 
   let count = 0;
   for (const level of [undefined, ...Object.keys(SUPPORTED_LEVELS)]) {
     for (const [name, command] of Object.entries(await loadLevel(level))) {
-      const operands = command.arguments.match(/<[^>]*>/g) ?? [];
+      const operands = command.arguments?.match(/<[^>]*>/g) ?? [];
       for (const { flags } of [...(command.options ?? []), { flags: "--comment <text>" }]) {
         const option = /(--[\w-]+) [<[]/.exec(flags)?.[1];
         if (!option) continue;

@@ -12,7 +12,6 @@ const CLASSES: readonly AgentClass[] = ["lsb", "ocf", "service", "stonith", "sys
 
 export const RA: Commands = {
   classes: {
-    arguments: "",
     summary: "List the agent classes and the OCF providers.",
     run: async ({ session }) => {
       const { ocfProviders } = await loadAgentFiles();

@@ -1,4 +1,5 @@
 /** `crm cluster etcd`: the connection to the etcd that serves as the quorum device or arbitrates tickets. */
+
 import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
 import { DEFAULT_ETCD_PREFIX, type EtcdOptions } from "../../../core/cib/membership-config.js";
@@ -8,7 +9,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { reportDeclined } from "../../operations/session.js";
 import { formatTable } from "../columns.js";
 import type { Command, Invocation } from "../command.js";
-import { membershipChangeRequest } from "./membership-requests.js";
+import { changeMembership } from "./membership-requests.js";
 
 const SET_OPTIONS = ["endpoints", "prefix", "cacert", "cert", "key", "user", "passwordFile"];
 
@@ -99,17 +100,12 @@ async function takeOver(call: Invocation): Promise<number> {
     throw noSuchObject(`no other cluster is known to have the name ${state.cluster}; see: crm cluster etcd show`);
   const warning =
     "If it is still running, it loses its votes and tickets, and both clusters may briefly run the same resources.";
-  if (
-    !(await call.session.confirm(`Do you confirm that the other cluster named ${state.cluster} no longer exists`, [
-      warning,
-    ]))
-  )
-    return reportDeclined(call.session);
+  const question = `Do you confirm that the other cluster named ${state.cluster} no longer exists`;
+  if (!(await call.session.confirm(question, [warning]))) return reportDeclined(call.session);
   return change(call, { ...etcd, replacesOwner }, `this cluster takes over the name ${state.cluster} in etcd`);
 }
 
-async function change({ session, line }: Invocation, options: EtcdOptions | undefined, done: string): Promise<number> {
-  const edit = { kind: "etcd", ...(options && { options }) } as const;
-  session.info((await session.request(membershipChangeRequest(edit, line, session.options.force))) || done);
+async function change(call: Invocation, options: EtcdOptions | undefined, done: string): Promise<number> {
+  await changeMembership(call, { kind: "etcd", ...(options && { options }) }, done);
   return ExitCode.ok;
 }

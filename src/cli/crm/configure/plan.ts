@@ -11,7 +11,7 @@ import { outageLines } from "../../../core/scheduler/explain/outages.js";
 import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
-import { CommandError, usageError } from "../../common/command-error.js";
+import { CommandError, invalidConfiguration, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { withoutEmptyNodes } from "../../operations/backends/conversion.js";
 import { formatChanges } from "../../operations/change-lines.js";
@@ -33,14 +33,13 @@ const SIMULATE_FLAGS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** `[nograph] [v...] [scores] [actions] [utilization]` */
-export async function simulate({ args, session }: Invocation): Promise<number> {
+export async function simulate({ args, session }: Invocation): Promise<void> {
   const flags = args.flatMap((word) => {
     const simulateFlags = /^v+$/.test(word) ? [] : SIMULATE_FLAGS[word];
     if (simulateFlags) return simulateFlags;
     throw usageError(`unknown argument '${word}': use ${Object.keys(SIMULATE_FLAGS).join(", ")}`);
   });
   session.print(await runSimulation(session, ["--run", "--why", ...flags]));
-  return ExitCode.ok;
 }
 
 /** Runs crm_simulate with `flags` on the pending configuration and the events injected with `crm cibstatus`. */
@@ -61,7 +60,7 @@ export async function readStatusFile(path: string): Promise<ScheduleInput> {
 }
 
 /** Previews replacing the configuration with a file or, without a file, committing the pending changes. */
-export async function plan({ args, options, session }: Invocation): Promise<number> {
+export async function plan({ args, options, session }: Invocation): Promise<void> {
   const [file] = args;
   const resetsState = options.resetState === true;
   const { state, before, after } = await readPlan(session, file, resetsState);
@@ -72,14 +71,13 @@ export async function plan({ args, options, session }: Invocation): Promise<numb
     session.print([`Changes to the configuration (${version}):`, ...changes.map((line) => `  ${line}`), ""]);
   else if (!state.status.imported) {
     session.print([`The configuration (${version}) is already up to date; nothing would change.`]);
-    return ExitCode.ok;
+    return;
   }
   // Another cluster manager may have produced a file's status, so Quorate may act even without a change.
   session.print(formatImpact({ ...state, revision: { ...state.revision, configuration: after } }));
   const flags = `--base ${version}${resetsState ? " --reset-state" : ""}`;
   if (file !== undefined && file !== "-" && !state.status.imported)
     session.print(["", `To apply these changes, run: crm configure apply ${file} ${flags}`]);
-  return ExitCode.ok;
 }
 
 async function readPlan(session: Session, file: string | undefined, resetsState: boolean) {
@@ -95,7 +93,7 @@ async function readPlan(session: Session, file: string | undefined, resetsState:
 /** A change may keep existing errors, but no cluster has accepted a file's configuration yet. */
 function requireLoadable(configuration: Configuration, state: ClusterState): void {
   const errors = findIssues(configuration, state).filter(({ severity }) => severity === "error");
-  if (errors.length > 0) throw new CommandError(ExitCode.invalidConfiguration, errors.map(formatIssue).join("\n"));
+  if (errors.length > 0) throw invalidConfiguration(errors.map(formatIssue).join("\n"));
 }
 
 /** The actions that the cluster would take in this state, and the services that they would interrupt. */

@@ -42,7 +42,7 @@ export const FILE: Commands = {
     ],
     run: pushFiles,
   },
-  list: { arguments: "", summary: "List the managed files and their state on each node.", run: listFiles },
+  list: { summary: "List the managed files and their state on each node.", run: listFiles },
   show: {
     arguments: "<path>",
     summary: "Print the cluster's version of a file, unless it is secret.",

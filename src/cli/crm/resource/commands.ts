@@ -1,11 +1,12 @@
 /** `crm resource`: starts, stops, moves and inspects resources. */
 
-import { allResources, descendantsOf } from "../../../core/cib/configuration.js";
+import { descendantsOf } from "../../../core/cib/configuration.js";
 import type { Edit } from "../../../core/cib/editing/edits.js";
 import { possibleValues } from "../../../core/cib/options/attribute-sets.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { INFINITY } from "../../../core/model/score.js";
 import type { ClusterState, Request, RequestOf } from "../../../core/protocol/client-api.js";
+import { defined } from "../../../formats/common/defined.js";
 import { DEFAULT_DISPLAY } from "../../../status/display-options.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { findResource } from "../../../status/resources.js";
@@ -16,7 +17,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { currentValues } from "../../operations/current-values.js";
 import { scheduleCurrentState } from "../../operations/explanation.js";
 import { cleanupRequest } from "../../operations/fail-counts.js";
-import { requireNode, requireResource } from "../../operations/object-names.js";
+import { definitionOf, requireNode, requireResource } from "../../operations/object-names.js";
 import { locationLines } from "../../operations/resource-location.js";
 import type { ValueKind } from "../../operations/resource-values.js";
 import type { Session } from "../../operations/session.js";
@@ -158,7 +159,7 @@ export const RESOURCE: Commands = {
       session.print(listOperations(await session.state(), { resource, node, all: false }).lines);
     },
   },
-  scores: { arguments: "", summary: "Show the score of every resource on every node.", run: showScores },
+  scores: { summary: "Show the score of every resource on every node.", run: showScores },
   explain: EXPLAIN,
   why: WHY,
 };
@@ -241,8 +242,7 @@ function editRequest(edit: Edit, comment: string): Request {
 
 /** The descendants of a group or clone that override `option` with a different value. */
 export function conflictingChildren(state: ClusterState, id: string, option: string, value: string): string[] {
-  const configuration = state.revision.configuration;
-  const resource = allResources(configuration).find((candidate) => candidate.id === id);
+  const resource = definitionOf(state, id);
   if (!resource) return [];
   const conflicts = (childValue: string) => !isSameValue(childValue, value);
   return descendantsOf(resource)
@@ -302,11 +302,9 @@ export function parseMove(
   if (options.pin !== true && until === undefined && options.promoted !== true)
     return from === undefined ? { kind: "move", resource, to: node } : { kind: "move", resource, from };
   return locationEdit(
-    resource,
-    node ?? from ?? "",
+    { resource, node: node ?? from ?? "", until },
     from === undefined ? INFINITY : -INFINITY,
-    until,
-    options.promoted === true,
+    options,
   );
 }
 
@@ -326,26 +324,17 @@ export function parseBan(
 ): LocationEdit {
   const { resource, node, until: positionalExpiry } = parsePlacement(args, state, nowMs);
   const until = typeof options.for === "string" ? parseExpiry(options.for, nowMs) : positionalExpiry;
-  return locationEdit(
-    resource,
-    node ?? onlyActiveNode(resource, state, nowMs),
-    -INFINITY,
-    until,
-    options.promoted === true,
-  );
+  return locationEdit({ resource, node: node ?? onlyActiveNode(resource, state, nowMs), until }, -INFINITY, options);
 }
 
 type LocationEdit = Extract<Edit, { kind: "add-location" }>;
 
 function locationEdit(
-  resource: string,
-  node: string,
+  target: Pick<LocationEdit, "resource" | "node" | "until">,
   score: number,
-  until: string | undefined,
-  promoted: boolean,
+  options: Invocation["options"],
 ): LocationEdit {
-  const role = promoted ? { role: "Promoted" as const } : {};
-  return { kind: "add-location", resource, node, score, ...(until === undefined ? {} : { until }), ...role };
+  return { kind: "add-location", ...defined(target), score, ...(options.promoted === true && { role: "Promoted" }) };
 }
 
 function reportConstraint(message: string, { resource, until }: LocationEdit, session: Session): void {

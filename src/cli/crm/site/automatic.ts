@@ -69,7 +69,6 @@ export const SWITCHOVER: Command = {
       throw commandFailed(`ticket ${ticket} did not move to ${site}, and ${outcome}: ${cause}`);
     }
     session.print([`ticket ${ticket} is granted to ${site}`]);
-    return ExitCode.ok;
   },
 };
 

@@ -18,7 +18,7 @@ import type { ClusterState, Request } from "../../../core/protocol/client-api.js
 import { hasNodeStates } from "../../../formats/cib-xml/status.js";
 import { element, type XmlElement } from "../../../formats/xml/element.js";
 import { printXml } from "../../../formats/xml/printer.js";
-import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
+import { CommandError, ignoring, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { isRunAsQuorate } from "../../common/terminal.js";
 import { rebasedConfiguration, stateElement } from "./conversion.js";
@@ -41,12 +41,8 @@ export class ShadowCib extends CibFile {
   override async state(): Promise<ClusterState> {
     const own = await super.state();
     if (hasStatus(own)) return own;
-    try {
-      return await this.overlay(await this.origin.liveState());
-    } catch (error) {
-      if (error instanceof CommandError && error.exitCode === ExitCode.disconnected) return own;
-      throw error;
-    }
+    const live = await this.origin.liveState().catch(ignoring(ExitCode.disconnected));
+    return live ? this.overlay(live) : own;
   }
 
   override async request(request: Request): Promise<string> {
