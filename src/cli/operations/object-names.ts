@@ -34,11 +34,8 @@ export function requireDevice({ revision }: ClusterState, id: string): FenceDevi
   const devices = fenceDevices(revision.configuration);
   const found = devices.find((device) => device.id === id);
   if (found) return found;
-  throw notFoundError(
-    `fence device '${id}' not found`,
-    id,
-    devices.map((device) => device.id),
-  );
+  const ids = devices.map((device) => device.id);
+  throw notFoundError(`fence device '${id}' not found`, id, ids);
 }
 
 /** Also accepts a deleted resource that still has an operation history. */

@@ -1,8 +1,7 @@
 /** `crm_verify`: validates the live configuration or a CIB. Errors are always printed. See crm_verify(8). */
 
 import { writePrivateFile } from "../../agents/safe-path.js";
-import type { ConfigurationResult } from "../../formats/common/configuration-result.js";
-import { formatProblem, sortedProblems } from "../../formats/common/problem.js";
+import { formatProblem, type Problem, sortedProblems } from "../../formats/common/problem.js";
 import { printXml } from "../../formats/xml/printer.js";
 import { CommandError, failingAs, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
@@ -93,11 +92,7 @@ async function checkText(text: string, file: string): Promise<VerificationResult
   const result = parseCibXml(text, file, {
     nodeIds: Object.fromEntries(nodes.map(({ name, id }) => [name, Number(id)])),
   });
-  return { ...formatResult(result), text: async () => text };
-}
-
-function formatResult(result: ConfigurationResult): Omit<VerificationResult, "text"> {
-  if (result.kind === "ok") return { errors: [], warnings: sortedProblems(result.warnings).map(formatProblem) };
-  const errors = sortedProblems(result.problems).map(formatProblem);
-  return { errors, warnings: [], ...(result.wrongFormat ? { isNotCib: true } : {}) };
+  const format = (problems: readonly Problem[]) => sortedProblems(problems).map(formatProblem);
+  if (result.kind === "ok") return { errors: [], warnings: format(result.warnings), text: async () => text };
+  return { errors: format(result.problems), warnings: [], isNotCib: result.wrongFormat, text: async () => text };
 }

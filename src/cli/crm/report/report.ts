@@ -28,6 +28,7 @@ import { CONFIGURE } from "../configure/commands.js";
 import { COROSYNC } from "../corosync.js";
 import { FENCE } from "../fence.js";
 import { HISTORY } from "../history/commands.js";
+import { formatTimestamp } from "../history/format.js";
 import { parseTimeArgument } from "../history/time.js";
 import { verify } from "../preview.js";
 import { STATUS } from "../status.js";
@@ -104,7 +105,7 @@ function parseTimeRange({ from = "12h", to = "now" }: Invocation["options"]): Ti
 
 /** Formats local time as `2026-11-21T09:28:33`. */
 function formatLocalTime(epochMs: number): string {
-  return new Date(epochMs - new Date(epochMs).getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
+  return formatTimestamp(epochMs).slice(0, 19).replace(" ", "T");
 }
 
 // ---- output of crm commands ----
