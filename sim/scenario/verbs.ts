@@ -43,6 +43,8 @@
  *   link-down NODE LINK | link-up NODE LINK   one interface
  *   address NODE ADDRESS                      add an address to the machine
  *   segment detach|attach NODE...             the clients' network, which is separate from the cluster's links
+ *   replug NODE                               the node loses its carrier on that network briefly, and is detached
+ *   no-gateway                                that network has no gateway
  *   segment-loss 30% NODE                     the node loses packets on that network
  *   gateway lost|ok NODE...                   whether the node reaches the gateway of that network
  *   witness cut NODE... | repair [NODE...] | delay 50ms [NODE...]
@@ -379,6 +381,11 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   fencing: (scenario, { positional }) => formatFencingHistory(scenario, requireArgument(positional, 0)),
   segment: ({ world }, { positional: [change = "", ...nodes] }) =>
     setMembers(world.segment.detached, nodes, oneOf(["detach", "attach"], change) === "detach"),
+  replug: ({ world }, { positional }) => withoutOutput(() => world.segment.replug(requireArgument(positional, 0))),
+  "no-gateway": ({ world }) =>
+    withoutOutput(() => {
+      world.segment.hasGateway = false;
+    }),
   "segment-loss": ({ world }, { positional }) =>
     withoutOutput(() => world.segment.loss.set(requireArgument(positional, 1), parsePercentage(positional[0]))),
   gateway: ({ world }, { positional: [change = "", ...nodes] }) =>

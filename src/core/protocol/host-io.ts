@@ -263,6 +263,8 @@ export interface NetworkProbeResult {
   /** Whether any gateway, or another host with any of the addresses, responded. Absent if there was nothing to ask. */
   readonly responded?: boolean;
   readonly peerResponded?: boolean;
+  /** For a gateway probe: how often the address's interface has lost or gained its carrier. Absent if there is none. */
+  readonly carrierChanges?: number | undefined;
 }
 
 export type HeartbeatHint =

@@ -30,7 +30,7 @@ export function findServingSide(
       (record) => record.resource === resource && ["start", "migrate_from"].includes(record.operation),
     );
     const startCallId = Math.max(...starts.map(({ callId }) => callId));
-    return { node, startCallId, gateway: getOwn(status.conditions?.addresses, resource)?.gateway };
+    return { node, startCallId, ...getOwn(status.conditions?.addresses, resource) };
   });
   return holders.sort(compareHolders)[0]?.node;
 }
