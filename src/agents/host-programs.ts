@@ -1,8 +1,8 @@
 /** Finds keepalived and proxies that run outside the cluster, and reads their command lines. */
-import { existsSync, realpathSync } from "node:fs";
+import { existsSync, realpathSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { HostProgram } from "../core/protocol/host-tasks.js";
-import { findProcesses, isOnHost } from "../linux/programs.js";
+import { findProcesses, isOnHost, sharesNamespace } from "../linux/programs.js";
 import { readProcess, readProcessFile } from "./builtin/processes.js";
 
 export const DEFAULT_CONFIGURATIONS: Readonly<Record<HostProgram, string>> = {
@@ -36,6 +36,25 @@ export function findHostProcesses(program: HostProgram | "sbd", searchPath = SEA
 export function findMainProcesses(program: HostProgram): number[] {
   const all = findHostProcesses(program);
   return all.filter((pid) => !all.includes(readProcess(pid)?.parent ?? 0));
+}
+
+/**
+ * If root runs keepalived in a container that uses this host's network, returns the path under which this host sees its
+ * configuration. A container may also share the host's pids, but then it has another root directory or another file.
+ */
+export function findContainerizedKeepalived(): string | undefined {
+  const identify = (path: string) => {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    return stats && `${stats.dev} ${stats.ino}`;
+  };
+  for (const pid of findProcesses("keepalived").filter((each) => sharesNamespace(each, "net"))) {
+    const root = `/proc/${pid}/root`;
+    const path = join("/", configurationPaths("keepalived", readCommand(pid)).at(-1) ?? "");
+    const hasOwnFiles = ["/", path].some((each) => identify(root + each) !== identify(each));
+    // The process may have exited meanwhile.
+    if ((hasOwnFiles || !isOnHost(pid)) && identify(root)) return root + path;
+  }
+  return undefined;
 }
 
 /** nginx replaces its command line with a title, in which the argument of `-g` has lost its quotes. */

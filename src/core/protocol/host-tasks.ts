@@ -46,8 +46,10 @@ export type HostTaskRun = HostTask & { readonly check?: CheckRun | undefined };
 export type HostTaskResult = { readonly kind: "done" | "failed"; readonly message: string };
 
 export interface HostReport {
-  /** The addresses on all interfaces. */
+  /** The addresses on all interfaces, each both as `ADDRESS` and as `ADDRESS%INTERFACE`. */
   readonly addresses: readonly string[];
+  /** The configuration file of a keepalived that runs in a container on the node's network, as the node sees it. */
+  readonly containerFile?: string | undefined;
   readonly programs: Readonly<Record<HostProgram, ProgramReport>>;
 }
 

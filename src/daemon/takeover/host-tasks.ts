@@ -3,7 +3,12 @@ import { readdirSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { Network } from "../../agents/builtin/vip/network.js";
 import { parseAddresses } from "../../agents/builtin/vip/settings.js";
-import { configurationPaths, findHostProcesses, readCommand } from "../../agents/host-programs.js";
+import {
+  configurationPaths,
+  findContainerizedKeepalived,
+  findHostProcesses,
+  readCommand,
+} from "../../agents/host-programs.js";
 import { findUntrustedMatch, readMatchingFiles, readScript } from "../../agents/keepalived-files.js";
 import type { CheckRun } from "../../core/cib/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
@@ -102,8 +107,10 @@ async function report(directories: Directories): Promise<HostReport> {
       listeners: [...new Set(listeners.map(({ local }) => `${local.address}:${local.port}`))],
     };
   };
+  const network = new Network();
   return {
-    addresses: new Network().addresses.map(({ address }) => address),
+    addresses: network.addresses.flatMap(({ address, link }) => [address, `${address}%${network.baseName(link)}`]),
+    containerFile: findContainerizedKeepalived(),
     programs: {
       keepalived: await describe("keepalived"),
       haproxy: await describe("haproxy"),

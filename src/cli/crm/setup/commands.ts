@@ -50,7 +50,8 @@ export const SETUP: Commands = {
     options: [
       {
         flags: "--proxy <program>",
-        summary: "The proxy that the cluster will manage: haproxy, nginx or none (default: the one that runs).",
+        summary:
+          "The proxy that the cluster will manage: haproxy, nginx or none (default: the one that keepalived tracks).",
       },
     ],
     run: (call) => runToCompletion(async () => (await import("./keepalived/take-over.js")).takeOver(call)),

@@ -21,7 +21,7 @@ import { type Host, query, refusal } from "../hosts.js";
 export async function importFromHosts(
   session: Session,
   hosts: readonly Host[],
-  options: Pick<ImportContext, "proxy" | "needsMajority">,
+  options: Pick<ImportContext, "proxy" | "isProxyChosen" | "needsMajority">,
 ): Promise<ImportedCluster> {
   const files = await Promise.all(hosts.map((host) => readMainFile(session, host)));
   const answers = new Map<string, unknown>();
@@ -58,11 +58,17 @@ export function findDuplicates(session: Session, node: NodeName, addresses: read
 }
 
 async function readMainFile(session: Session, { node, programs: { keepalived } }: Host) {
-  const path = configurationPaths("keepalived", keepalived.commands[0] ?? keepalived.retiredCommand ?? []).at(-1) ?? "";
+  const command = keepalived.commands[0] ?? keepalived.retiredCommand ?? [];
+  const path = configurationPaths("keepalived", command).at(-1) ?? "";
   if (!path.startsWith("/")) throw refusal(`keepalived on ${node} reads ${path}: start it with an absolute path`);
   const text = await readHostFile(session, node, path);
   if (text === undefined) throw refusal(`cannot read keepalived's configuration ${path} on ${node}`);
-  return { node, file: `${node}:${path}`, text };
+  return {
+    node,
+    file: `${node}:${path}`,
+    text,
+    isVrrpOnly: command.some((word) => /^(-[dDlnR]*P|--vrrp$)/.test(word)),
+  };
 }
 
 function splitName(name: string): readonly [node: NodeName, path: string] {
