@@ -16,13 +16,7 @@ import {
   deleteTable,
   setFilterChain,
 } from "../../linux/netlink/nftables.js";
-import {
-  type AddressField,
-  ARP_SENDER,
-  dropDifference,
-  ipField,
-  type Rule,
-} from "../../linux/netlink/nftables-rules.js";
+import { ARP_SENDER, dropDifference, ipField, type Rule } from "../../linux/netlink/nftables-rules.js";
 
 /** One tick at 100 Hz. The kernel rounds a shorter timeout down to 0, which means that the element never expires. */
 const MIN_TIMEOUT_MS: Millis = 10;
@@ -56,14 +50,7 @@ const TABLES: readonly GateTable[] = [
   {
     family: "arp",
     scopes: IPV4_SCOPES,
-    chains: [
-      {
-        name: "output",
-        hook: "arp output",
-        priority: 0,
-        rules: IPV4_SCOPES.map((scope) => drop(ARP_SENDER, scope, "out")),
-      },
-    ],
+    chains: [{ name: "output", hook: "arp output", priority: 0, rules: IPV4_SCOPES.map(dropArp) }],
   },
 ];
 
@@ -86,13 +73,14 @@ function sets(scope: GateScope): [guarded: string, open: string] {
   return [gateSet("guarded", scope), gateSet("open", scope)];
 }
 
-function drop(field: AddressField, scope: GateScope, side: "in" | "out"): Rule {
-  return dropDifference(field, ...sets(scope), scope.hasNic ? side : undefined);
+function dropArp(scope: GateScope): Rule {
+  return dropDifference(ARP_SENDER, ...sets(scope), scope.hasNic ? "out" : undefined);
 }
 
 function dropIp(direction: "source" | "destination"): Rule[] {
+  const side = direction === "source" ? "out" : "in";
   return GATE_SCOPES.map((scope) =>
-    drop(ipField(scope.family, direction), scope, direction === "source" ? "out" : "in"),
+    dropDifference(ipField(scope.family, direction), ...sets(scope), scope.hasNic ? side : undefined),
   );
 }
 

@@ -68,9 +68,7 @@ export async function returnToKeepalived({ session, line: comment }: Invocation)
             restart(receivers),
             "Wait until keepalived has claimed the addresses. This closes open connections.",
           ]
-        : [
-            "No other node can serve all addresses, so they are unavailable for a few seconds, until keepalived claims them.",
-          ]),
+        : ["No other node can serve all addresses, so they are unavailable until keepalived has claimed them."]),
       "Stop the remaining resources, and delete them.",
       restart(hosts.filter((host) => usesKeepalived(host) && !receivers.includes(host))),
     ]),
@@ -196,10 +194,8 @@ async function releaseFiles(steps: Steps, resources: readonly Resource[]): Promi
   const ids = idsIn(resources);
   const { files } = (await steps.session.state()).revision;
   const paths = (files?.current ?? [])
-    .filter(
-      ({ path, resources: users }) =>
-        (users.length > 0 || path === TAKEOVER_LVS_FILE) && users.every((id) => ids.includes(id)),
-    )
+    .filter((file) => file.resources.length > 0 || file.path === TAKEOVER_LVS_FILE)
+    .filter((file) => file.resources.every((id) => ids.includes(id)))
     .map(({ path }) => path);
   if (paths.length > 0) await steps.request({ kind: "unregister-files", paths, comment: steps.comment });
 }

@@ -63,12 +63,8 @@ async function readMainFile(session: Session, { node, programs: { keepalived } }
   if (!path.startsWith("/")) throw refusal(`keepalived on ${node} reads ${path}: start it with an absolute path`);
   const text = await readHostFile(session, node, path);
   if (text === undefined) throw refusal(`cannot read keepalived's configuration ${path} on ${node}`);
-  return {
-    node,
-    file: `${node}:${path}`,
-    text,
-    isVrrpOnly: command.some((word) => /^(-[dDlnR]*P|--vrrp$)/.test(word)),
-  };
+  const isVrrpOnly = command.some((word) => /^(-[dDlnR]*P|--vrrp$)/.test(word));
+  return { node, file: `${node}:${path}`, text, isVrrpOnly };
 }
 
 function splitName(name: string): readonly [node: NodeName, path: string] {

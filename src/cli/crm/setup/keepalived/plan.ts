@@ -1,12 +1,7 @@
 /** Decides what a takeover from keepalived adds to the configuration, and refuses what it cannot take over safely. */
 import { DEFAULT_CONFIGURATIONS, optionValues } from "../../../../agents/host-programs.js";
-import {
-  type Clone,
-  type Configuration,
-  type Primitive,
-  primitivesOf,
-  type Resource,
-} from "../../../../core/cib/configuration.js";
+import type { Clone, Configuration, Primitive, Resource } from "../../../../core/cib/configuration.js";
+import { primitivesOf } from "../../../../core/cib/configuration.js";
 import { removeObjects } from "../../../../core/cib/editing/removal.js";
 import { effectiveValues, possibleValues } from "../../../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../../../core/cib/options/changes.js";
@@ -134,9 +129,8 @@ async function chooseProxy(
   if (choice === "none") return undefined;
   const runs = ({ commands, listeners }: ProgramReport) => commands.length > 0 || listeners.length > 0;
   const candidates = HOST_PROXIES.filter((program) => program === choice);
-  for (const each of HOST_PROXIES.filter(
-    (program) => !choice && hosts.some(({ programs }) => runs(programs[program])),
-  )) {
+  const running = HOST_PROXIES.filter((program) => hosts.some(({ programs }) => runs(programs[program])));
+  for (const each of choice ? [] : running) {
     if ((await importWith(each)).units.some(({ usesProxy }) => usesProxy)) candidates.push(each);
     else session.info(`keepalived does not track the process of ${each}, so the cluster leaves ${each} alone`);
   }
@@ -264,9 +258,8 @@ export function placesIn(resources: readonly Resource[]): Place[] {
 }
 
 export function holdersOf(hosts: readonly Host[], { address, nics }: Place): NodeName[] {
-  return hosts.flatMap(({ node, addresses }) =>
-    nics.some((nic) => addresses.includes(`${address}%${nic}`)) ? node : [],
-  );
+  const holds = ({ addresses }: Host) => nics.some((nic) => addresses.includes(`${address}%${nic}`));
+  return hosts.filter(holds).map(({ node }) => node);
 }
 
 function refuseConflicts(current: Configuration, { additions, units }: Takeover): void {
