@@ -4,6 +4,8 @@
 #   debian-image.sh systemd     Debian 13, which the systemd lab boots
 #   debian-image.sh vm          the same, plus a kernel and the programs that the VM lab's tests use
 #   debian-image.sh pacemaker   the same as systemd, plus Pacemaker, corosync and crmsh, which are not enabled, and Node.js
+#   debian-image.sh arm64       Debian 13 for arm64 with a kernel and Node.js, only unpacked, for the VM lab
+#   debian-image.sh container   Debian 13 with nothing added, in place of the base image from a registry
 #   debian-image.sh minimal     Debian 12 with little more than the package's dependencies, to reveal undeclared ones
 #   debian-image.sh minimal-12  Debian 12 with only enough to boot and configure the network. apt has its package
 #                               lists, and has downloaded the packages that a load balancer needs
@@ -32,15 +34,22 @@ case "$*" in
     suite=${base##*/}
     packages=corosync,crmsh,nodejs,pacemaker,pacemaker-cli-utils,psmisc,resource-agents
     ;;
+  arm64)
+    suite=trixie
+    packages='base-files,base-passwd,bash,coreutils,dash,diffutils,dpkg,findutils,grep,iproute2,klibc-utils,kmod,libc-bin'
+    packages+=,linux-image-cloud-arm64,mount,nftables,nodejs,passwd,perl-base,sed,socat,tar,util-linux
+    ;;
+  container) suite=trixie packages=apt ;;
   minimal) suite=bookworm packages=iproute2,nftables,openssl,procps ;;
   bare) suite=bookworm packages=ca-certificates,git,libatomic1 ;;
   minimal-12 | minimal-13)
     if [ "$1" = minimal-12 ]; then suite=bookworm; else suite=trixie; fi
     packages=ifupdown,systemd,systemd-sysv
     downloads=haproxy,iproute2,iputils-ping,libatomic1,nftables,passwd,procps
+    [ $suite = bookworm ] || downloads+=,nodejs
     ;;
   *)
-    echo "usage: debian-image.sh systemd|vm|pacemaker|minimal|minimal-12|minimal-13|bare" >&2
+    echo "usage: debian-image.sh systemd|vm|pacemaker|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
     exit 64
     ;;
 esac
@@ -68,6 +77,20 @@ create_image() {
   }
   rm -f "$image.partial"/var/cache/apt/archives/*.deb
   [ -z "$downloads" ] || run_apt --download-only "$downloads"
+  mv "$image.partial" "$image"
+}
+
+# No program of the image can run on this host, so its packages are not configured.
+extract_image() {
+  local mirror
+  mirror=$(debian_mirror)
+  echo "creating $image with mmdebstrap; this takes a few minutes, once" >&2
+  rm -rf "$image.partial"
+  mmdebstrap --variant=extract --architectures="$1" --include="$packages" --skip=check/qemu \
+    "$suite" "$image.partial" ${mirror:+"$mirror"} >"$image.log" 2>&1 || {
+    echo "mmdebstrap failed: see $image.log" >&2
+    exit 1
+  }
   mv "$image.partial" "$image"
 }
 
@@ -107,6 +130,12 @@ if [ ! -d "$image" ]; then
   flock 9
 fi
 if [ ! -d "$image" ]; then
-  if [ -n "$base" ]; then extend_image; else create_image; fi
+  if [ "$1" = arm64 ]; then
+    extract_image arm64
+  elif [ -n "$base" ]; then
+    extend_image
+  else
+    create_image
+  fi
 fi
 echo "$image"

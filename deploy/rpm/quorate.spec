@@ -20,7 +20,7 @@ Requires: gawk, iproute, nftables, util-linux
 Requires: perl-interpreter, perl(constant), perl(Cwd), perl(Errno), perl(Fcntl), perl(POSIX), perl(Socket)
 Requires(posttrans): coreutils, findutils, shadow-utils
 Suggests: procps-ng, resource-agents
-Provides: bundled(nodejs) = %{node_version}
+%{?node_version:Provides: bundled(nodejs) = %{node_version}}
 
 %description
 Quorate keeps services running when nodes fail. It provides membership, quorum

@@ -1,5 +1,5 @@
 /**
- * `main.js ROOT VERSION ARCHITECTURE NODEJS-VERSION NODEJS-PREFIX`: writes the man pages, the bash completions, the
+ * `main.js ROOT VERSION ARCHITECTURE [NODEJS-VERSION NODEJS-PREFIX]`: writes the man pages, the bash completions, the
  * licenses of the npm packages and the SBOM below ROOT. scripts/package/stage.sh runs it from the repository root.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
