@@ -6,7 +6,10 @@
 import { buildSchedulerInput } from "../../../client/scheduler-input.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { formatVersion } from "../../../core/cib/revision.js";
+import { describeImpact } from "../../../core/impact/consequence.js";
+import { deferredStops } from "../../../core/impact/services.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { observedView } from "../../../core/scheduler/current.js";
 import { outageLines } from "../../../core/scheduler/explain/outages.js";
 import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
@@ -100,10 +103,12 @@ function requireLoadable(configuration: Configuration, state: ClusterState): voi
 export function formatImpact(state: ClusterState): readonly string[] {
   const run = runScheduler(buildSchedulerInput(state, Date.now()));
   const summary = transitionSummary(run, { why: true });
-  if (summary.length === 0) return ["The cluster would take no action."];
+  const deferred = describeImpact(deferredStops(observedView(run)));
+  const later = deferred.length > 0 ? ["", "Later:", ...deferred.map((line) => `  * ${line}`)] : [];
+  if (summary.length === 0) return ["The cluster would take no action.", ...later];
   const downtime = outageLines(run);
   const impact = downtime.length > 0 ? downtime : ["", "No service would be interrupted."];
-  return ["Planned actions:", ...summary, ...impact];
+  return ["Planned actions:", ...summary, ...impact, ...later];
 }
 
 /** Like `load replace`. With `--base`, fails if the configuration is no longer at that version. */
