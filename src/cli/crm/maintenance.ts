@@ -66,5 +66,5 @@ async function setMaintenance(call: Invocation, state: "on" | "off"): Promise<nu
     return ExitCode.ok;
   }
   const { runOptionsCommand } = await import("./configure/options.js");
-  return runOptionsCommand("property", { ...call, args: [`maintenance-mode=${state === "on"}`] });
+  return runOptionsCommand("property", { ...call, args: [`maintenance-mode=${state === "on" ? "true" : ""}`] });
 }

@@ -3,9 +3,12 @@
 import { descendantsOf } from "../../../core/cib/configuration.js";
 import type { Edit } from "../../../core/cib/editing/edits.js";
 import { possibleValues } from "../../../core/cib/options/attribute-sets.js";
+import { applyChange } from "../../../core/impact/change.js";
+import { schedulerInput } from "../../../core/impact/forecast.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { INFINITY } from "../../../core/model/score.js";
 import type { ClusterState, Request, RequestOf } from "../../../core/protocol/client-api.js";
+import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import { defined } from "../../../formats/common/defined.js";
 import { DEFAULT_DISPLAY } from "../../../status/display-options.js";
 import { buildStatusModel } from "../../../status/model.js";
@@ -20,7 +23,7 @@ import { cleanupRequest } from "../../operations/fail-counts.js";
 import { definitionOf, requireNode, requireResource } from "../../operations/object-names.js";
 import { locationLines } from "../../operations/resource-location.js";
 import type { ValueKind } from "../../operations/resource-values.js";
-import type { Session } from "../../operations/session.js";
+import type { CommandContext, Session } from "../../operations/session.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { EXPLAIN, WHY } from "./explain.js";
 import { onlyActiveNode, parseExpiry, parsePlacement } from "./placement-arguments.js";
@@ -74,7 +77,7 @@ export const RESOURCE: Commands = {
   },
   manage: {
     arguments: "<rsc...>",
-    summary: "Let the cluster manage resources again (sets is-managed=true).",
+    summary: "Let the cluster manage resources again (removes is-managed=false).",
     run: (call) => setMetaAttribute(call, IS_MANAGED, "true"),
   },
   unmanage: {
@@ -213,6 +216,7 @@ function promotableClone({ revision }: ClusterState, id: string): string {
 async function setMetaAttribute({ args, session, line }: Invocation, option: string, value: string): Promise<void> {
   const state = await session.state();
   const ids = args.map((word) => requireResource(state, word));
+  const resumes = option === IS_MANAGED ? value === "true" : option === "maintenance" && value === "false";
   const requests: Request[] = [];
   for (const id of ids) {
     for (const child of conflictingChildren(state, id, option, value)) {
@@ -220,9 +224,30 @@ async function setMetaAttribute({ args, session, line }: Invocation, option: str
         requests.push(editRequest({ kind: "resource-meta", resource: child, set: {}, remove: [option] }, line));
       } else session.warn(`${child} keeps its own ${option} setting`);
     }
-    requests.push(metaAttributeRequest(id, option, value, line));
+    if (resumes) requests.push(resumeRequest({ session, line }, state, id, option, value));
+    else requests.push(metaAttributeRequest(id, option, value, line));
   }
   await session.requestAll(requests);
+}
+
+/**
+ * Removes the option, because an explicit `value` would exempt the resource from a later maintenance of its group or
+ * clone. Only rsc_defaults and templates are overridden.
+ */
+function resumeRequest(
+  { session, line }: CommandContext,
+  state: ClusterState,
+  id: string,
+  option: string,
+  value: string,
+) {
+  const removal = editRequest({ kind: "resource-meta", resource: id, set: {}, remove: [option] }, line);
+  const after = resolve(schedulerInput(applyChange(state, removal, Date.now()), Date.now())).resourcesById;
+  if (isSameValue(after.get(id)?.meta[option] ?? value, value)) return removal;
+  const origin = after.get(id)?.originOf(option) ?? id;
+  if (origin === id || !after.has(origin)) return metaAttributeRequest(id, option, value, line);
+  session.warn(`${id} stays unmanaged because of the ${option} setting of ${origin}`);
+  return removal;
 }
 
 export function maintenance(call: Invocation): Promise<void> {
