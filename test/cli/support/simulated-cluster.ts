@@ -41,6 +41,8 @@ interface Client {
 }
 
 interface ClusterOptions {
+  /** Machines that are not members yet, and stay powered off. */
+  readonly later?: readonly string[];
   readonly mapConfiguration?: (initial: Configuration) => Configuration;
   /** Changes what the simulated hosts report to the core. */
   readonly mapInput?: (input: NodeInput) => NodeInput;
@@ -66,13 +68,14 @@ export class SimulatedCluster {
     this.scenario.createWorld(
       {
         seed: 1,
-        nodes: NODES,
+        nodes: [...NODES, ...(options.later ?? [])],
+        initialNodes: NODES,
         tokenMs: 1000,
         quorum: DEFAULT_QUORUM,
         bootMs: Number.POSITIVE_INFINITY,
         watchdogMs: 5000,
       },
-      [],
+      options.later ?? [],
     );
     const nodeIds = Object.fromEntries(NODES.map((name, index) => [name, index + 1]));
     const initial = readConfiguration(configuration.split("\n"), nodeIds);
