@@ -38,7 +38,9 @@ function statusElement(input: ScheduleInput, nodeIds: Values): XmlElement {
   const tickets = Object.entries(input.status.tickets ?? {}).map(([name, ticket]) =>
     printTicket(name, schedulingState(ticket)),
   );
-  return element("status", {}, [...nodes, ...optionalElement("tickets", tickets)]);
+  // The quorum options have no place in a CIB, but its schema allows any attribute here.
+  const attributes = input.twoNode ? { "two-node": "true" } : {};
+  return element("status", attributes, [...nodes, ...optionalElement("tickets", tickets)]);
 }
 
 export function printTicket(id: string, ticket: TicketState): XmlElement {

@@ -84,7 +84,8 @@ export function readCib(
 
 /** `now` is the time at which rules are evaluated, in milliseconds since the Unix epoch. */
 export function toSchedulerInput({ configuration, status, quorate, dc }: CibDocument, now: number): ScheduleInput {
-  return { configuration, status, nodeIds: {}, quorate, ...(dc === undefined ? {} : { dc }), now };
+  const twoNode = status.imported.twoNode && { twoNode: true };
+  return { configuration, status, nodeIds: {}, quorate, ...(dc === undefined ? {} : { dc }), ...twoNode, now };
 }
 
 export const EMPTY_DOCUMENT: CibDocument = {
@@ -155,6 +156,7 @@ function readDocument(
         nodes: clusterNodes,
         haveWatchdog: parseBoolean(effectiveValues(configuration.properties)["have-watchdog"] ?? "") ?? false,
         hadQuorum: parseBoolean(cib.attributes["no-quorum-panic"] ?? "") ?? false,
+        ...(status?.attributes["two-node"] === "true" && { twoNode: true }),
       },
     },
     quorate: parseBoolean(cib.attributes["have-quorum"] ?? "") ?? false,
