@@ -134,6 +134,15 @@ module.exports = {
       { path: "^src/core/node/", pathNot: "^src/core/node/(context/|[^/]+/state\\.ts$)" },
     ),
     ...STATE_OWNERSHIP,
+    // The node runs on the real-time thread. It emits a scheduler job instead (planner/scheduler-job.ts).
+    forbid(
+      "no-scheduler-on-main-thread",
+      { path: "^src/(core/node|daemon)/", pathNot: "^src/daemon/scheduler/" },
+      {
+        path: "^src/core/(planner/|impact/|scheduler/(schedule\\.ts|pipeline\\.ts|solve/|explain/))",
+        dependencyTypesNot: ["type-only"],
+      },
+    ),
     forbid("node-is-private", { pathNot: "^(src/core/node|src/daemon|sim)/" }, { path: "^src/core/node/" }),
     forbid(
       "node-is-private",

@@ -25,7 +25,7 @@ import type { ExecutorEvents } from "./executor/executor-worker.js";
 import { AddressLifetimes } from "./gate/address-lifetimes.js";
 import { LeaseGate } from "./gate/lease-gate.js";
 import { IpcProxy, type IpcProxyHost } from "./ipc/ipc-proxy.js";
-import { IpcServer } from "./ipc/ipc-server.js";
+import { socketPath } from "./ipc/ipc-sockets.js";
 import { CarrierWatch } from "./links/carrier-watch.js";
 import type { DeliverHint } from "./links/heartbeat-hints.js";
 import { HeartbeatLinks } from "./links/heartbeat-links.js";
@@ -224,7 +224,7 @@ export class Daemon {
     };
     const { runDir, stateDir, keyFile } = this.settings.config;
     const ownFiles = [resolve(this.settings.file.path), keyFile, dirname(DEFAULT_PATHS.configFile), COROSYNC_DIRECTORY];
-    const paths = { runDirectory: runDir, stateDirectory: stateDir, socket: IpcServer.socketPath(runDir), ownFiles };
+    const paths = { runDirectory: runDir, stateDirectory: stateDir, socket: socketPath(runDir), ownFiles };
     return this.register(new ExecutorProxy(paths, events, this.logger, this.callbacks.onFatal));
   }
 

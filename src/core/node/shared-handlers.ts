@@ -121,6 +121,7 @@ function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind:
 }
 
 function handleSchedulerResult(context: StepContext, correlationId: number, result: SchedulerResult): void {
+  if (result.kind === "merged") return;
   if (result.kind === "decided") {
     const isIdle = handleTransitionPlan(context, correlationId, result.decision);
     if (isIdle) grantNextShutdown(context);

@@ -6,12 +6,16 @@ import { once } from "node:events";
 import { chmod, chown, rm } from "node:fs/promises";
 import { createServer, type Server, type Socket } from "node:net";
 import { ignoreCodes } from "../../linux/errors.js";
+import { join } from "node:path";
 import { groupId } from "../system/accounts.js";
 
 export const ADMINISTRATORS = "haclient";
 export const READERS = "haclient-ro";
 /** The size of sun_path in unix(7), minus the terminating zero. */
 const MAX_PATH_BYTES = 107;
+
+export const socketPath = (runDirectory: string): string => join(runDirectory, "quorated.sock");
+export const readOnlySocketPath = (runDirectory: string): string => join(runDirectory, "quorated.ro.sock");
 
 /** Replaces any existing file at `path`. The caller must hold the state lock, which proves that the file is stale. */
 export async function listenAt(path: string, group: string, accept: (socket: Socket) => void): Promise<Server> {

@@ -23,6 +23,7 @@ import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";
 import type { NodeInput } from "../../../src/core/protocol/host-io.js";
 import { IpcServer } from "../../../src/daemon/ipc/ipc-server.js";
+import { socketPath } from "../../../src/daemon/ipc/ipc-sockets.js";
 import { newToken } from "../../../src/daemon/links/join-server.js";
 import { SchedulerInputArchive } from "../../../src/daemon/scheduler/scheduler-input-archive.js";
 
@@ -101,7 +102,7 @@ export class SimulatedCluster {
   }
 
   get socket(): string {
-    return IpcServer.socketPath(this.directory);
+    return socketPath(this.directory);
   }
 
   get state(): ClusterState {

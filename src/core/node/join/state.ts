@@ -3,6 +3,7 @@
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import type { ClusterStatus } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
+import type { MergeSides } from "../../planner/checked-merge.js";
 import type { NodeState as Availability } from "../availability/state.js";
 import type { DcSlice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
@@ -21,7 +22,15 @@ export interface JoinDcSlice {
   /** Present if the members' revisions must be merged (merge.ts). */
   readonly merge?:
     | { readonly kind: "fetching"; readonly plan: MergePlan; readonly fetched: readonly Revision[] }
+    | RunningMerge
     | { readonly kind: "writing"; readonly version: RevisionVersion };
+}
+
+export interface RunningMerge {
+  readonly kind: "merging";
+  readonly plan: MergePlan;
+  readonly sides: MergeSides;
+  readonly correlationId: number;
 }
 
 export interface MergePlan {
