@@ -39,6 +39,8 @@
  *   loss 30% [PATH] [only=udp|tcp]            TCP stalls until a retransmission arrives
  *   duplicate 30% [PATH] | delay 50ms [PATH] | jitter 50ms [PATH]
  *   tcp drop|reset|mtu|open [PATH]            heartbeats still pass
+ *   black-hole [PATH]                         large messages are lost, but hellos and keepalives pass
+ *   message-delay 2s [PATH]                   heartbeats are not delayed
  *   reset NODE...                             peers see its connections closed, but the daemon lives
  *   link-down NODE LINK | link-up NODE LINK   one interface
  *   address NODE ADDRESS                      add an address to the machine
@@ -93,7 +95,7 @@
  * Output
  *   status                                    each DC's node states, and what really runs on the nodes
  *   holders RSC                               where the resource really runs
- *   outage RSC for=5s                         run without a trace, and show for how long no node answered for it
+ *   outage RSC for=5s [max=3s]                run without a trace, and show for how long no node answered for it
  *   served RSC for=5s                         like `run`, then the nodes that clients reached at the address
  *   reported NODE                             the faults and resources in the node's status report
  *   mismatches NODE                           the nodes and settings that its status reports as different
@@ -272,6 +274,11 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     setLinks(scenario, args, args.positional[1], { jitterMs: requireDuration(requireArgument(args.positional, 0)) }),
   tcp: (scenario, args) =>
     setLinks(scenario, args, args.positional[1], { tcp: oneOf(TCP_CONDITIONS, requireArgument(args.positional, 0)) }),
+  "black-hole": (scenario, args) => setLinks(scenario, args, args.positional[0], { dropsLargeMessages: true }),
+  "message-delay": (scenario, args) =>
+    setLinks(scenario, args, args.positional[1], {
+      messageDelayMs: requireDuration(requireArgument(args.positional, 0)),
+    }),
   hang: (scenario, { positional }) => withoutOutput(() => findComponent(scenario, positional).hang()),
   release: (scenario, { positional }) => withoutOutput(() => findComponent(scenario, positional).release()),
   reported: (scenario, { positional }) => formatReport(scenario, requireArgument(positional, 0)),
@@ -289,7 +296,11 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     ),
   gate: (scenario, args) => withoutOutput(() => changeGate(scenario, args)),
   outage: (scenario, { positional, named }) =>
-    scenario.measureOutage(requireArgument(positional, 0), requireDuration(requireNamed(named, "for"))),
+    scenario.measureOutage(
+      requireArgument(positional, 0),
+      requireDuration(requireNamed(named, "for")),
+      requireDuration(named.get("max") ?? requireNamed(named, "for")),
+    ),
   disk: (scenario, args) => changeDisk(scenario, args),
   clock: (scenario, args) => changeClock(scenario, args),
   "fence-device": (scenario, args) => fenceDevice(scenario, args),

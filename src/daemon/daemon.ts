@@ -171,7 +171,9 @@ export class Daemon {
     const file = this.watchFile(loop);
     // The first heartbeats of a new node must describe its file, or the peers would report it as different.
     if (revisions.length === 0) await file.settled();
-    this.closers.unshift(watchWorkerFailures((reason) => loop.input({ kind: "worker-failed", reason })));
+    this.closers.unshift(
+      watchWorkerFailures((worker, reason) => loop.input({ kind: "worker-failed", worker, reason })),
+    );
     const onChange = () => {
       ipc.changed();
       file.onChange();

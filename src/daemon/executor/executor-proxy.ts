@@ -41,7 +41,7 @@ export class ExecutorProxy {
   }
 
   open(): Promise<void> {
-    return this.worker.use(this.prepare);
+    return this.prepare(this.worker.first);
   }
 
   /** Never rejects. */

@@ -5,8 +5,8 @@
 import { once } from "node:events";
 import { chmod, chown, rm } from "node:fs/promises";
 import { createServer, type Server, type Socket } from "node:net";
-import { ignoreCodes } from "../../linux/errors.js";
 import { join } from "node:path";
+import { ignoreCodes } from "../../linux/errors.js";
 import { groupId } from "../system/accounts.js";
 
 export const ADMINISTRATORS = "haclient";

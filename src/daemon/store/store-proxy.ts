@@ -31,7 +31,7 @@ export class StoreProxy {
     const reopen = async (store: WorkerProcess<StoreService>) => proxy?.reopen(store, settings);
     const worker = new RestartingWorker({ program: "store-worker", served: {}, reopen, onFatal }, logger);
     try {
-      const { disk, incarnation } = await worker.call("open", settings);
+      const { disk, incarnation } = await worker.first.call("open", settings);
       proxy = new StoreProxy(worker, disk, incarnation);
       return proxy;
     } catch (error) {
@@ -57,10 +57,11 @@ export class StoreProxy {
     this.worker.notify("openArchive", stateDir, runDir);
   }
 
-  /** See `SchedulerWorker.submit`. */
+  /** See `SchedulerWorker.submit`. A job that the worker's death interrupts is repeated once. */
   runScheduler(job: SchedulerJob): Promise<SchedulerResult> {
-    return this.worker
-      .use((store) => store.call("runScheduler", this.encoders.jobs.encode(job)))
+    const attempt = () => this.worker.use((store) => store.call("runScheduler", this.encoders.jobs.encode(job)));
+    return attempt()
+      .catch(attempt)
       .catch((error) => ({ kind: "failed", error: errorSummary(error) }));
   }
 
