@@ -1,4 +1,4 @@
-/** Finds keepalived and proxies that run outside the cluster, and reads their command lines. */
+/** Finds keepalived, Pacemaker and proxies that run outside the cluster, and reads their command lines. */
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { HostProgram } from "../core/protocol/host-tasks.js";
@@ -9,12 +9,16 @@ export const DEFAULT_CONFIGURATIONS: Readonly<Record<HostProgram, string>> = {
   keepalived: "/etc/keepalived/keepalived.conf",
   haproxy: "/etc/haproxy/haproxy.cfg",
   nginx: "/etc/nginx/nginx.conf",
+  pacemakerd: "/etc/default/pacemaker",
+  corosync: "/etc/corosync/corosync.conf",
+  "corosync-qdevice": "/etc/corosync/corosync.conf",
 };
 
-const CONFIGURATION_OPTIONS: Readonly<Record<HostProgram, readonly string[]>> = {
+const CONFIGURATION_OPTIONS: Partial<Record<HostProgram, readonly string[]>> = {
   keepalived: ["-f", "--use-file"],
   haproxy: ["-f"],
   nginx: ["-c"],
+  corosync: ["-c"],
 };
 
 export const SEARCH_PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
@@ -25,7 +29,7 @@ const NGINX_TITLE = "nginx: master process ";
  * Root's processes of the program, except those in containers. Another user's could choose a command that root runs. The
  * installed program may be a link to an executable with a longer name, such as `haproxy-3.0`.
  */
-export function findHostProcesses(program: HostProgram | "sbd", searchPath = SEARCH_PATH): number[] {
+export function findHostProcesses(program: string, searchPath = SEARCH_PATH): number[] {
   const installed = searchPath.map((folder) => join(folder, program)).filter(existsSync);
   const others = installed
     .map((path) => realpathSync(path))
@@ -79,6 +83,6 @@ export function optionValues(command: readonly string[], names: readonly string[
 
 /** The configuration files that the command names, or else the default one. */
 export function configurationPaths(program: HostProgram, command: readonly string[]): string[] {
-  const paths = optionValues(command, CONFIGURATION_OPTIONS[program]);
+  const paths = optionValues(command, CONFIGURATION_OPTIONS[program] ?? []);
   return paths.length > 0 ? paths : [DEFAULT_CONFIGURATIONS[program]];
 }

@@ -6,6 +6,7 @@ import type { SystemdNode } from "../../lab/systemd/node.js";
 import { eventually } from "../lab/support/eventually.js";
 import { openLabForFile } from "../lab/support/in-lab.js";
 import { inSystemdLab } from "../lab/support/in-systemd-lab.js";
+import { corosyncConf } from "./support/corosync.js";
 
 const PACKAGES = "corosync crmsh pacemaker pacemaker-cli-utils";
 const OUR_LINKS = "find /usr/sbin/ -lname '../lib/quorate/*' -printf '%f\\n' | sort | xargs";
@@ -20,18 +21,6 @@ if [ "$1" = start ]; then
 fi
 exec /usr/lib/ocf/resource.d/heartbeat/Dummy "$@"
 `;
-
-function corosyncConf(nodes: readonly SystemdNode[]): string {
-  const members = nodes.map(
-    ({ name, machine }, index) => `node {\nname: ${name}\nnodeid: ${index + 1}\nring0_addr: ${machine.address}\n}`,
-  );
-  return [
-    "totem {\nversion: 2\ncluster_name: old\ntoken: 20000\n}",
-    "quorum {\nprovider: corosync_votequorum\ntwo_node: 1\n}",
-    "system {\nsched_rr: no\nmove_to_root_cgroup: no\nallow_knet_handle_fallback: yes\n}",
-    `nodelist {\n${members.join("\n")}\n}\n`,
-  ].join("\n");
-}
 
 await inSystemdLab(import.meta.url, defineTests, { image: "pacemaker" });
 

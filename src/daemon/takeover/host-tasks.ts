@@ -17,9 +17,10 @@ import {
   HOST_PROGRAMS,
   type HostProgram,
   type HostReport,
-  type HostTask,
   type HostTaskResult,
   type HostTaskRun,
+  PACEMAKER_DEPENDENTS,
+  PACEMAKER_PROGRAMS,
   type ProgramReport,
 } from "../../core/protocol/host-tasks.js";
 import type { TextFile } from "../../formats/keepalived/statements.js";
@@ -28,8 +29,17 @@ import { listTcpSockets } from "../../linux/netlink/tcp-sockets.js";
 import { socketsOf } from "../../linux/programs.js";
 import { findUntrustedComponent } from "../../linux/root-controlled.js";
 import type { Directories } from "./retirement.js";
-import { findUnmanaged, isUnitEnabled, readRecord, restore, restoreCommand, retire } from "./retirement.js";
+import {
+  findUnmanaged,
+  isUnitEnabled,
+  readRecord,
+  restore,
+  restoreCommand,
+  retire,
+  storePacemakerSecrets,
+} from "./retirement.js";
 
+const PROGRAMS = [...HOST_PROGRAMS, ...PACEMAKER_PROGRAMS];
 /** A result must fit into one peer message. */
 const MAX_RESULT_LENGTH = 1024 * 1024;
 const PROBE_MS: Millis = 300;
@@ -51,7 +61,7 @@ export async function runHostTask(
   }
 }
 
-async function execute({ task, subject }: HostTask, directories: Directories): Promise<unknown> {
+async function execute({ task, subject, secrets }: HostTaskRun, directories: Directories): Promise<unknown> {
   switch (task) {
     case "report":
       return report(directories);
@@ -69,6 +79,7 @@ async function execute({ task, subject }: HostTask, directories: Directories): P
     case "retire":
       return retire(parseProgram(subject), directories);
     case "restore":
+      if (secrets) await storePacemakerSecrets(secrets);
       return restore(parseProgram(subject), directories);
     case "announce":
       for (const { link, address } of new Network().holders(parseAddresses(subject)))
@@ -78,8 +89,8 @@ async function execute({ task, subject }: HostTask, directories: Directories): P
 }
 
 function parseProgram(name: string): HostProgram {
-  const program = HOST_PROGRAMS.find((each) => each === name);
-  if (!program) throw new Error(`the program must be one of ${HOST_PROGRAMS.join(", ")}`);
+  const program = PROGRAMS.find((each) => each === name);
+  if (!program) throw new Error(`the program must be one of ${PROGRAMS.join(", ")}`);
   return program;
 }
 
@@ -111,11 +122,8 @@ async function report(directories: Directories): Promise<HostReport> {
   return {
     addresses: network.addresses.flatMap(({ address, link }) => [address, `${address}%${network.baseName(link)}`]),
     containerFile: findContainerizedKeepalived(),
-    programs: {
-      keepalived: await describe("keepalived"),
-      haproxy: await describe("haproxy"),
-      nginx: await describe("nginx"),
-    },
+    programs: Object.fromEntries(await Promise.all(PROGRAMS.map(async (each) => [each, await describe(each)]))),
+    dependents: PACEMAKER_DEPENDENTS.filter((program) => findHostProcesses(program).length > 0),
   };
 }
 

@@ -176,17 +176,7 @@ export const CONFIGURE: Commands = {
     summary:
       "Convert keepalived.conf (NODE=FILE for each node), corosync.conf, CIB XML or crm syntax to YAML. " +
       "With --force, unsupported parts are skipped.",
-    options: [
-      { flags: "--apply", summary: "Apply the result instead of printing it." },
-      {
-        flags: "--keep-placement",
-        summary: "For a CIB with a status: add settings that keep running resources where they are.",
-      },
-      {
-        flags: "--allow-moves",
-        summary: "For a CIB with a status: let Quorate move resources to the placement that it prefers.",
-      },
-    ],
+    options: [{ flags: "--apply", summary: "Apply the result instead of printing it." }],
     run: async (call) => (await import("./import.js")).importFiles(call),
   },
   verify: {

@@ -1,4 +1,4 @@
-/** The steps from which a set-up, a takeover and the way back are made. See docs/internals/keepalived-takeover.md. */
+/** The steps from which a set-up, a takeover and the way back are made. See docs/internals/takeover.md. */
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { buildSchedulerInput } from "../../../client/scheduler-input.js";

@@ -1,4 +1,4 @@
-/** `crm setup from-keepalived`. See docs/internals/keepalived-takeover.md for the order of the steps. */
+/** `crm setup from-keepalived`. See docs/internals/takeover.md for the order of the steps. */
 import { setTimeout as delay } from "node:timers/promises";
 import { DEFAULT_CONFIGURATIONS } from "../../../../agents/host-programs.js";
 import { primitivesOf, type Resource } from "../../../../core/cib/configuration.js";
