@@ -44,6 +44,8 @@ export async function planTakeover(session: Session, state: ClusterState, hosts:
     throw refusal(`Pacemaker has the nodes ${theirs}, but this cluster has ${ours}: add or delete nodes`);
   const [offline] = offlineNodes(original);
   if (offline) throw refusal(`${offline} is offline under Pacemaker: wait until it has joined`);
+  if (imported.properties.some(({ rule, values }) => rule && "maintenance-mode" in values))
+    throw refusal("a rule decides about maintenance-mode, so Pacemaker might stop the resources: remove that setting");
   const adapted = await adaptToCorosync(session, state, hosts, imported);
   for (const warning of [...warnings, pairWarning(state, adapted)]) if (warning) session.warn(warning);
 
