@@ -140,7 +140,8 @@ module.exports = {
       { path: "^src/(core/node|daemon)/", pathNot: "^src/daemon/scheduler/" },
       {
         path: "^src/core/(planner/|impact/|scheduler/(schedule\\.ts|pipeline\\.ts|solve/|explain/))",
-        dependencyTypesNot: ["type-only"],
+        // It declares the types of jobs, and the parser does not tell type imports from others.
+        pathNot: "^src/core/planner/scheduler-job\\.ts$",
       },
     ),
     forbid("node-is-private", { pathNot: "^(src/core/node|src/daemon|sim)/" }, { path: "^src/core/node/" }),

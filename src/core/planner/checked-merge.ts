@@ -1,6 +1,6 @@
 /** Merges the revisions of a pair so that the result is valid, and stops nothing on the node that serves the clients. */
 import { primitivesOf } from "../cib/configuration.js";
-import { type MergedRevision, type MergeInput, mergeRevisions } from "../cib/revision-merge.js";
+import { type MergedRevision, type MergeInput, type MergeSides, mergeRevisions } from "../cib/revision-merge.js";
 import { withSecretValues } from "../cib/secret-values.js";
 import { limitIssues } from "../cib/validation/limits.js";
 import { isError, validateChange } from "../cib/validation/validate.js";
@@ -13,8 +13,6 @@ import { schedule } from "../scheduler/schedule.js";
 /** The join waits for the trials, so there are fewer in a large configuration. */
 const MAX_TRIALS = 32;
 const MAX_SCHEDULED_PRIMITIVES = 400;
-
-export type MergeSides = Pick<MergeInput, "base" | "preferred" | "other">;
 
 /** `input` describes the preferred side alone. Unless that side `isServing`, the merge only has to be valid. */
 export function mergeChecked(sides: MergeSides, input: ScheduleInput, isServing: boolean): MergedRevision {

@@ -4,7 +4,7 @@
  * The DC emits a self-contained job and keeps handling messages. The host calls `runSchedulerJob` on another thread and
  * passes the result back as an input. If the cluster changes in the meantime, the DC submits a new job.
  */
-import type { MergedRevision } from "../cib/revision-merge.js";
+import type { MergedRevision, MergeSides } from "../cib/revision-merge.js";
 import type { OneShotRequest } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Refusal } from "../model/refusal.js";
@@ -15,7 +15,7 @@ import { type ScheduleInput, withStatus } from "../scheduler/input.js";
 import { runScheduler } from "../scheduler/pipeline.js";
 import { type Schedule, schedule, verificationError } from "../scheduler/schedule.js";
 import { applyGraph } from "./apply-graph.js";
-import { type MergeSides, mergeChecked } from "./checked-merge.js";
+import { mergeChecked } from "./checked-merge.js";
 
 export type OneShotMove = Extract<OneShotRequest, { kind: "move" }>;
 

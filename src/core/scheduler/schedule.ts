@@ -30,7 +30,7 @@ export interface Schedule {
   readonly recheckAt: number | undefined;
 }
 
-export interface ScheduledRetry {
+interface ScheduledRetry {
   /** The id in the node's operation history. */
   readonly resource: ResourceId;
   readonly node: NodeName;

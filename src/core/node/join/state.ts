@@ -1,9 +1,9 @@
 /** State of the join, in which the DC of a new view brings all members to the same revision and status. */
 
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
+import type { MergeSides } from "../../cib/revision-merge.js";
 import type { ClusterStatus } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
-import type { MergeSides } from "../../planner/checked-merge.js";
 import type { NodeState as Availability } from "../availability/state.js";
 import type { DcSlice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
