@@ -21,6 +21,7 @@ import { type NodeCore, productionCore } from "../node-core.js";
 import {
   allOf,
   anyOf,
+  drainsHomeAfterRefresh,
   endsLeaseOnIsolatedDc,
   hasDevice,
   hasFault,
@@ -70,7 +71,12 @@ export const MUTANTS: readonly Mutant[] = [
     after: skipsFenceAgent,
   }),
   mutant("always-feed-watchdog", "S1", "feeds its watchdog without a membership lease", {
-    select: allOf(hasMajority, isolatesHomeBeyondWatchdog, hasProperty("no-quorum-policy", "freeze")),
+    select: allOf(
+      hasMajority,
+      isolatesHomeBeyondWatchdog,
+      hasProperty("no-quorum-policy", "freeze"),
+      needsFencingByDefault,
+    ),
     after: feedsAlways,
   }),
   mutant("wait-too-short", "S1", "does not wait for the watchdog timeout", {
@@ -90,7 +96,7 @@ export const MUTANTS: readonly Mutant[] = [
     input: trustsGate,
   }),
   mutant("trust-clean-exit", "S1", "assumes that a node which left in maintenance runs nothing", {
-    select: allOf(hasMajority, hasDevice, stopsHomeInMaintenance),
+    select: allOf(hasMajority, hasDevice, stopsHomeInMaintenance, needsFencingByDefault),
     after: forgetsLeftResources,
   }),
   mutant("end-lease-uncommitted", "S1", "ends a lease for a change that is not committed", {
@@ -102,7 +108,7 @@ export const MUTANTS: readonly Mutant[] = [
     input: withoutAbsences,
   }),
   mutant("skip-probes", "S1", "reports every probe as not running", {
-    select: allOf(hasDevice, anyOf(hasFault("daemon-killed"), hasStep("crm resource refresh"))),
+    select: allOf(hasMajority, hasDevice, drainsHomeAfterRefresh, needsFencingByDefault),
     after: probesFindNothing,
   }),
   mutant("acknowledge-before-sync", "S2", "acknowledges a revision before it is on disk", {

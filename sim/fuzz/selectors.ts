@@ -74,8 +74,10 @@ export const losesHomeWithBrokenGate: Selector = (testCase) => {
 
 /** One of the first faults cuts off the node that runs the resources, for longer than the others wait for its watchdog. */
 export const isolatesHomeBeyondWatchdog: Selector = (testCase) => {
-  const { machines, home } = testCase;
-  const isLong = ({ fault, durationMs }: TimedFault) => isolates(fault, home) && durationMs > 17 * machines.tokenMs;
+  const { machines, home, steps } = testCase;
+  // The last step ends all faults.
+  const isLong = ({ fault, at, durationMs }: TimedFault) =>
+    isolates(fault, home) && Math.min(durationMs, (steps.at(-1)?.at ?? 0) - at) > 17 * machines.tokenMs;
   return machines.fencing === "watchdog" && faultsOf(testCase).slice(0, 2).some(isLong);
 };
 
@@ -86,6 +88,13 @@ export const stopsHomeInMaintenance: Selector = (testCase) =>
       fault.kind === "clean-stop" &&
       fault.node === testCase.home &&
       testCase.steps[index - 1]?.text.startsWith("crm configure property maintenance-mode=true"),
+  );
+
+/** The node that runs the resources is put in standby just after a refresh. */
+export const drainsHomeAfterRefresh: Selector = ({ steps, home }) =>
+  steps.some(
+    ({ text }, index) =>
+      text.startsWith(`crm node standby ${home}`) && steps[index - 1]?.text.startsWith("crm resource refresh"),
   );
 
 /** The first node, which usually is the DC, is cut off and then asked to end the lease of an address. */
