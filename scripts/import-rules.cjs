@@ -113,7 +113,7 @@ module.exports = {
     forbid(
       "checks-are-independent",
       { path: "^sim/checks/documented-rules\\.ts$" },
-      { path: "^src/", dependencyTypesNot: ["type-only"] },
+      { path: "^src/", pathNot: "^src/core/(model/names|cib/configuration|cib/membership-config)\\.ts$" },
     ),
     forbid(
       "checks-are-independent",

@@ -2,14 +2,14 @@
  * The rules of the manual, applied to a configuration as it is written.
  *
  * The product implements the same rules. This second implementation is deliberate: a check that asked the product would
- * share its bugs. The import rules therefore allow only types here. Sets of options with a rule are ignored.
+ * share its bugs. This module therefore imports only types. Sets of options with a rule are ignored.
  */
 import type { Configuration, Options, Primitive, Resource, Values } from "../../src/core/cib/configuration.js";
 import type { MembershipConfig } from "../../src/core/cib/membership-config.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 
 /** A primitive with the values that it inherits. */
-export interface WrittenPrimitive {
+interface WrittenPrimitive {
   readonly id: ResourceId;
   /** As in `ocf:quorate:vip`. */
   readonly agent: string;
@@ -167,7 +167,7 @@ export function isInMaintenance({ properties, nodes }: Configuration, node?: Nod
 }
 
 /** The primitive `dependent` needs `primary`: to run first (`order`), on its node (`with`), or elsewhere (`apart`). */
-export interface Dependency {
+interface Dependency {
   readonly kind: "order" | "with" | "apart";
   readonly dependent: ResourceId;
   readonly primary: ResourceId;
