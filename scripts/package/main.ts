@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { toolCompletion } from "./completion.js";
 import { npmLicenses } from "./licenses.js";
-import { manPages, programHelp } from "./man-pages.js";
+import { isOwnName, manPages, programHelp } from "./man-pages.js";
 import { shippedNpmPackages } from "./npm-packages.js";
 import { softwareBillOfMaterials } from "./sbom.js";
 
@@ -19,9 +19,6 @@ function write(path: string, content: string | Buffer): void {
   writeFileSync(file, content);
 }
 
-/** The other names also belong to Pacemaker, crmsh or corosync. */
-const isOwnName = (name: string) => name.startsWith("quorate");
-
 /** deploy/link-commands activates those for the other names. */
 function writeCompletion(name: string, script: string): void {
   write(`${isOwnName(name) ? "bash-completion" : "quorate"}/completions/${name}`, script);
@@ -29,8 +26,7 @@ function writeCompletion(name: string, script: string): void {
 
 const programs = programHelp();
 for (const { name, section, text } of manPages(programs)) {
-  // man(1) finds a page with a suffix too, but prefers Pacemaker's.
-  write(`man/man${section}/${name}.${section}${isOwnName(name) ? "" : "quorate"}.gz`, gzipSync(text, { level: 9 }));
+  write(`man/man${section[0]}/${name}.${section}.gz`, gzipSync(text, { level: 9 }));
 }
 for (const name of ["crm", "quorate"])
   writeCompletion(name, readFileSync("deploy/bash-completion/crm", "utf8").replaceAll("@NAME@", name));
