@@ -50,9 +50,9 @@ test("virtual servers go to a file that keepalived does not read, unless keepali
   const text = `${instance(1, "")}virtual_server 198.18.0.1 80 {\nprotocol TCP\n}\n`;
   const paths = (isVrrpOnly: boolean) =>
     runImport([{ node: "lb1", file: "keepalived.conf", text, isVrrpOnly }], { proxy: "none" }).files.map(
-      ({ path }) => path,
+      ({ path, nodes }) => `${path} on ${nodes}`,
     );
-  assert.deepEqual(paths(false), ["/etc/keepalived/quorate-lvs.cfg"]);
+  assert.deepEqual(paths(false), ["/etc/keepalived/quorate-lvs.cfg on lb1"]);
   assert.deepEqual(paths(true), []);
 });
 
