@@ -13,6 +13,7 @@ import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import { cause } from "../../src/core/model/trace.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
 import type { NodeInput } from "../../src/core/protocol/host-io.js";
+import { writtenPrimitives } from "../checks/documented-rules.js";
 import { MARK_PREFIX } from "../checks/invariants.js";
 import { Violation } from "../checks/violation.js";
 import type { DeathDetection } from "../faults/fault.js";
@@ -188,6 +189,9 @@ export class World<State> extends WorldState<State> {
   /** Ends a resource without an operation. The daemon is notified shortly after, unless `detection` is `silent`. */
   killResource(node: NodeName, resource: ResourceId, detection: DeathDetection): void {
     const { resources, daemon } = this.machine(node);
+    // A check is a timer of the daemon, and has no process that could die.
+    const agent = writtenPrimitives(this.invariants.configuration).find(({ id }) => id === resource)?.agent;
+    if (agent === "ocf:quorate:check") return;
     if (!resources.kill(resource)) throw new RangeError(`${resource} is not active on ${node}`);
     if (detection === "silent" || !daemon) return;
     this.markActivity();
