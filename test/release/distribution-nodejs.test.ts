@@ -28,7 +28,7 @@ function defineTests(): void {
     await node.sh(`quorate --force --wait configure primitive vip ocf:quorate:vip params ip=${address}`);
     assert.doesNotMatch(await node.sh("quorate cluster health || true"), /runtime:/);
     const identity = () =>
-      node.sh("systemctl show --property MainPID quorated; quorate resource operations vip | grep -w start");
+      node.sh("systemctl show --property MainPID quorated; quorate history log | grep -E '(start|stop) vip'");
     const before = await identity();
 
     const cache = "/usr/lib/quorate/dist/bundles/crm.cjs.cache";
