@@ -20,11 +20,28 @@ await inSystemdLab(import.meta.url, defineTests, { image: "pacemaker", packageFi
 function defineTests(): void {
   const lab = openLabForFile();
 
+  let cluster: SystemdCluster;
+
+  test("the workers and the witness give up root, although this Node.js refuses process.setuid", async () => {
+    cluster = await SystemdCluster.boot(lab(), 1);
+    const node = cluster.node("lb1");
+    await node.sh("apt-get install --yes /lab/quorate.deb; quorate cluster init --yes --name web --timing relaxed");
+    const userOf = async (pattern: string) =>
+      (await node.sh(`ps -L -o ruser:20= -p "$(pgrep -f '${pattern}')" | sort -u`)).trim();
+    assert.equal(await userOf("[t]ool.js ipc-worker"), "hacluster");
+    await node.writeFile("/etc/quorate/witness.yaml", "clusters: [{ name: web, key: /etc/quorate/web.key }]\n");
+    await node.sh("quorated --witness-key | install -m 600 -o quorate-witness /dev/stdin /etc/quorate/web.key");
+    await node.sh("systemctl start quorate-witness");
+    await eventually("the witness has started", async () =>
+      (await node.journalctl("--unit=quorate-witness")).includes("starting quorate-witness"),
+    );
+    assert.equal(await userOf("bin/[q]uorate-witness"), "quorate-witness");
+    await node.sh("systemctl stop quorate-witness");
+  });
+
   test("an upgrade of nodejs, even to another major version, restarts neither the daemon nor a resource", async () => {
-    const cluster = await SystemdCluster.boot(lab(), 1);
     const node = cluster.node("lb1");
     const address = lab().nextAddress("floating");
-    await node.sh("apt-get install --yes /lab/quorate.deb; quorate cluster init --yes --name web --timing relaxed");
     await node.sh(`quorate --force --wait configure primitive vip ocf:quorate:vip params ip=${address}`);
     assert.doesNotMatch(await node.sh("quorate cluster health || true"), /runtime:/);
     const identity = () =>

@@ -53,6 +53,8 @@ function spawnWorker(program: string): ChildProcess {
     spawn(process.execPath, args, {
       stdio: ["ignore", "ignore", "inherit", "ipc"],
       serialization: "advanced",
+      // See linux/credentials.ts.
+      env: { ...process.env, UV_USE_IO_URING: "0" },
       detached: true,
     }),
   );
