@@ -22,7 +22,7 @@ const REQUEST_TIMEOUT_MS = 8000;
 
 /** Serves the directory in its argument on port 80. */
 const FILE_SERVER = `require("node:http").createServer(({ url }, response) => {
-  require("node:fs").readFile(process.argv[1] + url, (error, data) => {
+  require("node:fs").readFile(process.argv[1] + decodeURIComponent(url), (error, data) => {
     response.statusCode = error ? 404 : 200;
     response.end(data);
   });
