@@ -5,7 +5,7 @@
  * invariant is not really checked.
  */
 import { primitivesOf } from "../../src/core/cib/configuration.js";
-import { effectiveValues, optionsOf } from "../../src/core/cib/options/attribute-sets.js";
+import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
 import { isDown } from "../../src/core/cib/status.js";
 import { actingView } from "../../src/core/membership/membership.js";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -18,25 +18,6 @@ import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../src/c
 import type { Tenure } from "../../src/core/tickets/state.js";
 import { productionCoreFor } from "../checks/skipped-hooks.js";
 import { type NodeCore, productionCore } from "../node-core.js";
-import {
-  allOf,
-  anyOf,
-  drainsHomeAfterRefresh,
-  endsLeaseOnIsolatedDc,
-  hasDevice,
-  hasFault,
-  hasLease,
-  hasMajority,
-  hasProperty,
-  hasStep,
-  isolatesHomeBeyondWatchdog,
-  isPairWithEtcd,
-  killsResourceSilently,
-  losesHomeWithBrokenGate,
-  needsFencingByDefault,
-  type Selector,
-  stopsHomeInMaintenance,
-} from "./selectors.js";
 
 export interface Mutant {
   readonly name: string;
@@ -46,124 +27,118 @@ export interface Mutant {
   readonly defect: string;
   readonly core: NodeCore<NodeState>;
   /** Selects the scenarios that have what the bug needs in order to show. It only saves time. */
-  readonly select?: Selector;
+  readonly match?: RegExp;
 }
 
 type Step = ReturnType<typeof productionCore.step>;
 
-const FENCED_NODE = allOf(hasMajority, hasDevice, hasFault("power-cut", "partition"));
-const LOST_LEASE = allOf(hasMajority, hasFault("power-cut"), hasLease);
+const FENCED_NODE = /n3 .*stonith:.*fault (power-cut|partition)/s;
+const LOST_LEASE = /n3 .*requires=lease.*fault power-cut/s;
 /** A gated claim has ended by the time that the loss is noticed. Only the longer claim without a gate has not. */
-const LOST_WITHOUT_GATE = allOf(hasMajority, losesHomeWithBrokenGate, hasLease);
-const INTERRUPTED_WRITE = allOf(hasMajority, hasStep("write"), hasFault("power-cut", "daemon-killed", "partition"));
+const LOST_WITHOUT_GATE =
+  /n3 .*requires=lease.*bad-gate node=(n\d) broken=true[^\n]*\n([^\n]*\n){0,4}fault power-cut node=\1/s;
+/** The node that runs the resources is cut off early, and for longer than the others wait for its watchdog. */
+const ISOLATED_HOLDER =
+  /n3 [^\n]*\nretries\nconfig\n[^\n]*watchdog-timeout[^\n]*policy=freeze.*home [^\n]*: (n\d)\n([^\n]*\n){1,5}fault partition groups=\[\["\1"\]\] for=(1[7-9]|2\d)\d{3}ms/s;
+const INTERRUPTED_WRITE = /n3 .*\nwrite .*fault (power-cut|daemon-killed|partition)/s;
 
 export const MUTANTS: readonly Mutant[] = [
   mutant("recover-before-fencing", "S1", "treats a lost node as fenced", {
-    select: FENCED_NODE,
+    match: FENCED_NODE,
     after: lostCountsAsFenced,
   }),
-  mutant("requires-quorum-by-default", "S1", "lets every resource default to requires=quorum", {
-    select: allOf(FENCED_NODE, needsFencingByDefault),
-    after: defaultsToQuorum,
-  }),
   mutant("skip-fence-agent", "S1", "reports fencing as done without running the agent", {
-    select: FENCED_NODE,
+    match: FENCED_NODE,
     after: skipsFenceAgent,
   }),
   mutant("always-feed-watchdog", "S1", "feeds its watchdog without a membership lease", {
-    select: allOf(
-      hasMajority,
-      isolatesHomeBeyondWatchdog,
-      hasProperty("no-quorum-policy", "freeze"),
-      needsFencingByDefault,
-    ),
+    match: ISOLATED_HOLDER,
     after: feedsAlways,
   }),
   mutant("wait-too-short", "S1", "does not wait for the watchdog timeout", {
-    select: allOf(hasMajority, ({ machines }) => machines.fencing === "watchdog", hasFault("power-cut")),
+    match: /n3 .*stonith-watchdog-timeout.*fault power-cut/s,
     before: skipsWatchdogWait,
   }),
   mutant("gate-closes-late", "S1", "keeps the lease gate open beyond its claim", {
-    select: LOST_LEASE,
+    match: LOST_LEASE,
     after: gateClosesLate,
   }),
   mutant("ignore-claims", "S1", "does not wait for the claim of a lost node", {
-    select: LOST_WITHOUT_GATE,
+    match: LOST_WITHOUT_GATE,
     before: ignoresClaims,
   }),
   mutant("trust-broken-gate", "S1", "takes short leases although its gate does not work", {
-    select: LOST_WITHOUT_GATE,
+    match: LOST_WITHOUT_GATE,
     input: trustsGate,
   }),
   mutant("trust-clean-exit", "S1", "assumes that a node which left in maintenance runs nothing", {
-    select: allOf(hasMajority, hasDevice, stopsHomeInMaintenance, needsFencingByDefault),
+    match:
+      /n3 .*stonith:.*location home [^\n]*: (n\d).*maintenance-mode=true[^\n]*\n(run [^\n]*\n)?fault clean-stop node=\1/s,
     after: forgetsLeftResources,
   }),
   mutant("end-lease-uncommitted", "S1", "ends a lease for a change that is not committed", {
-    select: allOf(hasMajority, endsLeaseOnIsolatedDc, hasLease),
+    match:
+      /n3 .*requires=lease.*\[\["n1"\]\][^\n]*\n(run for=\d+ms\n)?crm resource meta vip\S* set requires [^l]\S* via=n1/s,
     after: endsLeaseBeforeCommit,
   }),
   mutant("renew-after-pause", "S1", "renews a lease although a later view lacked its node", {
-    select: allOf(hasMajority, anyOf(hasStep("check resumed-node"), hasFault("vm-pause")), hasLease),
+    match: /n3 .*requires=lease.*(check resumed-node|fault vm-pause)/s,
     input: withoutAbsences,
   }),
   mutant("skip-probes", "S1", "reports every probe as not running", {
-    select: allOf(hasMajority, hasDevice, drainsHomeAfterRefresh, needsFencingByDefault),
+    match: /stonith:.*(fault daemon-killed|resource refresh)/s,
     after: probesFindNothing,
   }),
   mutant("acknowledge-before-sync", "S2", "acknowledges a revision before it is on disk", {
-    select: hasStep("write"),
+    match: /\nwrite /,
     after: acknowledgesBeforeSync,
   }),
   mutant("acknowledge-alone", "S2", "commits after one member's acknowledgement", {
-    select: hasStep("write"),
+    match: /\nwrite /,
     after: oneAcknowledgementIsEnough,
   }),
   mutant("refuse-when-unknown", "S2", "reports an interrupted write as not applied", {
-    select: INTERRUPTED_WRITE,
+    match: INTERRUPTED_WRITE,
     after: unknownBecomes({ kind: "refused", code: "failed", message: "" }),
   }),
   mutant("ignore-request-ids", "S2", "treats a retry as a new write", {
-    select: INTERRUPTED_WRITE,
+    match: INTERRUPTED_WRITE,
     input: withoutRequestId,
   }),
   mutant("succeed-when-unknown", "S2", "reports an interrupted write as committed", {
-    select: INTERRUPTED_WRITE,
+    match: INTERRUPTED_WRITE,
     after: unknownBecomes({ kind: "done", message: "" }),
   }),
   mutant("act-on-old-epoch", "S3", "keeps acting in its old view after promising a newer one", {
-    select: INTERRUPTED_WRITE,
+    match: INTERRUPTED_WRITE,
     before: overlooksPromise,
     after: keepsActing,
   }),
   mutant("forget-epochs", "S3", "starts without the epoch on its disk", {
-    select: hasFault("power-cut", "daemon-killed"),
+    match: /fault (power-cut|daemon-killed)/,
     disk: (disk) => ({ ...disk, epoch: 0 }),
   }),
   mutant("count-votes-wrongly", "S3", "counts its own vote a hundredfold", {
-    select: allOf(hasMajority, hasFault("partition")),
+    match: /n3 .*fault partition/s,
     settings: inflateOwnVotes,
   }),
   mutant("steal-etcd-vote", "S3", "takes etcd's vote from a live holder without waiting", {
-    select: allOf(isPairWithEtcd, hasFault("partition")),
+    match: /n2 seed.*witness=etcd.*fault partition/s,
     input: hidesPresence,
     before: skipsEtcdWaits,
   }),
-  mutant("skip-stall-check", "S4", "ignores its own stalls", { select: hasFault("frozen"), before: ignoresStalls }),
+  mutant("skip-stall-check", "S4", "ignores its own stalls", { match: /fault frozen/, before: ignoresStalls }),
   mutant("believe-stale-heartbeats", "S5", "ignores the new incarnation of a restarted peer", {
-    select: hasFault("daemon-killed"),
+    match: /fault daemon-killed/,
     input: keepsOldIncarnation,
   }),
-  mutant("skip-monitors", "S5", "never runs recurring monitors", {
-    select: killsResourceSilently,
-    after: skipsMonitors,
-  }),
+  mutant("skip-monitors", "S5", "never runs recurring monitors", { match: /detection=silent/, after: skipsMonitors }),
   mutant("never-settle", "S5", "keeps running the scheduler although nothing changes", {
     before: throttleRescheduling,
     after: alwaysReschedules,
   }),
   mutant("ignore-packet-loss", "S9", "trusts a lossy peer as much as a sound one", {
-    select: hasStep("check sound-majority"),
+    match: /check sound-majority/,
     input: withoutImpairedPaths,
     before: forgetsPathQuality,
   }),
@@ -192,7 +167,7 @@ export function findCore(name: string, seed?: number): NodeCore<NodeState> {
 }
 
 /** Hooks that alter the production core's settings, disk state, input, state before a step, and result of a step. */
-interface Hooks extends Pick<Mutant, "select"> {
+interface Hooks extends Pick<Mutant, "match"> {
   readonly settings?: (settings: NodeSettings) => NodeSettings;
   readonly disk?: (disk: DiskState) => DiskState;
   readonly input?: (input: NodeInput, state: NodeState) => NodeInput | undefined;
@@ -213,7 +188,7 @@ function mutant(name: string, invariant: Mutant["invariant"], defect: string, ho
         : { state, effects: [] };
     },
   };
-  return { name, invariant, defect, core, select: hooks.select };
+  return { name, invariant, defect, core, match: hooks.match };
 }
 
 function siteMutant(name: string, defect: string, hooks: Hooks): Mutant {
@@ -241,19 +216,6 @@ function lostCountsAsFenced(step: Step): Step {
   const fenced = lost.map(([name, node]) => [name, { ...node, state: "fenced" as const, operations: {} }]);
   const nodes = { ...status.nodes, ...Object.fromEntries(fenced) };
   return { ...step, state: { ...step.state, status: { ...status, nodes } } };
-}
-
-function defaultsToQuorum({ state, effects }: Step): Step {
-  const altered = effects.map((effect) => {
-    if (effect.kind !== "run-scheduler" || effect.job.kind !== "decide") return effect;
-    const { input } = effect.job;
-    const rscDefaults = optionsOf({ requires: "quorum", ...effectiveValues(input.configuration.rscDefaults) });
-    return {
-      ...effect,
-      job: { ...effect.job, input: { ...input, configuration: { ...input.configuration, rscDefaults } } },
-    };
-  });
-  return { state, effects: altered };
 }
 
 function skipsFenceAgent({ state, effects }: Step, now: Now): Step {

@@ -6,7 +6,6 @@
  */
 
 import { type DestinationStream, type Logger, pino } from "pino";
-import { unlessThrown } from "../core/model/invariant.js";
 import { printable } from "../core/model/printable.js";
 import { isJournal, toJournalLines } from "./system/journald.js";
 
@@ -34,8 +33,7 @@ export function openLog(level: string, base: Readonly<Record<string, string>>): 
   // JSON leaves some control characters as they are.
   const format = isJournal(2) ? toJournalLines : (record: string) => `${printable(record.trimEnd())}\n`;
   const output = { write: (record: string) => destination.write(format(record)) };
-  // There is nowhere to report an error of the flush.
-  return { logger: createLogger(level, base, output), flush: () => unlessThrown(() => destination.flushSync()) };
+  return { logger: createLogger(level, base, output), flush: () => flushQuietly(destination) };
 }
 
 export function createLogger(
@@ -45,6 +43,15 @@ export function createLogger(
 ): Logger {
   const formatters = { level: (label: string) => ({ level: label }) };
   return pino({ level, base, formatters, timestamp: pino.stdTimeFunctions.isoTime }, destination);
+}
+
+/** Ignores errors, since there is nowhere to report them. */
+function flushQuietly(destination: { flushSync(): void }): void {
+  try {
+    destination.flushSync();
+  } catch {
+    return;
+  }
 }
 
 interface Subject {

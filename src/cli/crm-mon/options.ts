@@ -2,7 +2,6 @@
 
 import { parseDuration } from "../../core/model/duration.js";
 import { suggestName } from "../../core/model/nearest-name.js";
-import { defined } from "../../formats/common/defined.js";
 import type { DisplayOptions, FencingHistoryLevel, Section } from "../../status/display-options.js";
 import {
   DEFAULT_DISPLAY,
@@ -115,7 +114,9 @@ export function readMonOptions(argv: readonly string[], hasScreen: boolean): Mon
     display: applySections(options, readDisplay(options, format)),
     intervalMs: parseIntervalMs(options.get("interval") ?? "5s"),
     page: readPageOptions(options, format),
-    ...defined({ outputTo, agent, pidFile }),
+    ...(outputTo === undefined ? {} : { outputTo }),
+    ...(agent ? { agent } : {}),
+    ...(pidFile === undefined ? {} : { pidFile }),
   };
 }
 

@@ -114,7 +114,10 @@ async function monitorDevices(session: Session, node: NodeName, state: ClusterSt
 }
 
 function deviceErrorMessage(error: unknown): string {
-  if (error instanceof CommandError && error.exitCode === ExitCode.error) return error.message;
+  return error instanceof CommandError && error.exitCode === ExitCode.error ? error.message : rethrow(error);
+}
+
+function rethrow(error: unknown): never {
   throw error;
 }
 

@@ -15,8 +15,7 @@ import { matchWord } from "./command-line/abbreviations.js";
 
 type DisplayChange = (options: DisplayOptions) => DisplayOptions;
 
-/** A keyword changes the display, or selects an output format other than text. */
-const KEYWORDS = new Map<string, DisplayChange | StatusForm>([
+const KEYWORDS: ReadonlyMap<string, DisplayChange> = new Map<string, DisplayChange>([
   ["bynode", (options) => ({ ...options, groupByNode: true })],
   ["inactive", (options) => ({ ...options, inactive: true })],
   ["ops", (options) => withSections(options, ["operations"])],
@@ -29,6 +28,10 @@ const KEYWORDS = new Map<string, DisplayChange | StatusForm>([
   ["full", withFullDetail],
   ["verbose", (options) => ({ ...options, detail: true })],
   ["quiet", (options) => withoutSections(options, SUMMARY_SECTIONS)],
+]);
+
+/** The output formats other than text. */
+const FORMATS: ReadonlyMap<string, StatusForm> = new Map<string, StatusForm>([
   ["simple", "simple"],
   ["html", "html"],
   ["xml", "xml"],
@@ -58,11 +61,14 @@ export function parseStatusArguments(args: readonly string[]): StatusArguments {
 }
 
 function parseKeyword(word: string): DisplayChange | StatusForm {
-  const match = matchWord(word, KEYWORDS);
+  const meanings = new Map<string, DisplayChange | StatusForm>([...KEYWORDS, ...FORMATS]);
+  const match = matchWord(word, meanings);
   if (match.kind === "ambiguous")
     throw usageError(`ambiguous argument '${word}': it could be ${match.candidates.join(", ")}`);
   if (match.kind === "unknown") {
-    const hint = match.nearest ? ` (did you mean "${match.nearest}"?)` : `, known: ${[...KEYWORDS.keys()].join(" ")}`;
+    const hint = match.nearest
+      ? ` (did you mean "${match.nearest}"?)`
+      : `, known: ${[...KEYWORDS.keys(), ...FORMATS.keys()].join(" ")}`;
     throw usageError(`unknown argument '${word}'${hint}`);
   }
   return match.value;
@@ -81,7 +87,7 @@ async function status({ args, options, session }: Invocation): Promise<number> {
 }
 
 export const STATUS: Command = {
-  arguments: `[${[...KEYWORDS.keys()].join("|")}...]`,
+  arguments: `[${[...KEYWORDS.keys(), ...FORMATS.keys()].join("|")}...]`,
   summary: "Show whether the services are up, and the status of nodes and resources.",
   options: [{ flags: "--json", summary: "Print the status and the verdict as JSON." }],
   run: status,

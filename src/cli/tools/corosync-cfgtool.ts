@@ -2,6 +2,7 @@
 import { nodeStatusLines, ringStatusLines } from "../../status/text/link-lines.js";
 import { usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
+import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import { defineTool } from "../operations/tool.js";
 
@@ -28,15 +29,18 @@ export const corosyncCfgtool = defineTool({
   run,
 });
 
-async function run(options: ParsedOptions, session: Session): Promise<void> {
+async function run(options: ParsedOptions, session: Session): Promise<number> {
   session.refuseFile();
   switch (selectCommand(options, ["links", "nodes", "reload"])) {
     case "links":
-      return session.print(ringStatusLines(await session.state()));
+      session.print(ringStatusLines(await session.state()));
+      return ExitCode.ok;
     case "nodes":
-      return session.print(nodeStatusLines(await session.state()));
+      session.print(nodeStatusLines(await session.state()));
+      return ExitCode.ok;
     case "reload":
-      return session.info("nothing to reload: configuration changes take effect on all nodes immediately");
+      session.info("nothing to reload: configuration changes take effect on all nodes immediately");
+      return ExitCode.ok;
     case undefined:
       throw usageError("no command given: add -s or -n");
   }

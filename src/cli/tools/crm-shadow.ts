@@ -55,21 +55,21 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
     case "display":
       return textOutput([(await activeShadow(session).text()).trimEnd()]);
     case "diff":
-      return runCrmLine(["cib", "diff", activeShadow(session).name], session);
+      return runCrm(session, "cib", "diff", activeShadow(session).name);
     case "edit":
       activeShadow(session);
-      return runCrmLine(["configure", "edit"], session);
+      return runCrm(session, "configure", "edit");
     case "create":
     case "create-empty": {
       const mode = command === "create-empty" ? ["empty"] : [];
-      const exitCode = await runCrmLine(["cib", "new", name, ...mode], session);
+      const exitCode = await runCrm(session, "cib", "new", name, ...mode);
       return exitCode === ExitCode.ok ? activateShadow(name, options, session) : exitCode;
     }
     case "switch":
       await new ShadowCib(name, session).text();
       return activateShadow(name, options, session);
     default:
-      return runCrmLine(["cib", command, name], session);
+      return runCrm(session, "cib", command, name);
   }
 }
 
@@ -80,6 +80,10 @@ function activeShadow(session: Session): ShadowCib {
 
 function textOutput(lines: readonly string[]): CommandOutput {
   return { lines, xml: [] };
+}
+
+async function runCrm(session: Session, ...args: readonly string[]): Promise<number> {
+  return runCrmLine(args, session);
 }
 
 function activateShadow(name: string, options: ParsedOptions, { terminal }: Session): number {

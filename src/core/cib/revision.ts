@@ -6,7 +6,6 @@
  */
 
 import type { Name, ResourceId } from "../model/names.js";
-import { memoize } from "../model/records.js";
 import type { Timing } from "../model/timing.js";
 import type { Configuration, Values } from "./configuration.js";
 import { type Credentials, NO_CREDENTIALS } from "./credentials.js";
@@ -90,11 +89,15 @@ export function credentialsOf(revision: Revision): Credentials {
 }
 
 /** Callers detect changes by object identity, so each revision is copied only once. */
-const redacted = memoize(({ credentials: _, pending: _pending, ...rest }: Revision): Revision => rest);
+const redacted = new WeakMap<Revision, Revision>();
 
 /** The revision as clients get it: without keys, join tokens and a pending change. */
 export function withoutCredentials(revision: Revision): Revision {
-  return revision.credentials || revision.pending ? redacted(revision) : revision;
+  if (!revision.credentials && !revision.pending) return revision;
+  const { credentials: _, pending: _pending, ...rest } = revision;
+  const copy = redacted.get(revision) ?? rest;
+  redacted.set(revision, copy);
+  return copy;
 }
 
 export function includesVersion(versions: readonly RevisionVersion[], version: RevisionVersion): boolean {

@@ -89,8 +89,7 @@ export function handleMessage(context: StepContext, from: Member, message: PeerM
 }
 
 function expireWrites(context: StepContext): void {
-  const isUndelivered = (node: NodeName) => (context.state.peers.progress.connections[node]?.stuckMs ?? 0) > 0;
-  for (const { from, number, error } of overdueWrites(context, isUndelivered)) {
+  for (const { from, number, error } of overdueWrites(context)) {
     markWriteInDoubt(context, from);
     handleAcknowledgement(context, from, number, error);
   }

@@ -80,22 +80,19 @@ export interface ClearAction extends ActionBase {
   readonly retry?: RetryCount;
 }
 
-export const CHANGE_KINDS = [
-  "fence",
-  "unfence",
-  "start",
-  "stop",
-  "move",
-  "restart",
-  "recover",
-  "promote",
-  "demote",
-  "leave",
-  "migrate",
-  "reload",
-] as const;
-
-export type ChangeKind = (typeof CHANGE_KINDS)[number];
+export type ChangeKind =
+  | "fence"
+  | "unfence"
+  | "start"
+  | "stop"
+  | "move"
+  | "restart"
+  | "recover"
+  | "promote"
+  | "demote"
+  | "leave"
+  | "migrate"
+  | "reload";
 
 /** The number of summary lines that carry reasons. */
 export const MAX_EXPLAINED_LINES = 100;

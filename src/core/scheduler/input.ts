@@ -47,9 +47,8 @@ export function leaseInput(
   { quorum }: MembershipConfig,
   previous?: MembershipConfig,
 ): Pick<ScheduleInput, "leases" | "twoNode"> {
-  if (previous && previous.quorum.twoNode !== quorum.twoNode) return {};
+  if (imported || (previous && previous.quorum.twoNode !== quorum.twoNode)) return {};
   if (quorum.twoNode) return { twoNode: true };
-  if (imported) return {};
   return { leases: leases ? (leases.expired ? "over" : "running") : "none" };
 }
 

@@ -9,7 +9,6 @@ import { summarize } from "./explain/summary.js";
 import type { ExplainedLine, TransitionGraph } from "./graph.js";
 import type { ScheduleInput } from "./input.js";
 import { runScheduler, type SchedulerRun } from "./pipeline.js";
-import { type SuspendedFailure, suspendedFailures } from "./suspended-failures.js";
 
 export interface Schedule {
   readonly graph: TransitionGraph;
@@ -20,7 +19,6 @@ export interface Schedule {
   /** The retries that are not due yet. */
   readonly retries: readonly ScheduledRetry[];
   readonly failedDrains: readonly Drain[];
-  readonly suspendedFailures: readonly SuspendedFailure[];
   /** Where each instance should run, by instance label. */
   readonly placements: Readonly<Record<string, Placement>>;
   /**
@@ -30,7 +28,7 @@ export interface Schedule {
   readonly recheckAt: number | undefined;
 }
 
-interface ScheduledRetry {
+export interface ScheduledRetry {
   /** The id in the node's operation history. */
   readonly resource: ResourceId;
   readonly node: NodeName;
@@ -63,7 +61,6 @@ export function toSchedule(run: SchedulerRun): Schedule {
     warnings,
     retries,
     failedDrains: failedDrains(run.model, run.plan),
-    suspendedFailures: suspendedFailures(run.input, observation),
     placements: collectPlacements(run),
     recheckAt,
   };

@@ -1,11 +1,10 @@
 /**
  * The nftables commands of the lease gate (docs/internals/lease-gate.md). An address is silent while it is in the set
- * `guarded` and not in the set `open`. No rule names an interface, so the gate covers all present and future ones,
- * unless the element itself names one.
+ * `guarded` and not in the set `open`. No rule names an interface, so the gate covers all present and future ones.
  */
-import { GATE_SCOPES, GATE_TABLE, type GateScope, gateKey, gateSet } from "../../agents/builtin/vip/gate.js";
+import { GATE_TABLE, gateSet } from "../../agents/builtin/vip/gate.js";
 import type { Millis } from "../../core/model/duration.js";
-import { AF_INET, familyOf } from "../../linux/inet.js";
+import { AF_INET, AF_INET6, addressBytes, type Family, familyOf } from "../../linux/inet.js";
 import { type Message, uint32 } from "../../linux/netlink/message.js";
 import type { FilterChain, SetElement, Table } from "../../linux/netlink/nftables.js";
 import {
@@ -21,11 +20,11 @@ import { ARP_SENDER, dropDifference, ipField, type Rule } from "../../linux/netl
 /** One tick at 100 Hz. The kernel rounds a shorter timeout down to 0, which means that the element never expires. */
 const MIN_TIMEOUT_MS: Millis = 10;
 
-const IPV4_SCOPES = GATE_SCOPES.filter(({ family }) => family === AF_INET);
+const VERSIONS = [AF_INET, AF_INET6] as const;
 
 interface GateTable {
   readonly family: Table["family"];
-  readonly scopes: readonly GateScope[];
+  readonly versions: readonly Family[];
   readonly chains: readonly FilterChain[];
 }
 
@@ -36,7 +35,7 @@ interface GateTable {
 const TABLES: readonly GateTable[] = [
   {
     family: "inet",
-    scopes: GATE_SCOPES,
+    versions: VERSIONS,
     chains: [
       {
         name: "prerouting",
@@ -49,8 +48,10 @@ const TABLES: readonly GateTable[] = [
   },
   {
     family: "arp",
-    scopes: IPV4_SCOPES,
-    chains: [{ name: "output", hook: "arp output", priority: 0, rules: IPV4_SCOPES.map(dropArp) }],
+    versions: [AF_INET],
+    chains: [
+      { name: "output", hook: "arp output", priority: 0, rules: [dropDifference(ARP_SENDER, ...sets(AF_INET))] },
+    ],
   },
 ];
 
@@ -69,32 +70,24 @@ function tables(owner: string) {
 /** In an ordinary table, so that adding a nonce also detects a flushed ruleset. */
 const NONCES = [{ family: "inet", name: GATE_TABLE }, "nonces"] as const;
 
-function sets(scope: GateScope): [guarded: string, open: string] {
-  return [gateSet("guarded", scope), gateSet("open", scope)];
-}
-
-function dropArp(scope: GateScope): Rule {
-  return dropDifference(ARP_SENDER, ...sets(scope), scope.hasNic ? "out" : undefined);
+function sets(version: Family): [guarded: string, open: string] {
+  return [gateSet("guarded", version), gateSet("open", version)];
 }
 
 function dropIp(direction: "source" | "destination"): Rule[] {
-  const side = direction === "source" ? "out" : "in";
-  return GATE_SCOPES.map((scope) =>
-    dropDifference(ipField(scope.family, direction), ...sets(scope), scope.hasNic ? side : undefined),
-  );
+  return VERSIONS.map((version) => dropDifference(ipField(version, direction), ...sets(version)));
 }
 
 /** Idempotent. Keeps the elements of a previous daemon, whose addresses may still exist. */
 export function installCommands(owner: string): readonly Message[] {
   const commands = tables(owner).flatMap((table) => [
     addTable(table, table.isOwned),
-    ...table.scopes.flatMap((scope) => {
-      const address = scope.family === AF_INET ? "ipv4_addr" : "ipv6_addr";
-      return sets(scope).map((set) => addTimeoutSet(table, set, scope.hasNic ? ["ifname", address] : [address]));
-    }),
+    ...table.versions.flatMap((version) =>
+      sets(version).map((set) => addTimeoutSet(table, set, version === AF_INET ? "ipv4_addr" : "ipv6_addr")),
+    ),
     ...table.chains.flatMap((chain) => setFilterChain(table, chain)),
   ]);
-  return [...commands, addTimeoutSet(...NONCES, ["mark"])];
+  return [...commands, addTimeoutSet(...NONCES, "mark")];
 }
 
 export function uninstallCommands(owner: string): readonly Message[] {
@@ -106,7 +99,6 @@ export function addNonceCommands(nonce: number, timeoutMs: Millis): readonly Mes
 }
 
 export interface AddressTimeouts {
-  /** `ADDRESS` or `ADDRESS%INTERFACE`. */
   readonly address: string;
   readonly openMs: Millis;
   /** Applies to the ordinary tables, which must not block the address for ever if nobody is left to clean up. */
@@ -120,18 +112,18 @@ export function updateCommands(
   released: readonly string[],
   nonce: number,
 ): readonly Message[] {
-  const commands = GATE_SCOPES.flatMap((scope) => {
+  const commands = VERSIONS.flatMap((version) => {
     const present = gated.flatMap((each) =>
-      isInScope(each.address, scope) ? { ...each, ...keyOf(each.address) } : [],
+      familyOf(each.address) === version ? { ...each, ...keyOf(each.address) } : [],
     );
     const kept = present.map(({ key }) => ({ key }));
-    const gone = released.filter((address) => isInScope(address, scope)).map(keyOf);
+    const gone = released.filter((address) => familyOf(address) === version).map(keyOf);
     const all = [...kept, ...gone];
     const guardedFor = present.flatMap(({ key, guardedMs }) => expiring(key, guardedMs));
     const openFor = present.flatMap(({ key, openMs }) => expiring(key, openMs));
-    const [guarded, open] = sets(scope);
+    const [guarded, open] = sets(version);
     return tables(owner)
-      .filter(({ scopes }) => scopes.includes(scope))
+      .filter(({ versions }) => versions.includes(version))
       .flatMap((table) => [
         ...remove(table, guarded, table.isOwned ? gone : all),
         ...addElements(table, guarded, table.isOwned ? kept : guardedFor),
@@ -143,14 +135,8 @@ export function updateCommands(
   return [...commands, ...deleteElements(...NONCES, [{ key: uint32(nonce) }])];
 }
 
-function isInScope(element: string, { family, hasNic }: GateScope): boolean {
-  const [address = "", nic] = element.split("%");
-  return familyOf(address) === family && hasNic === (nic !== undefined);
-}
-
-function keyOf(element: string): SetElement {
-  const [address = "", nic] = element.split("%");
-  return { key: gateKey(address, nic) };
+function keyOf(address: string): SetElement {
+  return { key: addressBytes(address) };
 }
 
 function expiring(key: Buffer, timeoutMs: Millis): readonly SetElement[] {

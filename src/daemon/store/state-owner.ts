@@ -1,6 +1,9 @@
 /** The state directory is unusable until an administrator acts. The message names the file, the problem and the fix. */
 export class StateDirectoryError extends Error {
-  override readonly name = "StateDirectoryError";
+  constructor(message: string) {
+    super(message);
+    this.name = "StateDirectoryError";
+  }
 }
 
 /** The node that owns the state. It is stored in the files in order to detect a copied disk or directory. */

@@ -2,7 +2,6 @@
 import { statSync, writeFileSync } from "node:fs";
 import { totalmem } from "node:os";
 import { unlessThrown } from "../../core/model/invariant.js";
-import { dropSupplementaryGroups, setegid, seteuid, setgid, setuid } from "../../linux/credentials.js";
 import { dieWithParent } from "../../linux/process.js";
 import { peerCredentials } from "../../linux/socket.js";
 import type { WorkerLogger } from "../log.js";
@@ -46,13 +45,13 @@ export async function unprivilegedAccount(directory: string, logger: WorkerLogge
 
 function checkAccess({ uid, gid }: UserIds, directory: string): void {
   try {
-    dropSupplementaryGroups();
-    setegid(gid);
-    seteuid(uid);
+    process.setgroups?.([]);
+    process.setegid?.(gid);
+    process.seteuid?.(uid);
     statSync(`${directory}/.`);
   } finally {
-    seteuid(0);
-    setegid(0);
+    process.seteuid?.(0);
+    process.setegid?.(0);
     dieWithDaemon();
   }
 }
@@ -60,7 +59,7 @@ function checkAccess({ uid, gid }: UserIds, directory: string): void {
 /** Irreversible. */
 export function dropRoot(account: UserIds | undefined): void {
   if (!account) return;
-  setgid(account.gid);
-  setuid(account.uid);
+  process.setgid?.(account.gid);
+  process.setuid?.(account.uid);
   dieWithDaemon();
 }

@@ -57,7 +57,8 @@ class PositionRecorder {
 
   /** Records the position of the attribute if it exists, and otherwise of the element. */
   private record(path: Path, element: XmlElement, attribute?: string): void {
-    this.sourceMap.record(path, this.problems.position(element, attribute));
+    const elementPosition = this.problems.position(element);
+    this.sourceMap.record(path, attribute === undefined ? elementPosition : this.problems.position(element, attribute));
   }
 
   /** Plain values are recorded directly under `path`, and multiple sets under their index. */
@@ -97,11 +98,13 @@ class PositionRecorder {
   }
 
   private recordOperations(parentPath: Path, operations: readonly XmlElement[]): void {
+    const counts = new Map<string, number>();
     for (const operation of operations) {
       const { name = "" } = operation.attributes;
-      const sameName = operations.filter((other) => (other.attributes.name ?? "") === name);
-      const isRepeated = sameName.filter((other) => other.attributes.name === name).length > 1;
-      const path = [...parentPath, "op", name, ...(isRepeated ? [String(sameName.indexOf(operation))] : [])];
+      const isNameRepeated = operations.filter((other) => other.attributes.name === name).length > 1;
+      const occurrence = counts.get(name) ?? 0;
+      counts.set(name, occurrence + 1);
+      const path = [...parentPath, "op", name, ...(isNameRepeated ? [String(occurrence)] : [])];
       this.record(path, operation);
       for (const attribute of Object.keys(operation.attributes))
         this.record([...path, attribute], operation, attribute);

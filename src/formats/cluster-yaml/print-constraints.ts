@@ -67,8 +67,14 @@ export function constraintTree(constraint: Constraint): YamlTree {
 }
 
 function subjectTree(subject: LocationSubject): YamlTree {
-  if (subject.kind === "resource") return subject.id;
-  return subject.kind === "pattern" ? mappingTree({ pattern: subject.pattern }) : setsTree(subject.sets);
+  switch (subject.kind) {
+    case "resource":
+      return subject.id;
+    case "pattern":
+      return mappingTree({ pattern: subject.pattern });
+    case "sets":
+      return setsTree(subject.sets);
+  }
 }
 
 function orderTree(order: OrderConstraint): YamlTree {

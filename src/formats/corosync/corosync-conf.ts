@@ -131,9 +131,19 @@ class CorosyncTranslator {
     const tokenMs = Math.min(MAX_TOKEN_MS, Math.max(MIN_TOKEN_MS, effectiveMs));
     const waits = `corosync waits ${effectiveMs} ms with ${nodeCount} nodes`;
     if (tokenMs !== effectiveMs)
-      this.note("unsupported", at, "token", `${waits}, but Quorate's limit is ${tokenMs} ms`);
+      this.addNote({
+        kind: "unsupported",
+        at,
+        subject: "token",
+        message: `${waits}, but Quorate's limit is ${tokenMs} ms`,
+      });
     else if (tokenMs !== configuredMs)
-      this.note("unneeded", at, "token", `${waits}, and so will Quorate; \`crm cluster timing\` changes that`);
+      this.addNote({
+        kind: "unneeded",
+        at,
+        subject: "token",
+        message: `${waits}, and so will Quorate; \`crm cluster timing\` changes that`,
+      });
     return tokenMs;
   }
 
@@ -141,7 +151,12 @@ class CorosyncTranslator {
     const mode = this.importValue(["link_mode"], entry);
     if (!entry || mode === "passive" || mode === "none") return "passive";
     if (mode === "rr")
-      this.note("unsupported", entry.at, entry.key, "Quorate does not alternate between links: using active");
+      this.addNote({
+        kind: "unsupported",
+        at: entry.at,
+        subject: entry.key,
+        message: "Quorate does not alternate between links: using active",
+      });
     else if (mode !== "active")
       this.report(entry.at, `${entry.key} is ${quoted(entry.value)}, but must be passive, active or rr`);
     return "active";
@@ -168,7 +183,7 @@ class CorosyncTranslator {
     const entry = ordered.map(entryOf).find(Boolean);
     if (entry && ordered.join() !== links.join()) {
       const message = `links are renumbered in order of priority: the addresses are those of links ${ordered.join(", ")}`;
-      this.note("unneeded", entry.at, entry.key, message);
+      this.addNote({ kind: "unneeded", at: entry.at, subject: entry.key, message });
     }
     return ordered;
   }
@@ -178,9 +193,9 @@ class CorosyncTranslator {
     this.importValue(["port"], first);
     const port = this.readNumber(first) ?? DEFAULT_PORT;
     for (const { at, key } of others.filter(({ value }) => value !== first?.value))
-      this.note("unsupported", at, key, `all links use one port: ${port}`);
+      this.addNote({ kind: "unsupported", at, subject: key, message: `all links use one port: ${port}` });
     const message = `the firewall must allow port ${port} on every link, for TCP as well as UDP`;
-    this.note("unneeded", first?.at ?? totemAt, "port", message);
+    this.addNote({ kind: "unneeded", at: first?.at ?? totemAt, subject: "port", message });
     return port;
   }
 
@@ -212,7 +227,7 @@ class CorosyncTranslator {
     links: readonly number[],
   ): readonly [string, MembershipConfig["nodes"][string]] {
     const entries = entriesOf([section]);
-    const assume = (message: string) => this.note("assumed", section.at, "node", message);
+    const assume = (message: string) => this.addNote({ kind: "assumed", at: section.at, subject: "node", message });
     const addresses = (links.length > 0 ? links : [0]).flatMap((link) => {
       const entry = entries.get(`ring${link}_addr`);
       if (!entry) this.report(section.at, `the node has no address on link ${link}: ring${link}_addr is missing`);
@@ -250,7 +265,7 @@ class CorosyncTranslator {
     const entries = entriesOf(sections);
     if (!entries.has("provider")) {
       const message = "no provider is set, so corosync does not compute quorum, but Quorate always does";
-      this.note("unsupported", (sections[0] ?? root).at, "quorum", message);
+      this.addNote({ kind: "unsupported", at: (sections[0] ?? root).at, subject: "quorum", message });
     }
     const written = new Map([
       ...[...entries].filter(([key]) => key !== "provider" && isTranslated("quorum", key)),
@@ -266,7 +281,12 @@ class CorosyncTranslator {
     const votes = entriesOf(findSections(root, "quorum", "device")).get("votes");
     const witnessVotes = maxWitnessVotes({ nodes, quorum });
     if (votes && quorum.witness && this.readNumber(votes) !== witnessVotes)
-      this.note("unsupported", votes.at, "votes", `the algorithm determines the witness's votes: ${witnessVotes}`);
+      this.addNote({
+        kind: "unsupported",
+        at: votes.at,
+        subject: "votes",
+        message: `the algorithm determines the witness's votes: ${witnessVotes}`,
+      });
     return quorum;
   }
 
@@ -280,7 +300,7 @@ class CorosyncTranslator {
     if (!host) return new Map();
     const lease = tokenMs > TIMING_PROFILES.relaxed ? `, with a longest_lease of at least ${3 * tokenMs}ms` : "";
     const message = `Quorate cannot use corosync-qnetd: run quorate-witness on this host instead${lease}`;
-    this.note("unsupported", host.at, `host: ${host.value}`, message);
+    this.addNote({ kind: "unsupported", at: host.at, subject: `host: ${host.value}`, message });
     const forced = net.get("force_ip_version")?.value ?? "0";
     const value = this.resolveAddress(host, forced === "0" ? "6-4" : forced);
     if (value === undefined) return new Map();
@@ -302,10 +322,6 @@ class CorosyncTranslator {
     if (/^\d{1,10}$/.test(entry.value)) return Number(entry.value);
     this.report(entry.at, `${entry.key} is ${quoted(entry.value)}, but must be a whole number`);
     return undefined;
-  }
-
-  private note(kind: KeyNote["kind"], at: Position, subject: string, message: string): void {
-    this.addNote({ kind, at, subject, message });
   }
 
   private addNote({ at, ...note }: KeyNote): void {

@@ -4,19 +4,20 @@
  */
 
 import type {
+  Clone,
   Configuration,
   Constraint,
+  Group,
   OperationConfig,
   Options,
   Primitive,
   Resource,
   Template,
 } from "../../core/cib/configuration.js";
-import { allResources, childResources, formatLevelTarget } from "../../core/cib/configuration.js";
+import { allResources, formatLevelTarget } from "../../core/cib/configuration.js";
 import { DEFAULT_SET_IDS, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import { obscureSecrets } from "../../core/cib/passwords.js";
-import { groupBy } from "../../core/model/collections.js";
 import { compareNames, type NodeName, sortedNames } from "../../core/model/names.js";
 import { getOwn, pick } from "../../core/model/records.js";
 import { withUniqueIds } from "../cib-xml/ids.js";
@@ -94,23 +95,29 @@ export function crmStatements(
 function statements(configuration: Configuration, nodeIds: Readonly<Record<NodeName, number>>): Statement[] {
   const { properties, rscDefaults, opDefaults } = configuration;
   const nodes = sortedNames(new Set([...Object.keys(nodeIds), ...Object.keys(configuration.nodes)]));
-  const resources = allResources(configuration);
+  const resources = sortedById(allResources(configuration));
+  const constraints = sortedById(configuration.constraints);
   const resourceStatements = (kind: Resource["kind"]) =>
-    objectStatements(
-      resourceLines,
-      resources.filter((each) => each.kind === kind),
+    resources.flatMap((object) => (object.kind === kind ? [{ id: object.id, lines: resourceLines(object) }] : []));
+  const constraintStatements = (...kinds: readonly Constraint["kind"][]) =>
+    constraints.flatMap((object) =>
+      kinds.includes(object.kind) ? [{ id: object.id, lines: [constraintLine(object)] }] : [],
     );
-  const constraintStatements = (...kinds: readonly Constraint["kind"][]) => {
-    const constraints = configuration.constraints.filter(({ kind }) => kinds.includes(kind));
-    return objectStatements((constraint) => [constraintLine(constraint)], constraints);
-  };
   return [
     ...nodes.map((name) => ({ id: name, lines: nodeLines(name, nodeIds, configuration) })),
-    ...objectStatements((template) => primitiveLines("rsc_template", template), configuration.templates),
+    ...sortedById(configuration.templates ?? []).map((object) => ({
+      id: object.id,
+      lines: primitiveLines("rsc_template", object),
+    })),
     ...resourceStatements("primitive"),
     ...resourceStatements("group"),
     ...resourceStatements("clone"),
-    ...objectStatements(({ id, members }) => [["tag", word(id), ...members.map(word)]], configuration.tags),
+    ...sortedById(configuration.tags ?? []).map(
+      ({ id, members }): Statement => ({
+        id,
+        lines: [["tag", word(id), ...members.map(word)]],
+      }),
+    ),
     ...constraintStatements("colocation", "colocation-set"),
     ...constraintStatements("location", "location-rule"),
     ...constraintStatements("order", "order-set"),
@@ -119,15 +126,14 @@ function statements(configuration: Configuration, nodeIds: Readonly<Record<NodeN
     ...optionStatements("property", DEFAULT_SET_IDS.properties, properties),
     ...optionStatements("rsc_defaults", DEFAULT_SET_IDS.rscDefaults, rscDefaults),
     ...optionStatements("op_defaults", DEFAULT_SET_IDS.opDefaults, opDefaults),
-    ...objectStatements(roleLines, configuration.aclRoles),
-    ...objectStatements(targetLines, configuration.aclTargets),
-    ...objectStatements(alertLines, configuration.alerts),
+    ...sortedById(configuration.aclRoles ?? []).map((role) => ({ id: role.id, lines: roleLines(role) })),
+    ...sortedById(configuration.aclTargets ?? []).map((target) => ({ id: target.id, lines: targetLines(target) })),
+    ...sortedById(configuration.alerts ?? []).map((alert) => ({ id: alert.id, lines: alertLines(alert) })),
   ];
 }
 
-/** One statement for each object, sorted by id. */
-function objectStatements<T extends { id: string }>(print: (object: T) => readonly Line[], objects: readonly T[] = []) {
-  return objects.toSorted((a, b) => compareNames(a.id, b.id)).map((each) => ({ id: each.id, lines: print(each) }));
+function sortedById<T extends { readonly id: string }>(list: readonly T[]): T[] {
+  return [...list].sort((a, b) => compareNames(a.id, b.id));
 }
 
 function nodeLines(
@@ -147,17 +153,28 @@ function nodeLines(
 // ---- resources ----
 
 function resourceLines(resource: Resource): readonly Line[] {
-  if (resource.kind === "primitive") return primitiveLines("primitive", resource);
-  const children = childResources(resource).map(({ id }) => word(id));
-  return [
-    [resource.kind, word(resource.id), ...children, ...printDescription(resource)],
-    ...optionSections("params", resource.params),
-    ...optionSections("meta", resource.meta),
-  ];
+  switch (resource.kind) {
+    case "primitive":
+      return primitiveLines("primitive", resource);
+    case "group":
+      return [
+        ["group", word(resource.id), ...resource.members.map(({ id }) => word(id)), ...printDescription(resource)],
+        ...groupOrCloneOptionLines(resource),
+      ];
+    case "clone":
+      return [
+        ["clone", word(resource.id), word(resource.child.id), ...printDescription(resource)],
+        ...groupOrCloneOptionLines(resource),
+      ];
+  }
 }
 
 function printDescription({ description }: { readonly description?: string }): Line {
   return printPairs({ description });
+}
+
+function groupOrCloneOptionLines({ params, meta }: Group | Clone): Line[] {
+  return [...optionSections("params", params), ...optionSections("meta", meta)];
 }
 
 function primitiveLines(keyword: Token, primitive: Primitive | Template): readonly Line[] {
@@ -190,8 +207,11 @@ export function operationLine(operation: OperationConfig): Line {
 
 function topologyStatements({ fencingTopology }: Configuration): Statement[] {
   if (fencingTopology.length === 0) return [];
-  const lines = [...groupBy(fencingTopology, formatLevelTarget)].map(([target, own]) => {
-    const levels = own.toSorted((a, b) => a.index - b.index);
+  const targets = [...new Set(fencingTopology.map(formatLevelTarget))];
+  const lines = targets.map((target) => {
+    const levels = fencingTopology
+      .filter((level) => formatLevelTarget(level) === target)
+      .sort((a, b) => a.index - b.index);
     // A pattern or attribute target needs a trailing colon only if its text ends in one.
     const name = /^(attr|pattern):.*[^:]$/s.test(target) ? compound(target) : label(target);
     return [name, ...levels.map(({ devices }) => compound(devices.join(",")))];

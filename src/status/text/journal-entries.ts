@@ -25,68 +25,72 @@ export interface EntryDescription {
 export type FindEntry = (id: EntryId) => JournalEntry | undefined;
 
 export function describeEntry(entry: JournalEntry, findEntry: FindEntry): EntryDescription {
-  const [text, style] = summarize(entry, findEntry);
-  return { text, details: detailsOf(entry, findEntry), ...(style && { style }) };
-}
-
-function detailsOf(entry: JournalEntry, findEntry: FindEntry): string[] {
-  const { event } = entry;
-  if (event.kind === "decided")
-    return [...triggerDetails(entry, event, findEntry), ...event.summary.flatMap(reasonDetails)];
-  return event.kind === "check" && event.output ? [`output: ${event.output}`] : [];
-}
-
-function summarize(entry: JournalEntry, findEntry: FindEntry): [text: string, style?: Style] {
   const { event, node, id } = entry;
   switch (event.kind) {
     case "view":
-      return [viewText(event, formatViewId(id.view), id.view.node), event.lost.length > 0 ? "bad" : undefined];
+      return withoutDetails(
+        viewText(event, formatViewId(id.view), id.view.node),
+        event.lost.length > 0 ? "bad" : undefined,
+      );
     case "quorum":
-      return [`quorum ${event.quorate ? "gained" : "LOST"}: ${event.note}`, event.quorate ? "good" : "bad"];
+      return withoutDetails(
+        `quorum ${event.quorate ? "gained" : "LOST"}: ${event.note}`,
+        event.quorate ? "good" : "bad",
+      );
     case "decided":
-      return [transitionText(event, transitionName(entry, event.transition))];
+      return {
+        text: transitionText(event, transitionName(entry, event.transition)),
+        details: [...triggerDetails(entry, event, findEntry), ...event.summary.flatMap(reasonDetails)],
+      };
     case "ordered":
-      return [`dispatched ${event.actions.map(actionText).join(", ")}`];
+      return withoutDetails(`dispatched ${event.actions.map(actionText).join(", ")}`);
     case "operation":
-      return [operationText(event), isFailure(event) ? "bad" : undefined];
+      return withoutDetails(operationText(event), isFailure(event) ? "bad" : undefined);
     case "transition-ended":
-      return [
+      return withoutDetails(
         transitionEndText(event, transitionName(entry, event.transition), elapsedSinceCause(entry, findEntry)),
         event.how === "failed" ? "bad" : undefined,
-      ];
+      );
     case "revision":
-      return [revisionText(event), event.orphaned ? "warning" : undefined];
+      return withoutDetails(revisionText(event), event.orphaned ? "warning" : undefined);
     case "fencing":
-      return [
+      return withoutDetails(
         fencingText(event.record, elapsedSinceCause(entry, findEntry)),
         event.record.state === "failed" ? "bad" : "warning",
-      ];
+      );
     case "command":
-      return [commandText(event), event.refused ? "warning" : undefined];
+      return withoutDetails(commandText(event), event.refused ? "warning" : undefined);
     case "stall":
-      return [describeStall({ ...event, node }), "warning"];
+      return withoutDetails(describeStall({ ...event, node }), "warning");
     case "disk":
-      return [diskText(event), event.condition === "works" ? undefined : "bad"];
+      return withoutDetails(diskText(event), event.condition === "works" ? undefined : "bad");
     case "link":
-      return [`link ${event.link} from ${node} to ${event.peer} is ${event.up ? "up again" : "down"}`, "warning"];
+      return withoutDetails(
+        `link ${event.link} from ${node} to ${event.peer} is ${event.up ? "up again" : "down"}`,
+        "warning",
+      );
     case "fault":
-      return [event.message, "bad"];
+      return withoutDetails(event.message, "bad");
     case "scheduler":
-      return [describeSchedulerError(event.error), event.error === undefined ? "good" : "bad"];
+      return withoutDetails(describeSchedulerError(event.error), event.error === undefined ? "good" : "bad");
     case "retry":
-      return [retryText(event), "warning"];
+      return withoutDetails(retryText(event), "warning");
     case "rollout":
-      return [describeRolloutEvent(event), event.reason ? "bad" : undefined];
+      return withoutDetails(describeRolloutEvent(event), event.reason ? "bad" : undefined);
     case "awaited":
-      return [restartGraceText(event), "warning"];
+      return withoutDetails(restartGraceText(event), "warning");
     case "repair":
-      return [repairText(event), event.how === "failed" ? "bad" : "warning"];
+      return withoutDetails(repairText(event), event.how === "failed" ? "bad" : "warning");
     case "check":
-      return [describeCheckEvent(event), event.isPassing ? "good" : "bad"];
+      return {
+        text: describeCheckEvent(event),
+        style: event.isPassing ? "good" : "bad",
+        details: event.output ? [`output: ${event.output}`] : [],
+      };
     case "stopping":
-      return [`${node} requested shutdown`];
+      return withoutDetails(`${node} requested shutdown`);
     case "serving":
-      return [servingText(node, event)];
+      return withoutDetails(servingText(node, event));
   }
 }
 
@@ -102,6 +106,10 @@ export function formatChange(line: SummaryLine): string {
   if (change === "stop" && from !== undefined) return `stop ${subject} on ${from}`;
   if (from !== undefined && from === to) return `${change} ${subject} on ${from}`;
   return `${change} ${subject}${from === undefined ? "" : ` from ${from}`}${to === undefined ? "" : ` to ${to}`}`;
+}
+
+function withoutDetails(text: string, style?: Style): EntryDescription {
+  return { text, details: [], ...(style ? { style } : {}) };
 }
 
 function viewText({ members, joined, lost, left }: EventOf<"view">, view: string, dc: string): string {
@@ -237,13 +245,19 @@ export function describeServingEnd({ reason, resource }: Pick<ServingEnd, "reaso
   return texts[reason];
 }
 
-function repairText({ resource, what, how, why, tookMs }: EventOf<"repair">): string {
+function repairText({
+  resource,
+  what: subject,
+  how: result,
+  why: reason,
+  tookMs: durationMs,
+}: EventOf<"repair">): string {
   const outcome = {
-    repaired: `restored after ${formatElapsed(tookMs)}`,
+    repaired: `restored after ${formatElapsed(durationMs)}`,
     failed: "could not be restored",
     left: "not restored",
   };
-  return `${resource}: ${what}, ${outcome[how]}${why && `: ${why}`}`;
+  return `${resource}: ${subject}, ${outcome[result]}${reason && `: ${reason}`}`;
 }
 
 /** Formats the time since the entry's cause. The same DC wrote both entries, so their times are comparable. */

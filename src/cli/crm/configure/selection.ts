@@ -72,8 +72,12 @@ function applyFilter(word: string, { statements, before, tags, objects }: Filter
     case "tag": {
       const tag = tags.find(({ id }) => id === value);
       if (tag) return [tag.id, ...tag.members];
-      const tagIds = tags.map(({ id }) => id);
-      throw noSuchObject(`there is no tag ${value}${suggestName(value, tagIds)}`);
+      throw noSuchObject(
+        `there is no tag ${value}${suggestName(
+          value,
+          tags.map(({ id }) => id),
+        )}`,
+      );
     }
     case "related":
       return idsWhere(({ id, lines }) => id === value || referencedNames(lines).includes(value));

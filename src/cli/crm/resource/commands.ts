@@ -1,15 +1,11 @@
 /** `crm resource`: starts, stops, moves and inspects resources. */
 
-import { descendantsOf } from "../../../core/cib/configuration.js";
+import { allResources, descendantsOf } from "../../../core/cib/configuration.js";
 import type { Edit } from "../../../core/cib/editing/edits.js";
 import { possibleValues } from "../../../core/cib/options/attribute-sets.js";
-import { applyChange } from "../../../core/impact/change.js";
-import { schedulerInput } from "../../../core/impact/forecast.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { INFINITY } from "../../../core/model/score.js";
 import type { ClusterState, Request, RequestOf } from "../../../core/protocol/client-api.js";
-import { resolve } from "../../../core/scheduler/resolve/resolve.js";
-import { defined } from "../../../formats/common/defined.js";
 import { DEFAULT_DISPLAY } from "../../../status/display-options.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { findResource } from "../../../status/resources.js";
@@ -20,10 +16,10 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { currentValues } from "../../operations/current-values.js";
 import { scheduleCurrentState } from "../../operations/explanation.js";
 import { cleanupRequest } from "../../operations/fail-counts.js";
-import { definitionOf, requireNode, requireResource } from "../../operations/object-names.js";
+import { requireNode, requireResource } from "../../operations/object-names.js";
 import { locationLines } from "../../operations/resource-location.js";
 import type { ValueKind } from "../../operations/resource-values.js";
-import type { CommandContext, Session } from "../../operations/session.js";
+import type { Session } from "../../operations/session.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { EXPLAIN, WHY } from "./explain.js";
 import { onlyActiveNode, parseExpiry, parsePlacement } from "./placement-arguments.js";
@@ -77,7 +73,7 @@ export const RESOURCE: Commands = {
   },
   manage: {
     arguments: "<rsc...>",
-    summary: "Let the cluster manage resources again (removes is-managed=false).",
+    summary: "Let the cluster manage resources again (sets is-managed=true).",
     run: (call) => setMetaAttribute(call, IS_MANAGED, "true"),
   },
   unmanage: {
@@ -162,7 +158,7 @@ export const RESOURCE: Commands = {
       session.print(listOperations(await session.state(), { resource, node, all: false }).lines);
     },
   },
-  scores: { summary: "Show the score of every resource on every node.", run: showScores },
+  scores: { arguments: "", summary: "Show the score of every resource on every node.", run: showScores },
   explain: EXPLAIN,
   why: WHY,
 };
@@ -216,7 +212,6 @@ function promotableClone({ revision }: ClusterState, id: string): string {
 async function setMetaAttribute({ args, session, line }: Invocation, option: string, value: string): Promise<void> {
   const state = await session.state();
   const ids = args.map((word) => requireResource(state, word));
-  const resumes = option === IS_MANAGED ? value === "true" : option === "maintenance" && value === "false";
   const requests: Request[] = [];
   for (const id of ids) {
     for (const child of conflictingChildren(state, id, option, value)) {
@@ -224,30 +219,9 @@ async function setMetaAttribute({ args, session, line }: Invocation, option: str
         requests.push(editRequest({ kind: "resource-meta", resource: child, set: {}, remove: [option] }, line));
       } else session.warn(`${child} keeps its own ${option} setting`);
     }
-    if (resumes) requests.push(resumeRequest({ session, line }, state, id, option, value));
-    else requests.push(metaAttributeRequest(id, option, value, line));
+    requests.push(metaAttributeRequest(id, option, value, line));
   }
   await session.requestAll(requests);
-}
-
-/**
- * Removes the option, because an explicit `value` would exempt the resource from a later maintenance of its group or
- * clone. Only rsc_defaults and templates are overridden.
- */
-function resumeRequest(
-  { session, line }: CommandContext,
-  state: ClusterState,
-  id: string,
-  option: string,
-  value: string,
-) {
-  const removal = editRequest({ kind: "resource-meta", resource: id, set: {}, remove: [option] }, line);
-  const after = resolve(schedulerInput(applyChange(state, removal, Date.now()), Date.now())).resourcesById;
-  if (isSameValue(after.get(id)?.meta[option] ?? value, value)) return removal;
-  const origin = after.get(id)?.originOf(option) ?? id;
-  if (origin === id || !after.has(origin)) return metaAttributeRequest(id, option, value, line);
-  session.warn(`${id} stays unmanaged because of the ${option} setting of ${origin}`);
-  return removal;
 }
 
 export function maintenance(call: Invocation): Promise<void> {
@@ -267,7 +241,8 @@ function editRequest(edit: Edit, comment: string): Request {
 
 /** The descendants of a group or clone that override `option` with a different value. */
 export function conflictingChildren(state: ClusterState, id: string, option: string, value: string): string[] {
-  const resource = definitionOf(state, id);
+  const configuration = state.revision.configuration;
+  const resource = allResources(configuration).find((candidate) => candidate.id === id);
   if (!resource) return [];
   const conflicts = (childValue: string) => !isSameValue(childValue, value);
   return descendantsOf(resource)
@@ -327,9 +302,11 @@ export function parseMove(
   if (options.pin !== true && until === undefined && options.promoted !== true)
     return from === undefined ? { kind: "move", resource, to: node } : { kind: "move", resource, from };
   return locationEdit(
-    { resource, node: node ?? from ?? "", until },
+    resource,
+    node ?? from ?? "",
     from === undefined ? INFINITY : -INFINITY,
-    options,
+    until,
+    options.promoted === true,
   );
 }
 
@@ -349,17 +326,26 @@ export function parseBan(
 ): LocationEdit {
   const { resource, node, until: positionalExpiry } = parsePlacement(args, state, nowMs);
   const until = typeof options.for === "string" ? parseExpiry(options.for, nowMs) : positionalExpiry;
-  return locationEdit({ resource, node: node ?? onlyActiveNode(resource, state, nowMs), until }, -INFINITY, options);
+  return locationEdit(
+    resource,
+    node ?? onlyActiveNode(resource, state, nowMs),
+    -INFINITY,
+    until,
+    options.promoted === true,
+  );
 }
 
 type LocationEdit = Extract<Edit, { kind: "add-location" }>;
 
 function locationEdit(
-  target: Pick<LocationEdit, "resource" | "node" | "until">,
+  resource: string,
+  node: string,
   score: number,
-  options: Invocation["options"],
+  until: string | undefined,
+  promoted: boolean,
 ): LocationEdit {
-  return { kind: "add-location", ...defined(target), score, ...(options.promoted === true && { role: "Promoted" }) };
+  const role = promoted ? { role: "Promoted" as const } : {};
+  return { kind: "add-location", resource, node, score, ...(until === undefined ? {} : { until }), ...role };
 }
 
 function reportConstraint(message: string, { resource, until }: LocationEdit, session: Session): void {

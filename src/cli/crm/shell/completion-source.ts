@@ -1,5 +1,4 @@
 /** Looks up the names for completion: cluster objects (including pending changes), and local agents and files. */
-
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { AgentMetadata } from "../../../agents/metadata.js";
@@ -8,7 +7,7 @@ import { unlessThrown } from "../../../core/model/invariant.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { backendServers, serverName } from "../../../status/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
-import { ignoring } from "../../common/command-error.js";
+import { CommandError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
 
 /** The source of the names that can be completed. */
@@ -29,7 +28,10 @@ export interface CompletionSource {
 /** If the cluster is unreachable, agents and files can still be completed. */
 export async function completionSource(session: Session): Promise<CompletionSource> {
   const { installedAgents } = await import("../../../agents/agent-files.js");
-  const state = await session.pendingChanges.state().catch(ignoring());
+  const state = await session.pendingChanges.state().catch((error: unknown) => {
+    if (error instanceof CommandError) return undefined;
+    throw error;
+  });
   return {
     nodes: state ? sortedKeys(state.membership.nodes) : [],
     configuration: state?.revision.configuration ?? EMPTY_CONFIGURATION,

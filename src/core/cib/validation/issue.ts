@@ -36,7 +36,7 @@ export class Issues {
     this.list.push({ severity: "error", path, part, message, unsupported: true });
   }
 
-  add(severity: Issue["severity"], part: Issue["part"], path: Path, message: string, hint?: string): void {
+  private add(severity: Issue["severity"], part: Issue["part"], path: Path, message: string, hint?: string): void {
     this.list.push({ severity, path, part, message, ...(hint === undefined ? {} : { hint }) });
   }
 }
@@ -58,7 +58,8 @@ export function likelyName(issues: Issues, name: string, known: Iterable<string>
 export function warnOfUnknownNode(issues: Issues, path: Path, node: string, members: readonly string[]): void {
   if (members.includes(node)) return;
   const message = `unknown node ${quoteInput(node)}: this has no effect until a node of that name joins`;
-  issues.add("warning", "value", path, message, likelyName(issues, node, members));
+  const hint = likelyName(issues, node, members);
+  issues.list.push({ severity: "warning", path, part: "value", message, ...(hint === undefined ? {} : { hint }) });
 }
 
 /** Reports `unknown KIND "name"`, with the closest known name as a hint. */
@@ -70,5 +71,8 @@ export function reportUnknownName(
   name: string,
   known: Iterable<string>,
 ): void {
-  issues.add("error", part, path, `unknown ${kind} ${quoteInput(name)}`, likelyName(issues, name, known));
+  const message = `unknown ${kind} ${quoteInput(name)}`;
+  const hint = likelyName(issues, name, known);
+  if (part === "key") issues.keyError(path, message, hint);
+  else issues.error(path, message, hint);
 }

@@ -45,7 +45,6 @@ export function setAttributes(
     kind: "reply",
     to: client,
     message: "",
-    isOwnAttribute: client.node === node,
   });
   if (!changedNames.every(isPrivateAttribute))
     requestRevalidation(context, cause("attributes", [node], `attributes changed on ${node}`));

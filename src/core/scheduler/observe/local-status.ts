@@ -7,7 +7,7 @@ import { OcfRc } from "../../model/ocf.js";
 import type { OperationHistory, ResourceHistory } from "../node-reports.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import { detectDrift, hasHiddenValues } from "./drift.js";
-import type { CountedFailures } from "./failures.js";
+import type { FailCounter } from "./failures.js";
 import { countExpiry, failureBans, latestFailure, recordExpiry, thresholdBans, totalCount } from "./failures.js";
 import { foldHistory, type LocalState, NO_HISTORY } from "./history.js";
 import type {
@@ -22,10 +22,11 @@ import type {
 import { classifyResult } from "./results.js";
 
 /** The report of one node about one instance. */
-export interface InstanceReport extends CountedFailures {
+export interface InstanceReport {
   readonly node: ObservedNode;
   readonly nodeSettings: NodeSettings;
   readonly history: ResourceHistory | undefined;
+  readonly counters: readonly FailCounter[];
 }
 
 export interface LocalStatus {
@@ -48,10 +49,11 @@ interface Penalties {
 }
 
 /** `nowMs` is wall-clock time. It decides which failures have expired. */
-export function computeLocalStatus(report: InstanceReport, nowMs: number): LocalStatus {
-  const { resource, node, nodeSettings, history, counters } = report;
+export function computeLocalStatus(resource: PrimitiveSettings, report: InstanceReport, nowMs: number): LocalStatus {
+  const { node, nodeSettings, history, counters } = report;
   const isExpired = (record: OperationHistory) =>
-    recordExpiry(report, record) <= nowMs || (classifyResult(record) === "unusable" && isOutdated(report, record));
+    recordExpiry(resource, counters, record) <= nowMs ||
+    (classifyResult(record) === "unusable" && isOutdated(resource, report, record));
   const folded = history ? foldHistory(history.operations, { resource, isExpired }) : NO_HISTORY;
   const agent = history?.agent ?? resource.agent;
   // Results of a previous agent say nothing about the configured one, but a service it started must still be stopped.
@@ -65,9 +67,9 @@ export function computeLocalStatus(report: InstanceReport, nowMs: number): Local
   return {
     report,
     state,
-    activity: state.role === "Stopped" ? undefined : buildActivity(report, state, agent),
+    activity: state.role === "Stopped" ? undefined : buildActivity(resource, report, state, agent),
     monitors,
-    penalties: failed ? computePenalties(report, state, nowMs) : undefined,
+    penalties: failed ? computePenalties(resource, report, state, nowMs) : undefined,
   };
 }
 
@@ -87,13 +89,22 @@ function isReplaced(resource: PrimitiveSettings, agent: AgentName): boolean {
 }
 
 /** Whether the operation is known to have run with other parameters than the current ones. */
-function isOutdated({ resource, nodeSettings }: InstanceReport, record: OperationHistory | undefined): boolean {
+function isOutdated(
+  resource: PrimitiveSettings,
+  { nodeSettings }: InstanceReport,
+  record: OperationHistory | undefined,
+): boolean {
   if (!record || record.operation === "stop" || hasHiddenValues(resource.parametersOn(nodeSettings))) return false;
   return detectDrift(record, resource, nodeSettings) !== undefined;
 }
 
-function buildActivity(report: InstanceReport, state: Readonly<LocalState>, agent: AgentName): Activity {
-  const { resource, node, nodeSettings } = report;
+function buildActivity(
+  resource: PrimitiveSettings,
+  report: InstanceReport,
+  state: Readonly<LocalState>,
+  agent: AgentName,
+): Activity {
+  const { node, nodeSettings } = report;
   const { role, pending, failure, failureIgnored, definition } = state;
   return {
     node: node.index,
@@ -109,25 +120,37 @@ function buildActivity(report: InstanceReport, state: Readonly<LocalState>, agen
 }
 
 /** Quorate rule: a changed definition may have fixed the cause of a failure, so the resource gets another attempt. */
-function computePenalties(report: InstanceReport, state: Readonly<LocalState>, nowMs: number): Penalties {
-  const { resource, node, history, counters } = report;
-  const current = state.failures.filter(({ record }) => !isOutdated(report, record));
+function computePenalties(
+  resource: PrimitiveSettings,
+  report: InstanceReport,
+  state: Readonly<LocalState>,
+  nowMs: number,
+): Penalties {
+  const { node, history, counters } = report;
+  const current = state.failures.filter(({ record }) => !isOutdated(resource, report, record));
   const outdated =
     current.at(-1) !== state.failures.at(-1) ||
-    isOutdated(report, state.definition) ||
+    isOutdated(resource, report, state.definition) ||
     isReplaced(resource, history?.agent ?? resource.agent);
   const changed = outdated && resource.managed && state.failure?.recovery !== "block";
-  const expiry = countExpiry(report, history?.operations ?? []);
+  const expiry = countExpiry(resource, counters, history?.operations ?? []);
   const reset = expiry <= nowMs ? "expired" : changed ? "definition-changed" : undefined;
   const counted = reset ? [] : counters;
   const count = totalCount(counted);
-  const expiries = state.failures.map(({ record }) => recordExpiry(report, record));
-  const expiresAt = expiry < Infinity ? expiry : undefined;
+  const expiries = state.failures.map(({ record }) => recordExpiry(resource, counters, record));
   return {
-    failCount: count > 0 ? { node: node.index, count, lastFailure: latestFailure(counted), expiresAt } : undefined,
+    failCount:
+      count > 0
+        ? {
+            node: node.index,
+            count,
+            lastFailure: latestFailure(counted),
+            expiresAt: expiry < Infinity ? expiry : undefined,
+          }
+        : undefined,
     bans: [
       ...current.flatMap((failure) => failureBans(failure, node.index)),
-      ...thresholdBans({ resource, counters: counted }, node.index),
+      ...thresholdBans(resource, counted, node.index),
     ],
     reset: counters.length > 0 ? reset : undefined,
     expiresAt: Math.min(reset ? Infinity : expiry, ...expiries),
