@@ -12,12 +12,13 @@ import { basename, join, relative } from "node:path";
 import { build } from "esbuild";
 import { BUNDLES, COMMANDS, currentBundle, ROOT } from "../bin/command.js";
 
-/** Rarely used programs share one bundle, which starts a little slower but keeps the build and the package small. */
+/**
+ * The smaller tools share one bundle, which starts a little slower but keeps the build and the package small. Agents
+ * reach those that they call often through the tool server.
+ */
 const SHARED_BUNDLE = "tools";
 const SHARING = Object.keys(COMMANDS).filter((command) =>
-  /^(crm_(standby|error|verify|diff|ticket|rule|shadow|report)|crmadmin|cibsecret|iso8601|corosync-cmapctl|pacemaker-.*)$/.test(
-    command,
-  ),
+  /^(crm_(?!mon)|crmadmin|cib|attrd_updater|stonith_admin|iso8601|corosync-|pacemaker)/.test(command),
 );
 
 /** Programs with the same module share a bundle too. */
@@ -29,7 +30,10 @@ function bundleName(command) {
 const sharedEntry = {
   name: "the entry point of the shared bundle",
   setup({ onLoad, onResolve }) {
-    const exports = SHARING.map((each) => `export { ${COMMANDS[each].name} } from "./${COMMANDS[each].module}";`);
+    // With a dynamic import, a tool initializes only its own modules.
+    const exports = SHARING.map((each) => COMMANDS[each]).map(
+      ({ name, module }) => `export const ${name} = async (args) => (await import("./${module}")).${name}(args);`,
+    );
     onResolve({ filter: /^shared:/ }, () => ({ path: SHARED_BUNDLE, namespace: "shared" }));
     onLoad({ filter: /./, namespace: "shared" }, () => ({ contents: exports.join("\n"), resolveDir: ROOT }));
   },

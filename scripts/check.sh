@@ -11,7 +11,7 @@ npm run --silent check:imports
 npm run --silent check:unused
 node dist/scripts/reference/main.js --check
 if command -v shellcheck >/dev/null 2>&1; then
-  git ls-files resource-agents alert-agents scripts .ci/run | while read -r file; do
+  git ls-files resource-agents alert-agents scripts deploy systemd .ci/run | while read -r file; do
     case $(head -n 1 "$file") in '#!/bin/sh' | '#!/bin/bash') shellcheck -x "$file" ;; esac
   done
 fi

@@ -1,8 +1,11 @@
 #!/bin/bash
-# Prints the path of a Debian root file system without Node.js, and creates it first if necessary. Needs root.
+# Prints the path of a Debian root file system, and creates it first if necessary. Needs root.
 #
 #   debian-image.sh systemd     Debian 13, which the systemd lab boots
 #   debian-image.sh vm          the same, plus a kernel and the programs that the VM lab's tests use
+#   debian-image.sh pacemaker   the same as systemd, plus Pacemaker, corosync and crmsh, which are not enabled, and Node.js
+#   debian-image.sh arm64       Debian 13 for arm64 with a kernel and Node.js, only unpacked, for the VM lab
+#   debian-image.sh container   Debian 13 with nothing added, in place of the base image from a registry
 #   debian-image.sh minimal     Debian 12 with little more than the package's dependencies, to reveal undeclared ones
 #   debian-image.sh minimal-12  Debian 12 with only enough to boot and configure the network. apt has its package
 #                               lists, and has downloaded the packages that a load balancer needs
@@ -26,15 +29,27 @@ case "$*" in
     packages=cpio,drbd-utils,e2fsprogs,fence-agents-sbd,ipvsadm,keepalived,klibc-utils,kmod,ldirectord
     packages+=,linux-image-amd64,psmisc,python3-minimal,resource-agents,sbd,tcpdump,udev,xz-utils
     ;;
+  pacemaker)
+    base=$("$0" systemd)
+    suite=${base##*/}
+    packages=corosync,crmsh,nodejs,pacemaker,pacemaker-cli-utils,psmisc,resource-agents
+    ;;
+  arm64)
+    suite=trixie
+    packages='base-files,base-passwd,bash,coreutils,dash,diffutils,dpkg,findutils,grep,iproute2,klibc-utils,kmod,libc-bin'
+    packages+=,linux-image-cloud-arm64,mount,nftables,nodejs,passwd,perl-base,sed,socat,tar,util-linux
+    ;;
+  container) suite=trixie packages=apt ;;
   minimal) suite=bookworm packages=iproute2,nftables,openssl,procps ;;
   bare) suite=bookworm packages=ca-certificates,git,libatomic1 ;;
   minimal-12 | minimal-13)
     if [ "$1" = minimal-12 ]; then suite=bookworm; else suite=trixie; fi
     packages=ifupdown,systemd,systemd-sysv
     downloads=haproxy,iproute2,iputils-ping,libatomic1,nftables,passwd,procps
+    [ $suite = bookworm ] || downloads+=,nodejs
     ;;
   *)
-    echo "usage: debian-image.sh systemd|vm|minimal|minimal-12|minimal-13|bare" >&2
+    echo "usage: debian-image.sh systemd|vm|pacemaker|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
     exit 64
     ;;
 esac
@@ -65,12 +80,30 @@ create_image() {
   mv "$image.partial" "$image"
 }
 
+# No program of the image can run on this host, so its packages are not configured.
+extract_image() {
+  local mirror
+  mirror=$(debian_mirror)
+  echo "creating $image with mmdebstrap; this takes a few minutes, once" >&2
+  rm -rf "$image.partial"
+  mmdebstrap --variant=extract --architectures="$1" --include="$packages" --skip=check/qemu \
+    "$suite" "$image.partial" ${mirror:+"$mirror"} >"$image.log" 2>&1 || {
+    echo "mmdebstrap failed: see $image.log" >&2
+    exit 1
+  }
+  mv "$image.partial" "$image"
+}
+
 extend_image() {
   echo "creating $image with apt; this takes a few minutes, once" >&2
   rm -rf "$image.partial"
   cp -a "$base" "$image.partial"
   run_apt --no-install-recommends "$packages"
-  rm -r "$image.partial"/var/cache/apt/archives/*.deb "$image.partial"/var/lib/apt/lists/*
+  rm -f "$image.partial"/etc/systemd/system/multi-user.target.wants/{corosync,pacemaker}.service
+  # Tests install these again.
+  find "$image.partial"/var/cache/apt/archives -name '*.deb' -regextype egrep \
+    ! -regex '.*/(corosync|crmsh|libnode[0-9]*|nodejs|pacemaker|pacemaker-cli-utils)_.*' -delete
+  rm -r "$image.partial"/var/lib/apt/lists/*
   mv "$image.partial" "$image"
 }
 
@@ -97,6 +130,12 @@ if [ ! -d "$image" ]; then
   flock 9
 fi
 if [ ! -d "$image" ]; then
-  if [ -n "$base" ]; then extend_image; else create_image; fi
+  if [ "$1" = arm64 ]; then
+    extract_image arm64
+  elif [ -n "$base" ]; then
+    extend_image
+  else
+    create_image
+  fi
 fi
 echo "$image"

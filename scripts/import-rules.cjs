@@ -110,6 +110,18 @@ module.exports = {
     ]),
     forbid("folder-layers", { path: "^sim/" }, { path: "^(src|lab|test)/", pathNot: "^src/(core|formats|wire)/" }),
     forbid("package-homes", { path: "^sim/" }, { path: "node_modules/", pathNot: "node_modules/commander/" }),
+    forbid(
+      "checks-are-independent",
+      { path: "^sim/checks/documented-rules\\.ts$" },
+      { path: "^src/", pathNot: "^src/core/(model/names|cib/configuration|cib/membership-config)\\.ts$" },
+    ),
+    forbid(
+      "checks-are-independent",
+      { path: "^sim/(checks|world)/" },
+      {
+        path: "^src/core/(scheduler/(protection\\.ts|resolve/)|cib/agent-defaults\\.ts|fencing/availability-mode\\.ts)",
+      },
+    ),
     forbid("protobuf-only-in-wire", { path: "^(src|sim)/", pathNot: "^src/wire/" }, { path: "^proto/" }),
     forbid("no-io", { path: "^src/core/" }, { dependencyTypes: ["core"] }),
     // Hashes and the parsers of certificates and keys are pure functions.
@@ -122,6 +134,16 @@ module.exports = {
       { path: "^src/core/node/", pathNot: "^src/core/node/(context/|[^/]+/state\\.ts$)" },
     ),
     ...STATE_OWNERSHIP,
+    // The node runs on the real-time thread. It emits a scheduler job instead (planner/scheduler-job.ts).
+    forbid(
+      "no-scheduler-on-main-thread",
+      { path: "^src/(core/node|daemon)/", pathNot: "^src/daemon/scheduler/" },
+      {
+        path: "^src/core/(planner/|impact/|scheduler/(schedule\\.ts|pipeline\\.ts|solve/|explain/))",
+        // It declares the types of jobs, and the parser does not tell type imports from others.
+        pathNot: "^src/core/planner/scheduler-job\\.ts$",
+      },
+    ),
     forbid("node-is-private", { pathNot: "^(src/core/node|src/daemon|sim)/" }, { path: "^src/core/node/" }),
     forbid(
       "node-is-private",

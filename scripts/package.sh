@@ -1,10 +1,14 @@
 #!/bin/bash
-# package.sh [--deb] [--rpm] [--sbom] [--pinned] [--fast] [DIRECTORY]: packages the last build into DIRECTORY (default:
-# dist), and prints the path of each file. The default is --deb. --fast compresses less. Does not need root.
-# `npm run package` builds first.
+# package.sh [--deb] [--compat] [--rpm] [--sbom] [--arch x64|arm64 | --bundle | --pinned] [--fast] [DIRECTORY]: packages
+# the last build into DIRECTORY (default: dist), and prints the path of each file. Does not need root. `npm run package`
+# builds first.
 #
-# The packages contain the Node.js executable $QUORATE_NODE (default: the one in PATH), and have its architecture.
-# --pinned fetches and uses the one that releases contain. Any other major version makes a development build.
+# The default is --deb. --compat makes quorate-pacemaker-compat.deb; a plain --rpm includes its counterpart.
+# --fast compresses less.
+#
+# By default, the package depends on the distribution's Node.js, and is for this host's architecture or for --arch.
+# --pinned fetches and includes the Node.js of releases. --bundle includes the one in PATH, and $QUORATE_NODE any other,
+# for either architecture. With another major version than the pinned one, the result is a development build.
 #
 # The same sources, Node.js and packaging tools give the same bytes. Files get the time $SOURCE_DATE_EPOCH, by default
 # that of the last commit.
@@ -18,15 +22,24 @@ fail() {
   exit 1
 }
 
-formats=() fast='' pinned='' output=dist
-for argument; do
-  case $argument in
-    --deb | --rpm | --sbom) formats+=("${argument#--}") ;;
+USAGE='usage: package.sh [--deb] [--compat] [--rpm] [--sbom] [--arch x64|arm64 | --bundle | --pinned] [--fast] [DIRECTORY]'
+
+formats=() fast='' pinned='' architecture='' node=${QUORATE_NODE:-} output=dist
+while [ $# -gt 0 ]; do
+  case $1 in
+    --deb | --compat | --rpm | --sbom) formats+=("${1#--}") ;;
+    --arch)
+      [[ ${2:-} =~ ^(x64|amd64|arm64)$ ]] || fail "--arch needs x64 or arm64"
+      architecture=${2/amd/x}
+      shift
+      ;;
+    --bundle) node=${node:-node} ;;
     --pinned) pinned=yes ;;
     --fast) fast=yes ;;
-    -*) fail "unknown option $argument; usage: package.sh [--deb] [--rpm] [--sbom] [--pinned] [--fast] [DIRECTORY]" ;;
-    *) output=$argument ;;
+    -*) fail "unknown option $1; $USAGE" ;;
+    *) output=$1 ;;
   esac
+  shift
 done
 [ -d "$output" ] || fail "$output is not a directory"
 output=$(realpath "$output")
@@ -37,47 +50,73 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 umask 022
 
-if [ -n "$pinned" ]; then
-  echo "package.sh: fetching and compressing the pinned Node.js, which takes a few minutes" >&2
-  archive=$(scripts/release/runtimes.sh "$(node -p process.arch)")
-  mkdir "$work/nodejs"
-  tar -xf "$archive" -C "$work/nodejs" --strip-components=1 --no-same-owner
-  node=$work/nodejs/bin/node
-elif [[ ${QUORATE_NODE:-} == */* ]]; then
-  node=$(realpath -e "$QUORATE_NODE")
-else
-  node=$("${QUORATE_NODE:-node}" -p process.execPath)
-fi
-scripts/package/check-node.sh "$node"
-node_version=$(runtime_version "$node")
-[ "${node_version%%.*}" -ge 20 ] || fail "$node is version $node_version, but Quorate needs Node.js 20 or newer"
-node_architecture=$(runtime_architecture "$node")
-case $node_architecture in
-  x64) deb_architecture=amd64 rpm_architecture=x86_64 ;;
-  arm64) deb_architecture=arm64 rpm_architecture=aarch64 ;;
-esac
+# Sets `node` to the path of the executable that the package will contain, and `architecture` to that of the executable.
+choose_runtime() {
+  local archive found
+  if [ -n "$pinned" ]; then
+    echo "package.sh: fetching and compressing the pinned Node.js, which takes a few minutes" >&2
+    archive=$(scripts/release/runtimes.sh "${architecture:-$(node -p process.arch)}")
+    mkdir "$work/nodejs"
+    tar -xf "$archive" -C "$work/nodejs" --strip-components=1 --no-same-owner
+    node=$work/nodejs/bin/node
+  elif [[ $node == */* ]]; then
+    node=$(realpath -e "$node")
+  else
+    node=$("$node" -p process.execPath)
+  fi
+  scripts/package/check-node.sh "$node"
+  found=$(runtime_architecture "$node")
+  [ "${architecture:-$found}" = "$found" ] || fail "$node is for $found, not for $architecture"
+  architecture=$found
+}
+
+# Adds the runtime to the version and the description. The suffix also lets one repository have both kinds of package.
+describe_runtime() {
+  local supported_major
+  supported_major=$(node -p 'require("./package.json").bundledNodejs.major')
+  node_version=$(runtime_version "$node")
+  [ "${node_version%%.*}" -ge 20 ] || fail "$node is version $node_version, but Quorate needs Node.js 20 or newer"
+  if [ "${node_version%%.*}" = "$supported_major" ]; then
+    version+=+bundled
+    runtime_note="This package contains its own copy of Node.js $node_version."
+  else
+    # A tilde sorts before the release, which therefore replaces this package.
+    version+='~dev'
+    runtime_note="This is a development build: it contains the unsupported Node.js $node_version."
+    echo "package.sh: making a development build, because Node.js $node_version is not of the supported line" \
+      "$supported_major; for production, add --pinned" >&2
+  fi
+}
 
 version=$(node -p 'require("./package.json").version')
-supported_major=$(node -p 'require("./package.json").bundledNodejs.major')
-runtime_note="This package contains its own copy of Node.js $node_version."
-if [ "${node_version%%.*}" != "$supported_major" ]; then
-  # A tilde sorts before the release, which therefore replaces this package.
-  version+='~dev'
-  runtime_note="This is a development build: it contains the unsupported Node.js $node_version."
-  echo "package.sh: making a development build, because Node.js $node_version is not of the supported line" \
-    "$supported_major; for production, add --pinned" >&2
+node_version='' runtime_note="This package runs on the distribution's Node.js."
+if [ -n "$pinned$node" ]; then
+  choose_runtime
+  describe_runtime
 fi
+case ${architecture:=$(node -p process.arch)} in
+  x64) deb_architecture=amd64 rpm_architecture=x86_64 ;;
+  arm64) deb_architecture=arm64 rpm_architecture=aarch64 ;;
+  *) fail "there are no packages for $architecture; add --arch x64 or --arch arm64" ;;
+esac
+
+# Without a runtime, the only binary is koffi's module. Its libraries are among those of any Node.js.
+libraries() {
+  [ -z "$node" ] || system_libraries "${binaries[@]}"
+}
 
 # dpkg-shlibdeps and rpm's generators would look at the host's libraries, which may be of another release or architecture.
 debian_dependencies() {
+  [ -n "$node" ] || printf 'nodejs (>= 20), '
   printf 'libc6 (>= %s)' "$(glibc_version "${binaries[@]}")"
-  system_libraries "${binaries[@]}" |
-    sed -n 's/^libatomic\..*/, libatomic1/p; s/^libgcc_s\..*/, libgcc-s1/p; s/^libstdc++\..*/, libstdc++6/p' | tr -d '\n'
+  libraries | sed -n 's/^libatomic\..*/, libatomic1/p; s/^libgcc_s\..*/, libgcc-s1/p; s/^libstdc++\..*/, libstdc++6/p' |
+    tr -d '\n'
 }
 
 rpm_dependencies() {
+  [ -n "$node" ] || printf '/usr/bin/node, nodejs(engine) >= 20, '
   printf 'libc.so.6(GLIBC_%s)(64bit)' "$(glibc_version "${binaries[@]}")"
-  system_libraries "${binaries[@]}" | sed 's/.*/, &()(64bit)/' | tr -d '\n'
+  libraries | sed 's/.*/, &()(64bit)/' | tr -d '\n'
 }
 
 debian_changelog() {
@@ -94,27 +133,68 @@ installed_size() {
   find "$1" -printf '%y %s\n' | awk '{ size += $1 == "d" ? 1 : int(($2 + 1023) / 1024) } END { print size }'
 }
 
-build_deb() {
-  local root=$work/debian file=$output/quorate_${version}_$deb_architecture.deb
-  cp -al "$work/root" "$root"
-  install -D -m 644 deploy/debian/lintian-overrides "$root/usr/share/lintian/overrides/quorate"
-  install -D -t "$root/DEBIAN" deploy/debian/{postinst,prerm,postrm}
-  debian_changelog | gzip -9n >"$root/usr/share/doc/quorate/changelog.gz"
+# The files that pcs expects from Pacemaker and corosync.
+stage_compat() {
+  mkdir -p "$work"/compat/{etc/corosync/uidgid.d,usr/lib/pacemaker}
+  for file in bin/pacemaker/*; do ln -s "../quorate/$file" "$work/compat/usr/lib/pacemaker"; done
+}
+
+# archive_deb ROOT FILE: writes the format of deb(5), for a host without dpkg.
+archive_deb() {
+  local member size tar=(tar --create --gzip --format=gnu --sort=name --owner=root:0 --group=root:0)
+  echo 2.0 >"$work/debian-binary"
+  "${tar[@]}" --file "$work/control.tar.gz" --directory "$1/DEBIAN" .
+  "${tar[@]}" --file "$work/data.tar.gz" --directory "$1" --exclude ./DEBIAN .
+  echo '!<arch>' >"$2"
+  for member in debian-binary control.tar.gz data.tar.gz; do
+    size=$(wc -c <"$work/$member")
+    printf '%-16s%-12s%-6s%-6s%-8s%-10s`\n' "$member" "$SOURCE_DATE_EPOCH" 0 0 100644 "$size"
+    cat "$work/$member"
+    [ $((size % 2)) = 0 ] || echo
+  done >>"$2"
+}
+
+# pack_deb ROOT CONTROL NAME ARCHITECTURE: makes a package of a directory that has its maintainer scripts.
+pack_deb() {
+  local root=$1 doc=$1/usr/share/doc/$3 file=$output/${3}_${version}_$4.deb
+  install -D -m 644 -t "$doc" deploy/debian/copyright
+  debian_changelog | gzip -9n >"$doc/changelog.gz"
   (cd "$root" && find usr -type f -exec md5sum {} + | sort -k 2) >"$root/DEBIAN/md5sums"
-  sed -e "s/@VERSION@/$version/; s/@RUNTIME_NOTE@/$runtime_note/; s/@ARCHITECTURE@/$deb_architecture/" \
-    -e "s/@LIBRARIES@/$(debian_dependencies)/; s/@SIZE@/$(installed_size "$work/root")/" \
-    deploy/debian/control >"$root/DEBIAN/control"
+  sed -e "s/@VERSION@/$version/; s/@RUNTIME_NOTE@/$runtime_note/; s/@ARCHITECTURE@/$4/" \
+    -e "s/@LIBRARIES@/$(debian_dependencies)/; s/@SIZE@/$(installed_size "$root")/" "$2" >"$work/control"
+  mv "$work/control" "$root/DEBIAN"
   set_times "$root"
-  dpkg-deb --root-owner-group -Zxz ${fast:+-Zgzip -z1} --build "$root" "$work/package.deb" >/dev/null
+  if command -v dpkg-deb >/dev/null; then
+    dpkg-deb --root-owner-group -Zxz ${fast:+-Zgzip -z1} --build "$root" "$work/package.deb" >/dev/null
+  else
+    archive_deb "$root" "$work/package.deb"
+  fi
   # Compression is slow. An interrupted build must not leave a truncated package, or destroy the previous one.
   mv "$work/package.deb" "$file"
   echo "$file"
 }
 
+build_deb() {
+  local root=$work/debian
+  cp -al "$work/root" "$root"
+  install -D -m 644 deploy/debian/lintian-overrides "$root/usr/share/lintian/overrides/quorate"
+  install -D -t "$root/DEBIAN" deploy/debian/{postinst,prerm,postrm}
+  install -m 644 -t "$root/DEBIAN" deploy/debian/triggers
+  [ -n "$node" ] || echo 'interest-noawait /usr/bin/node' >>"$root/DEBIAN/triggers"
+  pack_deb "$root" deploy/debian/control quorate "$deb_architecture"
+}
+
+build_compat() {
+  local root=$work/debian-compat script
+  cp -a "$work/compat" "$root"
+  for script in postinst postrm; do install -D "deploy/debian/compat-$script" "$root/DEBIAN/$script"; done
+  pack_deb "$root" deploy/debian/compat-control quorate-pacemaker-compat all
+}
+
 # Lists the staged files, and the directories that belong to no other package.
 rpm_file_list() {
   cd "$work/root"
-  find . -type d \( -path '*/quorate*' -o -path './etc/*' -o -name pacemaker \) -printf '%%dir "/%P"\n'
+  find . -type d \( -path '*/quorate*' -o -path './etc/*' \) -printf '%%dir "/%P"\n'
   find . ! -type d \( -path '*/licenses/*' -printf '%%license ' -o -true \) -printf '"/%P"\n'
 }
 
@@ -124,16 +204,19 @@ build_rpm() {
   [ -z "$fast" ] || payload=w1.zstdio
   (rpm_file_list) | sort >"$work/files"
   # deb-systemd-invoke is systemctl with Debian's policy for starting services. In a spec file, % begins a macro.
-  for script in postinst prerm postrm; do
+  for script in postinst prerm postrm compat-postrm; do
     sed '1d; s/deb-systemd-invoke/systemctl/; s/%/%%/g' "deploy/debian/$script" >"$work/$script"
   done
   set_times "$work/root"
+  set_times "$work/compat"
   rpmbuild -bb --quiet --target "$rpm_architecture-linux" \
     --define "_topdir $work/rpm" --define "_rpmdir $work/rpm" --define "_dbpath $work/rpm/db" \
-    --define "work $work" --define "quorate_version $version" --define "node_version $node_version" \
+    --define "work $work" --define "quorate_version $version" ${node:+--define "node_version $node_version"} \
     --define "runtime_note $runtime_note" --define "libraries $(rpm_dependencies)" \
     --define "_binary_payload $payload" deploy/rpm/quorate.spec >"$work/rpmbuild.log" 2>&1 ||
     fail "rpmbuild failed: $(cat "$work/rpmbuild.log")"
+  # quorate-pacemaker-compat does not depend on the runtime, so one version of it is enough.
+  [ -z "$node" ] || rm "$work"/rpm/noarch/*
   for file in "$work"/rpm/*/*.rpm; do
     mv "$file" "$output"
     echo "$output/${file##*/}"
@@ -146,6 +229,7 @@ build_sbom() {
   echo "$file"
 }
 
-scripts/package/stage.sh "$work/root" "$node" "$version"
+scripts/package/stage.sh "$work/root" "$version" "$architecture" "$node"
+stage_compat
 mapfile -t binaries < <(find "$work/root/usr/lib/quorate" -type f \( -name node -o -name '*.so.*' -o -name '*.node' \))
 for format in "${formats[@]:-deb}"; do "build_$format"; done

@@ -1,7 +1,7 @@
 #!/bin/bash
 # release.sh [--output DIRECTORY] [--fast] [ARCHIVE...]: builds a release of the last commit, with the Node.js in each
 # ARCHIVE (default: all that are pinned). Does not need root. DIRECTORY/VERSION gets a .deb, an .rpm and an SBOM for each
-# architecture, and SHA256SUMS.
+# architecture, with and without Node.js, the packages quorate-pacemaker-compat, and SHA256SUMS.
 #
 # The build runs the code of npm packages, so it refuses to run beside a secret key. release/sign.sh signs the result.
 #
@@ -75,7 +75,7 @@ build_sources() {
 version=$(manifest version) major=$(manifest bundledNodejs.major)
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
 export SOURCE_DATE_EPOCH
-unset QUORATE_NODE_LICENSE
+unset QUORATE_NODE QUORATE_NODE_LICENSE
 check_prerequisites
 if [ ${#archives[@]} -eq 0 ]; then
   pinned=$(scripts/release/runtimes.sh)
@@ -89,12 +89,15 @@ files=$work/files
 mkdir "$work/nodejs" "$files"
 for archive in "${archives[@]}"; do unpack_runtime "$archive"; done
 build_sources
+package() { "$work/source/scripts/package.sh" ${fast:+--fast} "$@" "$files" >/dev/null; }
+package --compat
 for architecture in x64 arm64; do
+  package --deb --rpm --sbom --arch "$architecture"
   node=$work/nodejs/$architecture/bin/node
   if [ -e "$node" ]; then
-    QUORATE_NODE=$node "$work/source/scripts/package.sh" --deb --rpm --sbom ${fast:+--fast} "$files" >/dev/null
+    QUORATE_NODE=$node package --deb --rpm --sbom
   else
-    echo "release.sh: warning: no runtime for $architecture, so this release has no packages for it" >&2
+    echo "release.sh: warning: no runtime for $architecture, so this release has only the small packages for it" >&2
   fi
 done
 (cd "$files" && sha256sum quorate* | LC_ALL=C sort -k 2 >SHA256SUMS)

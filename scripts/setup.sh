@@ -74,16 +74,28 @@ test_packages=(
 systemd_packages=("debootstrap debootstrap" "binutils readelf")
 release_packages=(
   "apt-utils apt-ftparchive"
+  "catatonit catatonit"
+  "crun crun"
   "curl curl"
   "gnupg gpg"
   "lintian lintian"
   "openssl openssl"
+  "podman podman"
   "procps pgrep"
   "rpm rpmbuild"
   "systemd systemd-analyze"
   "xz-utils xz"
 )
-vm_packages=("qemu-system-x86 qemu-system-x86_64" "qemu-utils qemu-img" "e2fsprogs mke2fs" "xz-utils xz")
+vm_packages=(
+  "cpio cpio"
+  "e2fsprogs mke2fs"
+  "kmod depmod"
+  "mmdebstrap mmdebstrap"
+  "qemu-system-arm qemu-system-aarch64"
+  "qemu-system-x86 qemu-system-x86_64"
+  "qemu-utils qemu-img"
+  "xz-utils xz"
+)
 peer_packages=(
   "pacemaker-cli-utils /usr/sbin/crm_simulate"
   "pacemaker pacemakerd"

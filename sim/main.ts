@@ -8,6 +8,7 @@ import { testMutants } from "./fuzz/mutation-testing.js";
 import type { FuzzOptions } from "./fuzz/options.js";
 import { replay, search } from "./fuzz/search.js";
 import type { SeedRange } from "./fuzz/seed-pool.js";
+import { textMatches } from "./fuzz/selectors.js";
 import { tuneCompilerForSimulation } from "./jit.js";
 import { runFilesWithExtraFaults, runScenarioFiles } from "./scenario/files.js";
 
@@ -99,7 +100,8 @@ async function run(files: readonly string[], options: Options): Promise<number> 
   const cluster = { nodes: options.nodes, minutes: options.minutes, sites: options.sites };
   if (seed !== undefined) return replay({ ...cluster, seed }, trace);
   if (options.mutants) return testMutants(cluster, options.bound, workers);
-  if (seeds !== undefined) return search({ ...seedRange(from, seeds), match: options.match }, cluster, workers);
+  if (seeds !== undefined)
+    return search({ ...seedRange(from, seeds), select: options.match && textMatches(options.match) }, cluster, workers);
   throw new RangeError("specify scenario files, --seeds, --seed or --mutants; see npm run sim -- --help");
 }
 

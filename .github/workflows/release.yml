@@ -41,7 +41,7 @@ jobs:
         run: |
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
           apt-get update -q
-          scripts/apt-install.sh binutils rpm xz-utils
+          scripts/apt-install.sh binutils binutils-aarch64-linux-gnu rpm xz-utils
       - name: Build
         run: scripts/release.sh
       - uses: actions/upload-artifact@v4

@@ -20,21 +20,40 @@ Requires: gawk, iproute, nftables, util-linux
 Requires: perl-interpreter, perl(constant), perl(Cwd), perl(Errno), perl(Fcntl), perl(POSIX), perl(Socket)
 Requires(posttrans): coreutils, findutils, shadow-utils
 Suggests: procps-ng, resource-agents
-Conflicts: corosync, crmsh, pacemaker, pacemaker-cli
-Provides: bundled(nodejs) = %{node_version}
+%{?node_version:Provides: bundled(nodejs) = %{node_version}}
 
 %description
 Quorate keeps services running when nodes fail. It provides membership, quorum
 and fencing (STONITH), and starts, monitors, recovers and moves resources such
 as virtual IP addresses, HAProxy, nginx and any service with an OCF agent.
 
-It replaces Pacemaker, corosync and crmsh and provides their commands. The
-daemon is not started until the node is configured with "crm cluster init".
+It can be installed beside Pacemaker, corosync and crmsh, and provides their
+commands where they are absent. The daemon is not started until the node is
+configured with "quorate cluster init".
 
 %{runtime_note}
 
+%package pacemaker-compat
+Summary: Quorate in place of the packages of Pacemaker and corosync
+BuildArch: noarch
+AutoReqProv: no
+Requires: quorate
+Conflicts: corosync, crmsh, pacemaker, pacemaker-cli
+
+%description pacemaker-compat
+The files that pcs expects from Pacemaker and corosync.
+
 %install
-cp -al %{work}/root/. %{buildroot}
+cp -al %{work}/root/. %{work}/compat/. %{buildroot}
+
+%files pacemaker-compat
+/etc/corosync
+/usr/lib/pacemaker
+
+%postun pacemaker-compat
+[ "$1" = 0 ] || exit 0
+set -- remove
+%include %{work}/compat-postrm
 
 %files -f %{work}/files
 
@@ -42,6 +61,12 @@ cp -al %{work}/root/. %{buildroot}
 %posttrans
 set -- configure
 %include %{work}/postinst
+
+%triggerin -- corosync, crmsh, pacemaker, pacemaker-cli, pacemaker-remote
+/usr/lib/quorate/link-commands
+
+%triggerpostun -- corosync, crmsh, pacemaker, pacemaker-cli, pacemaker-remote
+/usr/lib/quorate/link-commands
 
 # The argument is the number of versions that remain installed.
 %preun

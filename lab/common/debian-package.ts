@@ -22,7 +22,7 @@ function whyNodejsUnsuitable(): string | false {
   return status === 0 ? false : stderr.toString().split("\n", 1).join();
 }
 
-export type DebianImage = "systemd" | "minimal" | "minimal-12" | "minimal-13";
+export type DebianImage = "systemd" | "pacemaker" | "container" | "minimal" | "minimal-12" | "minimal-13";
 
 /** Returns the path of an image, see scripts/debian-image.sh. Call it outside the lab, which cannot reach a mirror. */
 export function debianImage(kind: DebianImage): string {
@@ -30,11 +30,14 @@ export function debianImage(kind: DebianImage): string {
   return execFileSync(script, [kind], { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }).trim();
 }
 
-/** Returns the package's path. Each call uses a new directory, because test files run concurrently. */
-export async function makePackage(): Promise<string> {
+/**
+ * Returns the package's path. Each call uses a new directory, because test files run concurrently. A `bundled` package
+ * contains the running Node.js, because most images have none.
+ */
+export async function makePackage(kind: "bundled" | "small" | "compat" = "bundled"): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-package-"));
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
-  const env = { QUORATE_NODE: process.execPath };
-  const argv = [join(PROJECT, "scripts/package.sh"), "--fast", folder];
+  const env = { QUORATE_NODE: kind === "bundled" ? process.execPath : "" };
+  const argv = [join(PROJECT, "scripts/package.sh"), kind === "compat" ? "--compat" : "--deb", "--fast", folder];
   return (await runOrFail(argv, { env, timeoutMs: 300_000 })).trim();
 }

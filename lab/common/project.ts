@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 export const PROJECT = fileURLToPath(new URL("../../..", import.meta.url)).replace(/\/$/, "");
 
 export const PROGRAMS = [
+  "quorate",
   "quorated",
   "quorate-witness",
   "quorate-web",

@@ -13,10 +13,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type CommandResult, LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
 import { type Machine, macAddress } from "../namespaces/machine.js";
-import { vmImage } from "./image.js";
+import { type Architecture, vmImage } from "./image.js";
 import { quote, VM_TIMEOUT_MS, VmNode } from "./node.js";
 
 export interface EmulationSettings {
+  /** Default x64. An arm64 guest has no systemd, and Quorate is not installed yet (scripts/vm-arm64-image.sh). */
+  readonly architecture?: Architecture;
   /** Boot systemd instead of lab-init. That takes several times as long. */
   readonly systemd?: boolean;
   /** The timeout of the emulated i6300esb watchdog, in seconds; default 30. */
@@ -37,8 +39,14 @@ const EXIT_DISCONNECTED = 255;
 
 /** They turn off protections that are slow to emulate. */
 const KERNEL_OPTIONS =
-  "console=ttyS0 quiet panic=0 net.ifnames=0 mitigations=off norandmaps nokaslr init_on_alloc=0 lsm=capability " +
+  "quiet panic=0 net.ifnames=0 mitigations=off norandmaps nokaslr init_on_alloc=0 lsm=capability " +
   "audit=0 tsc=reliable no_timer_check cryptomgr.notests";
+
+/** Pointer authentication, which the newer arm64 models have, is slow to emulate. */
+const MACHINES = {
+  x64: { qemu: "qemu-system-x86_64 -machine pc -cpu Westmere", console: "ttyS0" },
+  arm64: { qemu: "qemu-system-aarch64 -machine virt -cpu cortex-a72", console: "ttyAMA0" },
+};
 
 /** The guest takes over the machine's IP and MAC addresses. */
 const PREPARE_SCRIPT = `
@@ -70,7 +78,7 @@ export class EmulatedNode extends VmNode {
     const qemu = qemuCommand(machine, host, settings).map(quote).join(" ");
     machine.init = {
       script: `${PREPARE_SCRIPT}\n${qemu}`,
-      env: { LAB_DISK: machine.disk, LAB_IMAGE: vmImage(), LAB_HOST: host },
+      env: { LAB_DISK: machine.disk, LAB_IMAGE: vmImage(settings.architecture), LAB_HOST: host },
     };
     machine.boot = () => this.openMonitor();
   }
@@ -148,7 +156,7 @@ export class EmulatedNode extends VmNode {
 }
 
 function qemuCommand({ name, addresses }: Machine, host: string, settings: EmulationSettings): string[] {
-  const { systemd, watchdogSeconds = 30, sharedDisk } = settings;
+  const { architecture = "x64", systemd, watchdogSeconds = 30, sharedDisk } = settings;
   const init = systemd ? "/usr/lib/systemd/systemd" : "/usr/local/sbin/lab-init";
   const identity = `hostname=${name} LAB_HOST=${host} LAB_INIT=${init} LAB_WATCHDOG=${watchdogSeconds}`;
   const disk = (id: string, options: string) => [
@@ -156,9 +164,9 @@ function qemuCommand({ name, addresses }: Machine, host: string, settings: Emula
     ...["-device", `virtio-blk-pci,drive=${id},serial=${id}`],
   ];
   return [
-    ..."qemu-system-x86_64 -nodefaults -display none -machine pc -accel tcg -cpu Westmere -smp 1 -m 1024".split(" "),
-    ...["-kernel", join(vmImage(), "vmlinuz"), "-initrd", join(vmImage(), "initrd")],
-    ...["-append", `${KERNEL_OPTIONS} ${identity}`],
+    ...`${MACHINES[architecture].qemu} -nodefaults -display none -accel tcg -smp 1 -m 1024`.split(" "),
+    ...["-kernel", join(vmImage(architecture), "vmlinuz"), "-initrd", join(vmImage(architecture), "initrd")],
+    ...["-append", `console=${MACHINES[architecture].console} ${KERNEL_OPTIONS} ${identity}`],
     // A flush would only wait for the host's disk: the host's page cache survives a power cut of the guest.
     ...disk("root", "file=root.qcow2,cache=unsafe"),
     ...disk("data", "file=data.img,format=raw,cache=unsafe"),

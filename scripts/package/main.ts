@@ -1,5 +1,5 @@
 /**
- * `main.js ROOT VERSION ARCHITECTURE NODEJS-VERSION NODEJS-PREFIX`: writes the man pages, the bash completions, the
+ * `main.js ROOT VERSION ARCHITECTURE [NODEJS-VERSION NODEJS-PREFIX]`: writes the man pages, the bash completions, the
  * licenses of the npm packages and the SBOM below ROOT. scripts/package/stage.sh runs it from the repository root.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { toolCompletion } from "./completion.js";
 import { npmLicenses } from "./licenses.js";
-import { manPages, programHelp } from "./man-pages.js";
+import { isOwnName, manPages, programHelp } from "./man-pages.js";
 import { shippedNpmPackages } from "./npm-packages.js";
 import { softwareBillOfMaterials } from "./sbom.js";
 
@@ -19,12 +19,18 @@ function write(path: string, content: string | Buffer): void {
   writeFileSync(file, content);
 }
 
+/** deploy/link-commands activates those for the other names. */
+function writeCompletion(name: string, script: string): void {
+  write(`${isOwnName(name) ? "bash-completion" : "quorate"}/completions/${name}`, script);
+}
+
 const programs = programHelp();
 for (const { name, section, text } of manPages(programs)) {
-  write(`man/man${section}/${name}.${section}.gz`, gzipSync(text, { level: 9 }));
+  write(`man/man${section[0]}/${name}.${section}.gz`, gzipSync(text, { level: 9 }));
 }
-write("bash-completion/completions/crm", readFileSync("deploy/bash-completion/crm"));
-for (const [name, help] of programs) write(`bash-completion/completions/${name}`, toolCompletion(name, help));
+for (const name of ["crm", "quorate"])
+  writeCompletion(name, readFileSync("deploy/bash-completion/crm", "utf8").replaceAll("@NAME@", name));
+for (const [name, help] of programs) writeCompletion(name, toolCompletion(name, help));
 const npmPackages = shippedNpmPackages(architecture);
 write("doc/quorate/licenses/npm-packages", npmLicenses(npmPackages));
 write("quorate/sbom.cdx.json", softwareBillOfMaterials({ version, nodejsVersion, nodejsPrefix, npmPackages }));

@@ -7,12 +7,19 @@ import { escapeRoff, helpBlock, literalLines, markdownToRoff } from "./roff.js";
 
 export interface ManPage {
   readonly name: string;
-  readonly section: number;
+  /** A digit, and possibly a suffix. */
+  readonly section: string;
   readonly text: string;
+}
+
+/** The other names also belong to Pacemaker, crmsh or corosync. */
+export function isOwnName(name: string): boolean {
+  return name.startsWith("quorate");
 }
 
 /** Name, section, page in docs/reference, and summary. */
 const REFERENCE_PAGES = [
+  ["quorate", 8, "crm", "configure and control a Quorate cluster"],
   ["crm", 8, "crm", "configure and control a Quorate cluster"],
   ["quorate.yaml", 5, "quorate-yaml", "configuration file of a Quorate node"],
   ["quorate-witness.yaml", 5, "witness-yaml", "configuration file of the Quorate witness"],
@@ -60,7 +67,9 @@ function programPage(name: string, help: string): ManPage {
   return manPage(name, 8, summary, body.join("\n"));
 }
 
-function manPage(name: string, section: number, summary: string, body: string): ManPage {
+function manPage(name: string, sectionNumber: number, summary: string, body: string): ManPage {
+  // man(1) finds a page with a suffix too, but prefers Pacemaker's.
+  const section = `${sectionNumber}${isOwnName(name) ? "" : "quorate"}`;
   const { version } = JSON.parse(readFileSync("package.json", "utf8"));
   const related = REFERENCE_PAGES.filter(([other]) => other !== name);
   const lines = [

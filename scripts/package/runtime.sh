@@ -35,5 +35,5 @@ system_libraries() {
 
 # glibc_version FILE...: prints the oldest version of glibc that has all symbols that these ELF files use.
 glibc_version() {
-  LC_ALL=C readelf --version-info "$@" | sed -n 's/.*Name: GLIBC_\([0-9.]*\) .*/\1/p' | sort -V | tail -n 1
+  LC_ALL=C grep --text --no-filename --only-matching 'GLIBC_2\.[0-9]*' "$@" | sed 's/GLIBC_//' | sort -V | tail -n 1
 }

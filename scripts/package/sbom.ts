@@ -5,6 +5,7 @@ import type { NpmPackage } from "./npm-packages.js";
 
 interface Contents {
   readonly version: string;
+  /** Empty if the package runs on the distribution's Node.js. */
   readonly nodejsVersion: string;
   /** The directory that contains bin/node. */
   readonly nodejsPrefix: string;
@@ -29,7 +30,7 @@ export function softwareBillOfMaterials({ version, nodejsVersion, nodejsPrefix, 
     metadata: {
       component: { type: "application", name: "quorate", version, licenses: [{ expression: "Apache-2.0" }] },
     },
-    components: [nodejs, ...condaComponents(nodejsPrefix), ...libraries.values()],
+    components: [...(nodejsVersion ? [nodejs, ...condaComponents(nodejsPrefix)] : []), ...libraries.values()],
   };
   return `${JSON.stringify(document, undefined, 2)}\n`;
 }

@@ -1,16 +1,16 @@
 #!/bin/bash
-# stage.sh ROOT NODE VERSION: copies the last build and the Node.js executable NODE into ROOT, as both packages install
-# them. NODE may be for another architecture.
+# stage.sh ROOT VERSION ARCHITECTURE [NODE]: copies the last build and the Node.js executable NODE into ROOT, as both
+# package formats install them. Without NODE, the programs run on /usr/bin/node.
 #
-# The programs go to /usr/lib/quorate, in the layout of this checkout, and are linked from /usr/sbin like Pacemaker's.
+# The programs go to /usr/lib/quorate, in the layout of this checkout. Only those whose names begin with
+# "quorate" have a link in /usr/sbin. deploy/link-commands adds the others on a host without Pacemaker.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . scripts/package/runtime.sh
 
-root=$1 node=$2 version=$3
-arch=$(runtime_architecture "$node")
+root=$1 version=$2 arch=$3 node=${4:-}
 home=$root/usr/lib/quorate doc=$root/usr/share/doc/quorate units=$root/usr/lib/systemd/system
-mkdir -p "$home" "$doc/licenses" "$units" "$root"/{etc/quorate,etc/corosync/uidgid.d,usr/sbin,usr/lib/pacemaker,var/lib/quorate}
+mkdir -p "$home" "$doc/licenses" "$units" "$root"/{etc/quorate,usr/sbin,var/lib/quorate}
 
 copy_programs() {
   cp -a --parents package.json bin dist/{bundles,dashboard} resource-agents alert-agents "$home"
@@ -56,10 +56,20 @@ copy_nodejs() {
   exit 1
 }
 
+# The symbols are a quarter of the runtime. Those that native modules need are kept.
+strip_nodejs() {
+  local strip=strip
+  [ "$arch" = "$(node -p process.arch)" ] || strip=$(sed 's/x64/x86_64/; s/arm64/aarch64/' <<<"$arch")-linux-gnu-strip
+  if command -v "$strip" >/dev/null; then
+    find "$home" -maxdepth 2 -type f \( -name node -o -name '*.so.*' \) -exec "$strip" {} +
+  else
+    echo "stage.sh: warning: $strip not found, so Node.js is packaged with its symbols" >&2
+  fi
+}
+
 link_commands() {
-  node -p 'Object.entries(require("./package.json").bin).flat().join("\n")' |
-    while read -r command && read -r file; do ln -s "../lib/quorate/$file" "$root/usr/sbin/$command"; done
-  for file in bin/pacemaker/*; do ln -s "../quorate/$file" "$root/usr/lib/pacemaker"; done
+  for file in bin/quorate*.js; do ln -s "../lib/quorate/$file" "$root/usr/sbin/$(basename "$file" .js)"; done
+  cp deploy/link-commands "$home"
 }
 
 copy_units() {
@@ -71,14 +81,22 @@ copy_units() {
 }
 
 copy_documentation() {
+  local runtime=()
+  [ -z "$node" ] || runtime=("$(runtime_version "$node")" "${node%/*/*}")
   cp -r README.md ARCHITECTURE.md CONTRIBUTING.md SECURITY.md NOTICE benchmarks docs examples deploy/debian/copyright "$doc"
   gzip -9n <CHANGELOG.md >"$doc/NEWS.gz"
-  node dist/scripts/package/main.js "$root" "$version" "$arch" "$(runtime_version "$node")" "${node%/*/*}"
+  node dist/scripts/package/main.js "$root" "$version" "$arch" "${runtime[@]}"
 }
 
 copy_programs
 copy_koffi
-copy_nodejs
+if [ -n "$node" ]; then
+  copy_nodejs
+  strip_nodejs
+else
+  # Absolute, because postinst copies the link to another depth.
+  ln -s /usr/bin/node "$home/bin/node"
+fi
 link_commands
 copy_units
 copy_documentation

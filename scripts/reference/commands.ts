@@ -14,7 +14,8 @@ export async function crmPage(): Promise<string[]> {
   const levels = Object.entries(SUPPORTED_LEVELS);
   const blocks = [
     "# crm",
-    "`crm` configures and controls the cluster. `crm help LEVEL COMMAND` shows the same information as this page.",
+    "`crm` configures and controls the cluster. Its other name, `quorate`, also works [beside crmsh](../how-to/install.md#beside-pacemaker).",
+    "`crm help LEVEL COMMAND` shows the same information as this page.",
     "See also [exit codes](exit-codes.md) and [the shell](../how-to/change-configuration.md#use-the-shell).",
     "Every command that changes something also accepts `--dry-run` after its name.",
     codeBlock("text", globalHelp()),
@@ -48,11 +49,11 @@ function commandBlocks(
 ): string[] {
   const fullName = commandName(level, name);
   const [summary = "", syntax] = command.summary.split(" Syntax: ");
-  const usage = syntax ?? command.arguments;
+  const usage = syntax ?? command.arguments ?? "";
   const aliases = (level === undefined ? TOP_COMMANDS : LEVELS[level])?.[name] ?? [];
   const options = (command.options ?? [])
     .filter((option) => option !== DRY_RUN_OPTION)
-    .map((option) => effectiveOption(option, command.arguments !== ""));
+    .map((option) => effectiveOption(option, Boolean(command.arguments)));
   const repeated = options.filter(({ flags, summary }) => described.get(flags) === summary);
   const rows = options
     .filter((option) => !repeated.includes(option))
@@ -83,7 +84,7 @@ async function unsupportedCommandList(): Promise<string> {
 export function programsPage(): string[] {
   const manifest: { bin: Record<string, string> } = JSON.parse(readFileSync("package.json", "utf8"));
   const programs = Object.keys(manifest.bin)
-    .filter((name) => name !== "crm")
+    .filter((name) => name !== "crm" && name !== "quorate")
     .sort();
   return [
     "# Programs",

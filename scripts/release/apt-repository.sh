@@ -2,14 +2,15 @@
 # apt-repository.sh DIRECTORY KEY [PACKAGE...]: adds packages to the apt repository in DIRECTORY, which is created if
 # necessary, and signs it with this GnuPG key. Earlier versions stay available, so that a node can go back.
 #
-# The repository has the suite `stable` with the component `main`. Its public key is DIRECTORY/quorate.gpg.
+# The repository has the suite `stable`. Its component `main` has the package for the distribution's Node.js, and `bundled`
+# the one with its own. Its public key is DIRECTORY/quorate.gpg.
 #
 # An existing repository comes back from a web server, so none of it is trusted, not even its public key. Nothing is
 # changed unless each file in its pool is one of the PACKAGEs, or is covered by an earlier signature of KEY.
 set -euo pipefail
 export LC_ALL=C TZ=UTC
 
-SUITE=dists/stable POOL=pool/main/q/quorate ARCHITECTURES=(amd64 arm64)
+SUITE=dists/stable INDEXES=({main,bundled}/binary-{amd64,arm64}/Packages)
 
 fail() {
   echo "apt-repository.sh: $*" >&2
@@ -18,14 +19,19 @@ fail() {
 
 digest_of() { sha256sum <"$1" | cut -d ' ' -f 1; }
 
+# Prints the paths of a package in the repository. quorate-pacemaker-compat is in both components.
+pool_paths() {
+  [[ ${1##*/} == *+bundled_* ]] || echo "pool/main/q/quorate/${1##*/}"
+  [[ ${1##*/} != *+bundled_* && $1 != *_all.deb ]] || echo "pool/bundled/q/quorate/${1##*/}"
+}
+
 # Prints `DIGEST PATH` for each package that the repository's signature covers.
 signed_packages() {
-  local architecture index
+  local index
   [ -e "$directory/$SUITE/InRelease" ] || return 0
   gpgv --quiet --keyring "$work/quorate.gpg" --output "$work/signed" "$directory/$SUITE/InRelease" ||
     fail "$directory/$SUITE/InRelease is not signed with the key $fingerprint; restore the repository from a trusted copy"
-  for architecture in "${ARCHITECTURES[@]}"; do
-    index=main/binary-$architecture/Packages
+  for index in "${INDEXES[@]}"; do
     grep -qxE " $(digest_of "$directory/$SUITE/$index") +[0-9]+ $index" "$work/signed" ||
       fail "$directory/$SUITE/$index has changed since it was signed; restore the repository from a trusted copy"
     awk '/^Filename: / { file = $2 } /^SHA256: / { digest = $2 } /^$/ { print digest, file }' "$directory/$SUITE/$index"
@@ -40,9 +46,11 @@ verify_repository() {
   signed_packages >"$work/packages"
   while read -r digest file; do trusted[$file]=$digest; done <"$work/packages"
   for package; do
-    file=$POOL/${package##*/} digest=$(digest_of "$package")
-    [ "${trusted[$file]:-$digest}" = "$digest" ] || fail "$directory has another ${file##*/}; a published version must not change"
-    trusted[$file]=$digest
+    digest=$(digest_of "$package")
+    while IFS= read -r file; do
+      [ "${trusted[$file]:-$digest}" = "$digest" ] || fail "$directory has another ${file##*/}; a published version must not change"
+      trusted[$file]=$digest
+    done < <(pool_paths "$package")
   done
   mkdir -p "$directory/pool"
   find "$directory/pool" -type f -printf 'pool/%P\0' >"$work/pool"
@@ -53,14 +61,14 @@ verify_repository() {
 }
 
 write_suite() {
-  local architecture index field options=()
-  for architecture in "${ARCHITECTURES[@]}"; do
-    index=$work/suite/main/binary-$architecture/Packages
-    mkdir -p "${index%/*}"
-    (cd "$directory" && apt-ftparchive --arch "$architecture" packages pool) >"$index"
-    gzip -9nk "$index"
+  local component binaries index field options=()
+  for index in "${INDEXES[@]}"; do
+    IFS=/ read -r component binaries _ <<<"$index"
+    mkdir -p "$work/suite/${index%/*}" "$directory/pool/$component"
+    (cd "$directory" && apt-ftparchive --arch "${binaries#binary-}" packages "pool/$component") >"$work/suite/$index"
+    gzip -9nk "$work/suite/$index"
   done
-  for field in Origin=Quorate Label=Quorate Suite=stable Codename=stable Components=main "Architectures=${ARCHITECTURES[*]}"; do
+  for field in Origin=Quorate Label=Quorate Suite=stable Codename=stable "Components=main bundled" "Architectures=amd64 arm64"; do
     options+=(-o "APT::FTPArchive::Release::$field")
   done
   apt-ftparchive "${options[@]}" release "$work/suite" >"$work/Release"
@@ -79,7 +87,9 @@ gpg --export --export-options export-minimal "$fingerprint" >"$work/quorate.gpg"
 
 mkdir -p "$directory"
 verify_repository "$@"
-for package; do install -D -m 644 -t "$directory/$POOL" "$package"; done
+for package; do
+  pool_paths "$package" | while IFS= read -r file; do install -D -m 644 "$package" "$directory/$file"; done
+done
 # The earlier signature stays until the new one exists, so that a run can be repeated after a failure.
 write_suite
 mkdir -p "$directory/dists"

@@ -2,7 +2,7 @@
  * What the status says about a service is what its clients see, now and after the loss that it has assessed.
  *
  * The truth comes from the machines: a node serves if the resources run there, and the services that their checks test
- * are sound. Which checks those are is read from the configuration as written, not from the product's derivation.
+ * are sound. Those resources and checks are read from the configuration as written, not from the product's derivation.
  */
 import { type Configuration, primitivesOf } from "../../src/core/cib/configuration.js";
 import { extractSchedulerInput } from "../../src/core/client/scheduler-input.js";
@@ -14,6 +14,7 @@ import { currentView } from "../../src/core/scheduler/current.js";
 import { Random } from "../random.js";
 import type { World } from "../world/world.js";
 import { dcStates } from "./convergence.js";
+import { dependenciesOf, follow, primitivesBelow, writtenPrimitives } from "./documented-rules.js";
 import { Violation } from "./violation.js";
 
 /** Enough for fencing, and for every monitor to run. */
@@ -45,7 +46,7 @@ export function assessmentProblems<State>(world: World<State>): string[] {
  * Compares the assessment with the truth, cuts the power of `victim`, and compares the outcome with the prediction.
  * By default the victim is drawn from the seed. Throws a `Violation`.
  */
-export function checkAssessment<State>(world: World<State>, victim?: NodeName): void {
+export function checkAssessment<State>(world: World<State>, victim?: NodeName): undefined {
   if (Number.isFinite(world.options.bootMs)) throw new RangeError("the lost node must stay off: set boot=never");
   const check = (problems: readonly string[]) => {
     if (problems.length > 0) throw new Violation("the assessment differs from what clients see", { problems });
@@ -54,7 +55,7 @@ export function checkAssessment<State>(world: World<State>, victim?: NodeName): 
   check(assessmentProblems(world));
   const [state] = dcStates(world);
   const services = state ? assess(world, state).filter(({ losses }) => losses.length > 0) : [];
-  if (!state || services.length === 0) return;
+  if (!state || services.length === 0) return world.skip("assessment", "no service is up, so no loss is predicted");
   const random = new Random(world.options.seed, "assessment");
   const { nodes, losses } = random.pick(services);
   const lost = victim ?? (random.chance(0.7) ? random.pick(nodes) : random.pick(losses).node);
@@ -85,7 +86,8 @@ function isClean<State>(world: World<State>, state: ClusterState, node: NodeName
   return nodes.some(({ name, online, unclean }) => name === node && online && unclean === undefined);
 }
 
-function servingNodes<State>(world: World<State>, configuration: Configuration, { parts }: ServiceAssessment) {
+function servingNodes<State>(world: World<State>, configuration: Configuration, service: ServiceAssessment) {
+  const parts = [...service.parts, ...neededBy(configuration, service.id).map((id) => ({ id, mustBePromoted: false }))];
   const ids = parts.map(({ id }) => id);
   const checks = [...ids, ...checksReadBy(configuration, ids)];
   const serving = world.machines.filter(
@@ -95,6 +97,26 @@ function servingNodes<State>(world: World<State>, configuration: Configuration, 
       ) && checks.every((check) => resources.checks.isSound(check)),
   );
   return serving.map(({ name }) => name);
+}
+
+/**
+ * The primitives of a service and those that they are colocated with, so that the truth does not rest on the product's
+ * list alone. Omits those that the administrator has stopped or called dispensable, and whatever depends on them.
+ */
+function neededBy(configuration: Configuration, service: string): string[] {
+  const colocations = dependenciesOf(configuration).filter(({ kind }) => kind === "with");
+  const own = primitivesBelow(configuration, service).map(({ id }) => id);
+  const excused = writtenPrimitives(configuration).flatMap(({ id, meta }) =>
+    meta["target-role"] === "Stopped" || meta.critical === "false" ? id : [],
+  );
+  const optional = follow(colocations, "dependent", excused);
+  return [
+    ...follow(
+      colocations,
+      "primary",
+      own.filter((id) => !optional.has(id)),
+    ),
+  ];
 }
 
 /** Supports rules on top-level resources, and checks whose attribute is their id. */

@@ -5,11 +5,12 @@
  * must really be active there, and one that it places nowhere must be active on no member.
  */
 
-import { primitivesOf } from "../../src/core/cib/configuration.js";
+import type { Configuration } from "../../src/core/cib/configuration.js";
 import { buildHistory } from "../../src/core/cib/history.js";
 import { nodeIdsByName } from "../../src/core/cib/membership-config.js";
 import { formatVersion, type Revision } from "../../src/core/cib/revision.js";
 import { withSecretValues } from "../../src/core/cib/secret-values.js";
+import { assessServices } from "../../src/core/impact/assessment.js";
 import type { JournalEntry } from "../../src/core/journal/entry.js";
 import { memberNames } from "../../src/core/membership/view.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
@@ -18,10 +19,15 @@ import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { currentView, type InstanceView, instanceViews } from "../../src/core/scheduler/current.js";
 import type { Action } from "../../src/core/scheduler/graph.js";
 import { leaseInput } from "../../src/core/scheduler/input.js";
-import { nodeFencing } from "../../src/core/scheduler/protection.js";
-import { needsFencing, type Settings } from "../../src/core/scheduler/resolve/settings.js";
 import { type Placement, schedule } from "../../src/core/scheduler/schedule.js";
 import type { World } from "../world/world.js";
+import {
+  fenceDevicesOf,
+  heldUpBy,
+  reliesOnWatchdogs,
+  waitingForDevice,
+  waitsForUnfencing,
+} from "./documented-rules.js";
 
 /** Describes how the quorate partitions differ from the scheduler's placement. Empty if they have converged. */
 export function convergenceProblems<State>(world: World<State>): readonly string[] {
@@ -81,40 +87,64 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
   };
   const { graph, placements } = schedule(input);
   const pendingActions = graph.actions.filter((action) => action.kind !== "pseudo");
-  // Only a device can unfence. Without one, the cluster rightly waits for the administrator.
-  const hasDevice = configuration.resources.flatMap(primitivesOf).some(({ agent }) => agent.class === "stonith");
-  if (!hasDevice && pendingActions.some((action) => action.kind === "fence" && action.action === "on")) return [];
-  // The same holds if a failure or a request calls for fencing a node that nothing can fence.
-  const view = currentView(input);
-  const isUnfenceable = (node: NodeName) => view.nodes.length === 1 || nodeFencing(view, node).kind === "nothing";
-  if (pendingActions.some((action) => action.kind === "fence" && isUnfenceable(action.node))) return [];
+  const fencing = pendingActions.filter((action) => action.kind === "fence");
+  // The cluster rightly waits for the administrator if it must fence or unfence a node, and nothing can.
+  const isImpossible = ({ action, node }: (typeof fencing)[number]) =>
+    action === "on" ? waitsForUnfencing(configuration) : !canBeFenced(world, state, node);
+  if (fencing.some(isImpossible)) {
+    world.skip("convergence", "a node cannot be fenced or unfenced");
+    return [];
+  }
   if (pendingActions.length > 0) return pendingActions.map((action) => `${self} would still ${formatAction(action)}`);
   const members = memberNames(state.view);
+  const view = currentView(input);
   const instances = view.resources.flatMap(instanceViews);
-  // A resource that the configuration leaves alone also holds up those that depend on it.
-  const isStuck =
-    lacksFenceDevice(view.settings) ||
-    instances.some(({ blocked, on }) => blocked || on.some(({ failureIgnored }) => failureIgnored));
-  const hasFailure = (node: NodeName) =>
-    instances.some(({ on }) => on.some((each) => each.node === node && (each.failed || each.failureIgnored)));
+  const heldUp = heldUpResources(configuration, state, instances);
+  if (heldUp.size > 0) world.skip("convergence", "the placement of resources that are blocked or wait for a device");
+  const isHeldUp = (instance: string) => heldUp.has(primitiveId(instance));
   // A migration that the cluster may not finish counts as active on both nodes, wherever the resource really is.
+  const migrating = view.observation.instances.flatMap(({ migration, historyId }) =>
+    migration && isHeldUp(historyId) ? historyId : [],
+  );
+  const upWhileMigrating = (migrating.length > 0 ? assessServices(state, view, { maxSize: 0 }) : []).filter(
+    (service) => service.state === "up" && service.parts.some(({ id }) => migrating.includes(id)),
+  );
   // A blocked resource gets no new monitor, so nothing corrects a wrong probe.
-  const undecided = [
-    ...view.observation.instances.filter(({ migration }) => isStuck && migration),
-    ...instances.filter(({ blocked }) => blocked),
-  ].map(({ historyId }) => historyId);
+  const undecided = [...migrating, ...instances.flatMap(({ blocked, historyId }) => (blocked ? historyId : []))];
   return [
-    ...Object.entries(isStuck ? {} : placements).flatMap(([instance, placement]) =>
-      placementMismatches(world, members, instance, placement),
+    ...Object.entries(placements).flatMap(([instance, placement]) =>
+      isHeldUp(instance) ? [] : placementMismatches(world, members, instance, placement),
     ),
+    ...upWhileMigrating.map(({ id }) => `${id} counts as up, although its migration is stuck`),
     ...members.flatMap((node) => statusMismatches(world, instances, undecided, node)),
-    ...members.filter((node) => !isStuck || !hasFailure(node)).flatMap((node) => roleMismatches(world, state, node)),
+    ...members.flatMap((node) => roleMismatches(world, instances, heldUp, node)),
   ];
 }
 
-/** Whether some resource is left alone until a fence device is configured. */
-export function lacksFenceDevice({ options, primitives, hasFenceDevice, recoversBeforeFencing }: Settings): boolean {
-  return options["stonith-enabled"] && !hasFenceDevice && (primitives.some(needsFencing) || !recoversBeforeFencing);
+/** Whether another node has a device for the node, or may rely on its watchdog. SBD needs sbd on the node. */
+function canBeFenced<State>(world: World<State>, { revision, membership }: ClusterState, node: NodeName): boolean {
+  const { watchdog, facts } = world.machine(node);
+  const watchedDisks = facts?.sbd?.hasWatchdog ? facts.sbd.disks.flatMap(({ paths }) => paths) : [];
+  const hasDevice = fenceDevicesOf(revision.configuration, node).some(
+    ({ agent, params }) =>
+      agent !== "stonith:fence_sbd" || watchedDisks.some((path) => (params.devices ?? path).includes(path)),
+  );
+  const hasWatchdog = watchdog !== undefined && reliesOnWatchdogs(revision.configuration) && !membership.quorum.twoNode;
+  return Object.keys(membership.nodes).length > 1 && (hasDevice || hasWatchdog);
+}
+
+/** The primitives that the configuration tells the cluster to leave alone, and those that they hold up. */
+function heldUpResources(
+  configuration: Configuration,
+  { membership }: ClusterState,
+  instances: readonly InstanceView[],
+): ReadonlySet<string> {
+  const idsOf = (matches: (instance: InstanceView) => boolean) =>
+    instances.filter(matches).map(({ historyId }) => primitiveId(historyId));
+  const blocked = idsOf(({ blocked, on }) => blocked || on.some(({ failureIgnored }) => failureIgnored));
+  const active = idsOf(({ on }) => on.length > 0);
+  const stuck = [...blocked, ...waitingForDevice({ configuration, membership })];
+  return heldUpBy(configuration, stuck, (id) => active.includes(id));
 }
 
 /** A resource that counts as stopped on a node is really stopped there, and one that counts as healthy is running. */
@@ -128,11 +158,8 @@ function statusMismatches<State>(
     on.filter((each) => each.node === node).map((each) => ({ ...each, resource: historyId })),
   );
   const { active } = world.machine(node).resources;
-  const isReleased = (id: string) =>
-    world.mayHaveReleased &&
-    instances.every(({ historyId, orphan }) => orphan || primitiveId(historyId) !== primitiveId(id));
   const unrecorded = [...active.keys()].filter(
-    (id) => !isReleased(id) && !recorded.some(({ resource }) => resource === id),
+    (id) => !world.isReleased(node, id) && !recorded.some(({ resource }) => resource === id),
   );
   // A member that waits to be fenced gets no new monitor, so nothing corrects a wrong probe there.
   const missing = recorded.filter(
@@ -145,21 +172,25 @@ function statusMismatches<State>(
   ];
 }
 
-/** Compares the instances that the DC records as promoted on a node with those that really are promoted. */
-function roleMismatches<State>(world: World<State>, state: ClusterState, node: NodeName): readonly string[] {
-  const recorded = sortedNames(promotedOn(state, node)).join(" ");
-  const actual = sortedNames(world.machine(node).resources.promoted).join(" ");
-  return recorded === actual
-    ? []
-    : [`promoted on ${node}: ${actual || "nothing"}; according to ${state.self}: ${recorded || "nothing"}`];
-}
-
-function promotedOn({ revision, status, membership, quorate }: ClusterState, node: NodeName): ReadonlySet<string> {
-  const configuration = withSecretValues(revision);
-  const input = { configuration, status, nodeIds: nodeIdsByName(membership), quorate, now: 0 };
-  const instances = currentView(input).resources.flatMap(instanceViews);
-  const promoted = instances.filter(({ on }) => on.some((each) => each.node === node && each.role === "Promoted"));
-  return new Set(promoted.map(({ historyId }) => historyId));
+/**
+ * Compares the instances that the DC records as promoted on a node with those that really are promoted. A failed
+ * instance that is held up keeps the role that it had.
+ */
+function roleMismatches<State>(
+  world: World<State>,
+  instances: readonly InstanceView[],
+  heldUp: ReadonlySet<string>,
+  node: NodeName,
+): readonly string[] {
+  const local = instances.flatMap(({ historyId, on }) =>
+    on.filter((each) => each.node === node).map((each) => ({ ...each, id: historyId })),
+  );
+  const isKnown = (id: string) =>
+    !heldUp.has(primitiveId(id)) || !local.some((each) => each.id === id && (each.failed || each.failureIgnored));
+  const list = (ids: Iterable<string>) => sortedNames(new Set(ids)).filter(isKnown).join(" ") || "nothing";
+  const recorded = list(local.flatMap(({ id, role }) => (role === "Promoted" ? id : [])));
+  const actual = list(world.machine(node).resources.promoted);
+  return recorded === actual ? [] : [`promoted on ${node}: ${actual}; according to the DC: ${recorded}`];
 }
 
 function placementMismatches<State>(

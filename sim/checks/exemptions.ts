@@ -1,6 +1,6 @@
 /**
- * The exemptions from S1, which all come from `protectionOf`. If that function promises too much, the simulated world
- * shows a second instance, and S1 fails.
+ * The exemptions from S1. They follow from the manual (documented-rules.ts), so a product that protects a resource less
+ * than it promises violates S1.
  *
  * Only a committed revision weakens protection. A revision counts as committed once every member of a quorate view has
  * it on disk. An instance that a revision left unprotected stays exempt until its node is in a quorate view again,
@@ -10,25 +10,15 @@
  */
 
 import type { Configuration } from "../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM, type MembershipConfig, nodeIdsByName } from "../../src/core/cib/membership-config.js";
-import type { ClusterStatus } from "../../src/core/cib/status.js";
-import { idleStatus } from "../../src/core/cib/status.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../src/core/cib/membership-config.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
-import { memoize } from "../../src/core/model/records.js";
-import { leaseInput } from "../../src/core/scheduler/input.js";
-import { excludesSecondInstance, type ProtectionScope, protectionOf } from "../../src/core/scheduler/protection.js";
-import { resolve } from "../../src/core/scheduler/resolve/resolve.js";
-
-/** The state of a cluster that decides about protection. */
-export interface Snapshot {
-  readonly configuration: Configuration;
-  readonly membership: MembershipConfig;
-  readonly status: ClusterStatus;
-}
+import { isTrue, proofOfStop, valuesOf, type WrittenCluster, writtenPrimitives } from "./documented-rules.js";
 
 export class Exemptions {
   /** Per node: the last commit in which it took part, followed by all later commits of other nodes. */
-  readonly #commits = new Map<NodeName, readonly (readonly Snapshot[])[]>();
+  readonly #commits = new Map<NodeName, readonly (readonly WrittenCluster[])[]>();
+  /** Per node, the members of the views that its running daemon has been in. */
+  readonly #seen = new Map<NodeName, ReadonlySet<NodeName>>();
 
   constructor(
     private readonly nodes: readonly NodeName[],
@@ -37,21 +27,31 @@ export class Exemptions {
 
   /** All nodes start with this configuration. */
   preloaded(configuration: Configuration, membership: MembershipConfig = { nodes: {}, quorum: DEFAULT_QUORUM }): void {
-    this.committed(this.nodes, [{ configuration, membership, status: idleStatus([]) }]);
+    this.committed(this.nodes, [{ configuration, membership }]);
   }
 
-  committed(members: readonly NodeName[], commit: readonly Snapshot[]): void {
+  committed(members: readonly NodeName[], commit: readonly WrittenCluster[]): void {
     for (const node of this.nodes)
       this.#commits.set(node, members.includes(node) ? [commit] : [...(this.#commits.get(node) ?? []), commit]);
+  }
+
+  installedView(node: NodeName, members: readonly NodeName[]): void {
+    this.#seen.set(node, new Set([...(this.#seen.get(node) ?? []), ...members]));
+  }
+
+  daemonExited(node: NodeName): void {
+    this.#seen.delete(node);
   }
 
   /** Whether `node` may start or promote the resource although it may be active or promoted on `holder`. */
   allowsSecondInstance(resource: ResourceId, node: NodeName, holder: NodeName): boolean {
     const commits = [...(this.#commits.get(node)?.slice(0, 1) ?? []), ...(this.#commits.get(holder) ?? [])];
-    const judge = (snapshot: Snapshot) => {
-      const scope = scopeOf(snapshot);
-      const settings = scope.settings.primitives.find(({ id }) => id === resource);
-      return settings ? [!excludesSecondInstance(protectionOf(scope, settings, holder))] : [];
+    const judge = (cluster: WrittenCluster) => {
+      const primitive = writtenPrimitives(cluster.configuration).find(({ id }) => id === resource);
+      if (!primitive) return [];
+      const proof = proofOfStop(cluster, primitive);
+      const fencesUnseen = isTrue(valuesOf(cluster.configuration.properties)["startup-fencing"], true);
+      return [proof === "none" || (proof === "fencing" && !fencesUnseen && !this.#seen.get(node)?.has(holder))];
     };
     const verdicts = commits.flat().flatMap(judge);
     if (verdicts.length > 0) return verdicts.includes(true);
@@ -59,9 +59,3 @@ export class Exemptions {
     return last !== undefined && this.written().some((configuration) => judge({ ...last, configuration })[0]);
   }
 }
-
-export const scopeOf = memoize(({ configuration, membership, status }: Snapshot): ProtectionScope => {
-  const nodeIds = nodeIdsByName(membership);
-  const input = { configuration, status, nodeIds, quorate: true, ...leaseInput(status, membership), now: 0 };
-  return { input, settings: resolve(input) };
-});

@@ -25,7 +25,6 @@
  */
 
 import {
-  allResources,
   type Configuration,
   EMPTY_CONFIGURATION,
   type Options,
@@ -49,9 +48,11 @@ import { append } from "../../src/core/model/collections.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import { type NodeName, type ResourceId, sortedNames } from "../../src/core/model/names.js";
 import { OcfRc } from "../../src/core/model/ocf.js";
+import { parseTiming } from "../../src/core/model/timing.js";
 import { compareViewIds, formatViewId, sameViewId, type ViewId, viewKey } from "../../src/core/model/view-id.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import type { PeerMessage } from "../../src/core/protocol/peer-messages.js";
+import { hasUnmanagedResource, writtenPrimitives } from "./documented-rules.js";
 import { Exemptions } from "./exemptions.js";
 import { catchViolation, Violation } from "./violation.js";
 
@@ -145,6 +146,12 @@ export class Invariants {
   /** The addresses with `requires=lease`. */
   get leased(): ReadonlySet<ResourceId> {
     return this.#leased;
+  }
+
+  /** The longest token timeout that a revision has set, or 0. */
+  get longestTokenMs(): number {
+    const timings = [...this.#revisions.values()].map((each) => effectiveValues(each.configuration.properties).timing);
+    return Math.max(0, ...timings.map((timing) => parseTiming(timing ?? "") ?? 0));
   }
 
   get acknowledgedMarks(): readonly string[] {
@@ -245,6 +252,7 @@ export class Invariants {
   daemonExited(node: NodeName): void {
     this.#beliefs.delete(node);
     this.#stalledIn.delete(node);
+    this.#exemptions.daemonExited(node);
   }
 
   stateChanged(node: NodeName, state: Pick<ClusterState, "view" | "quorate" | "membership" | "witness">): void {
@@ -263,7 +271,7 @@ export class Invariants {
   }
 
   /** Notes when the node's revision is on the disk of every member of its quorate view. */
-  observeCommit({ self, view, quorate, revision: newest, membership, status }: ClusterState): void {
+  observeCommit({ self, view, quorate, revision: newest, membership }: ClusterState): void {
     const last = this.#lastCommit.get(self);
     if (!view || !quorate || view.id.node !== self || (last?.view === view && last.revision === newest)) return;
     const members = memberNames(view);
@@ -281,7 +289,7 @@ export class Invariants {
     const configurations = [revision.configuration, ...(revision.pending ? [revision.pending.configuration] : [])];
     this.#exemptions.committed(
       members,
-      configurations.map((configuration) => ({ configuration, membership, status })),
+      configurations.map((configuration) => ({ configuration, membership })),
     );
   }
 
@@ -341,8 +349,9 @@ export class Invariants {
   }
 
   /**
-   * Checks that every member has recorded an operation as pending before it starts. A start of a resource that the node
-   * already records as active is exempt, because it cannot make anything new active.
+   * Checks that an operation is recorded as pending before it starts: on its node, and on all other members except one
+   * that lags (test/scenario/partial-failure/slow-member.scn). A start of a resource that the node already records as
+   * active is exempt, because it cannot make anything new active.
    */
   checkIntent(
     node: NodeName,
@@ -354,7 +363,7 @@ export class Invariants {
     if (operation === "start" && isActiveOnNode(ownState?.status.nodes[node], resource)) return;
     const isKnown = ({ status }: ClusterState) => status.nodes[node]?.operations[key]?.outcome === "pending";
     const unaware = memberStates.filter((state) => !isKnown(state)).map(({ self }) => self);
-    if (unaware.length > 0)
+    if (unaware.length > 1 || unaware.includes(node))
       throw new Violation("acted before all members had recorded the intent", { node, operation: key, unaware });
   }
 
@@ -500,6 +509,7 @@ export class Invariants {
     const known = this.#membersByView.get(id) ?? members;
     if (known !== members) throw new Violation("S3: one view id, two sets of members", { id, node, members, known });
     this.#membersByView.set(id, members);
+    this.#exemptions.installedView(node, memberNames(view));
     this.#stalledIn.delete(node);
     const last = this.#lastView.get(node);
     if (last && compareViewIds(view.id, last) < 0) {
@@ -544,23 +554,8 @@ function markUnfenced(unfenced: Map<ResourceId, Set<NodeName>>, node: NodeName, 
   for (const resource of resources) unfenced.set(resource, (unfenced.get(resource) ?? new Set()).add(node));
 }
 
-function leasedResources({ resources }: Configuration): ReadonlySet<ResourceId> {
-  const leased = resources.flatMap(primitivesOf).filter(({ agent, meta }) => {
-    const isAddress = agent.provider === "quorate" && ["vip", "routed-vip"].includes(agent.type);
-    return isAddress && (effectiveValues(meta).requires ?? "lease") === "lease";
-  });
-  return new Set(leased.map(({ id }) => id));
-}
-
-function hasUnmanagedResource(configuration: Configuration): boolean {
-  const options = [
-    ...allResources(configuration).map(({ meta }) => meta),
-    ...Object.values(configuration.nodes).map(({ attributes }) => attributes),
-  ].map((each) => effectiveValues(each));
-  return (
-    clusterProperty(configuration, "maintenance-mode") ||
-    options.some((values) => values["is-managed"] === "false" || ["true", "on"].includes(values.maintenance ?? ""))
-  );
+function leasedResources(configuration: Configuration): ReadonlySet<ResourceId> {
+  return new Set(writtenPrimitives(configuration).flatMap(({ id, requires }) => (requires === "lease" ? id : [])));
 }
 
 /** The primitives of clones with promoted-max=1, the default. */

@@ -1,5 +1,4 @@
 /** Liveness during a partial failure: the healthy majority stays up, keeps one view and accepts writes. */
-import { clusterProperty } from "../../src/core/cib/options/registry.js";
 import { memberNames } from "../../src/core/membership/view.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
@@ -9,7 +8,9 @@ import { partialFailure } from "../faults/plan.js";
 import { Random } from "../random.js";
 import type { World } from "../world/world.js";
 import { dcStates } from "./convergence.js";
+import { isFencingEnabled, valuesOf } from "./documented-rules.js";
 import { MARK_PREFIX } from "./invariants.js";
+import { expectedServices, servicesDown } from "./recovery.js";
 import { Violation } from "./violation.js";
 
 /** The time allowed for an eviction is this many token timeouts, plus a fixed time that depends on the fault. */
@@ -21,7 +22,7 @@ const PROBE_MS: Millis = 3000;
 const OBSERVATION_MS: Millis = 20_000;
 
 /** Injects one fault, drawn from the seed, into a new world of at least three nodes. Throws a `Violation`. */
-export function checkLiveness<State>(world: World<State>): void {
+export function checkLiveness<State>(world: World<State>): undefined {
   const { seed, nodes, tokenMs } = world.options;
   if (nodes.length < 3) throw new RangeError("a partial failure needs at least three nodes");
   const random = new Random(seed, "liveness");
@@ -32,6 +33,14 @@ export function checkLiveness<State>(world: World<State>): void {
   };
   const quorateView = () => dcStates(world).find(({ quorate }) => quorate)?.view;
   world.runFor(random.between(8000, 9000));
+  const running = expectedServices(world).filter((service) => servicesDown(world, [service]).length === 0);
+  const requireServices = (whyNoEviction: string): undefined => {
+    world.skip("partial-failure", `no eviction is due, because ${whyNoEviction}`);
+    for (const end = world.now + OBSERVATION_MS; world.now < end; world.runFor(tokenMs / 10)) {
+      const down = servicesDown(world, running);
+      check(down.length === 0, `down: ${down.join(" ")}`);
+    }
+  };
   const faultStartedAt = world.now;
   new FaultInjector(world).begin(fault);
   // A disk or an executor is only seen to hang when it has work.
@@ -40,13 +49,15 @@ export function checkLiveness<State>(world: World<State>): void {
     world.request(victim, "refresh", { kind: "refresh", node: victim });
     world.runFor(PROBE_MS);
     // Nothing is probed while every resource waits for unfencing. A readiness check that hangs evicts no node.
-    if (!world.machine(victim).daemon?.components.executor.holds("operation")) return;
+    if (!world.machine(victim).daemon?.components.executor.holds("operation"))
+      return requireServices("the hung executor has no operation");
   }
   // If nothing fences the node and it might keep its resources alone, an eviction would start them a second time.
   const { configuration } = world.invariants;
   const mayActAlone =
-    world.membership.quorum.witness || clusterProperty(configuration, "no-quorum-policy") === "ignore";
-  if (fault.kind === "hang" && mayActAlone && !clusterProperty(configuration, "stonith-enabled")) return;
+    world.membership.quorum.witness || valuesOf(configuration.properties)["no-quorum-policy"] === "ignore";
+  if (fault.kind === "hang" && mayActAlone && !isFencingEnabled(configuration))
+    return requireServices("nothing would stop the node");
   const deadline =
     faultStartedAt + EVICTION_TOKENS * tokenMs + EVICTION_MS[fault.kind === "hang" ? fault.component : "tcp"];
   const missingNodes = () => nodes.filter((node) => !memberNames(quorateView()).includes(node));

@@ -19,10 +19,9 @@ import {
   dcStates,
   differingHistories,
   differingJournals,
-  lacksFenceDevice,
   membershipProblems,
 } from "./convergence.js";
-import { scopeOf } from "./exemptions.js";
+import { heldUpBy, waitingForDevice, waitsForUnfencing, writtenPrimitives } from "./documented-rules.js";
 import { fileProblems } from "./managed-files.js";
 import { Violation } from "./violation.js";
 
@@ -139,15 +138,17 @@ function without(configuration: Configuration, remove: readonly string[]): Confi
   };
 }
 
-/** The services that an unrestricted cluster must run. There are none if a resource waits for a fence device. */
+/** The services that an unrestricted cluster must run: all that do not wait for a fence device. */
 export function expectedServices<State>(world: World<State>): readonly Service[] {
-  return dcStates(world).flatMap(({ revision: { configuration }, status, membership }) => {
-    const { settings } = scopeOf({ configuration, status, membership });
-    if (settings.unfencing && !settings.primitives.some(({ isFenceDevice }) => isFenceDevice)) return [];
-    if (lacksFenceDevice(settings)) return [];
-    return settings.primitives
-      .filter(({ isFenceDevice }) => !isFenceDevice)
-      .map(({ id, clone }) => ({ resource: id, isPromotable: clone?.promotable ?? false }));
+  return dcStates(world).flatMap(({ revision: { configuration }, membership }) => {
+    const all = writtenPrimitives(configuration).filter(({ isFenceDevice }) => !isFenceDevice);
+    const waiting = waitsForUnfencing(configuration)
+      ? all.map(({ id }) => id)
+      : waitingForDevice({ configuration, membership });
+    const heldUp = heldUpBy(configuration, waiting, (id) => world.holders(id).length > 0);
+    const expected = all.filter(({ id }) => !heldUp.has(id));
+    if (heldUp.size > 0) world.skip("services run", `${expected.length > 0 ? "some" : "all"} wait for a fence device`);
+    return expected.map(({ id, isPromotable }) => ({ resource: id, isPromotable }));
   });
 }
 

@@ -3,32 +3,45 @@
  * renew its old lease (S1). This check adds that the node which now serves the address keeps it.
  */
 import type { Millis } from "../../src/core/model/duration.js";
-import type { ResourceId } from "../../src/core/model/names.js";
-import type { ClusterState } from "../../src/core/protocol/client-api.js";
+import type { NodeName, ResourceId } from "../../src/core/model/names.js";
+import { INFINITY } from "../../src/core/model/score.js";
 import { Random } from "../random.js";
 import type { World } from "../world/world.js";
-import { scopeOf } from "./exemptions.js";
+import { dependenciesOf, follow, isAvailabilityMode, proofOfStop, writtenPrimitives } from "./documented-rules.js";
 import { Violation } from "./violation.js";
 
 const OBSERVATION_MS: Millis = 10_000;
+/** Covers a lease without a gate, the votes of a witness, and the start of other resources. */
+const TAKEOVER_MS: Millis = 15_000;
 const SAMPLE_MS: Millis = 5;
 
 /** Pauses the holder of an address in a new world. Does nothing if no address is leased. Throws a `Violation`. */
-export function checkResumedNode<State>(world: World<State>): void {
+export function checkResumedNode<State>(world: World<State>): undefined {
   const { seed, tokenMs } = world.options;
   const random = new Random(seed, "resumed node");
   world.runFor(random.between(8000, 9000));
   const resource = [...world.invariants.leased].find((each) => world.holders(each).length === 1);
   const [node] = resource === undefined ? [] : world.holders(resource);
-  if (resource === undefined || node === undefined) return;
-  const state = world.stateOf(node);
-  if (state?.membership.quorum.twoNode && !isInAvailabilityMode(state, resource)) return;
+  if (resource === undefined || node === undefined) return world.skip("resumed-node", "no leased address runs");
+  // With two_node, nothing is leased. Only availability mode decides which holder stays, and not for routed addresses.
+  const cluster = { configuration: world.invariants.configuration, membership: world.membership };
+  const isRouted = writtenPrimitives(cluster.configuration).some(
+    ({ id, agent }) => id === resource && agent === "ocf:quorate:routed-vip",
+  );
+  if (cluster.membership.quorum.twoNode && (isRouted || !isAvailabilityMode(cluster)))
+    return world.skip("resumed-node", "two_node rules out leases");
   // A fenced machine would never resume.
   for (const { id } of world.invariants.configuration.resources) world.devices.behaviour(id).mode = "fails";
   world.pause(node);
   world.runFor(random.between(2, 12) * tokenMs);
-  const successor = world.machines.find(({ resources }) => resources.serves(resource));
-  if (!successor || !world.machine(node).clock.isPaused) return;
+  const findSuccessor = () => world.machines.find(({ resources }) => resources.serves(resource));
+  const isDue = isTakeoverDue(world, resource, node);
+  const deadline = world.now + TAKEOVER_MS;
+  while (isDue && !findSuccessor() && world.now < deadline) world.runFor(tokenMs);
+  const successor = findSuccessor();
+  if (!successor && isDue) throw new Violation("S9: no node took over from a paused one", { resource, node });
+  if (!successor) return world.skip("resumed-node", "no takeover is due");
+  if (!world.machine(node).clock.isPaused) return world.skip("resumed-node", "the paused node was fenced");
   // In maintenance the DC stops nothing, so only the lease silences the old holder.
   if (random.chance(0.3)) {
     const edit = { kind: "property", set: { "maintenance-mode": "true" }, remove: [] } as const;
@@ -47,8 +60,20 @@ export function checkResumedNode<State>(world: World<State>): void {
   world.runFor(Math.max(0, end - world.now));
 }
 
-/** With two_node, nothing is leased. Only availability mode decides which holder stays, and not for routed addresses. */
-function isInAvailabilityMode({ revision, membership, status }: ClusterState, resource: ResourceId): boolean {
-  const { settings } = scopeOf({ configuration: revision.configuration, membership, status });
-  return settings.primitives.some(({ id, availability }) => id === resource && availability !== undefined);
+/** Whether the others keep quorum, and neither a ban nor a resource that needs fencing can hold up the address. */
+function isTakeoverDue<State>(world: World<State>, resource: ResourceId, lost: NodeName): boolean {
+  const { membership, invariants, options } = world;
+  const { configuration } = invariants;
+  const { twoNode, witness } = membership.quorum;
+  const hasQuorum = twoNode || witness !== undefined || options.nodes.filter((node) => node !== lost).length > 1;
+  const needed = follow(dependenciesOf(configuration), "primary", [resource]);
+  const primitives = writtenPrimitives(configuration).filter(({ id }) => needed.has(id));
+  const isBanned = configuration.constraints.some(
+    (each) =>
+      (each.kind === "location" || each.kind === "colocation") &&
+      each.score === -INFINITY &&
+      primitives.some(({ path }) => path.includes(each.resource)),
+  );
+  const needsFencing = primitives.some((each) => proofOfStop({ configuration, membership }, each) === "fencing");
+  return hasQuorum && !isBanned && !needsFencing;
 }

@@ -1,14 +1,16 @@
 /** Liveness after agent faults (S9): once one node can run every service, they all run again within a bounded time. */
-import { type Configuration, primitivesOf } from "../../src/core/cib/configuration.js";
+import type { Configuration } from "../../src/core/cib/configuration.js";
 import { effectiveValues, optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import { NEW_CLUSTER_PROPERTIES } from "../../src/core/joining/initial-configuration.js";
 import type { Millis } from "../../src/core/model/duration.js";
+import type { NodeName } from "../../src/core/model/names.js";
 import { OcfRc } from "../../src/core/model/ocf.js";
 import { INFINITY } from "../../src/core/model/score.js";
 import { Random } from "../random.js";
 import type { AgentFault } from "../world/resources.js";
 import type { World } from "../world/world.js";
 import { dcStates } from "./convergence.js";
+import { hasFenceDevice, primitivesBelow } from "./documented-rules.js";
 import { expectedServices, removeRestrictions, servicesDown } from "./recovery.js";
 import { Violation } from "./violation.js";
 
@@ -20,14 +22,14 @@ const POLL_MS: Millis = 500;
 const EXIT_CODES = [OcfRc.error, OcfRc.error, OcfRc.notInstalled, OcfRc.insufficientPrivileges];
 
 /** Makes agents fail on all nodes of a new world, then repairs one node or all. Throws a `Violation`. */
-export function checkServiceRecovery<State>(world: World<State>): void {
+export function checkServiceRecovery<State>(world: World<State>): undefined {
   const { seed, nodes } = world.options;
   const random = new Random(seed, "service recovery");
   world.runFor(4000);
   removeRestrictions(world, withRetries);
   world.runUntilIdle(RECOVERY_MS);
   const services = expectedServices(world);
-  if (services.length === 0) return;
+  if (services.length === 0) return world.skip("service-recovery", "no service can run");
   const broken = new Set([random.pick(services), random.pick(services)]);
   const faults = [...broken].flatMap(({ resource, isPromotable }) => {
     const operation = random.pick(isPromotable ? ["start", "monitor", "promote"] : ["start", "monitor"]);
@@ -44,8 +46,9 @@ export function checkServiceRecovery<State>(world: World<State>): void {
   if (dc && nodes.length > 2 && hasFenceDevice(dc.revision.configuration) && random.chance(0.3)) world.crash(dc.self);
 
   const survivors = nodes.filter((node) => world.machine(node).powered);
-  const needsAll = dc !== undefined && confinesPromotion(dc.revision.configuration, nodes.length);
-  const repaired = random.chance(0.5) || needsAll ? nodes : [random.pick(survivors)];
+  const candidates = survivors.filter((node) => hasConfinedInstances(world, node));
+  if (candidates.length === 0) world.skip("service-recovery", "no single node has the instances to promote");
+  const repaired = random.chance(0.5) || candidates.length === 0 ? nodes : [random.pick(candidates)];
   for (const fault of faults) if (repaired.some((node) => node === fault.node)) fault.times = 0;
   const deadline = world.now + RECOVERY_MS;
   for (let downAt = world.now; world.now - downAt < STEADY_MS; world.runFor(POLL_MS)) {
@@ -64,19 +67,21 @@ function withRetries(configuration: Configuration): Configuration {
 }
 
 /**
- * Whether a service needs a promoted instance of a clone that does not run on every node. An agent sets promotion
- * scores only where it runs, so the scheduler cannot know that moving them all to the repaired node would help.
+ * Whether the node has an instance of each running clone that a service needs promoted, and that does not run on every
+ * node. An agent sets promotion scores only where it runs, so the scheduler cannot know that another node would do.
  */
-function confinesPromotion({ constraints, resources }: Configuration, nodeCount: number): boolean {
-  const colocations = constraints
+function hasConfinedInstances<State>(world: World<State>, node: NodeName): boolean {
+  const { configuration } = world.invariants;
+  const colocations = configuration.constraints
     .filter((each) => each.kind === "colocation")
     .filter((each) => each.score === INFINITY);
-  const isConfined = (clone: string) =>
-    colocations.some(({ resource }) => resource === clone) ||
-    resources.some(({ id, meta }) => id === clone && Number(effectiveValues(meta)["clone-max"]) < nodeCount);
-  return colocations.some((each) => each.withRole === "Promoted" && isConfined(each.with));
-}
-
-function hasFenceDevice({ resources }: Configuration): boolean {
-  return resources.flatMap(primitivesOf).some(({ agent }) => agent.class === "stonith");
+  return colocations
+    .flatMap((each) => (each.withRole === "Promoted" ? primitivesBelow(configuration, each.with) : []))
+    .filter(
+      ({ path, meta }) =>
+        colocations.some(({ resource }) => path.includes(resource)) ||
+        Number(meta["clone-max"]) < world.options.nodes.length,
+    )
+    .map(({ id }) => world.holders(id))
+    .every((holders) => holders.length === 0 || holders.includes(node));
 }

@@ -17,17 +17,18 @@ const SAMPLE_MS: Millis = 10;
  * Makes one node of a new world lose many of its packets. Does nothing unless the others have a majority of the votes.
  * Throws a `Violation`.
  */
-export function checkSoundMajority<State>(world: World<State>): void {
+export function checkSoundMajority<State>(world: World<State>): undefined {
   const { seed, nodes, tokenMs } = world.options;
   const random = new Random(seed, "sound majority");
   world.runFor(random.between(8000, 9000));
   const dc = dcStates(world).find(({ quorate }) => quorate);
-  if (!dc) return;
+  if (!dc) return world.skip("sound-majority", "the cluster has no quorum");
   const fault = lossyNode(random.chance(0.5) ? dc.self : random.pick(nodes), random);
   const sound = nodes.filter((node) => node !== fault.node);
   const votes = (voters: readonly NodeName[]) =>
     voters.reduce((sum, node) => sum + (dc.membership.nodes[node]?.votes ?? 0), 0);
-  if (2 * votes(sound) <= Math.max(votes(nodes), dc.membership.quorum.expectedVotes ?? 0)) return;
+  if (2 * votes(sound) <= Math.max(votes(nodes), dc.membership.quorum.expectedVotes ?? 0))
+    return world.skip("sound-majority", "the others have no majority");
 
   const observe = (durationMs: Millis) => {
     for (let elapsed = 0; elapsed < durationMs; elapsed += SAMPLE_MS) {

@@ -8,6 +8,7 @@ export interface DrawnPrimitive {
   readonly id: ResourceId;
   /** Only an `address` can be leased, and only a `stateful` resource promoted. */
   readonly kind: "plain" | "address" | "stateful";
+  readonly hasCheck?: boolean;
 }
 
 /** A top-level resource. */
@@ -15,11 +16,12 @@ export interface DrawnService {
   readonly id: ResourceId;
   readonly kind: "primitive" | "group" | "clone" | "promotable";
   readonly primitives: readonly DrawnPrimitive[];
-  readonly lines: readonly string[];
 }
 
 export interface DrawnConfiguration {
   readonly services: readonly DrawnService[];
+  /** The ids of the health checks. A resource with `meta check=` counts as one. */
+  readonly checks: readonly ResourceId[];
   readonly lines: readonly string[];
 }
 
@@ -31,28 +33,6 @@ const OP_DEFAULTS = "op_defaults timeout=8s";
 const MONITOR = "op monitor interval=5s";
 const ON_FAIL = ["restart", "stop", "block", "fence", "standby", "ignore"];
 
-/** The result of `crm cluster init` and `crm setup load-balancer`, as in the README. */
-export function loadBalancer(cluster: DrawnCluster, properties: readonly string[] = []): DrawnConfiguration {
-  const address = `ocf:quorate:vip params ip=198.18.0.100 meta requires=lease resource-stickiness=100 ${MONITOR}`;
-  const services: readonly DrawnService[] = [
-    { id: "vip", kind: "primitive", primitives: [{ id: "vip", kind: "address" }], lines: [`primitive vip ${address}`] },
-    {
-      id: "proxies",
-      kind: "clone",
-      primitives: [{ id: "proxy", kind: "plain" }],
-      lines: [`primitive proxy ocf:test:Checked meta requires=quorum ${MONITOR}`, "clone proxies proxy"],
-    },
-  ];
-  const lines = [
-    ...fencingLines(cluster, ["failure-retry-max-delay=20s", ...properties]),
-    "rsc_defaults resource-stickiness=1 migration-threshold=3 failure-timeout=10min",
-    ...services.flatMap((service) => service.lines),
-    "colocation vip-with-proxy inf: vip proxies",
-    "order vip-after-proxy Mandatory: proxies vip",
-  ];
-  return { services, lines };
-}
-
 export function drawConfiguration(random: Random, cluster: DrawnCluster): DrawnConfiguration {
   const services = Array.from({ length: random.pick([1, 1, 2, 2, 3, 4]) }, (_, index) =>
     drawService(random, cluster, "abcd".charAt(index)),
@@ -61,6 +41,7 @@ export function drawConfiguration(random: Random, cluster: DrawnCluster): DrawnC
     ...sometimes(random, 0.4, `resource-stickiness=${random.pick(["1", "100", "INFINITY"])}`),
     ...sometimes(random, 0.5, `migration-threshold=${random.pick([1, 3])}`),
     ...sometimes(random, 0.5, `failure-timeout=${random.pick(["10s", "60s"])}`),
+    ...sometimes(random, 0.05, `requires=${random.pick(["quorum", "fencing"])}`),
   ];
   const lines = [
     ...fencingLines(cluster, drawProperties(random, cluster)),
@@ -70,7 +51,8 @@ export function drawConfiguration(random: Random, cluster: DrawnCluster): DrawnC
       drawConstraint(random, cluster, services, `c${index + 1}`),
     ),
   ];
-  return { services, lines };
+  const checks = services.flatMap(({ primitives }) => primitives.flatMap(({ id, hasCheck }) => (hasCheck ? id : [])));
+  return { services, checks, lines };
 }
 
 export function drawProperties(random: Random, { quorum }: DrawnCluster): readonly string[] {
@@ -83,7 +65,7 @@ export function drawProperties(random: Random, { quorum }: DrawnCluster): readon
   ];
 }
 
-function fencingLines(cluster: DrawnCluster, properties: readonly string[]): readonly string[] {
+export function fencingLines(cluster: DrawnCluster, properties: readonly string[]): readonly string[] {
   const { fencing, devices, watchdogMs, tokenMs } = cluster;
   const all = [
     "stonith-timeout=10s",
@@ -102,7 +84,11 @@ function fencingLines(cluster: DrawnCluster, properties: readonly string[]): rea
 }
 
 /** The ids of the service and its members end with `suffix`. */
-function drawService(random: Random, cluster: DrawnCluster, suffix: string): DrawnService {
+function drawService(
+  random: Random,
+  cluster: DrawnCluster,
+  suffix: string,
+): DrawnService & { readonly lines: readonly string[] } {
   const kind = random.pick(["primitive", "primitive", "primitive", "group", "clone", "promotable"] as const);
   const memberCount = kind === "group" ? 2 + random.integer(2) : kind === "clone" && random.chance(0.2) ? 2 : 1;
   const members = Array.from({ length: memberCount }, (_, index) =>
@@ -113,7 +99,8 @@ function drawService(random: Random, cluster: DrawnCluster, suffix: string): Dra
   const lines = members.map(({ line }) => line);
   if (kind === "primitive") return { id: ids, kind, primitives, lines };
   const [group, clone] = [`group-${suffix}`, `clone-${suffix}`];
-  if (memberCount > 1) lines.push(`group ${group} ${ids}`);
+  if (memberCount > 1)
+    lines.push([`group ${group} ${ids}`, ...sometimes(random, 0.15, "meta requires=quorum")].join(" "));
   if (kind === "group") return { id: group, kind, primitives, lines };
   const meta = [
     ...(kind === "promotable" ? ["promotable=true"] : []),
@@ -138,7 +125,9 @@ export function drawPrimitive(
   const isAddress = parent !== "promotable" && random.chance(needsLease ? 0.9 : isCloned ? 0.15 : 0.35);
   const kind = parent === "promotable" ? "stateful" : isAddress ? "address" : "plain";
   const id = `${{ plain: "app", address: "vip", stateful: "db" }[kind]}-${suffix}`;
+  const hasCheck = kind === "plain" && random.chance(0.12);
   const meta = [
+    ...(hasCheck ? ["check=tcp://127.0.0.1:80", ...sometimes(random, 0.5, "check-start-period=2s")] : []),
     ...drawRequires(random, isAddress, fencing),
     ...sometimes(random, isCloned ? 0 : 0.3, `allow-migrate=${!isAddress}`),
     ...sometimes(random, 0.1, `priority=${1 + random.integer(3)}`),
@@ -150,11 +139,11 @@ export function drawPrimitive(
     ...(kind === "stateful" ? ["op monitor interval=4s role=Promoted", `${MONITOR} role=Unpromoted`] : [MONITOR]),
     ...onFail,
   ];
-  return { primitive: { id, kind }, line: words.join(" ") };
+  return { primitive: { id, kind, hasCheck }, line: words.join(" ") };
 }
 
 function drawRequires(random: Random, isAddress: boolean, fencing: Fencing): readonly string[] {
-  if (isAddress && random.chance(0.8)) return ["requires=lease"];
+  if (isAddress && random.chance(0.8)) return sometimes(random, 0.5, "requires=lease");
   // Without a device, a resource that needs fencing never starts.
   if (fencing === "none" && random.chance(0.8)) return ["requires=quorum"];
   return sometimes(random, 0.3, `requires=${random.pick(REQUIRES)}`);
@@ -162,7 +151,8 @@ function drawRequires(random: Random, isAddress: boolean, fencing: Fencing): rea
 
 function drawAgent(random: Random, kind: DrawnPrimitive["kind"], isCloned: boolean, suffix: string): string {
   if (kind === "stateful") return "ocf:test:Stateful";
-  if (kind === "plain") return `ocf:test:${random.pick(["Checked", "Dummy", "Reloadable"])}`;
+  if (kind === "plain")
+    return random.chance(0.1) ? "ocf:quorate:haproxy" : `ocf:test:${random.pick(["Checked", "Dummy", "Reloadable"])}`;
   const ip = `198.18.${100 + suffix.charCodeAt(0)}.${1 + Number(suffix.slice(1))}`;
   // Only a routed address can be active on several nodes.
   return `ocf:quorate:${isCloned || random.chance(0.2) ? "routed-vip" : "vip"} params ip=${ip}`;

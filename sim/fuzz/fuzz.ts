@@ -17,6 +17,8 @@ export interface FuzzResult {
   readonly violation: Violation | undefined;
   /** Virtual time that the run took. */
   readonly simulatedMs: Millis;
+  /** Each entry names a check and why it did not examine everything. */
+  readonly skippedChecks: readonly string[];
   readonly trace: () => readonly string[];
 }
 
@@ -31,7 +33,7 @@ export function runTestCase<State>(testCase: TestCase, core: NodeCore<State>): F
     for (const { verb, words, body } of parseScenario(formatTestCase(testCase)))
       runVerb(scenario, verb, words, body, readConfiguration);
   });
-  return buildResult(scenario.world, violation);
+  return buildResult(scenario.world.environment, violation);
 }
 
 /** `plan` may be a subset of the seed's plan. */
@@ -44,7 +46,7 @@ export function fuzzSitePlan<State>(
   return buildResult(environment, violation);
 }
 
-function buildResult(world: Pick<Environment, "queue" | "trace">, violation: Violation | undefined): FuzzResult {
-  const trace = () => world.trace.map((line) => formatLogLine(line, 0, 3));
-  return { violation, simulatedMs: world.queue.now, trace };
+function buildResult(environment: Environment, violation: Violation | undefined): FuzzResult {
+  const trace = () => environment.trace.map((line) => formatLogLine(line, 0, 3));
+  return { violation, simulatedMs: environment.queue.now, skippedChecks: [...environment.skippedChecks], trace };
 }

@@ -2,6 +2,7 @@
 import type { Random } from "../random.js";
 import type { DrawnCluster } from "./cluster.js";
 import type { DrawnService } from "./configuration.js";
+import type { TimedStep } from "./timeline.js";
 
 /** The configuration lines of a check, with a rule for one or two services. */
 export function drawCheck(random: Random, id: string, services: readonly DrawnService[]): readonly string[] {
@@ -13,6 +14,19 @@ export function drawCheck(random: Random, id: string, services: readonly DrawnSe
     `clone ${id}-clone ${id}`,
     ...[...subjects].map((each) => `location ${each.id}-${id} ${each.id} rule ${random.pick(rules)}`),
   ];
+}
+
+/** The services behind the checks fail and recover shortly before other steps. */
+export function drawHealthChanges(
+  random: Random,
+  { nodes }: DrawnCluster,
+  checks: readonly string[],
+  steps: readonly TimedStep[],
+): readonly TimedStep[] {
+  return (checks.length > 0 ? steps : []).flatMap(({ at }) => {
+    const text = `health ${random.pick(checks)} ${random.pick(["fails", "hangs", "passes"])} ${random.pick(nodes)}`;
+    return random.chance(0.5) ? { at: Math.max(0, at - 1 - random.integer(3000)), text } : [];
+  });
 }
 
 /** A step whose effect lasts, and shows in the status. */

@@ -5,7 +5,7 @@
  * invariant is not really checked.
  */
 import { primitivesOf } from "../../src/core/cib/configuration.js";
-import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
+import { effectiveValues, optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import { isDown } from "../../src/core/cib/status.js";
 import { actingView } from "../../src/core/membership/membership.js";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -18,6 +18,25 @@ import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../src/c
 import type { Tenure } from "../../src/core/tickets/state.js";
 import { productionCoreFor } from "../checks/skipped-hooks.js";
 import { type NodeCore, productionCore } from "../node-core.js";
+import {
+  allOf,
+  anyOf,
+  drainsHomeAfterRefresh,
+  endsLeaseOnIsolatedDc,
+  hasDevice,
+  hasFault,
+  hasLease,
+  hasMajority,
+  hasProperty,
+  hasStep,
+  isolatesHomeBeyondWatchdog,
+  isPairWithEtcd,
+  killsResourceSilently,
+  losesHomeWithBrokenGate,
+  needsFencingByDefault,
+  type Selector,
+  stopsHomeInMaintenance,
+} from "./selectors.js";
 
 export interface Mutant {
   readonly name: string;
@@ -27,118 +46,124 @@ export interface Mutant {
   readonly defect: string;
   readonly core: NodeCore<NodeState>;
   /** Selects the scenarios that have what the bug needs in order to show. It only saves time. */
-  readonly match?: RegExp;
+  readonly select?: Selector;
 }
 
 type Step = ReturnType<typeof productionCore.step>;
 
-const FENCED_NODE = /n3 .*stonith:.*fault (power-cut|partition)/s;
-const LOST_LEASE = /n3 .*requires=lease.*fault power-cut/s;
+const FENCED_NODE = allOf(hasMajority, hasDevice, hasFault("power-cut", "partition"));
+const LOST_LEASE = allOf(hasMajority, hasFault("power-cut"), hasLease);
 /** A gated claim has ended by the time that the loss is noticed. Only the longer claim without a gate has not. */
-const LOST_WITHOUT_GATE =
-  /n3 .*requires=lease.*bad-gate node=(n\d) broken=true[^\n]*\n([^\n]*\n){0,4}fault power-cut node=\1/s;
-/** The node that runs the resources is cut off early, and for longer than the others wait for its watchdog. */
-const ISOLATED_HOLDER =
-  /n3 [^\n]*\nretries\nconfig\n[^\n]*watchdog-timeout[^\n]*policy=freeze.*home [^\n]*: (n\d)\n([^\n]*\n){1,5}fault partition groups=\[\["\1"\]\] for=(1[7-9]|2\d)\d{3}ms/s;
-const INTERRUPTED_WRITE = /n3 .*\nwrite .*fault (power-cut|daemon-killed|partition)/s;
+const LOST_WITHOUT_GATE = allOf(hasMajority, losesHomeWithBrokenGate, hasLease);
+const INTERRUPTED_WRITE = allOf(hasMajority, hasStep("write"), hasFault("power-cut", "daemon-killed", "partition"));
 
 export const MUTANTS: readonly Mutant[] = [
   mutant("recover-before-fencing", "S1", "treats a lost node as fenced", {
-    match: FENCED_NODE,
+    select: FENCED_NODE,
     after: lostCountsAsFenced,
   }),
+  mutant("requires-quorum-by-default", "S1", "lets every resource default to requires=quorum", {
+    select: allOf(FENCED_NODE, needsFencingByDefault),
+    after: defaultsToQuorum,
+  }),
   mutant("skip-fence-agent", "S1", "reports fencing as done without running the agent", {
-    match: FENCED_NODE,
+    select: FENCED_NODE,
     after: skipsFenceAgent,
   }),
   mutant("always-feed-watchdog", "S1", "feeds its watchdog without a membership lease", {
-    match: ISOLATED_HOLDER,
+    select: allOf(
+      hasMajority,
+      isolatesHomeBeyondWatchdog,
+      hasProperty("no-quorum-policy", "freeze"),
+      needsFencingByDefault,
+    ),
     after: feedsAlways,
   }),
   mutant("wait-too-short", "S1", "does not wait for the watchdog timeout", {
-    match: /n3 .*stonith-watchdog-timeout.*fault power-cut/s,
+    select: allOf(hasMajority, ({ machines }) => machines.fencing === "watchdog", hasFault("power-cut")),
     before: skipsWatchdogWait,
   }),
   mutant("gate-closes-late", "S1", "keeps the lease gate open beyond its claim", {
-    match: LOST_LEASE,
+    select: LOST_LEASE,
     after: gateClosesLate,
   }),
   mutant("ignore-claims", "S1", "does not wait for the claim of a lost node", {
-    match: LOST_WITHOUT_GATE,
+    select: LOST_WITHOUT_GATE,
     before: ignoresClaims,
   }),
   mutant("trust-broken-gate", "S1", "takes short leases although its gate does not work", {
-    match: LOST_WITHOUT_GATE,
+    select: LOST_WITHOUT_GATE,
     input: trustsGate,
   }),
   mutant("trust-clean-exit", "S1", "assumes that a node which left in maintenance runs nothing", {
-    match:
-      /n3 .*stonith:.*location home [^\n]*: (n\d).*maintenance-mode=true[^\n]*\n(run [^\n]*\n)?fault clean-stop node=\1/s,
+    select: allOf(hasMajority, hasDevice, stopsHomeInMaintenance, needsFencingByDefault),
     after: forgetsLeftResources,
   }),
   mutant("end-lease-uncommitted", "S1", "ends a lease for a change that is not committed", {
-    match:
-      /n3 .*requires=lease.*\[\["n1"\]\][^\n]*\n(run for=\d+ms\n)?crm resource meta vip\S* set requires [^l]\S* via=n1/s,
+    select: allOf(hasMajority, endsLeaseOnIsolatedDc, hasLease),
     after: endsLeaseBeforeCommit,
   }),
   mutant("renew-after-pause", "S1", "renews a lease although a later view lacked its node", {
-    match: /n3 .*requires=lease.*(check resumed-node|fault vm-pause)/s,
+    select: allOf(hasMajority, anyOf(hasStep("check resumed-node"), hasFault("vm-pause")), hasLease),
     input: withoutAbsences,
   }),
   mutant("skip-probes", "S1", "reports every probe as not running", {
-    match: /stonith:.*(fault daemon-killed|resource refresh)/s,
+    select: allOf(hasMajority, hasDevice, drainsHomeAfterRefresh, needsFencingByDefault),
     after: probesFindNothing,
   }),
   mutant("acknowledge-before-sync", "S2", "acknowledges a revision before it is on disk", {
-    match: /\nwrite /,
+    select: hasStep("write"),
     after: acknowledgesBeforeSync,
   }),
   mutant("acknowledge-alone", "S2", "commits after one member's acknowledgement", {
-    match: /\nwrite /,
+    select: hasStep("write"),
     after: oneAcknowledgementIsEnough,
   }),
   mutant("refuse-when-unknown", "S2", "reports an interrupted write as not applied", {
-    match: INTERRUPTED_WRITE,
+    select: INTERRUPTED_WRITE,
     after: unknownBecomes({ kind: "refused", code: "failed", message: "" }),
   }),
   mutant("ignore-request-ids", "S2", "treats a retry as a new write", {
-    match: INTERRUPTED_WRITE,
+    select: INTERRUPTED_WRITE,
     input: withoutRequestId,
   }),
   mutant("succeed-when-unknown", "S2", "reports an interrupted write as committed", {
-    match: INTERRUPTED_WRITE,
+    select: INTERRUPTED_WRITE,
     after: unknownBecomes({ kind: "done", message: "" }),
   }),
   mutant("act-on-old-epoch", "S3", "keeps acting in its old view after promising a newer one", {
-    match: INTERRUPTED_WRITE,
+    select: INTERRUPTED_WRITE,
     before: overlooksPromise,
     after: keepsActing,
   }),
   mutant("forget-epochs", "S3", "starts without the epoch on its disk", {
-    match: /fault (power-cut|daemon-killed)/,
+    select: hasFault("power-cut", "daemon-killed"),
     disk: (disk) => ({ ...disk, epoch: 0 }),
   }),
   mutant("count-votes-wrongly", "S3", "counts its own vote a hundredfold", {
-    match: /n3 .*fault partition/s,
+    select: allOf(hasMajority, hasFault("partition")),
     settings: inflateOwnVotes,
   }),
   mutant("steal-etcd-vote", "S3", "takes etcd's vote from a live holder without waiting", {
-    match: /n2 seed.*witness=etcd.*fault partition/s,
+    select: allOf(isPairWithEtcd, hasFault("partition")),
     input: hidesPresence,
     before: skipsEtcdWaits,
   }),
-  mutant("skip-stall-check", "S4", "ignores its own stalls", { match: /fault frozen/, before: ignoresStalls }),
+  mutant("skip-stall-check", "S4", "ignores its own stalls", { select: hasFault("frozen"), before: ignoresStalls }),
   mutant("believe-stale-heartbeats", "S5", "ignores the new incarnation of a restarted peer", {
-    match: /fault daemon-killed/,
+    select: hasFault("daemon-killed"),
     input: keepsOldIncarnation,
   }),
-  mutant("skip-monitors", "S5", "never runs recurring monitors", { match: /detection=silent/, after: skipsMonitors }),
+  mutant("skip-monitors", "S5", "never runs recurring monitors", {
+    select: killsResourceSilently,
+    after: skipsMonitors,
+  }),
   mutant("never-settle", "S5", "keeps running the scheduler although nothing changes", {
     before: throttleRescheduling,
     after: alwaysReschedules,
   }),
   mutant("ignore-packet-loss", "S9", "trusts a lossy peer as much as a sound one", {
-    match: /check sound-majority/,
+    select: hasStep("check sound-majority"),
     input: withoutImpairedPaths,
     before: forgetsPathQuality,
   }),
@@ -167,7 +192,7 @@ export function findCore(name: string, seed?: number): NodeCore<NodeState> {
 }
 
 /** Hooks that alter the production core's settings, disk state, input, state before a step, and result of a step. */
-interface Hooks extends Pick<Mutant, "match"> {
+interface Hooks extends Pick<Mutant, "select"> {
   readonly settings?: (settings: NodeSettings) => NodeSettings;
   readonly disk?: (disk: DiskState) => DiskState;
   readonly input?: (input: NodeInput, state: NodeState) => NodeInput | undefined;
@@ -188,7 +213,7 @@ function mutant(name: string, invariant: Mutant["invariant"], defect: string, ho
         : { state, effects: [] };
     },
   };
-  return { name, invariant, defect, core, match: hooks.match };
+  return { name, invariant, defect, core, select: hooks.select };
 }
 
 function siteMutant(name: string, defect: string, hooks: Hooks): Mutant {
@@ -216,6 +241,19 @@ function lostCountsAsFenced(step: Step): Step {
   const fenced = lost.map(([name, node]) => [name, { ...node, state: "fenced" as const, operations: {} }]);
   const nodes = { ...status.nodes, ...Object.fromEntries(fenced) };
   return { ...step, state: { ...step.state, status: { ...status, nodes } } };
+}
+
+function defaultsToQuorum({ state, effects }: Step): Step {
+  const altered = effects.map((effect) => {
+    if (effect.kind !== "run-scheduler" || effect.job.kind !== "decide") return effect;
+    const { input } = effect.job;
+    const rscDefaults = optionsOf({ requires: "quorum", ...effectiveValues(input.configuration.rscDefaults) });
+    return {
+      ...effect,
+      job: { ...effect.job, input: { ...input, configuration: { ...input.configuration, rscDefaults } } },
+    };
+  });
+  return { state, effects: altered };
 }
 
 function skipsFenceAgent({ state, effects }: Step, now: Now): Step {

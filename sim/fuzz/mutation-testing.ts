@@ -34,7 +34,7 @@ export async function testMutant(
 ): Promise<Detection | undefined> {
   const options = { workers, core: mutant.name, rule: mutant.invariant };
   const outcomes = await runSeeds(
-    { from: 1, count: maxSeeds, match: mutant.match },
+    { from: 1, count: maxSeeds, select: mutant.select },
     { ...cluster, sites: mutant.invariant === "S10" },
     options,
   );

@@ -46,6 +46,11 @@ function summarise(outcomes: readonly SeedOutcome[], seconds: number): void {
   console.log(`${outcomes.length} seeds: no invariant violated`);
   const speed = Math.round(simulated / seconds);
   console.log(`${Math.round(simulated)} simulated seconds in ${seconds.toFixed(1)} s: ${speed} per second`);
+  const skipping = outcomes.filter(({ skippedChecks }) => skippedChecks.length > 0);
+  console.log(`${skipping.length} seeds skipped a check, or a part of one`);
+  const skipped = skipping.flatMap(({ skippedChecks }) => skippedChecks);
+  for (const check of [...new Set(skipped)].sort())
+    console.log(`${String(skipped.filter((each) => each === check).length).padStart(7)}  ${check}`);
   console.log(`digest of all traces: ${digest.digest("hex").slice(0, 16)}`);
 }
 

@@ -12,10 +12,11 @@ export interface SeedOutcome {
   readonly digest: string;
   /** The violated rule, if any. */
   readonly violatedRule: string | undefined;
+  readonly skippedChecks: readonly string[];
 }
 
 export function runSeed<State>(options: FuzzOptions, core: NodeCore<State>): SeedOutcome {
-  const { simulatedMs, violation, trace } = fuzz(options, core);
+  const { simulatedMs, violation, skippedChecks, trace } = fuzz(options, core);
   const digest = createHash("sha256").update(trace().join("\n")).digest("hex");
-  return { seed: options.seed, simulatedMs, digest, violatedRule: violation?.rule };
+  return { seed: options.seed, simulatedMs, digest, violatedRule: violation?.rule, skippedChecks };
 }

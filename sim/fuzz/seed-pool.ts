@@ -8,13 +8,14 @@ import { Worker } from "node:worker_threads";
 import { findCore } from "./mutants.js";
 import type { FuzzOptions } from "./options.js";
 import { runSeed, type SeedOutcome } from "./seed-outcome.js";
-import { drawTestCase, formatTestCase } from "./test-case.js";
+import type { Selector } from "./selectors.js";
+import { drawTestCase } from "./test-case.js";
 
 export interface SeedRange {
   readonly from: number;
   readonly count: number;
-  /** Skips the seeds whose scenario does not match, without counting them. */
-  readonly match?: RegExp;
+  /** Skips the seeds whose test case it rejects, without counting them. */
+  readonly select?: Selector;
 }
 
 export interface PoolOptions {
@@ -49,11 +50,11 @@ export async function runSeeds(
   return queue.outcomes();
 }
 
-/** Throws a RangeError if `match` rejects very many seeds in a row. */
-function* matchingSeeds({ from, count, match }: SeedRange, cluster: ClusterOptions): Generator<number, undefined> {
+/** Throws a RangeError if `select` rejects very many seeds in a row. */
+function* matchingSeeds({ from, count, select }: SeedRange, cluster: ClusterOptions): Generator<number, undefined> {
   for (let seed = from, found = 0, lastFound = from; found < count; seed++) {
-    if (seed - lastFound > MAX_SKIPPED_SEEDS) throw new RangeError(`no seed draws a scenario that matches ${match}`);
-    if (match && !match.test(formatTestCase(drawTestCase({ ...cluster, seed })))) continue;
+    if (seed - lastFound > MAX_SKIPPED_SEEDS) throw new RangeError("no seed draws a matching scenario");
+    if (select && !select(drawTestCase({ ...cluster, seed }))) continue;
     found++;
     lastFound = seed;
     yield seed;

@@ -40,6 +40,7 @@ export function shrinkTestCase(original: TestCase, fails: (testCase: TestCase) =
     const last = smallest.steps.slice(-1);
     shrinkList(smallest.steps.slice(0, -1), (steps) => attempt({ steps: [...steps, ...last] }));
     shrinkList(smallest.configuration, (configuration) => attempt({ configuration }));
+    if (smallest.isInNodeFiles) attempt({ isInNodeFiles: false });
     if (LAST_NODE.test(smallest.cluster)) attempt({ cluster: smallest.cluster.replace(LAST_NODE, "") });
     shrinkLine(smallest.cluster, (cluster) => attempt({ cluster }));
     for (const [index, line] of smallest.configuration.entries())

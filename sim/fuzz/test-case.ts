@@ -1,10 +1,12 @@
 /** Turns a seed into a test case, and a test case into a scenario. */
 import { formatDuration, type Millis } from "../../src/core/model/duration.js";
+import type { NodeName } from "../../src/core/model/names.js";
 import { Random, type Weighted } from "../random.js";
 import { clusterStep, type DrawnCluster, drawCluster, drawNodeCount } from "./cluster.js";
-import { type DrawnConfiguration, drawConfiguration, drawProperties, loadBalancer } from "./configuration.js";
-import { drawCheck, drawLastingFault } from "./health-checks.js";
+import { type DrawnConfiguration, drawConfiguration } from "./configuration.js";
+import { drawCheck, drawHealthChanges, drawLastingFault } from "./health-checks.js";
 import type { FuzzOptions } from "./options.js";
+import { drawSetups } from "./setups.js";
 import { drawFocus, drawTimeline, type TimedStep } from "./timeline.js";
 
 export interface TestCase {
@@ -12,8 +14,17 @@ export interface TestCase {
   readonly cluster: string;
   /** The body of the `config` step. */
   readonly configuration: readonly string[];
+  /** The configuration is in the quorate.yaml of every node instead of on their disks. */
+  readonly isInNodeFiles?: boolean;
   /** Sorted by time. */
   readonly steps: readonly TimedStep[];
+}
+
+/** A test case, with the choices from which its text was made. */
+export interface DrawnTestCase extends TestCase {
+  readonly machines: DrawnCluster;
+  /** The node that a location constraint prefers for the resource that most events concern. */
+  readonly home?: NodeName;
 }
 
 interface Setup {
@@ -21,14 +32,15 @@ interface Setup {
   readonly configuration: DrawnConfiguration;
 }
 
-type Draw = (random: Random, nodeCount: number, durationMs: Millis) => Setup & Pick<TestCase, "steps">;
+type Draw = (random: Random, nodeCount: number, durationMs: Millis) => Setup & Pick<DrawnTestCase, "steps" | "home">;
 
 const DEFAULT_DURATION_MS: Millis = 20_000;
-const LOAD_BALANCER_SHARE = 0.2;
+const SETUP_SHARE = 0.3;
+const NODE_FILE_SHARE = 0.1;
 const ASSESSMENT_SHARE = 0.08;
 const HEALTH_CHECK_SHARE = 0.12;
 
-export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): TestCase {
+export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCase {
   const random = new Random(seed, "test case");
   const nodeCount = nodes ?? drawNodeCount(random);
   const draws: readonly Weighted<Draw>[] = [
@@ -45,13 +57,21 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): TestCase {
   const drawn = draw(random, nodeCount, durationMs);
   const hasCheck = draw === randomEvents && checks.chance(HEALTH_CHECK_SHARE);
   const { cluster, configuration, steps } = hasCheck ? withHealthCheck(checks, drawn) : drawn;
-  return { cluster: clusterStep(cluster, seed), configuration: configuration.lines, steps };
+  const changes = draw === randomEvents ? drawHealthChanges(checks, cluster, configuration.checks, steps) : [];
+  return {
+    cluster: clusterStep(cluster, seed),
+    configuration: configuration.lines,
+    isInNodeFiles: draw === randomEvents && checks.chance(NODE_FILE_SHARE),
+    steps: [...changes, ...steps].sort((a, b) => a.at - b.at),
+    machines: cluster,
+    home: drawn.home,
+  };
 }
 
 function drawSetup(random: Random, nodeCount: number): Setup {
-  if (random.chance(LOAD_BALANCER_SHARE)) {
+  if (random.chance(SETUP_SHARE)) {
     const cluster = drawCluster(random, nodeCount, random.chance(0.7) ? "none" : undefined);
-    return { cluster, configuration: loadBalancer(cluster, random.chance(0.5) ? drawProperties(random, cluster) : []) };
+    return { cluster, configuration: drawSetups(random, cluster) };
   }
   const cluster = drawCluster(random, nodeCount);
   return { cluster, configuration: drawConfiguration(random, cluster) };
@@ -63,29 +83,32 @@ function randomEvents(random: Random, nodeCount: number, durationMs: Millis): Re
   const focus = drawFocus(random, cluster, services);
   const steps = drawTimeline(random, cluster, services, focus, durationMs);
   // A fault matters most on the node that runs the resource.
-  const home = random.chance(0.7) ? [`location home ${focus.service.id} 10: ${focus.node}`] : [];
-  const lines = [...configuration.lines, ...home];
+  const home = random.chance(0.7) ? focus.node : undefined;
+  const lines = [...configuration.lines, ...(home ? [`location home ${focus.service.id} 10: ${home}`] : [])];
   const at = (steps.at(-1)?.at ?? 0) + Math.round(random.between(0, 6000));
-  return { cluster, configuration: { services, lines }, steps: [...steps, { at, text: "check convergence" }] };
+  return {
+    cluster,
+    configuration: { ...configuration, lines },
+    steps: [...steps, { at, text: "check convergence" }],
+    home,
+  };
 }
 
-/** Adds a check whose service fails and recovers shortly before other events. */
-function withHealthCheck(random: Random, { cluster, configuration, steps }: ReturnType<Draw>): ReturnType<Draw> {
-  const { services } = configuration;
-  const changes = steps.flatMap(({ at }) => {
-    const text = `health alive ${random.pick(["fails", "fails", "passes"])} ${random.pick(cluster.nodes)}`;
-    return random.chance(0.5) ? { at: Math.max(0, at - 1 - random.integer(3000)), text } : [];
-  });
-  const lines = [...configuration.lines, ...drawCheck(random, "alive", services)];
-  return { cluster, configuration: { services, lines }, steps: [...changes, ...steps].sort((a, b) => a.at - b.at) };
+function withHealthCheck(random: Random, drawn: ReturnType<Draw>): ReturnType<Draw> {
+  const { services, checks, lines } = drawn.configuration;
+  const added = drawCheck(random, "alive", services);
+  return { ...drawn, configuration: { services, checks: [...checks, "alive"], lines: [...lines, ...added] } };
 }
 
 /** The lost node stays off, or it could serve again and hide a wrong prediction. */
 function assessmentCheck(random: Random, nodeCount: number): ReturnType<Draw> {
   const { cluster, configuration } = drawSetup(random, nodeCount);
   const { services } = configuration;
-  const checks = ["alive", "uplink"].slice(0, random.pick([0, 1, 1, 2]));
-  const checkLines = checks.flatMap((id) => drawCheck(random, id, services));
+  const added = ["alive", "uplink"].slice(0, random.pick([0, 1, 1, 2]));
+  // The check of a resource runs only where the resource does, so the status cannot foresee its failure elsewhere.
+  const isResource = (check: string) => services.some(({ primitives }) => primitives.some(({ id }) => id === check));
+  const checks = [...configuration.checks.filter((id) => !isResource(id)), ...added];
+  const checkLines = added.flatMap((id) => drawCheck(random, id, services));
   const lines = [...configuration.lines, ...checkLines, "property stonith-action=off"];
   const faults = Array.from({ length: random.integer(4) }, (_, index) => ({
     at: 8000 * (index + 1),
@@ -93,7 +116,7 @@ function assessmentCheck(random: Random, nodeCount: number): ReturnType<Draw> {
   }));
   return {
     cluster: { ...cluster, bootMs: Number.POSITIVE_INFINITY },
-    configuration: { services, lines },
+    configuration: { services, checks, lines },
     steps: [...faults, { at: faults.at(-1)?.at ?? 0, text: "check assessment" }],
   };
 }
@@ -113,14 +136,19 @@ function availabilityCheck(random: Random): ReturnType<Draw> {
     "clone proxies proxy",
     "primitive db ocf:test:Dummy op monitor interval=5s",
   ];
-  return { cluster, configuration: { services: [], lines }, steps: [{ at: 0, text: "check availability" }] };
+  return {
+    cluster,
+    configuration: { services: [], checks: [], lines },
+    steps: [{ at: 0, text: "check availability" }],
+  };
 }
 
 /** The text of a scenario file, without expected output. */
-export function formatTestCase({ cluster, configuration, steps }: TestCase): string {
+export function formatTestCase({ cluster, configuration, isInNodeFiles, steps }: TestCase): string {
   const timeline = steps.flatMap(({ at, text }, index) => {
     const waitMs = at - (steps[index - 1]?.at ?? 0);
     return waitMs > 0 || index === 0 ? [`run for=${formatDuration(waitMs)}`, text] : [text];
   });
-  return [cluster, "retries", "config", ...configuration.map((line) => `  ${line}`), ...timeline, ""].join("\n");
+  const source = isInNodeFiles ? `quorate.yaml ${cluster.match(/\bn\d+\b/g)?.join(" ")}` : "config";
+  return [cluster, "retries", source, ...configuration.map((line) => `  ${line}`), ...timeline, ""].join("\n");
 }

@@ -85,12 +85,13 @@ function pickGenerators(
 ): readonly Weighted<EventGenerator>[] {
   const { nodes, quorum, devices } = cluster;
   const etcd = quorum.includes("witness=etcd");
+  const leased = services.some(({ primitives }) => primitives.some(({ kind }) => kind === "address"));
   const faults = faultGenerators({
     nodes,
     devices,
     etcd,
     witness: !etcd && quorum.some((option) => option.startsWith("witness=")),
-    leased: services.some(({ primitives }) => primitives.some(({ kind }) => kind === "address")),
+    leased,
   });
   const diskLoss = random.chance(0.15);
   const withWrites = random.chance(0.3);
@@ -100,6 +101,10 @@ function pickGenerators(
   const requestEvents = pickSome(REQUEST_GENERATORS, [0, 2, 2, 3, 4, 6]).map(requestEvent);
   return [
     [nodes.length > 1 && random.chance(0.15) ? 3 : 0, uncommittedChange],
+    [cluster.fencing === "watchdog" && random.chance(0.4) ? 3 : 0, longIsolation],
+    [leased && random.chance(0.05) ? 3 : 0, lossWithoutGate],
+    [random.chance(0.06) ? 3 : 0, leaveInMaintenance],
+    [random.chance(0.04) ? 3 : 0, deletionInMaintenance],
     [2, (context) => random.pick(faultEvents)(context)],
     [requestEvents.length > 0 ? 1 : 0, (context) => random.pick(requestEvents)(context)],
     [
@@ -124,6 +129,51 @@ function uncommittedChange(context: RequestContext): readonly TimedStep[] {
     { at: 0, text: faultStep({ kind: "partition", groups: [[node]] }, random.between(2, 10) * cluster.tokenMs) },
     { at: random.between(-5, cluster.tokenMs / 2), text: `crm ${command} via=${node}` },
   ];
+}
+
+/** A node is cut off for longer than the others wait for its watchdog. */
+function longIsolation({ random, cluster, node }: RequestContext): readonly TimedStep[] {
+  return [
+    { at: 0, text: faultStep({ kind: "partition", groups: [[node]] }, random.between(18, 24) * cluster.tokenMs) },
+  ];
+}
+
+/** A node loses power while only the lifetimes of its addresses enforce their leases. */
+function lossWithoutGate({ random, cluster: { tokenMs }, node }: RequestContext): readonly TimedStep[] {
+  return [
+    { at: 0, text: faultStep({ kind: "bad-gate", node, broken: true, delayMs: 0 }, 10 * tokenMs) },
+    {
+      at: random.between(0, 3 * tokenMs),
+      text: faultStep({ kind: "power-cut", node }, random.between(2, 10) * tokenMs),
+    },
+  ];
+}
+
+/** The daemon of a node stops, or the node must give up resources that only probes have found. */
+function leaveInMaintenance(context: RequestContext): readonly TimedStep[] {
+  const { random, node } = context;
+  const stop = faultStep({ kind: "clean-stop", node }, random.between(1000, 12_000));
+  const drain = [`crm resource refresh via=${node}`, `crm node standby ${node} via=${node}`];
+  return inMaintenance(context, random.chance(0.5) ? [stop] : drain);
+}
+
+/** Something that may make the cluster forget the deleted resource comes before its stop. */
+function deletionInMaintenance(context: RequestContext): readonly TimedStep[] {
+  const { random, cluster, services, node } = context;
+  const via = `via=${random.pick(cluster.nodes)}`;
+  const between = random.pick([
+    `crm resource cleanup ${via}`,
+    `crm resource refresh ${via}`,
+    faultStep({ kind: random.pick(["daemon-killed", "clean-stop"] as const), node }, random.between(10, 5000)),
+  ]);
+  // No constraint of the other services refers to the last one.
+  return inMaintenance(context, [`crm configure delete ${services.at(-1)?.id} ${via}`, between]);
+}
+
+function inMaintenance({ random, cluster }: RequestContext, texts: readonly string[]): readonly TimedStep[] {
+  const set = (value: boolean) => `crm configure property maintenance-mode=${value} via=${random.pick(cluster.nodes)}`;
+  const gapMs = random.between(20, 1500);
+  return [set(true), ...texts, set(false)].map((text, index) => ({ at: index * gapMs, text }));
 }
 
 function faultEvent(generate: FaultGenerator, diskLoss: boolean, withWrites: boolean): EventGenerator {

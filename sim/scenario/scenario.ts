@@ -97,13 +97,14 @@ export class Scenario<State> {
   }
 
   /** Runs for `duration`, checking every millisecond whether a node answers. Of the trace, shows only the warnings. */
-  measureOutage(resource: string, duration: Millis): readonly string[] {
+  measureOutage(resource: string, duration: Millis, maxMs: Millis): readonly string[] {
     const { world } = this;
     let outageMs = 0;
     for (let elapsed = 0; elapsed < duration; elapsed++) {
       world.runFor(1);
       if (!world.machines.some(({ resources }) => resources.serves(resource))) outageMs++;
     }
+    if (outageMs > maxMs) throw new Violation("an outage exceeded its bound", { resource, outageMs, maxMs });
     const lines = world.trace.slice(this.#printedLines);
     for (const line of lines) this.formatter.learn(line);
     const warnings = lines.filter(({ name, level }) => level === "warn" && name.startsWith("operation."));

@@ -39,10 +39,14 @@
  *   loss 30% [PATH] [only=udp|tcp]            TCP stalls until a retransmission arrives
  *   duplicate 30% [PATH] | delay 50ms [PATH] | jitter 50ms [PATH]
  *   tcp drop|reset|mtu|open [PATH]            heartbeats still pass
+ *   black-hole [PATH]                         large messages are lost, but hellos and keepalives pass
+ *   message-delay 2s [PATH]                   heartbeats are not delayed
  *   reset NODE...                             peers see its connections closed, but the daemon lives
  *   link-down NODE LINK | link-up NODE LINK   one interface
  *   address NODE ADDRESS                      add an address to the machine
  *   segment detach|attach NODE...             the clients' network, which is separate from the cluster's links
+ *   replug NODE                               the node loses its carrier on that network briefly, and is detached
+ *   no-gateway                                that network has no gateway
  *   segment-loss 30% NODE                     the node loses packets on that network
  *   gateway lost|ok NODE...                   whether the node reaches the gateway of that network
  *   witness cut NODE... | repair [NODE...] | delay 50ms [NODE...]
@@ -91,7 +95,7 @@
  * Output
  *   status                                    each DC's node states, and what really runs on the nodes
  *   holders RSC                               where the resource really runs
- *   outage RSC for=5s                         run without a trace, and show for how long no node answered for it
+ *   outage RSC for=5s [max=3s]                run without a trace, and show for how long no node answered for it
  *   served RSC for=5s                         like `run`, then the nodes that clients reached at the address
  *   reported NODE                             the faults and resources in the node's status report
  *   mismatches NODE                           the nodes and settings that its status reports as different
@@ -270,6 +274,11 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     setLinks(scenario, args, args.positional[1], { jitterMs: requireDuration(requireArgument(args.positional, 0)) }),
   tcp: (scenario, args) =>
     setLinks(scenario, args, args.positional[1], { tcp: oneOf(TCP_CONDITIONS, requireArgument(args.positional, 0)) }),
+  "black-hole": (scenario, args) => setLinks(scenario, args, args.positional[0], { dropsLargeMessages: true }),
+  "message-delay": (scenario, args) =>
+    setLinks(scenario, args, args.positional[1], {
+      messageDelayMs: requireDuration(requireArgument(args.positional, 0)),
+    }),
   hang: (scenario, { positional }) => withoutOutput(() => findComponent(scenario, positional).hang()),
   release: (scenario, { positional }) => withoutOutput(() => findComponent(scenario, positional).release()),
   reported: (scenario, { positional }) => formatReport(scenario, requireArgument(positional, 0)),
@@ -287,7 +296,11 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     ),
   gate: (scenario, args) => withoutOutput(() => changeGate(scenario, args)),
   outage: (scenario, { positional, named }) =>
-    scenario.measureOutage(requireArgument(positional, 0), requireDuration(requireNamed(named, "for"))),
+    scenario.measureOutage(
+      requireArgument(positional, 0),
+      requireDuration(requireNamed(named, "for")),
+      requireDuration(named.get("max") ?? requireNamed(named, "for")),
+    ),
   disk: (scenario, args) => changeDisk(scenario, args),
   clock: (scenario, args) => changeClock(scenario, args),
   "fence-device": (scenario, args) => fenceDevice(scenario, args),
@@ -379,6 +392,11 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   fencing: (scenario, { positional }) => formatFencingHistory(scenario, requireArgument(positional, 0)),
   segment: ({ world }, { positional: [change = "", ...nodes] }) =>
     setMembers(world.segment.detached, nodes, oneOf(["detach", "attach"], change) === "detach"),
+  replug: ({ world }, { positional }) => withoutOutput(() => world.segment.replug(requireArgument(positional, 0))),
+  "no-gateway": ({ world }) =>
+    withoutOutput(() => {
+      world.segment.hasGateway = false;
+    }),
   "segment-loss": ({ world }, { positional }) =>
     withoutOutput(() => world.segment.loss.set(requireArgument(positional, 1), parsePercentage(positional[0]))),
   gateway: ({ world }, { positional: [change = "", ...nodes] }) =>

@@ -4,6 +4,7 @@ import { type AttemptResult, RETRY_WINDOW_MS } from "../../src/core/client/retry
 import type { NodeName } from "../../src/core/model/names.js";
 import type { TraceFields } from "../../src/core/model/trace.js";
 import type { Request, Response } from "../../src/core/protocol/client-api.js";
+import { isInMaintenance, isTrue, valuesOf, writtenPrimitives } from "../checks/documented-rules.js";
 import { MARK_PREFIX } from "../checks/invariants.js";
 import { Violation } from "../checks/violation.js";
 import { quoteIfNeeded } from "../trace-log.js";
@@ -15,6 +16,8 @@ import type { WorldState } from "./state.js";
 import { transmitResponse } from "./wire.js";
 
 export class Clients<State> {
+  /** Each entry is `RESOURCE on NODE`. */
+  readonly released = new Set<string>();
   #nextId = 1;
 
   constructor(
@@ -78,8 +81,25 @@ export class Clients<State> {
     for (const offNode of nodesConfirmedOff(request))
       if (!world.machine(offNode).powered) world.invariants.knownEmpty(offNode);
     const id = this.#nextId++;
-    daemon.requests.set(id, onResult);
+    this.#noteReleased(request);
+    daemon.requests.set(id, (result) => {
+      this.#noteReleased(request);
+      onResult(result);
+    });
     this.loop.deliverAfter(0, daemon, { kind: "request", id, author: "root", request });
+  }
+
+  /** A refresh in maintenance releases the resources that have been deleted (docs/concepts/resources.md). */
+  #noteReleased(request: Request): void {
+    if (request.kind !== "refresh") return;
+    const { configuration } = this.world.invariants;
+    const configured = writtenPrimitives(configuration).map(({ id }) => id);
+    const stopsDeleted = isTrue(valuesOf(configuration.properties)["stop-orphan-resources"], true);
+    for (const { name, resources } of this.world.machines) {
+      if ((request.node ?? name) !== name || (stopsDeleted && !isInMaintenance(configuration, name))) continue;
+      for (const id of resources.active.keys())
+        if ((request.resource ?? id) === id && !configured.includes(id)) this.released.add(`${id} on ${name}`);
+    }
   }
 
   #finish(node: NodeName, label: string, result: AttemptResult, wasInDoubt: boolean): void {

@@ -226,6 +226,7 @@ export class Effects<State> {
         if (!peer.daemon) return;
         const connection = {
           receivedBytes: this.world.network.keepalives(daemon, peer.daemon),
+          undelivered: this.world.network.undelivered(peer.daemon, daemon),
           diagnosis: TCP_DIAGNOSIS,
         };
         this.loop.deliver(peer.daemon, { kind: "heartbeat", from: daemon.node, link, heartbeat, connection });
@@ -251,10 +252,14 @@ export class Effects<State> {
     const peer = this.world.machine(to).daemon;
     if (!peer) return;
     const { node: from, incarnation } = daemon;
-    this.world.network.message(daemon, peer, () =>
-      peer.components.messages.runWhenReleased(() =>
-        this.loop.deliver(peer, { kind: "message", from, incarnation, message }),
-      ),
+    this.world.network.message(
+      daemon,
+      peer,
+      () =>
+        peer.components.messages.runWhenReleased(() =>
+          this.loop.deliver(peer, { kind: "message", from, incarnation, message }),
+        ),
+      message,
     );
   }
 

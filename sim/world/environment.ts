@@ -12,6 +12,8 @@ export class Environment {
   readonly etcd: Etcd;
   readonly clusters: { isBusy(): boolean }[] = [];
   readonly siteInvariant = new SiteInvariant();
+  /** The checks that did not apply, or applied only in part, each with the reason. The fuzzer counts them. */
+  readonly skippedChecks = new Set<string>();
   /** When something other than a heartbeat or a recurring monitor last happened. */
   lastActivity: Millis = 0;
 

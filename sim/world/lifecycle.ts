@@ -2,6 +2,8 @@
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { NodeEffect, NodeSettings } from "../../src/core/protocol/host-io.js";
+import { longestLeaseMs } from "../checks/documented-rules.js";
+import { Violation } from "../checks/violation.js";
 import type { DaemonLoop } from "./daemon-loop.js";
 import type { Daemon, Machine } from "./machine.js";
 import type { WorldState } from "./state.js";
@@ -42,9 +44,18 @@ export class Lifecycle<State> {
   resume(machine: Machine<State>): void {
     if (!machine.clock.isPaused) throw new RangeError(`${machine.name} is not paused`);
     const { daemon, powerCycle } = machine;
-    const tokenMs = (daemon && this.world.core.tokenMs?.(daemon.state)) ?? this.world.options.tokenMs;
+    const { options, invariants, mayExtendLeases } = this.world;
+    const tokenMs = Math.max(options.tokenMs, invariants.longestTokenMs);
+    const leases = machine.resources.remainingLeases;
+    // With two_node, nothing relies on the length of a lease.
+    const isPair = this.world.membership.quorum.twoNode || this.world.stateOf(machine.name)?.membership.quorum.twoNode;
+    for (const { resource, ms, isGated } of isPair ? [] : leases) {
+      const limitMs = longestLeaseMs(tokenMs, isGated, mayExtendLeases);
+      if (ms > limitMs)
+        throw new Violation("S1: a lease is longer than documented", { node: machine.name, resource, ms, limitMs });
+    }
     machine.resume();
-    machine.clock.after(Math.max(tokenMs + LEASE_OVERRUN_MS, machine.resources.remainingLeaseMs + 1), () => {
+    machine.clock.after(Math.max(tokenMs + LEASE_OVERRUN_MS, ...leases.map(({ ms }) => ms + 1)), () => {
       if (machine.powerCycle === powerCycle) this.world.invariants.outlivedPause(machine.name);
     });
     if (daemon) this.loop.catchUp(daemon);

@@ -23,6 +23,10 @@ export interface Link {
   cut: boolean;
   /** Faults that spare heartbeats. `mtu` drops large packets, which include every hello and keepalive. */
   tcp: TcpCondition;
+  /** An MTU black hole that spares hellos and keepalives: a session stalls at its first large message. */
+  dropsLargeMessages: boolean;
+  /** Added to `delayMs` for messages, as behind a queue that heartbeats bypass. */
+  messageDelayMs: Millis;
   /** 0 to 1. */
   loss: number;
   /** The packets that `loss` applies to. */
@@ -45,6 +49,7 @@ export interface Endpoint {
 interface InFlightMessage {
   readonly readyAt: Millis;
   readonly deliver: () => void;
+  readonly isLarge: boolean;
 }
 
 /** The messages in flight from one daemon to another. */
@@ -55,6 +60,7 @@ interface Session {
   /** Delivers the close of the connection after the last message, if the sender was killed. */
   hangUp?: () => void;
   scheduled: boolean;
+  delivered: number;
 }
 
 /** One direction of the connection between two daemons. */
@@ -71,6 +77,9 @@ interface Stream {
 /** The daemon replaces a silent connection after this many token timeouts. */
 const RECONNECT_TOKENS = 3;
 
+/** The length of a message as JSON from which it counts as large. */
+const LARGE_MESSAGE = 1000;
+
 /** Linux's minimum retransmission timeout. */
 const RETRANSMISSION_MS = 200;
 /** The retransmission timeout of a connection that is being opened. */
@@ -78,6 +87,8 @@ const HANDSHAKE_RETRANSMISSION_MS = 1000;
 const HEALTHY: Link = {
   cut: false,
   tcp: "open",
+  dropsLargeMessages: false,
+  messageDelayMs: 0,
   loss: 0,
   lossAffects: "all",
   duplication: 0,
@@ -168,10 +179,16 @@ export class Network {
     const stream = this.#stream(from, to);
     const isDue = this.queue.now >= stream.keepaliveAt + this.#keepaliveInterval(from);
     const number = this.#sessionLink(from, to);
-    if (number === undefined || !isDue) return stream.keepalives;
+    if (number === undefined || !isDue || this.#isInBlackHole(from, to, Infinity)) return stream.keepalives;
     stream.keepaliveAt = this.queue.now;
     this.#sendSegment(from, to, this.link(from.node, to.node, number));
     return stream.isStalled ? stream.keepalives : ++stream.keepalives;
+  }
+
+  /** The number of the oldest message that is in flight, if there is one. */
+  undelivered(from: Endpoint, to: Endpoint): number | undefined {
+    const session = this.#sessions.get(from)?.get(to);
+    return session?.inFlight.length ? session.delivered + 1 : undefined;
   }
 
   /** Stalls the stream if the link loses the segment. */
@@ -215,9 +232,10 @@ export class Network {
   }
 
   /** Ordered and at most once; `deliver` is called only while the receiver still runs. */
-  message(from: Endpoint, to: Endpoint, deliver: () => void): void {
+  message(from: Endpoint, to: Endpoint, deliver: () => void, content?: unknown): void {
     if (to.lifecycle !== "running") return;
-    this.#enqueue(this.#session(from, to), deliver);
+    const isLarge = this.link(from.node, to.node).dropsLargeMessages && JSON.stringify(content).length > LARGE_MESSAGE;
+    this.#enqueue(this.#session(from, to), deliver, isLarge);
   }
 
   /**
@@ -250,18 +268,22 @@ export class Network {
     if (session.hangUp) this.#enqueue(session, session.hangUp);
   }
 
-  #enqueue(session: Session, deliver: () => void): void {
+  #enqueue(session: Session, deliver: () => void, isLarge = false): void {
     const { from, to } = session;
     const link = this.link(from.node, to.node, this.#sessionLink(from, to) ?? 0);
     this.#sendSegment(from, to, link);
-    session.inFlight.push({ readyAt: this.queue.now + this.#transitTime(link), deliver });
+    session.inFlight.push({
+      readyAt: this.queue.now + this.#transitTime(link) + link.messageDelayMs,
+      deliver,
+      isLarge,
+    });
     this.#scheduleNext(session);
   }
 
   #session(from: Endpoint, to: Endpoint): Session {
     const existing = this.#sessions.get(from)?.get(to);
     if (existing) return existing;
-    const session: Session = { from, to, inFlight: [], scheduled: false };
+    const session: Session = { from, to, inFlight: [], scheduled: false, delivered: 0 };
     const sessions = this.#sessions.get(from) ?? new Map<Endpoint, Session>();
     this.#sessions.set(from, sessions.set(to, session));
     return session;
@@ -277,12 +299,23 @@ export class Network {
   #arrive(session: Session): void {
     session.scheduled = false;
     if (session.to.lifecycle !== "running" || this.#isBlocked(session)) return;
+    session.delivered++;
     session.inFlight.shift()?.deliver();
     this.#scheduleNext(session);
   }
 
   #isBlocked({ from, to }: Session): boolean {
-    return this.#sessionLink(from, to) === undefined || this.#stream(from, to).isStalled;
+    return (
+      this.#sessionLink(from, to) === undefined || this.#stream(from, to).isStalled || this.#isInBlackHole(from, to, 1)
+    );
+  }
+
+  /** Whether one of the first `count` messages in flight cannot pass. */
+  #isInBlackHole(from: Endpoint, to: Endpoint, count: number): boolean {
+    if (!this.link(from.node, to.node).dropsLargeMessages) return false;
+    return this.#session(from, to)
+      .inFlight.slice(0, count)
+      .some(({ isLarge }) => isLarge);
   }
 
   /**

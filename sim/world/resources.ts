@@ -195,10 +195,13 @@ export class Resources {
     this.#expireAt(resource, this.clock.now + seconds * 1000 + (seconds > 0 ? KERNEL_EXPIRY_DELAY_MS : 0));
   }
 
-  /** The time until the kernel has silenced every leased address, if nothing renews them. */
-  get remainingLeaseMs(): Millis {
-    const ends = [...this.#leases].map(([resource, expiresAt]) => Math.min(expiresAt, this.gate.closesAt(resource)));
-    return Math.max(0, ...ends.filter(Number.isFinite).map((end) => end - this.clock.now));
+  /** Per leased address, the time until the kernel has silenced it if nothing renews it. */
+  get remainingLeases(): readonly { readonly resource: ResourceId; readonly ms: Millis; readonly isGated: boolean }[] {
+    return [...this.#leases].flatMap(([resource, expiresAt]) => {
+      const closesAt = this.gate.closesAt(resource);
+      const ms = Math.min(expiresAt, closesAt) - this.clock.now;
+      return Number.isFinite(ms) ? { resource, ms, isGated: Number.isFinite(closesAt) } : [];
+    });
   }
 
   /** Sets or removes the time until which an agent may add a leased address. */

@@ -10,12 +10,21 @@ import type { Machine } from "./machine.js";
 export class Segment {
   /** The nodes that are cut off from the segment, although they have a carrier. */
   readonly detached = new Set<NodeName>();
+  /** How often each node's interface has lost or gained its carrier. */
+  readonly carrierChanges = new Map<NodeName, number>();
   readonly withoutGateway = new Set<NodeName>();
   /** The share of each node's packets that the segment loses in each direction, from 0 to 1. It affects only probes. */
   readonly loss = new Map<NodeName, number>();
+  hasGateway = true;
   readonly #announcedBy = new Map<ResourceId, NodeName>();
 
   constructor(private readonly machines: ReadonlyMap<NodeName, Machine<unknown>>) {}
+
+  /** The node loses its carrier for a moment, and the switch then blocks its port until it is attached again. */
+  replug(node: NodeName): void {
+    this.carrierChanges.set(node, (this.carrierChanges.get(node) ?? 0) + 2);
+    this.detached.add(node);
+  }
 
   reachesGateway(node: NodeName): boolean {
     return !this.detached.has(node) && !this.withoutGateway.has(node);
@@ -39,7 +48,9 @@ export class Segment {
   probe(node: NodeName, { kind, resource }: NetworkProbe, random: Random): NetworkProbeResult {
     const passes = (each: NodeName) =>
       !this.detached.has(each) && !random.chance(1 - (1 - (this.loss.get(each) ?? 0)) ** 2);
-    if (kind === "gateway") return { responded: this.reachesGateway(node) && passes(node) };
+    const carrierChanges = this.carrierChanges.get(node) ?? 0;
+    if (kind === "gateway")
+      return { carrierChanges, ...(this.hasGateway && { responded: this.reachesGateway(node) && passes(node) }) };
     const isHeard = (other: NodeName) => other !== node && passes(node) && passes(other);
     return {
       responded: this.responders(resource).some(isHeard),

@@ -37,6 +37,8 @@ export class WorldState<State> {
   readonly nodeFiles = new Map<NodeName, { readonly membership: MembershipConfig; readonly content: FileContent }>();
   /** The number of running fence agents, and of scheduled boots and daemon restarts. */
   pendingTasks = 0;
+  /** Whether a daemon has been asked to restart or to shut down, for which the nodes may extend their leases. */
+  mayExtendLeases = false;
   protected readonly machinesByName = new Map<NodeName, Machine<State>>();
   readonly segment = new Segment(this.machinesByName);
   readonly #allNodes: MembershipConfig;
@@ -125,6 +127,11 @@ export class WorldState<State> {
       .filter((machine) => machine.resources.active.has(resource))
       .map((machine) => machine.name)
       .sort(compareNames);
+  }
+
+  /** Notes that a check has not examined everything. `reason` must not depend on the seed. */
+  skip(check: string, reason: string): undefined {
+    this.environment.skippedChecks.add(`${check}: ${reason}`);
   }
 
   /** Restarts the quiet period after which the world counts as idle. */

@@ -13,6 +13,7 @@ import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import { cause } from "../../src/core/model/trace.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
 import type { NodeInput } from "../../src/core/protocol/host-io.js";
+import { writtenPrimitives } from "../checks/documented-rules.js";
 import { MARK_PREFIX } from "../checks/invariants.js";
 import { Violation } from "../checks/violation.js";
 import type { DeathDetection } from "../faults/fault.js";
@@ -52,7 +53,6 @@ export class World<State> extends WorldState<State> {
   readonly #loop: DaemonLoop<State>;
   readonly #lifecycle: Lifecycle<State>;
   readonly #clients: Clients<State>;
-  #mayHaveReleased = false;
   #simultaneousEvents = 0;
 
   constructor(core: NodeCore<State>, options: WorldOptions, environment?: Environment) {
@@ -129,6 +129,7 @@ export class World<State> extends WorldState<State> {
   shutdown(node: NodeName): void {
     const daemon = this.daemon(node);
     daemon.shutdownRequested = true;
+    this.mayExtendLeases = true;
     this.markActivity();
     this.#loop.deliverAfter(0, daemon, { kind: "shutdown" });
   }
@@ -137,6 +138,7 @@ export class World<State> extends WorldState<State> {
   upgrade(node: NodeName, downMs: Millis): void {
     const daemon = this.daemon(node);
     daemon.restartDelayMs = downMs;
+    this.mayExtendLeases = true;
     this.markActivity();
     this.#loop.deliverAfter(0, daemon, { kind: "restart" });
   }
@@ -187,6 +189,9 @@ export class World<State> extends WorldState<State> {
   /** Ends a resource without an operation. The daemon is notified shortly after, unless `detection` is `silent`. */
   killResource(node: NodeName, resource: ResourceId, detection: DeathDetection): void {
     const { resources, daemon } = this.machine(node);
+    // A check is a timer of the daemon, and has no process that could die.
+    const agent = writtenPrimitives(this.invariants.configuration).find(({ id }) => id === resource)?.agent;
+    if (agent === "ocf:quorate:check") return;
     if (!resources.kill(resource)) throw new RangeError(`${resource} is not active on ${node}`);
     if (detection === "silent" || !daemon) return;
     this.markActivity();
@@ -248,13 +253,12 @@ export class World<State> extends WorldState<State> {
 
   /** Sends a request to the node's daemon. The result appears in the trace under `label`. */
   request(node: NodeName, label: string, request: Request): void {
-    this.#mayHaveReleased ||= request.kind === "refresh" || request.kind === "cleanup";
     this.#clients.request(node, label, request, this.clientsRetry);
   }
 
-  /** Whether an administrator has cleared operation history, which leaves a deleted resource running for good. */
-  get mayHaveReleased(): boolean {
-    return this.#mayHaveReleased;
+  /** Whether an administrator has let a deleted resource keep running on the node, outside the cluster. */
+  isReleased(node: NodeName, resource: ResourceId): boolean {
+    return this.#clients.released.has(`${resource} on ${node}`);
   }
 
   /** Makes a write that the S2 invariant tracks: a node attribute named after `mark`. */

@@ -137,8 +137,8 @@ function missingParameters(agent: AgentName, params: readonly string[], { parame
 }
 
 /**
- * Reports an address that two resources share. Other `unique` parameters are not checked, because agents also use that
- * flag for values that need only be unique per node, such as a configuration file.
+ * Reports an address that two resources share, unless they name different interfaces. Other `unique` parameters are not
+ * checked, because agents also use that flag for values that need only be unique per node, such as a configuration file.
  */
 function checkAddresses(
   issues: Issues,
@@ -147,6 +147,9 @@ function checkAddresses(
   fullConfiguration: Configuration,
   { parameters }: AgentMetadata,
 ): void {
+  const nics = possibleValues(params, "nic").filter(Boolean);
+  const mayShareNic = (others: readonly string[]) =>
+    nics.length === 0 || others.length === 0 || others.some((nic) => nics.includes(nic));
   for (const { name } of parameters.filter(({ unique }) => unique)) {
     const addresses = parseAddresses(possibleValues(params, name));
     const duplicate = allResources(fullConfiguration).find(
@@ -154,6 +157,7 @@ function checkAddresses(
         other.kind === "primitive" &&
         other.id !== id &&
         formatAgent(other.agent) === formatAgent(agent) &&
+        mayShareNic(possibleValues(other.params, "nic").filter(Boolean)) &&
         parseAddresses(possibleValues(other.params, name)).some((address) => addresses.includes(address)),
     );
     if (duplicate)

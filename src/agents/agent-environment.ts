@@ -4,14 +4,14 @@
  */
 import { dirname } from "node:path";
 import type { AgentName } from "../core/cib/configuration.js";
-import { AGENT_TOOLS, ocfRoot, SEARCH_PATH } from "./agent-files.js";
+import { AGENT_PATH, AGENT_TOOLS, ocfRoot, SEARCH_PATH } from "./agent-files.js";
 
 /** The Pacemaker feature set, which agents use to detect cluster capabilities. */
 export const AGENT_FEATURE_SET = "3.19.0";
 
 export function agentEnvironment(agent: AgentName, instance: string): Record<string, string> {
   return {
-    PATH: [AGENT_TOOLS, SEARCH_PATH, ...nodejsDirectory()].join(":"),
+    PATH: [AGENT_PATH, ...nodejsDirectory()].join(":"),
     LC_ALL: "C",
     OCF_ROOT: ocfRoot(),
     OCF_RA_VERSION_MAJOR: "1",

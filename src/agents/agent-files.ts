@@ -25,6 +25,8 @@ export const PACKAGE_ROOT = packageDirectory();
 const OWN_AGENTS = join(PACKAGE_ROOT, "resource-agents");
 /** The cluster tools that agents call. */
 export const AGENT_TOOLS = join(PACKAGE_ROOT, "bin", "agent");
+/** The PATH of agents of all kinds. Quorate's tools come first, because Pacemaker's may be installed too. */
+export const AGENT_PATH = `${AGENT_TOOLS}:${SEARCH_PATH}`;
 
 /** The root of this package, for both compiled and source files. */
 function packageDirectory(): string {

@@ -32,7 +32,7 @@ export interface AgentRun {
   readonly user?: { readonly uid: number; readonly gid: number };
 }
 
-interface AgentOutput {
+export interface AgentOutput {
   readonly stdout: string;
   readonly stderr: string;
   /** Output on descriptor 3. */
@@ -49,6 +49,11 @@ export type AgentResult =
 /** The result for an operation that is refused before its agent runs. */
 export function notRun(reason: string): AgentResult {
   return { kind: "not-run", code: "EINVAL", reason };
+}
+
+/** The result for an operation that needs no process. */
+export function syntheticResult(rc: number, stderr = ""): AgentResult {
+  return { kind: "exited", rc, stdout: "", stderr };
 }
 
 /** Process groups of running agents, so that they can be terminated when the daemon exits. */

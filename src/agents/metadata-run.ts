@@ -28,7 +28,7 @@ export async function readAgentMetadata(agent: AgentName, timeLimitMs = TIME_LIM
   if (agent.class === "lsb" || agent.class === "service")
     return { kind: "metadata", metadata: initScriptMetadata(agent) };
   const result = await runMetadataAction(path, agent, timeLimitMs);
-  return result.kind === "failed" ? { kind: "unreadable", reason: result.reason } : parseMetadata(result.output);
+  return typeof result === "string" ? parseMetadata(result) : { kind: "unreadable", reason: result.reason };
 }
 
 /** Init scripts have no metadata action and take no parameters. */
@@ -36,27 +36,23 @@ function initScriptMetadata({ type }: AgentName): AgentMetadata {
   return { name: type, shortDescription: `init script ${type}`, longDescription: "", parameters: [], actions: ACTIONS };
 }
 
-/** The unparsed XML, as the agent prints it. */
-export async function readMetadataText(agent: AgentName): Promise<string | { readonly reason: string }> {
+/** The unparsed XML, as the agent prints it, or why there is none. */
+type MetadataOutput = string | { readonly reason: string };
+
+export async function readMetadataText(agent: AgentName): Promise<MetadataOutput> {
   const path = agentPath(agent);
   if (path === undefined || !isInstalled(agent)) return { reason: `agent ${agent.type} is not installed on this node` };
-  const result = await runMetadataAction(path, agent, TIME_LIMIT_MS);
-  return result.kind === "failed" ? { reason: result.reason } : result.output;
+  return runMetadataAction(path, agent, TIME_LIMIT_MS);
 }
-
-type MetadataOutput =
-  | { readonly kind: "output"; readonly output: string }
-  | { readonly kind: "failed"; readonly reason: string };
 
 async function runMetadataAction(path: string, agent: AgentName, timeLimitMs: number): Promise<MetadataOutput> {
   const builtIn = builtInDescription(agent);
-  if (builtIn) return { kind: "output", output: formatMetadata(builtIn) };
+  if (builtIn) return formatMetadata(builtIn);
   const fenceArgs = () => (isGluePlugin(agent.type) ? ["-t", agent.type, "-m"] : ["-o", "metadata"]);
   const args = agent.class === "stonith" ? fenceArgs() : ["meta-data"];
   const result = await runAgent({ path, args, env: agentEnvironment(agent, "meta-data"), timeLimitMs });
-  if (result.kind === "failed") return result;
-  if (result.rc !== 0) return { kind: "failed", reason: `meta-data failed with exit status ${result.rc}` };
-  return { kind: "output", output: result.output };
+  if (result.kind === "failed") return { reason: result.reason };
+  return result.rc === 0 ? result.output : { reason: `meta-data failed with exit status ${result.rc}` };
 }
 
 /** Synthesises agent metadata for a systemd unit: its description, and no parameters. */

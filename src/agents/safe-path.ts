@@ -4,8 +4,10 @@
  * Root follows a symbolic link only if no other user can have put it there. Node.js has no openat(2), so each directory
  * is opened in turn and addressed through /proc/self/fd, which a later rename or link cannot redirect.
  */
+
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
+import { unlessCode } from "../linux/errors.js";
 
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_WRONLY } = fs.constants;
 /** From asm-generic/fcntl.h. Opens a directory without permission to read it. */
@@ -127,11 +129,7 @@ export function replaceFile(
 }
 
 export function removeFile(path: string): void {
-  try {
-    withPinnedPath(path, {}, fs.unlinkSync);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-  }
+  unlessCode(["ENOENT"], () => withPinnedPath(path, {}, fs.unlinkSync));
 }
 
 /** A trailing slash becomes `.`, so that the name before it must be a directory. */
@@ -142,11 +140,7 @@ function components(path: string): string[] {
 
 /** Another process may be creating it too. */
 function makeDirectory(path: string, mode: number): void {
-  try {
-    fs.mkdirSync(path, mode);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
-  }
+  unlessCode(["EEXIST"], () => fs.mkdirSync(path, mode));
 }
 
 function refusePlanted(file: fs.Stats, directory: fs.Stats): void {

@@ -4,9 +4,12 @@
  * Every connection failure is reported as `NotConnected`. A user who may not open the main socket (mode 0660, group
  * haclient) falls back to the read-only socket, on which the daemon refuses changes.
  */
+
+import { once } from "node:events";
 import { statSync } from "node:fs";
 import { createConnection, type Socket } from "node:net";
 import { dirname, join } from "node:path";
+import { errorMessage, unlessThrown } from "../core/model/invariant.js";
 import { timerDelay } from "../core/model/timer-delay.js";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
 import { DEFAULT_PATHS } from "../formats/node-config/quorate-config.js";
@@ -96,7 +99,7 @@ export class ClusterClient {
 
   private sendAndWait(buildFrame: (id: number) => ClientFrame): Promise<Response> {
     if (this.closeError) return Promise.reject(this.closeError);
-    const id = this.nextId();
+    const id = ++this.lastId;
     return new Promise((resolve, reject) => {
       this.pending.set(id, { resolve, reject });
       this.send(buildFrame(id));
@@ -110,7 +113,7 @@ export class ClusterClient {
   watch(): AsyncIterable<ClusterState> {
     return {
       [Symbol.asyncIterator]: () => {
-        const id = this.nextId();
+        const id = ++this.lastId;
         const watch = new Subscription(() => this.watches.delete(id));
         if (this.closeError) watch.fail(this.closeError);
         else {
@@ -127,11 +130,6 @@ export class ClusterClient {
     this.disconnect("closed by this client");
   }
 
-  private nextId(): number {
-    this.lastId += 1;
-    return this.lastId;
-  }
-
   private send(message: ClientFrame): void {
     this.socket.write(frame(clientFrameCodec.encode(message)));
   }
@@ -141,9 +139,7 @@ export class ClusterClient {
     try {
       for (let bytes = this.reader.next(); bytes && !this.closeError; bytes = this.reader.next()) this.receive(bytes);
     } catch (error) {
-      this.disconnect(
-        `the server at ${this.path} does not speak the Quorate protocol: ${error instanceof Error ? error.message : error}`,
-      );
+      this.disconnect(`the server at ${this.path} does not speak the Quorate protocol: ${errorMessage(error)}`);
     }
   }
 
@@ -222,15 +218,10 @@ class Subscription implements AsyncIterator<ClusterState> {
   }
 }
 
-function connect(path: string): Promise<Socket> {
-  return new Promise((resolve, reject) => {
-    const socket = createConnection(path);
-    socket.once("error", reject);
-    socket.once("connect", () => {
-      socket.removeListener("error", reject);
-      resolve(socket);
-    });
-  });
+async function connect(path: string): Promise<Socket> {
+  const socket = createConnection(path);
+  await once(socket, "connect");
+  return socket;
 }
 
 function connectionError(path: string, error: unknown): NotConnected {
@@ -245,22 +236,13 @@ function connectionError(path: string, error: unknown): NotConnected {
           "run as root or as a member of the group haclient (haclient-ro for read-only access)",
       );
     default:
-      return new NotConnected(
-        path,
-        `cannot open ${path}: ${error instanceof Error ? error.message : error}; check QUORATE_SOCKET`,
-      );
+      return new NotConnected(path, `cannot open ${path}: ${errorMessage(error)}; check QUORATE_SOCKET`);
   }
 }
 
 function adviceWithoutDaemon(path: string): string {
   // Not `existsSync`: a user who may not search the directory cannot tell whether the file is there.
-  const isNew = () => {
-    try {
-      return statSync(DEFAULT_PATHS.configFile, { throwIfNoEntry: false }) === undefined;
-    } catch {
-      return false;
-    }
-  };
+  const isNew = () => unlessThrown(() => statSync(DEFAULT_PATHS.configFile, { throwIfNoEntry: false }) === undefined);
   return dirname(path) === DEFAULT_PATHS.runDir && isNew()
     ? "this machine is in no cluster yet; create one with `crm cluster init`, or join one with `crm cluster join TOKEN`"
     : "start it with `crm cluster start`, or set QUORATE_SOCKET to its socket";

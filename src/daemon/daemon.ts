@@ -6,17 +6,16 @@
  * are queued in the loop.
  */
 
+import { randomBytes } from "node:crypto";
 import { dirname, resolve } from "node:path";
-import { toLeaseDeadline } from "../agents/lease-deadline.js";
 import type { AddressRepair } from "../core/cib/address-repair.js";
 import { memberNames } from "../core/membership/view.js";
 import type { NodeName } from "../core/model/names.js";
-import type { TraceEvent } from "../core/model/trace.js";
 import type { Request } from "../core/protocol/client-api.js";
 import type { NodeFileReport, NodeSettings } from "../core/protocol/host-io.js";
 import { DEFAULT_PATHS, type QuorateConfig } from "../formats/node-config/quorate-config.js";
 import { KeyFile, type LinkKeys, toLinkKeys } from "./config/cluster-key.js";
-import { COROSYNC_DIRECTORY, CorosyncConfFile } from "./config/corosync-conf-file.js";
+import { COROSYNC_DIRECTORY, CorosyncConfFile, replacesPacemaker } from "./config/corosync-conf-file.js";
 import { NodeFile, type StartupFile } from "./config/node-file.js";
 import { waitForOwnAddress } from "./config/own-address.js";
 import { EtcdProxy } from "./etcd/etcd-proxy.js";
@@ -26,7 +25,7 @@ import type { ExecutorEvents } from "./executor/executor-worker.js";
 import { AddressLifetimes } from "./gate/address-lifetimes.js";
 import { LeaseGate } from "./gate/lease-gate.js";
 import { IpcProxy, type IpcProxyHost } from "./ipc/ipc-proxy.js";
-import { IpcServer } from "./ipc/ipc-server.js";
+import { socketPath } from "./ipc/ipc-sockets.js";
 import { CarrierWatch } from "./links/carrier-watch.js";
 import type { DeliverHint } from "./links/heartbeat-hints.js";
 import { HeartbeatLinks } from "./links/heartbeat-links.js";
@@ -36,7 +35,7 @@ import { PeerLinks } from "./links/peer-links.js";
 import { runPreflight } from "./links/preflight.js";
 import type { ListenerHost } from "./links/psk-listener.js";
 import type { Logger } from "./log.js";
-import { clock, type EffectHost, Loop } from "./loop.js";
+import { clock, type EffectHandlers, Loop } from "./loop.js";
 import { readAddressRepair } from "./store/address-repair-file.js";
 import { StoreProxy } from "./store/store-proxy.js";
 import { readBootId } from "./system/boot-id.js";
@@ -84,8 +83,6 @@ interface Components {
 export class Daemon {
   private loop: Loop | undefined;
   private joinServer: JoinServer | undefined;
-  /** The leased addresses for which the executor has a deadline. */
-  private readonly startingAddresses = new Set<string>();
   private readonly sbd = new SbdFinder();
   private readonly closers: (() => void | Promise<void>)[] = [];
 
@@ -119,13 +116,12 @@ export class Daemon {
 
   private async open(): Promise<void> {
     const { config, version, self } = this.settings;
-    const notifier = new ServiceNotifier(this.logger);
-    this.closers.unshift(() => notifier.close());
+    const notifier = this.register(new ServiceNotifier(this.logger));
     // Peers wait only a few seconds for a restarted daemon, so its workers start in parallel.
     for (const program of ["ipc-worker", "executor-worker"]) prestartWorker(program);
     const owner = { cluster: config.cluster, node: self };
-    const store = await this.register(
-      StoreProxy.open({ stateDir: config.stateDir, owner }, this.logger, this.callbacks.onFatal),
+    const store = this.register(
+      await StoreProxy.open({ stateDir: config.stateDir, owner }, this.logger, this.callbacks.onFatal),
     );
     await ensurePrivateDirectory(config.runDir, 0o755);
     const watchdog = config.watchdog && WatchdogDevice.prepare(config.watchdog, config.runDir, this.logger);
@@ -157,7 +153,7 @@ export class Daemon {
       journal: () => loop.journal(),
       invite: () => newToken({ ...config, self }, loop.state().membership),
     };
-    const ipc: IpcProxy = await this.register(IpcProxy.open(config.runDir, host, this.logger));
+    const ipc: IpcProxy = this.register(await IpcProxy.open(config.runDir, host, this.logger));
     await executor.open();
     const joinHost = {
       membership: () => loop.state().membership,
@@ -175,13 +171,16 @@ export class Daemon {
     const file = this.watchFile(loop);
     // The first heartbeats of a new node must describe its file, or the peers would report it as different.
     if (revisions.length === 0) await file.settled();
-    this.closers.unshift(watchWorkerFailures((reason) => loop.input({ kind: "worker-failed", reason })));
+    this.closers.unshift(
+      watchWorkerFailures((worker, reason) => loop.input({ kind: "worker-failed", worker, reason })),
+    );
     const onChange = () => {
       ipc.changed();
       file.onChange();
       notifier.reportSoon(() => loop.state());
     };
-    loop.run(this.effectHost(loop, { store, ...links, executor, ...leases, ipc, witness, watchdog }, onChange));
+    const components = { store, ...links, executor, ...leases, ipc, witness, watchdog };
+    loop.run({ effects: this.effectHandlers(loop, components, onChange), fatal: this.callbacks.onFatal });
     // Ready means that commands work. Waiting for quorum would hold up the boot of the first node.
     notifier.report(loop.state());
   }
@@ -189,32 +188,22 @@ export class Daemon {
   private watchFile(loop: Loop): NodeFile {
     const cluster = () => loop.cluster();
     const report = (file: NodeFileReport) => loop.input({ kind: "node-file", file });
-    const file = new NodeFile(this.settings.file, { cluster, report }, this.logger);
-    this.closers.unshift(() => file.close());
-    return file;
+    return this.register(new NodeFile(this.settings.file, { cluster, report }, this.logger));
   }
 
   /** Only the machine's own daemon maintains the file, not one that is run with another configuration. */
   private openCorosyncConf(loop: Loop): CorosyncConfFile | undefined {
-    if (this.settings.file.path !== DEFAULT_PATHS.configFile) return undefined;
+    if (this.settings.file.path !== DEFAULT_PATHS.configFile || !replacesPacemaker()) return undefined;
     const file = new CorosyncConfFile(COROSYNC_DIRECTORY, this.settings.config.cluster, this.logger);
     file.update(loop.state().membership);
-    this.closers.unshift(() => file.close());
-    return file;
+    return this.register(file);
   }
 
   private openLeases(loop: Loop): Pick<Components, "lifetimes" | "gate"> {
     const host = { now: () => clock.now(), warn: (message: string) => this.logger.warn(message) };
-    const lifetimes = new AddressLifetimes(host);
-    const gate = new LeaseGate({
-      ...host,
-      report: (problem) => loop.input({ kind: "lease-gate", ...(problem === undefined ? {} : { problem }) }),
-    });
-    this.closers.unshift(
-      () => gate.close(),
-      () => lifetimes.close(),
-    );
-    return { lifetimes, gate };
+    const lifetimes = this.register(new AddressLifetimes(host));
+    const report = (problem: string | undefined) => loop.input({ kind: "lease-gate", problem });
+    return { lifetimes, gate: this.register(new LeaseGate({ ...host, report })) };
   }
 
   /** Agents run in a worker process. Lease renewals are as urgent as heartbeats, so they stay in the main process. */
@@ -237,10 +226,8 @@ export class Daemon {
     };
     const { runDir, stateDir, keyFile } = this.settings.config;
     const ownFiles = [resolve(this.settings.file.path), keyFile, dirname(DEFAULT_PATHS.configFile), COROSYNC_DIRECTORY];
-    const paths = { runDirectory: runDir, stateDirectory: stateDir, socket: IpcServer.socketPath(runDir), ownFiles };
-    const executor = new ExecutorProxy(paths, events, this.logger, this.callbacks.onFatal);
-    this.closers.unshift(() => executor.close());
-    return executor;
+    const paths = { runDirectory: runDir, stateDirectory: stateDir, socket: socketPath(runDir), ownFiles };
+    return this.register(new ExecutorProxy(paths, events, this.logger, this.callbacks.onFatal));
   }
 
   private nodeSettings(
@@ -264,9 +251,7 @@ export class Daemon {
   private openWitness({ clusterKey }: LinkKeys): WitnessClient {
     const { config, self } = this.settings;
     const identity = { cluster: config.cluster, node: self };
-    const witness = new WitnessClient(identity, witnessKey(config.cluster, clusterKey), this.logger);
-    this.closers.unshift(() => witness.close());
-    return witness;
+    return this.register(new WitnessClient(identity, witnessKey(config.cluster, clusterKey), this.logger));
   }
 
   private async openLinks(
@@ -282,8 +267,8 @@ export class Daemon {
       keyFor: (identity) => this.joinServer?.keyFor(identity),
       accept: (socket, identity) => void this.joinServer?.accept(socket, identity),
     };
-    const messages = await this.register(
-      PeerLinks.open(
+    const messages = this.register(
+      await PeerLinks.open(
         { ...common, tokenMs, mode, joinServer },
         this.logger,
         (from, senderIncarnation, message) =>
@@ -292,8 +277,8 @@ export class Daemon {
       ),
     );
     const onHint: DeliverHint = (from, hint) => loop.input({ kind: "heartbeat-hint", from, hint });
-    const heartbeats = await this.register(
-      HeartbeatLinks.open({ ...common, onHint }, this.logger, (from, link, heartbeat) => {
+    const heartbeats = this.register(
+      await HeartbeatLinks.open({ ...common, onHint }, this.logger, (from, link, heartbeat) => {
         messages.onHeartbeat(from, heartbeat.incarnation);
         loop.input({ kind: "heartbeat", from, link, heartbeat, connection: messages.sample(from) });
       }),
@@ -303,44 +288,47 @@ export class Daemon {
       networkChanged: () => loop.input({ kind: "network-changed" }),
       warn: (message) => this.logger.warn(message),
     });
-    this.closers.unshift(() => carriers.close());
-    return { messages, heartbeats, carriers };
+    return { messages, heartbeats, carriers: this.register(carriers) };
   }
 
-  private effectHost(loop: Loop, components: Components, notifyChanged: () => void): EffectHost {
-    const { store, messages, heartbeats, carriers, executor, ipc, witness, watchdog } = components;
+  private effectHandlers(loop: Loop, components: Components, onChange: () => void): EffectHandlers {
+    const { store, messages, heartbeats, carriers, executor, lifetimes, gate, ipc, witness, watchdog } = components;
     const { config, clusterKey, self } = this.settings;
-    const keyFile = new KeyFile(config.keyFile, clusterKey, this.logger);
+    const keyFile = this.register(new KeyFile(config.keyFile, clusterKey, this.logger));
     keyFile.watch((key) => loop.input({ kind: "key-file", ...(key ? { key } : {}) }));
-    this.closers.unshift(() => keyFile.close());
     const corosyncConf = this.openCorosyncConf(loop);
-    const etcd = new EtcdProxy(this.logger);
-    this.closers.unshift(() => etcd.close());
+    const etcd = this.register(new EtcdProxy(this.logger));
     return {
-      sendHeartbeat: (to, heartbeat) => heartbeats.send(to, heartbeat),
-      send: (to, message) => messages.send(to, message),
-      persist: (record) => store.persist(record),
-      runOperation: (operation) => components.gate.around(operation, () => executor.runOperation(operation)),
-      runHostTask: (task) => executor.runHostTask(task),
-      readTraffic: (resource, since) => executor.readTraffic(resource, since),
-      checkReadiness: (operation) => executor.checkReadiness(operation),
-      runFileTask: (task) => executor.runFileTask(task),
-      probeNetwork: (probe) => executor.probeNetwork(probe),
-      runFenceAgent: (run) => executor.runFenceAgent(run),
-      runScheduler: (job) => store.runScheduler(job),
-      reply: (id, response) => ipc.reply(id, response),
-      askWitness: (options, query) => witness.query(options, query),
-      updateWitnessKey: (update) => witness.updateKey(update),
-      askEtcd: (options, request, timeoutMs) => etcd.request(options, request, timeoutMs),
-      setKeyring: (keyring) => {
+      ...executor.effects,
+      heartbeat: ({ to, heartbeat }) => heartbeats.send(to, heartbeat),
+      send: ({ to, message }) => messages.send(to, message),
+      reply: ({ id, response }) => ipc.reply(id, response),
+      persist: ({ correlationId, record }) =>
+        store.persist(record).then((error) => ({ kind: "persisted", correlationId, error })),
+      "run-operation": ({ correlationId, operation }) =>
+        gate
+          .around(operation, () => executor.runOperation(operation))
+          .then((result) => ({ kind: "operation-finished", correlationId, result })),
+      "run-scheduler": ({ correlationId, job }) =>
+        store.runScheduler(job).then((result) => ({ kind: "scheduler-finished", correlationId, result })),
+      "query-witness": ({ witness: options, request }) =>
+        witness
+          .query(options, request)
+          .then((outcome) => ({ kind: "witness-query-finished", number: request.number, outcome })),
+      "update-witness-key": ({ correlationId, update }) =>
+        witness.updateKey(update).then((stored) => ({ kind: "witness-key-updated", correlationId, stored })),
+      "etcd-request": ({ correlationId, etcd: options, request, timeoutMs }) =>
+        etcd.request(options, request, timeoutMs).then((result) => ({ kind: "etcd-finished", correlationId, result })),
+      "generate-key": () => loop.input({ kind: "key-generated", key: randomBytes(32).toString("hex") }),
+      keyring: ({ keyring }) => {
         const keys = toLinkKeys(keyring);
         heartbeats.setKeys(keys);
         messages.setKeys(keys);
         witness.setKey(witnessKey(config.cluster, keys.clusterKey));
         keyFile.update(keys.clusterKey);
       },
-      setKeepaliveInterval: (intervalMs) => messages.setKeepaliveInterval(intervalMs),
-      setMembership: (membership) => {
+      "keepalive-interval": ({ intervalMs }) => messages.setKeepaliveInterval(intervalMs),
+      "membership-config": ({ membership }) => {
         const { nodes } = membership;
         corosyncConf?.update(membership);
         this.logger.info({ nodes }, "applied the membership configuration");
@@ -348,51 +336,37 @@ export class Daemon {
         messages.setNodes(nodes);
         carriers.setNodes(nodes);
       },
-      runPreflight: (preflight) => {
+      "run-preflight": async ({ correlationId, preflight }) => {
         const { cluster, port } = config;
-        return runPreflight(
-          { cluster, self, port, heartbeats, messages, etcd, ...toLinkKeys(loop.keyring()) },
-          preflight,
-        );
+        const host = { cluster, self, port, heartbeats, messages, etcd, ...toLinkKeys(loop.keyring()) };
+        return { kind: "preflight-finished", correlationId, problem: await runPreflight(host, preflight) };
       },
-      controlWatchdog: (action, empty) => {
+      watchdog: ({ action, empty = false }) => {
         if (action === "reset" && this.sbd.mayResetMachine) resetMachine(this.logger);
-        return watchdog?.control(action, empty);
+        const error = watchdog?.control(action, empty);
+        if (action === "open") loop.input({ kind: "watchdog-opened", error });
       },
       reboot: () => {
-        const { reboot } = this.settings.config;
-        if (reboot) rebootMachine(reboot, this.logger);
+        if (config.reboot) rebootMachine(config.reboot, this.logger);
       },
-      setRoute: (peer, links) => messages.route(peer, links),
-      probeMachine: (addresses, onResponse) => probeMachine(addresses, config.port, onResponse),
-      announceAddresses: () => executor.notify("announceAddresses"),
-      setLease: ({ resource, seconds, gateUntil, addUntil }) => {
-        if (addUntil !== undefined) {
-          this.startingAddresses.add(resource);
-          executor.notify(
-            "setLeaseDeadline",
-            resource,
-            toLeaseDeadline(addUntil, () => clock.now()),
-          );
-        } else if (this.startingAddresses.delete(resource)) executor.notify("setLeaseDeadline", resource, undefined);
-        components.gate.setLease(resource, seconds, gateUntil);
-        if (seconds !== undefined) components.lifetimes.set(resource, seconds);
+      route: ({ peer, links }) => messages.route(peer, links),
+      "probe-machine": ({ peer, addresses }) =>
+        probeMachine(addresses, config.port, () => loop.input({ kind: "machine-responded", peer })),
+      lease: ({ resource, seconds, gateUntil, addUntil }) => {
+        executor.setLeaseDeadline(resource, addUntil);
+        gate.setLease(resource, seconds, gateUntil);
+        if (seconds !== undefined) lifetimes.set(resource, seconds);
       },
-      useLeaseGate: (enabled) => components.gate.setEnabled(enabled),
-      storeHandoverData: (resource, text) => executor.notify("storeHandoverData", resource, text),
-      setCheck: ({ resource, run, resumes }) => executor.setCheck(resource, run, resumes),
-      recordActive: (resource, spec) => executor.notify("recordActive", resource, spec),
-      runAlert: (run) => executor.notify("alert", run),
-      notifyChanged,
-      trace: (event) => logTrace(this.logger, event),
-      exit: (reason, final) => void this.close().then(() => this.callbacks.onExit(reason, final)),
-      fatal: (error) => this.callbacks.onFatal(error),
+      "use-lease-gate": ({ enabled }) => gate.setEnabled(enabled),
+      changed: onChange,
+      trace: ({ event: { level, name, text } }) =>
+        this.logger[level]({ machine: name.slice(0, name.indexOf(".")), event: name }, text),
+      exit: ({ reason, final = false }) => void this.close().then(() => this.callbacks.onExit(reason, final)),
     };
   }
 
   /** Registers a component to be closed at shutdown, in reverse order of opening. */
-  private async register<T extends { close: () => void | Promise<void> }>(opening: Promise<T>): Promise<T> {
-    const component = await opening;
+  private register<T extends { close: () => void | Promise<void> }>(component: T): T {
     this.closers.unshift(() => component.close());
     return component;
   }
@@ -401,8 +375,4 @@ export class Daemon {
     this.loop?.stop();
     for (const close of this.closers.splice(0)) await close();
   }
-}
-
-function logTrace(logger: Logger, { level, name, text }: TraceEvent): void {
-  logger[level]({ machine: name.slice(0, name.indexOf(".")), event: name }, text);
 }

@@ -6,6 +6,7 @@
  */
 
 import { type DestinationStream, type Logger, pino } from "pino";
+import { unlessThrown } from "../core/model/invariant.js";
 import { printable } from "../core/model/printable.js";
 import { isJournal, toJournalLines } from "./system/journald.js";
 
@@ -33,7 +34,8 @@ export function openLog(level: string, base: Readonly<Record<string, string>>): 
   // JSON leaves some control characters as they are.
   const format = isJournal(2) ? toJournalLines : (record: string) => `${printable(record.trimEnd())}\n`;
   const output = { write: (record: string) => destination.write(format(record)) };
-  return { logger: createLogger(level, base, output), flush: () => flushQuietly(destination) };
+  // There is nowhere to report an error of the flush.
+  return { logger: createLogger(level, base, output), flush: () => unlessThrown(() => destination.flushSync()) };
 }
 
 export function createLogger(
@@ -43,15 +45,6 @@ export function createLogger(
 ): Logger {
   const formatters = { level: (label: string) => ({ level: label }) };
   return pino({ level, base, formatters, timestamp: pino.stdTimeFunctions.isoTime }, destination);
-}
-
-/** Ignores errors, since there is nowhere to report them. */
-function flushQuietly(destination: { flushSync(): void }): void {
-  try {
-    destination.flushSync();
-  } catch {
-    return;
-  }
 }
 
 interface Subject {

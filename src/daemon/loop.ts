@@ -1,102 +1,27 @@
-/**
- * The main loop: feeds the node one input at a time, with the current time, and executes its effects in order.
- *
- * Inputs that arrive before `run` or during a step are queued, so steps never overlap. A single timer tracks the node's
- * next deadline. I/O errors (a full disk, a dead link) come back as inputs or are logged where they occur. An exception
- * from the node stops the loop permanently, because its state can no longer be trusted.
- *
- * A backlog is processed in time slices (time-slice.ts). Heartbeats and the timer do not queue behind it.
- */
-
-import { randomBytes } from "node:crypto";
-import type { AlertRun } from "../core/alerts/alert-runs.js";
 import type { Credentials, Keyring } from "../core/cib/credentials.js";
-import type { EtcdOptions, MembershipConfig, WitnessOptions } from "../core/cib/membership-config.js";
-import type { OperationSpec } from "../core/cib/operation-spec.js";
 import { credentialsOf, type Revision, withoutCredentials } from "../core/cib/revision.js";
-import type { EtcdRequest, EtcdResult } from "../core/etcd/messages.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../core/fencing/agent-call.js";
 import type { ComparedCluster } from "../core/joining/file-drift.js";
 import type { JournalEntry } from "../core/journal/entry.js";
-import type { LeaseEffect } from "../core/lease/state.js";
-import type { Heartbeat } from "../core/membership/heartbeat.js";
-import { assertNever } from "../core/model/invariant.js";
-import type { NodeName, ResourceId } from "../core/model/names.js";
 import type { Now, Step } from "../core/model/step.js";
 import { timerDelay } from "../core/model/timer-delay.js";
-import type { TraceEvent } from "../core/model/trace.js";
 import { clusterState, createNode, type NodeState, newestRevision, nextDeadline, stepNode } from "../core/node/node.js";
-import type { SchedulerJob, SchedulerResult } from "../core/planner/scheduler-job.js";
-import type { ClusterState, Response } from "../core/protocol/client-api.js";
-import type { FileTask, FileTaskResult } from "../core/protocol/file-tasks.js";
-import type {
-  DiskRecord,
-  DiskState,
-  NetworkProbe,
-  NetworkProbeResult,
-  NodeEffect,
-  NodeInput,
-  NodeSettings,
-  OperationResult,
-  OperationRun,
-  ReadinessResult,
-  WatchdogAction,
-  WitnessKeyUpdate,
-  WitnessQueryOutcome,
-} from "../core/protocol/host-io.js";
-import type { HostTaskResult, HostTaskRun } from "../core/protocol/host-tasks.js";
-import type { PeerMessage } from "../core/protocol/peer-messages.js";
-import type { Preflight } from "../core/protocol/preflight.js";
-import type { Traffic } from "../core/protocol/traffic.js";
-import type { WitnessRequest } from "../core/witness/messages.js";
+import type { ClusterState } from "../core/protocol/client-api.js";
+import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../core/protocol/host-io.js";
 import { SteadyClock } from "./system/steady-clock.js";
 import { isSliceUsedUp, startSlice } from "./time-slice.js";
 
 /** The monotonic clock of the node, and so of the deadlines in its effects. */
 export const clock = new SteadyClock();
 
-/** Executes the node's effects. */
+/** An effect that takes time returns the input that completes it. A failure is part of that input, never a rejection. */
+// biome-ignore lint/suspicious/noConfusingVoidType: most handlers forward to a method that returns void.
+type EffectHandler<Effect> = (effect: Effect) => Promise<NodeInput> | void;
+
+export type EffectHandlers = { readonly [Effect in NodeEffect as Effect["kind"]]: EffectHandler<Effect> };
+
 export interface EffectHost {
-  readonly sendHeartbeat: (to: readonly NodeName[], heartbeat: Heartbeat) => void;
-  readonly send: (to: readonly NodeName[], message: PeerMessage) => void;
-  /** Resolves with an error message, or undefined on success. Never rejects. */
-  readonly persist: (record: DiskRecord) => Promise<string | undefined>;
-  readonly runOperation: (operation: OperationRun) => Promise<OperationResult>;
-  readonly runHostTask: (task: HostTaskRun) => Promise<HostTaskResult>;
-  readonly readTraffic: (resource: ResourceId, since: number) => Promise<Traffic | undefined>;
-  readonly checkReadiness: (operation: OperationSpec | undefined) => Promise<ReadinessResult>;
-  readonly runFileTask: (task: FileTask) => Promise<FileTaskResult>;
-  readonly probeNetwork: (probe: NetworkProbe) => Promise<NetworkProbeResult>;
-  readonly runFenceAgent: (run: FenceAgentSpec) => Promise<FenceAgentResult>;
-  readonly runScheduler: (job: SchedulerJob) => Promise<SchedulerResult>;
-  readonly reply: (id: number, response: Response) => void;
-  readonly askWitness: (witness: WitnessOptions, query: WitnessRequest) => Promise<WitnessQueryOutcome>;
-  /** Resolves with whether the witness has stored the update. */
-  readonly updateWitnessKey: (update: WitnessKeyUpdate) => Promise<boolean>;
-  readonly askEtcd: (etcd: EtcdOptions, request: EtcdRequest, timeoutMs: number) => Promise<EtcdResult>;
-  readonly setKeyring: (keyring: Keyring) => void;
-  readonly setKeepaliveInterval: (intervalMs: number) => void;
-  readonly setMembership: (membership: MembershipConfig) => void;
-  /** Resolves with the problem, or undefined if the test passed. */
-  readonly runPreflight: (preflight: Preflight) => Promise<string | undefined>;
-  readonly setRoute: (peer: NodeName, links: readonly number[]) => void;
-  readonly announceAddresses: () => void;
-  /** Calls `onResponse` if the machine responds at one of the addresses. */
-  readonly probeMachine: (addresses: readonly string[], onResponse: () => void) => void;
-  readonly setLease: (lease: LeaseEffect) => void;
-  readonly useLeaseGate: (enabled: boolean) => void;
-  readonly recordActive: (resource: ResourceId, spec: OperationSpec | undefined) => void;
-  readonly storeHandoverData: (resource: ResourceId, text: string) => void;
-  readonly setCheck: (effect: Extract<NodeEffect, { kind: "set-check" }>) => void;
-  readonly runAlert: (run: AlertRun) => void;
-  /** Returns an error message, or undefined on success. */
-  readonly controlWatchdog: (action: WatchdogAction, noResourcesRunning: boolean) => string | undefined;
-  readonly reboot: () => void;
-  readonly notifyChanged: () => void;
-  readonly trace: (event: TraceEvent) => void;
-  /** `final` means that the daemon must not be restarted automatically. */
-  readonly exit: (reason: string, final: boolean) => void;
-  /** Reports an internal error. Called at most once, and no other call follows. */
+  readonly effects: EffectHandlers;
+  /** Reports an internal error. No effect is executed afterwards. */
   readonly fatal: (error: unknown) => void;
 }
 
@@ -192,8 +117,7 @@ export class Loop {
       for (const effect of effects) if (!this.stopped) this.execute(effect, host);
       this.armTimer(nextDeadline(state));
     } catch (error) {
-      this.stop();
-      host.fatal(error);
+      this.fail(host, error);
     } finally {
       this.stepping = false;
     }
@@ -213,156 +137,18 @@ export class Loop {
   }
 
   private execute(effect: NodeEffect, host: EffectHost): void {
-    switch (effect.kind) {
-      case "heartbeat":
-        host.sendHeartbeat(effect.to, effect.heartbeat);
-        break;
-      case "send":
-        host.send(effect.to, effect.message);
-        break;
-      case "persist":
-        this.inputWhenDone(host.persist(effect.record), (error) => {
-          return { kind: "persisted", correlationId: effect.correlationId, ...(error === undefined ? {} : { error }) };
-        });
-        break;
-      case "run-operation":
-        this.inputWhenDone(host.runOperation(effect.operation), (result) => {
-          return { kind: "operation-finished", correlationId: effect.correlationId, result };
-        });
-        break;
-      case "check-readiness":
-        this.inputWhenDone(host.checkReadiness(effect.operation), (result) => {
-          return { kind: "readiness-checked", correlationId: effect.correlationId, result };
-        });
-        break;
-      case "read-traffic":
-        this.inputWhenDone(host.readTraffic(effect.query.resource, effect.query.since), (traffic) => {
-          return { kind: "traffic-read", query: effect.query, traffic };
-        });
-        break;
-      case "run-host-task":
-        this.inputWhenDone(host.runHostTask(effect.task), (result) => {
-          return { kind: "host-task-finished", task: effect.task, result };
-        });
-        break;
-      case "probe-network":
-        this.inputWhenDone(host.probeNetwork(effect.probe), (result) => {
-          return { kind: "network-probed", correlationId: effect.correlationId, result };
-        });
-        break;
-      case "run-fence-agent":
-        this.inputWhenDone(host.runFenceAgent(effect.run), (result) => {
-          return { kind: "fence-agent-finished", correlationId: effect.correlationId, result };
-        });
-        break;
-      case "run-scheduler":
-        this.inputWhenDone(host.runScheduler(effect.job), (result) => {
-          return { kind: "scheduler-finished", correlationId: effect.correlationId, result: result };
-        });
-        break;
-      case "query-witness":
-        this.inputWhenDone(host.askWitness(effect.witness, effect.request), (outcome) => {
-          return { kind: "witness-query-finished", number: effect.request.number, outcome };
-        });
-        break;
-      case "etcd-request":
-        this.inputWhenDone(host.askEtcd(effect.etcd, effect.request, effect.timeoutMs), (result) => {
-          return { kind: "etcd-finished", correlationId: effect.correlationId, result };
-        });
-        break;
-      case "update-witness-key":
-        this.inputWhenDone(host.updateWitnessKey(effect.update), (stored) => {
-          return { kind: "witness-key-updated", correlationId: effect.correlationId, stored };
-        });
-        break;
-      case "run-preflight":
-        this.inputWhenDone(host.runPreflight(effect.preflight), (problem) => {
-          return { kind: "preflight-finished", correlationId: effect.correlationId, ...(problem ? { problem } : {}) };
-        });
-        break;
-      case "run-file-task":
-        this.inputWhenDone(host.runFileTask(effect.task), (result) => {
-          return { kind: "file-task-finished", correlationId: effect.correlationId, result };
-        });
-        break;
-      case "generate-key":
-        this.input({ kind: "key-generated", key: randomBytes(32).toString("hex") });
-        break;
-      case "keyring":
-        host.setKeyring(effect.keyring);
-        break;
-      case "reply":
-        host.reply(effect.id, effect.response);
-        break;
-      case "membership-config":
-        host.setMembership(effect.membership);
-        break;
-      case "keepalive-interval":
-        host.setKeepaliveInterval(effect.intervalMs);
-        break;
-      case "route":
-        host.setRoute(effect.peer, effect.links);
-        break;
-      case "probe-machine":
-        host.probeMachine(effect.addresses, () => this.input({ kind: "machine-responded", peer: effect.peer }));
-        break;
-      case "network-healed":
-        host.announceAddresses();
-        break;
-      case "lease":
-        host.setLease(effect);
-        break;
-      case "use-lease-gate":
-        host.useLeaseGate(effect.enabled);
-        break;
-      case "set-check":
-        host.setCheck(effect);
-        break;
-      case "record-active":
-        host.recordActive(effect.resource, effect.spec);
-        break;
-      case "handover-data":
-        host.storeHandoverData(effect.resource, effect.text);
-        break;
-      case "alert":
-        host.runAlert(effect.run);
-        break;
-      case "watchdog":
-        this.controlWatchdog(effect.action, effect.empty ?? false, host);
-        break;
-      case "reboot":
-        host.reboot();
-        break;
-      case "changed":
-        host.notifyChanged();
-        break;
-      case "trace":
-        host.trace(effect.event);
-        break;
-      case "exit":
-        this.stop();
-        host.exit(effect.reason, effect.final ?? false);
-        break;
-      default:
-        assertNever(effect);
-    }
-  }
-
-  private controlWatchdog(action: WatchdogAction, noResourcesRunning: boolean, host: EffectHost): void {
-    const error = host.controlWatchdog(action, noResourcesRunning);
-    if (action === "open")
-      this.normalInputs.push({ kind: "watchdog-opened", ...(error === undefined ? {} : { error }) });
-  }
-
-  private inputWhenDone<T>(result: Promise<T>, toInput: (value: T) => NodeInput): void {
-    // The host's promises never reject, so a rejection is a bug and fatal.
-    result.then(
-      (value) => this.input(toInput(value)),
-      (error) => {
-        this.stop();
-        this.host?.fatal(error);
-      },
+    if (effect.kind === "exit") this.stop();
+    const completion = (host.effects[effect.kind] as EffectHandler<NodeEffect>)(effect);
+    if (!(completion instanceof Promise)) return;
+    completion.then(
+      (input) => this.input(input),
+      (error) => this.fail(host, error),
     );
+  }
+
+  private fail(host: EffectHost, error: unknown): void {
+    this.stop();
+    host.fatal(error);
   }
 }
 

@@ -172,7 +172,7 @@ function toStartupError(config: QuorateConfig, error: Error): StartupError {
   if (code === undefined && error.name !== "Error") throw error;
   const hint =
     code === "EADDRINUSE"
-      ? `; does another program use port ${config.port}?`
+      ? `; does another program use port ${config.port}? Beside corosync, set \`port: 5415\` in quorate.yaml on all nodes`
       : code === "EADDRNOTAVAIL"
         ? "; none of this node's configured addresses exists on this machine: check quorate.yaml and `ip address`"
         : "";

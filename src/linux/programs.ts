@@ -71,7 +71,11 @@ export function unitInCgroups(ofProcess: string, ofInit: string): string | undef
 
 /** Whether the process has the same pid and network namespaces as this one, as opposed to being in a container. */
 export function isOnHost(pid: number): boolean {
-  return ["ns/pid", "ns/net"].every((link) => readLink(pid, link) === readLink("self", link));
+  return sharesNamespace(pid, "pid") && sharesNamespace(pid, "net");
+}
+
+export function sharesNamespace(pid: number, kind: "pid" | "net"): boolean {
+  return readLink(pid, `ns/${kind}`) === readLink("self", `ns/${kind}`);
 }
 
 /** The inodes of the sockets among the first 4,096 descriptors of a process. */

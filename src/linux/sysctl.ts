@@ -1,14 +1,11 @@
 /** Numeric kernel settings, named by their path below /proc/sys. */
+
 import { readFileSync, writeFileSync } from "node:fs";
+import { unlessCode } from "./errors.js";
 
 /** Undefined if this kernel or interface does not have the setting. */
 export function readSetting(name: string): number | undefined {
-  try {
-    return Number(readFileSync(`/proc/sys/${name}`, "latin1"));
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
-  }
+  return unlessCode(["ENOENT"], () => Number(readFileSync(`/proc/sys/${name}`, "latin1")));
 }
 
 /** Returns false if the setting has another value and cannot be changed, as in some containers. */

@@ -198,11 +198,7 @@ function resourceJson(resource: ResourceView): StatusJson["resources"][number] {
 }
 
 function replicaJson(replica: InstanceView | GroupView): InstanceJson | GroupJson {
-  return replica.kind === "group" ? groupJson(replica) : instanceJson(replica);
-}
-
-function groupJson(group: GroupView): GroupJson {
-  return { ...group, members: group.members.map(instanceJson) };
+  return replica.kind === "group" ? { ...replica, members: replica.members.map(instanceJson) } : instanceJson(replica);
 }
 
 function instanceJson({ historyId: _, agent, on: activeOn, ...instance }: InstanceView): InstanceJson {

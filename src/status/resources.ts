@@ -16,14 +16,8 @@ export function findResource(resources: readonly ResourceView[], id: string): Re
 }
 
 function childViews(resource: ResourceView): readonly ResourceView[] {
-  switch (resource.kind) {
-    case "primitive":
-      return [];
-    case "group":
-      return resource.members;
-    case "clone":
-      return resource.replicas;
-  }
+  if (resource.kind === "primitive") return [];
+  return resource.kind === "group" ? resource.members : resource.replicas;
 }
 
 /** A started instance of a promotable clone is displayed as Unpromoted. */

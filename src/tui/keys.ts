@@ -1,7 +1,8 @@
 /**
  * Key handling of the live screen. Pure: a key that acts on the cluster returns a `crm` command for screen.ts to run.
  */
-import type { DisplayOptions, FencingHistoryLevel } from "../status/display-options.js";
+import { getOwn } from "../core/model/records.js";
+import type { DisplayOptions, FencingHistoryLevel, Section } from "../status/display-options.js";
 import { SUMMARY_SECTIONS, toggleSections, withFencingLevel, withSections } from "../status/display-options.js";
 import { availableActions, type CrmCommand } from "./actions.js";
 import { bodyHeight, lastPageTop } from "./frame.js";
@@ -68,37 +69,23 @@ function togglePage(model: LiveModel, kind: Page["kind"]): LiveModel {
   return { ...model, page: model.page?.kind === kind ? undefined : { kind, id: "", top: 0 } };
 }
 
+const LAYOUT_KEYS = { n: "groupByNode", r: "inactive", R: "detail", b: "brief" } as const;
+const SECTION_KEYS: Readonly<Record<string, readonly Section[]>> = {
+  f: ["failcounts"],
+  o: ["operations"],
+  A: ["attributes"],
+  c: ["tickets"],
+  L: ["bans"],
+  D: SUMMARY_SECTIONS,
+};
+
 function toggleDisplay(display: DisplayOptions, key: string): DisplayOptions | undefined {
-  switch (key) {
-    case "n":
-      return { ...display, groupByNode: !display.groupByNode };
-    case "r":
-      return { ...display, inactive: !display.inactive };
-    case "R":
-      return { ...display, detail: !display.detail };
-    case "b":
-      return { ...display, brief: !display.brief };
-    case "f":
-      return toggleSections(display, ["failcounts"]);
-    case "o":
-      return toggleSections(display, ["operations"]);
-    case "t":
-      return display.timing
-        ? { ...display, timing: false }
-        : { ...withSections(display, ["operations"]), timing: true };
-    case "A":
-      return toggleSections(display, ["attributes"]);
-    case "c":
-      return toggleSections(display, ["tickets"]);
-    case "L":
-      return toggleSections(display, ["bans"]);
-    case "D":
-      return toggleSections(display, SUMMARY_SECTIONS);
-    case "m":
-      return withFencingLevel(display, ((display.fencingLevel + 1) % 4) as FencingHistoryLevel);
-    default:
-      return undefined;
-  }
+  const [layout, sections] = [getOwn(LAYOUT_KEYS, key), getOwn(SECTION_KEYS, key)];
+  if (layout) return { ...display, [layout]: !display[layout] };
+  if (sections) return toggleSections(display, sections);
+  if (key === "m") return withFencingLevel(display, ((display.fencingLevel + 1) % 4) as FencingHistoryLevel);
+  if (key !== "t") return undefined;
+  return display.timing ? { ...display, timing: false } : { ...withSections(display, ["operations"]), timing: true };
 }
 
 function showDetails(model: LiveModel): KeyResult {

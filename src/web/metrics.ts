@@ -48,10 +48,7 @@ const METRICS: Readonly<Record<string, Metric>> = {
   },
   service_state: {
     help: "Whether a service is in the given state, as its clients see it",
-    samples: (_, services) =>
-      services.flatMap(({ id: service, state: current }) =>
-        SERVICE_STATES.map((state): Sample => [{ service, state }, state === current]),
-      ),
+    samples: (_, services) => services.flatMap(({ id, state }) => stateSamples({ service: id }, SERVICE_STATES, state)),
   },
   service_survives_loss: {
     help: "Whether a service would survive the loss of an online node. Absent if it is down, or if the cluster cannot tell",
@@ -209,8 +206,8 @@ const METRICS: Readonly<Record<string, Metric>> = {
   backend_server_state: {
     help: "Whether a backend server is in the given administrative state, as set with crm backend",
     samples: (status) =>
-      backendServers(status).flatMap(({ resource, backend, server, state: current }) =>
-        SERVER_STATES.map((state): Sample => [{ resource, backend, server, state }, state === current]),
+      backendServers(status).flatMap(({ resource, backend, server, state }) =>
+        stateSamples({ resource, backend, server }, SERVER_STATES, state),
       ),
   },
   backend_server_up: {
@@ -239,28 +236,19 @@ const METRICS: Readonly<Record<string, Metric>> = {
   },
   file_state: {
     help: "Whether a node's copy of a managed file is in the given state",
-    samples: ({
-      view,
-      state: {
-        revision: { files = NO_FILES },
-        status,
-      },
-    }) =>
-      files.current.flatMap((file) =>
-        view.nodes.flatMap(({ name: node }) => {
-          const current = fileState(files, file, status, node).state;
-          return FILE_STATES.map((state): Sample => [{ path: file.path, node, state }, state === current]);
-        }),
-      ),
+    samples: ({ view, state: { revision, status } }) => {
+      const { files = NO_FILES } = revision;
+      return files.current.flatMap((file) =>
+        view.nodes.flatMap(({ name: node }) =>
+          stateSamples({ path: file.path, node }, FILE_STATES, fileState(files, file, status, node).state),
+        ),
+      );
+    },
   },
   certificate_expiry_seconds: {
     help: "Unix time at which the first certificate in a managed file expires",
-    samples: ({
-      state: {
-        revision: { files = NO_FILES },
-      },
-    }) =>
-      files.current.flatMap(({ path, expires }): Sample[] =>
+    samples: ({ state }) =>
+      (state.revision.files?.current ?? []).flatMap(({ path, expires }): Sample[] =>
         expires === undefined ? [] : [[{ path }, expires / 1000]],
       ),
   },
@@ -272,8 +260,7 @@ export async function renderMetrics(
   services = status ? assessmentOf(status) : [],
 ): Promise<string> {
   const registry = new Registry();
-  const up = createGauge(registry, "up", "Whether the local cluster daemon responds", []);
-  up.set(status ? 1 : 0);
+  addMetric(registry, "up", "Whether the local cluster daemon responds", [[{}, status !== undefined]]);
   if (status)
     for (const [name, { help, samples }] of Object.entries(METRICS))
       addMetric(registry, name, help, samples(status, services));
@@ -285,12 +272,13 @@ function addMetric(registry: Registry, name: string, help: string, metricSamples
   const [first] = metricSamples;
   // prom-client would report 0 for a gauge without samples.
   if (!first) return;
-  const gauge = createGauge(registry, name, help, Object.keys(first[0]));
+  const gauge = new Gauge({ name: `quorate_${name}`, help, labelNames: Object.keys(first[0]), registers: [registry] });
   for (const [labels, value] of metricSamples) gauge.set(labels, Number(value));
 }
 
-function createGauge(registry: Registry, name: string, help: string, labelNames: string[]): Gauge {
-  return new Gauge({ name: `quorate_${name}`, help, labelNames, registers: [registry] });
+/** One sample for each state, of which only the current one is 1. */
+function stateSamples(labels: Sample[0], states: readonly string[], current: string): Sample[] {
+  return states.map((state) => [{ ...labels, state }, state === current]);
 }
 
 type InstanceOnNode = InstanceView["on"][number];

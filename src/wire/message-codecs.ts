@@ -4,15 +4,13 @@
  */
 import protobuf from "protobufjs/minimal.js";
 import { type GeneratedMessage, quorate } from "#messages";
-import type { Heartbeat } from "../core/membership/heartbeat.js";
 import { errorMessage } from "../core/model/invariant.js";
-import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import { type Codec, DecodeError } from "./codec.js";
 import { heartbeat } from "./codecs/heartbeat.js";
-import { type JoinFrame, type JoinToken, joinFrame, joinToken } from "./codecs/join.js";
+import { joinFrame, joinToken } from "./codecs/join.js";
 import { peerMessage } from "./codecs/peer.js";
-import { type WitnessFrame, witnessFrame } from "./codecs/witness.js";
-import { type ClientFrame, clientFrame, type PeerFrame, peerFrame, type ServerFrame, serverFrame } from "./frames.js";
+import { witnessFrame } from "./codecs/witness.js";
+import { clientFrame, peerFrame, serverFrame } from "./frames.js";
 
 // Strict codecs need to see unknown fields in order to refuse them.
 protobuf.Reader.discardUnknown = false;
@@ -29,18 +27,14 @@ export interface MessageCodec<T> {
   readonly decode: (bytes: Uint8Array) => Decoded<T>;
 }
 
-export const heartbeatCodec: MessageCodec<Heartbeat> = messageCodec(quorate.Heartbeat, heartbeat);
-export const peerMessageCodec: MessageCodec<PeerMessage> = messageCodec(quorate.PeerMessage, peerMessage);
-export const peerFrameCodec: MessageCodec<PeerFrame> = messageCodec(quorate.PeerFrame, peerFrame);
-export const clientFrameCodec: MessageCodec<ClientFrame> = messageCodec(
-  quorate.ClientFrame,
-  clientFrame,
-  MAX_CLIENT_FIELDS,
-);
-export const serverFrameCodec: MessageCodec<ServerFrame> = messageCodec(quorate.ServerFrame, serverFrame);
-export const witnessFrameCodec: MessageCodec<WitnessFrame> = messageCodec(quorate.WitnessFrame, witnessFrame);
-export const joinFrameCodec: MessageCodec<JoinFrame> = messageCodec(quorate.JoinFrame, joinFrame);
-export const joinTokenCodec: MessageCodec<JoinToken> = messageCodec(quorate.JoinToken, joinToken);
+export const heartbeatCodec = messageCodec(quorate.Heartbeat, heartbeat);
+export const peerMessageCodec = messageCodec(quorate.PeerMessage, peerMessage);
+export const peerFrameCodec = messageCodec(quorate.PeerFrame, peerFrame);
+export const clientFrameCodec = messageCodec(quorate.ClientFrame, clientFrame, MAX_CLIENT_FIELDS);
+export const serverFrameCodec = messageCodec(quorate.ServerFrame, serverFrame);
+export const witnessFrameCodec = messageCodec(quorate.WitnessFrame, witnessFrame);
+export const joinFrameCodec = messageCodec(quorate.JoinFrame, joinFrame);
+export const joinTokenCodec = messageCodec(quorate.JoinToken, joinToken);
 
 function messageCodec<T>(generated: GeneratedMessage, codec: Codec<T>, maxFields?: number): MessageCodec<T> {
   return {

@@ -62,6 +62,8 @@ const WITHOUT_EXAMPLE = [
   "setup remove",
   // These need keepalived. test/lab/keepalived-takeover.test.ts makes their dry runs.
   ...["setup from-keepalived", "setup to-keepalived"],
+  // These need Pacemaker. test/lab/pacemaker-takeover.test.ts makes their dry runs.
+  ...["setup from-pacemaker", "setup to-pacemaker"],
 ];
 
 const isRoot = process.getuid?.() === 0;

@@ -275,3 +275,27 @@ test("a change that would be ignored or corrupt a value is refused", async () =>
   fs.writeFileSync(file, CIB.replace('score="+10"', '$& custom="1"'));
   assert.equal((await modify('score="5"')).exitCode, 0, "an existing problem must not block other changes");
 });
+
+test("crm_attribute refuses an option that would have no effect", async () => {
+  for (const options of [
+    "-n batch-limit -v 1 -D",
+    "-n batch-limit -G -v 1",
+    "-n batch-limit -v 1 -d 2",
+    "-n batch-limit -t crm_config -N a -v 1",
+    "-n rack -P ra -N a -D",
+    "-n rack -p d -N a -v 1",
+    "-n cpu -z -N a -l reboot -v 1",
+    "-n rack -t status -l forever -N a -v 1",
+  ])
+    assert.equal((await run(`crm_attribute ${options}`)).exitCode, 64, options);
+  assert.equal(content(), CIB);
+});
+
+test("the file of a pair keeps availability mode", async () => {
+  fs.writeFileSync(file, CIB.replace("<status>", '<status two-node="true">'));
+  await output("crm configure primitive vip ocf:quorate:vip params ip=198.18.0.100");
+  await output("crm configure property stonith-enabled=true two-node-mode=auto");
+  await output(`crm_simulate -x ${file} -I ${file}`);
+  assert.match(await output("crm why vip"), /Protection of vip: availability mode/);
+  assert.match(await output(`crm_simulate -R -x ${file}`), /Start +vip/);
+});

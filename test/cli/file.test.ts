@@ -13,7 +13,9 @@ let cluster: SimulatedCluster;
 let runner: CommandRunner;
 
 before(async () => {
-  cluster = await SimulatedCluster.open("primitive proxy ocf:test:Dummy\nproperty stonith-enabled=false");
+  cluster = await SimulatedCluster.open("primitive proxy ocf:test:Dummy\nproperty stonith-enabled=false", {
+    later: ["lb4"],
+  });
   runner = await CommandRunner.start(cluster.socket);
   const sources = { one: "one\n", two: "two", key: KEY, empty: "", template: "name {{node}}\nbind {{ip}}\n" };
   for (const [name, text] of Object.entries(sources)) writeFileSync(join(runner.folder, name), text);
@@ -73,6 +75,15 @@ test("a large file does not enter the revision", { skip }, async () => {
   assert.match(await crmFile("add /srv/hosts.map --from map --resource proxy"), /is active on lb1 lb2 lb3/);
   assert.ok((await crmFile("show /srv/hosts.map")) === map);
   assert.ok(JSON.stringify(cluster.state.revision).length < 20_000);
+});
+
+test("a node that joins without its values does not block pushes", { skip }, async () => {
+  const add = "add /srv/own.cfg --from template --resource proxy";
+  await crmFile(`${add} --set lb1:ip=a --set lb2:ip=b --set lb3:ip=c`);
+  for (const step of ["join lb4 198.18.0.4", "run for=2s", "boot lb4", "run for=10s"]) cluster.step(step);
+  assert.match(await crmFile("push /srv/hosts.map --from one"), /is active on lb1 lb2 lb3\b(?! lb4)/);
+  assert.match(await crmFile("push /srv/own.cfg --from template --from one"), /WARNING: .* has no value for lb4/);
+  assert.match(await crmFile(`${add} --from one --set lb4:ip=d`), /is active on lb1 lb2 lb3 lb4/);
 });
 
 test("bad input is refused before anything is sent", async () => {

@@ -11,7 +11,7 @@ const AGENT = 'class="ocf" provider="quorate" type="Dummy"';
 const PREFERENCE = '<rsc_location id="prefer" rsc="app" node="lb1" score="70"/>';
 
 /** `app` runs on lb2, which has a transient attribute. */
-function savedCib({ constraints = "", maintenance = true, tickets = "" } = {}): string {
+function savedCib({ constraints = "" } = {}): string {
   const nodes = [1, 2, 3];
   const states = nodes.map((id) => {
     const rc = id === 2 ? 0 : 7;
@@ -26,13 +26,13 @@ function savedCib({ constraints = "", maintenance = true, tickets = "" } = {}): 
   return `<cib validate-with="pacemaker-3.7" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="1">
     <configuration>
       <crm_config><cluster_property_set id="cib-bootstrap-options">
-        <nvpair id="p1" name="stonith-enabled" value="false"/><nvpair id="p2" name="maintenance-mode" value="${maintenance}"/>
+        <nvpair id="p1" name="stonith-enabled" value="false"/><nvpair id="p2" name="maintenance-mode" value="true"/>
       </cluster_property_set></crm_config>
       <nodes>${nodes.map((id) => `<node id="${id}" uname="lb${id}"/>`).join("")}</nodes>
       <resources><primitive id="app" ${AGENT}/></resources>
       <constraints>${constraints}</constraints>
     </configuration>
-    <status>${states.join("")}${tickets}</status></cib>`;
+    <status>${states.join("")}</status></cib>`;
 }
 
 let cluster: SimulatedCluster;
@@ -43,7 +43,6 @@ before(async () => {
 });
 beforeEach(async () => {
   assert.equal((await runner.run("crm", ["--force", "configure", "erase"])).exitCode, 0);
-  assert.equal((await runner.run("crm_attribute", "-l reboot -N lb2 -n pingd -D".split(" "))).exitCode, 0);
   cluster.settle();
 });
 after(async () => {
@@ -62,46 +61,48 @@ const objects = () => {
   const { resources, constraints } = cluster.state.revision.configuration;
   return [...resources, ...constraints].map(({ id }) => id);
 };
-const attribute = () => cluster.state.status.nodes.lb2?.attributes.pingd;
 
-test("a cluster that would stay as it is needs no consent, and gets its transient attributes back", async () => {
-  const { exitCode, stderr } = await importCib(savedCib(), "--apply");
+test("a cluster that would stay as it is, and survives every failure, gets no warning", async () => {
+  const { exitCode, stderr } = await importCib(savedCib());
   assert.equal(exitCode, 0, stderr);
-  assert.deepEqual([objects(), attribute()], [["app"], "100"]);
+  assert.equal(
+    stderr,
+    "INFO: Quorate would leave every resource as it is\nINFO: every service would survive the loss and the standby of each node\n",
+  );
 });
 
-test("a move is shown, and nothing changes without a choice", async () => {
-  const cib = savedCib({ constraints: PREFERENCE });
-  assert.match((await importCib(cib)).stderr, /Move +app +\( lb2 -> lb1 \)/);
-  const { exitCode, stderr } = await importCib(cib, "--apply");
-  assert.equal(exitCode, ExitCode.unsafe);
-  assert.match(stderr, /Move +app .*--keep-placement/s);
-  assert.equal((await importCib(cib, "--apply", "--keep-placement", "--dry-run")).exitCode, 0);
-  assert.deepEqual([objects(), attribute()], [[], undefined]);
+test("a move is shown, and nothing changes", async () => {
+  assert.match(
+    (await importCib(savedCib({ constraints: PREFERENCE }))).stderr,
+    /would change the placement.*Move +app/s,
+  );
+  assert.deepEqual(objects(), []);
 });
 
-test("--keep-placement adds the lowest sufficient preference, also in a second import", async () => {
-  for (const option of ["--keep-placement", "--yes"]) {
-    const { stdout, stderr } = await importCib(savedCib({ constraints: PREFERENCE }), "--apply", option);
-    assert.match(stdout + stderr, /location keep-app-on-lb2 app 70: lb2/);
-    assert.deepEqual(objects().sort(), ["app", "keep-app-on-lb2", "prefer"]);
+test("a service that would not survive the loss or the standby of a node is listed", async () => {
+  const constraints = `<rsc_location id="needs-ping" rsc="app">
+    <rule id="r" score="-INFINITY"><expression id="e" attribute="pingd" operation="not_defined"/></rule></rsc_location>`;
+  const { stderr } = await importCib(savedCib({ constraints }));
+  assert.deepEqual(stderr.match(/^WARNING: .* stops/gm), [
+    "WARNING: if lb2 is lost, app stops",
+    "WARNING: if lb2 is in standby, app stops",
+  ]);
+});
+
+test("--apply loads the configuration, and says that it leaves out the status", async () => {
+  assert.match((await importCib(savedCib(), "--apply")).stderr, /status are not loaded.*crm setup from-pacemaker/);
+  assert.deepEqual(objects(), ["app"]);
+});
+
+test("the preview refuses a secret that the cluster lacks, as the load does", async () => {
+  const params = '<instance_attributes id="p"><nvpair id="s" name="state" value="lrm://"/></instance_attributes>';
+  const cib = savedCib().replace(
+    `<primitive id="app" ${AGENT}/>`,
+    `<primitive id="app" ${AGENT}>${params}</primitive>`,
+  );
+  for (const options of [[], ["--apply"]]) {
+    const { exitCode, stderr } = await importCib(cib, ...options);
+    assert.equal(exitCode, ExitCode.invalidConfiguration);
+    assert.match(stderr, /ERROR: configure.import: state of app refers to a secret/);
   }
-});
-
-test("--allow-moves loads the configuration unchanged", async () => {
-  await importCib(savedCib({ constraints: PREFERENCE }), "--apply", "--allow-moves");
-  assert.deepEqual(objects(), ["app", "prefer"]);
-});
-
-test("a status that cannot be restored needs consent", async () => {
-  const tickets = '<tickets><ticket_state id="site" granted="true"/></tickets>';
-  const { exitCode, stderr } = await importCib(savedCib({ maintenance: false, tickets }), "--apply");
-  assert.equal(exitCode, ExitCode.unsafe);
-  assert.match(stderr, /attributes of lb2 \(pingd\) are not restored.*ticket site is no longer granted/s);
-  assert.deepEqual([objects(), attribute()], [[], undefined]);
-});
-
-test("the options are refused where they would have no effect", async () => {
-  for (const text of ["totem {\n}\n", savedCib().replace(/<status>.*<\/status>/s, "<status/>")])
-    assert.equal((await importCib(text, "--keep-placement")).exitCode, 64);
 });

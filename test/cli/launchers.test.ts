@@ -1,7 +1,7 @@
 /** Starts each program as a user does. The other command tests run many commands in one process. */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
@@ -35,4 +35,19 @@ test("programs exit after they have talked to the daemon", async (context) => {
 
 test("a failure reaches the shell as an exit code", async () => {
   await assert.rejects(start("crm", ["status"]), { code: 102, stderr: /cannot connect to quorated/ });
+});
+
+test("quorate runs crm or another tool, and suggests commands under its own name", async (context) => {
+  const daemon = await cannedDaemon(clusterState());
+  context.after(() => daemon.close());
+  assert.equal((await start("quorate", ["node", "server"], daemon.socket)).stdout, "lb1\nlb2\nlb3\n");
+  assert.equal((await start("quorate", ["crm_node", "--name"], daemon.socket)).stdout, "lb1\n");
+  const argv = ["cluster", "init", "--nodes", "lb2"];
+  await assert.rejects(start("quorate", argv), { stderr: /run `quorate cluster join TOKEN`/ });
+  await assert.rejects(start("crm", argv), { stderr: /run `crm cluster join TOKEN`/ });
+});
+
+test("agents find all tools that share a name with Pacemaker's", () => {
+  const shared = Object.keys(LAUNCHERS).filter((name) => !/^quorate./.test(name));
+  assert.deepEqual(readdirSync(join(ROOT, "bin/agent")).sort(), shared.sort());
 });

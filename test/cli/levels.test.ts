@@ -52,7 +52,7 @@ test("crm ra lists, describes and validates agents", async () => {
 
 test("crm maintenance applies to the cluster or to one resource", async () => {
   assert.match(await runCrm("maintenance on"), /"maintenance-mode":"true"/);
-  assert.match(await runCrm("maintenance off vip"), /"resource":"vip","set":\{"maintenance":"false"\}/);
+  assert.match(await runCrm("maintenance off vip"), /"resource":"vip","set":\{\},"remove":\["maintenance"\]/);
   assert.match(await runCrm("maintenance on vpi"), /Resource 'vpi' not found \(did you mean "vip"\?\)\nexit 105\n$/);
 });
 

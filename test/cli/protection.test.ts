@@ -51,14 +51,15 @@ test("a node without sbd, and a virtual machine with nothing but SBD, are named 
   assert.match(await crm("cluster health"), /lb3 is a virtual machine/);
 });
 
-test("crm cluster stop says that a leased address ends even in maintenance", async () => {
+test("crm cluster stop is refused if a leased address would end in maintenance", async () => {
   await crm("maintenance on");
   cluster.settle();
   const holder = /vip\s.*Started (\w+)/.exec(await crm("status"))?.[1];
-  assert.match(
-    await crm(`cluster stop ${holder} --dry-run`),
-    /vip will stop on \w+, and no node will take over: a leased address ends with its daemon/,
-  );
+  for (const target of [`${holder}`, "--all"]) {
+    const { stdout, exitCode } = await runner.run("crm", ["cluster", "stop", target, "--dry-run"]);
+    assert.match(stdout, /vip will stop on \w+, and no node will take over: a leased address ends with its daemon/);
+    assert.equal(exitCode, 107);
+  }
 });
 
 test("the status says why SBD cannot fence a node that has not been seen, and what to do", async () => {

@@ -11,7 +11,7 @@ import { runTool } from "./support/run-tool.js";
 const REFUSAL = /is given twice with different values/;
 const NO_DAEMON = "/nonexistent/quorate.sock";
 /** Aliases of `crm` commands, whose options the first test covers. */
-const ALIASES = ["crm", "crm_report", "cibsecret"];
+const ALIASES = ["crm", "quorate", "crm_report", "cibsecret"];
 /** These are started as processes of their own, because they change the state of the process. */
 const SERVERS = ["quorated", "quorate-witness", "quorate-web"];
 
@@ -33,7 +33,7 @@ test("every option of every crm command keeps both values or is refused", async 
   let count = 0;
   for (const level of [undefined, ...Object.keys(SUPPORTED_LEVELS)]) {
     for (const [name, command] of Object.entries(await loadLevel(level))) {
-      const operands = command.arguments.match(/<[^>]*>/g) ?? [];
+      const operands = command.arguments?.match(/<[^>]*>/g) ?? [];
       for (const { flags } of [...(command.options ?? []), { flags: "--comment <text>" }]) {
         const option = /(--[\w-]+) [<[]/.exec(flags)?.[1];
         if (!option) continue;

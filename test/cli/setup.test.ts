@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { readConfiguration } from "../../sim/scenario/configuration-text.js";
-import { refuseStandby } from "../../src/cli/crm/setup/keepalived/hosts.js";
+import { refuseStandby } from "../../src/cli/crm/setup/hosts.js";
 import { describeMode } from "../../src/cli/crm/setup/mode.js";
 import { EMPTY_CONFIGURATION } from "../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../src/core/cib/membership-config.js";
@@ -110,6 +110,9 @@ test("an address follows its checks beside the load balancer, and is removed wit
   await expectNoChange("setup address --vip 198.18.0.54 --yes", 64, /add another with --name NAME/);
   await expectNoChange("setup remove dns --yes", 105, /the cluster has lb, address/);
   await expectNoChange("setup remove address --dry-run", 0, /- primitive address-vip.*dry run/s);
+  await crm("resource maintenance address-vip on");
+  await expectNoChange("setup remove address --yes", 107, /run `crm resource maintenance address-vip off` first/);
+  await crm("resource maintenance address-vip off");
   assert.match((await crm("setup remove address --yes")).stdout, /Removed address/);
   assert.deepEqual(cluster.state.revision.configuration, before);
 });

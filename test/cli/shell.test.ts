@@ -127,6 +127,7 @@ test("the interactive shell shows prompts, completes words, asks about pending c
   await shell.expect("will no longer fail over");
   shell.type("\u0003");
   await shell.expect("interrupted; requests already sent to the cluster will still be carried out");
+  await shell.expect("ERROR: fence.test: ");
   await shell.expect("crm(live/lb1)# ");
   shell.type("node\r");
   await shell.expect("crm(live/lb1)node# ");

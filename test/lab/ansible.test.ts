@@ -65,7 +65,7 @@ await inLab(import.meta.url, () => {
 
     await runPlaybook({});
     const initialPids = await daemonPids();
-    const status = await nodes[2]?.runOrFail(["crm", "status"]);
+    const status = await nodes[2]?.runOrFail(["quorate", "status"]);
     assert.match(status ?? "", /Online: \[ ns1 ns2 ns3 \]/);
     assert.match(status ?? "", /address-vip.*Started ns1/);
 
@@ -80,7 +80,7 @@ await inLab(import.meta.url, () => {
     const restartedPids = await daemonPids();
     for (const [index, daemon] of restartedPids.entries()) assert.notEqual(daemon, initialPids[index]);
     assert.match(
-      (await nodes[0]?.runOrFail(["crm", "status"])) ?? "",
+      (await nodes[0]?.runOrFail(["quorate", "status"])) ?? "",
       /Online: \[ ns1 ns2 ns3 \][\s\S]*address-vip.*Started ns1/,
     );
   });

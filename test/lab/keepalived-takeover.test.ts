@@ -163,6 +163,18 @@ await inSystemdLab(import.meta.url, () => {
       await lb1.sh("chmod o-w /etc/keepalived/conf.d");
     });
 
+    test("a keepalived in a container is recognized", async () => {
+      const lb1 = cluster.node("lb1");
+      // Without --dont-fork, it would end with the first process of the namespace.
+      const script =
+        "mount -t tmpfs tmpfs /run; : >/run/empty.conf; exec keepalived --dont-fork --all -f /run/empty.conf";
+      await lb1.sh(`systemd-run --unit container -p KillSignal=SIGKILL unshare --pid --mount --fork sh -c '${script}'`);
+      await eventually("the takeover is refused", async () => {
+        const { stderr } = await crm("setup from-keepalived --dry-run");
+        return /on lb1 runs in a container.*copy \/proc\/\d+\/root\/run\/empty.conf/.test(stderr);
+      }).finally(() => lb1.sh("systemctl stop container"));
+    });
+
     test("a failed check rolls the takeover back", async (context) => {
       // The running HAProxy keeps a port that its file no longer has.
       const lb1 = cluster.node("lb1");

@@ -110,6 +110,44 @@ await inLab(import.meta.url, () => {
       assert.equal(await isAnnounced(), false);
       renew(LONG_MS);
       await eventually("the announcement arrives", isAnnounced);
+
+      // A monitor sends nothing itself, so these are the periodic announcements.
+      const forget = () => client.runOrFail(["ip", "neigh", "flush", "to", address]);
+      agents.close();
+      const periodic = new BuiltInAgents();
+      context.after(() => periodic.close());
+      renew(0);
+      await gate.around({ ...spec, params: { ...spec.params, ip: address } }, async () => SUCCESS);
+      await forget();
+      const monitor = { type: "vip", action: "monitor", timeoutMs: LONG_MS };
+      await periodic.run({ ...monitor, environment: { ...environment, OCF_RESKEY_announce_interval: "1" } });
+      await delay(1200);
+      assert.equal(await isAnnounced(), false);
+      renew(LONG_MS);
+      await eventually("a periodic announcement arrives", isAnnounced);
+    });
+
+    test("an address on two interfaces is silent on the one whose lease has ended", async () => {
+      const LINK_LOCAL = "fe80::1";
+      await runOrFail(["ip", "address", "add", `${LINK_LOCAL}/64`, "dev", "lab-switch", "nodad"]);
+      const lease = async (nic: string, ms: number) => {
+        const spec = operation("start");
+        gate.setLease(nic, 600, performance.now() + ms);
+        const params = { ...spec.params, ip: `${VIP4} ${LINK_LOCAL}`, nic };
+        await gate.around({ ...spec, resource: nic, params }, async () => SUCCESS);
+      };
+      const answers = () => Promise.all([ping(VIP4), ping(`${LINK_LOCAL}%eth0`)]);
+      await lease("other", 0);
+      await lease("lab-switch", LONG_MS);
+      await eventually("both answer", async () => (await answers()).every(Boolean));
+      await lease("other", LONG_MS);
+      await lease("lab-switch", 0);
+      assert.deepEqual(await answers(), [false, false]);
+      const saved = await runOrFail(["nft", "list", "table", "inet", "quorate-lease"]);
+      assert.match(saved, /"lab-switch" \. fe80::1/);
+      await runOrFail(["nft", "--check", "-f", "-"], { input: saved });
+      for (const nic of ["other", "lab-switch"]) gate.setLease(nic, Number.POSITIVE_INFINITY, undefined);
+      await untilOpen();
     });
 
     test("a renewal that was computed before a freeze does not reopen the gate", async () => {

@@ -1,6 +1,6 @@
-/** Follows docs/how-to/migrate-from-pacemaker.md in both directions, with Debian's Pacemaker and agents. */
+/** Follows docs/how-to/migrate-from-pacemaker.md in both directions, with the host's Pacemaker and without systemd. */
 import assert from "node:assert/strict";
-import { copyFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { corosyncConf, MOUNT_SCRIPT, START_DAEMONS } from "../../lab/bench/peers/pacemaker.js";
@@ -26,6 +26,10 @@ group web vip server
 primitive db ocf:heartbeat:Stateful op monitor interval=2s role=Promoted op monitor interval=3s role=Unpromoted
 clone dbs db meta promotable=true
 location web-on-pm2 web 50: pm2
+primitive first ocf:heartbeat:Dummy meta resource-stickiness=0
+primitive second ocf:heartbeat:Dummy meta resource-stickiness=0
+location first-on-pm2 first 50: pm2
+location second-on-pm2 second 50: pm2
 `;
 
 const isInstalled = ["pacemakerd", "corosync", "crm"].every((name) => existsSync(`/usr/sbin/${name}`));
@@ -45,7 +49,7 @@ const pacemaker = (machine: Machine, line: string) =>
 async function fingerprint(machines: readonly Machine[]): Promise<string> {
   const script =
     "pgrep -f '^/bin/sleep 3600'; ip -br address | grep -o 198.18.0.100; cd /run/resource-agents; " +
-    "stat -c '%n %y' Stateful*; cat Stateful*; true";
+    "stat -c '%n %y' Stateful* Dummy*; cat Stateful*; true";
   return (await Promise.all(machines.map((machine) => machine.runOrFail(["sh", "-c", script])))).join("--\n");
 }
 
@@ -67,9 +71,7 @@ await inLab(import.meta.url, () => {
     const [pm1, pm2] = machines;
     assert.ok(pm1 && pm2);
     const onAll = (action: (machine: Machine) => Promise<unknown>) => Promise.all(machines.map(action));
-    const [resources, saved, exported] = ["resources.crm", "cib.xml", "exported.xml"].map((name) =>
-      join(pm1.disk, name),
-    );
+    const resources = join(pm1.disk, "resources.crm");
     const startPacemaker = async (machine: Machine) =>
       machine.spawn(["sh", "-c", START_DAEMONS, machine.disk], "ignore");
     const pacemakerStatus = () => pacemaker(pm1, "crm_mon -1r || true");
@@ -81,58 +83,33 @@ await inLab(import.meta.url, () => {
       await startPacemaker(machine);
     });
     await eventually("Pacemaker is up", async () => /Online: \[ pm1 pm2/.test(await pacemakerStatus()), TIMEOUT_MS);
-    writeFileSync(`${resources}`, RESOURCES);
+    writeFileSync(resources, RESOURCES);
     await pacemaker(pm1, `crm -F configure load update ${resources} && crm_resource --wait`);
     await waitForStatus("Pacemaker runs the resources", pacemakerStatus);
     const before = await fingerprint(machines);
     assert.match(before, /--\n\d+\n198.18.0.100\nStateful/);
 
-    // The agent sets its promotion score only when it changes role, so it has to be set by hand on the way back.
-    const promoted = /\sPromoted: \[ (\w+)/.exec(await pacemakerStatus())?.[1] ?? "";
-    const scoreArgs = ["-l", "reboot", "-N", promoted, "-n", "master-db", "-v", "10"];
-
-    await pacemaker(pm1, `crm_attribute -n maintenance-mode -v true && crm_resource --wait && cibadmin -Q >${saved}`);
-    for (const daemon of ["pacemakerd", "corosync"]) {
-      await onAll(async (machine) => {
-        machine.signalByName(daemon, "SIGTERM");
-        await eventually(
-          `${daemon} has exited`,
-          async () => (await machine.run(["pgrep", "-x", daemon])).code !== 0,
-          TIMEOUT_MS,
-        );
-      });
-    }
-    await crm(pm1, "configure", "import", "/etc/corosync/corosync.conf", "--apply");
-    for (const file of ["etc/quorate.yaml", "etc/key"]) copyFileSync(join(pm1.disk, file), join(pm2.disk, file));
-    await onAll((machine) => crm(machine, "cluster", "start"));
-    await eventually("Quorate is up", async () => /Online: \[ pm1 pm2/.test(await crm(pm1, "status")), TIMEOUT_MS);
-    await crm(pm1, "--wait", "configure", "import", `${saved}`, "--apply");
+    const joinCommand = await crm(pm1, ..."cluster init --yes --quiet --name new --timing relaxed".split(" "));
+    await crm(pm2, ...joinCommand.trim().split(" ").slice(1));
+    assert.match(await crm(pm1, "setup", "from-pacemaker", "--dry-run"), /Stop and disable Pacemaker/);
+    assert.doesNotMatch(await crm(pm1, "configure", "show"), /vip/);
+    await crm(pm1, "--yes", "setup", "from-pacemaker");
     await waitForStatus("Quorate has found the resources", () => crm(pm1, "status"));
-    await crm(pm1, "--wait", "configure", "property", "maintenance-mode=false");
     assert.doesNotMatch(await crm(pm1, "status"), /unmanaged|maintenance(?!-mode=false)|FAILED/);
     assert.equal(await fingerprint(machines), before);
 
     await crm(pm1, "configure", "property", "readiness-check-interval=30s");
     await crm(pm1, "configure", "monitor", "vip", "7s");
-    await crm(pm1, "--wait", "configure", "property", "maintenance-mode=true");
-    await crm(pm1, "configure", "export", `${exported}`);
-    assert.doesNotMatch(readFileSync(`${exported}`, "utf8"), /readiness/);
-    await onAll((machine) => crm(machine, "--force", "cluster", "stop"));
-    await onAll(startPacemaker);
+    // Pacemaker then balances the load, so the way back has to keep `first` and `second` where they are.
+    await crm(pm1, "--wait", "configure", "delete", "first-on-pm2", "second-on-pm2");
+    await crm(pm1, "--wait", "configure", "rsc_defaults", "resource-stickiness=0");
+    assert.match(await crm(pm1, "setup", "to-pacemaker", "--dry-run"), /Start and enable corosync/);
+    await assert.rejects(pacemaker(pm1, "cibadmin -Q"));
+    await crm(pm2, "--yes", "setup", "to-pacemaker");
     await waitForStatus("Pacemaker has found the resources", pacemakerStatus);
-    await pacemaker(
-      pm1,
-      `crm_verify -x ${exported} && cibadmin --replace --scope configuration --xml-file ${exported}`,
-    );
-    await pacemaker(pm1, "crm_attribute -t rsc_defaults -n is-managed -v false");
-    await pacemaker(pm1, "crm_attribute -n maintenance-mode -v false && crm_resource --wait");
-    await pacemaker(pm1, `crm_attribute ${scoreArgs.join(" ")}`);
-    await eventually(
-      "the score is in the CIB",
-      async () => /master-db/.test(await pacemaker(pm1, "crm_mon -1A")),
-      TIMEOUT_MS,
-    );
-    await pacemaker(pm1, "crm_attribute -t rsc_defaults -n is-managed -v true && crm_resource --wait");
+    assert.doesNotMatch(await crm(pm1, "status"), /vip|maintenance/);
+    assert.doesNotMatch(await pacemaker(pm1, "cibadmin -Q"), /readiness/);
+    assert.match(await pacemaker(pm1, "cibadmin -Q"), /keep-(first|second)-on-pm2/);
     assert.doesNotMatch(await pacemakerStatus(), /unmanaged|maintenance|FAILED/);
     assert.match(await pacemaker(pm1, "cibadmin -Q -o status"), /vip_monitor_7000/);
     assert.equal(await fingerprint(machines), before);

@@ -1,16 +1,17 @@
 /**
- * Builds a two-node web cluster with Debian's pcs, on machines that have installed our package. The steps are those of
+ * Builds a two-node web cluster with Debian's pcs, on machines that have installed our packages. The steps are those of
  * Clusters from Scratch that need no pcsd. ocf:pacemaker:Stateful replaces DRBD, which needs a kernel module.
  */
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { makePackage, whyPackageUnavailable } from "../../lab/common/debian-package.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
 import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
+import { copyFile } from "./support/installed-package.js";
 
 const VIP = "198.18.0.100";
 const PACKAGES = ["pcs", "resource-agents-paf"];
@@ -97,9 +98,9 @@ await inLab(import.meta.url, () => {
   });
 });
 
-/** Installs the package in place of Pacemaker, if the host has that, and waits until all nodes are online. */
+/** Installs both packages in place of Pacemaker, if the host has that, and waits until all nodes are online. */
 async function installCluster(nodes: readonly Machine[]): Promise<void> {
-  const debianPackage = readFileSync(await makePackage(), "base64");
+  const [main, compat] = [await makePackage(), await makePackage("compat")];
   const members = nodes.map(({ name, address }, index) => ({ name, id: index + 1, address }));
   const settings = JSON.stringify({ cluster: "web", token: "5s", nodes: members, quorum: { two_node: true } });
   const key = randomBytes(32).toString("hex");
@@ -107,11 +108,9 @@ async function installCluster(nodes: readonly Machine[]): Promise<void> {
     nodes.map(async (node) => {
       node.boot = () => mountPrivateRoot(node);
       await node.powerOn();
-      await sh(
-        node,
-        "base64 -d >quorate.deb; apt-get install -qy --no-install-recommends ./quorate.deb",
-        debianPackage,
-      );
+      await copyFile(node, main, "/tmp/quorate.deb");
+      await copyFile(node, compat, "/tmp/compat.deb");
+      await sh(node, "apt-get install -qy --no-install-recommends ./quorate.deb ./compat.deb");
       const states = await sh(node, `dpkg-query --show --showformat '\${db:Status-Status} ' ${PACKAGES.join(" ")}`);
       assert.deepEqual(states.trim().split(" "), ["installed", "installed"]);
       await sh(node, "mkdir -p /run/lock; rm -f /etc/corosync/corosync.conf; hostname >/var/www/html/index.html");

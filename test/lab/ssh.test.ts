@@ -12,7 +12,7 @@ import { inLab, openLabForFile } from "./support/in-lab.js";
 import { acceptKey, makeKey } from "./support/ssh.js";
 
 /** Links the programs to the paths that the package uses. */
-const LINK_PROGRAMS = 'ln -sf "$0/bin/crm.js" /usr/sbin/crm; ln -sf "$0/bin/quorated.js" /usr/sbin/quorated';
+const LINK_PROGRAMS = 'for name in crm quorate quorated; do ln -sf "$0/bin/$name.js" "/usr/sbin/$name"; done';
 
 const HOME = { env: { HOME: "/root" } };
 

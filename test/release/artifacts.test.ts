@@ -8,7 +8,8 @@ import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
 import { commit, KEY, pin, preparedReleases, run, WITHOUT_KEYS } from "./support/releases.js";
 
 const { source, runtimes, first, second } = preparedReleases();
-const deb = (architecture: string) => `quorate_${first.version}_${architecture}.deb`;
+const deb = (architecture: string, suffix = "+bundled") => `quorate_${first.version}${suffix}_${architecture}.deb`;
+const compatDeb = `quorate-pacemaker-compat_${first.version}_all.deb`;
 
 function cloneFirstRelease(context: TestContext): string {
   const clone = join(temporaryDirectory(context), "another-name");
@@ -18,10 +19,13 @@ function cloneFirstRelease(context: TestContext): string {
 
 test("the checksums cover both formats and an SBOM for each architecture, and are signed", () => {
   const { version, files, repository } = first;
-  const expected = [
-    ...["aarch64", "x86_64"].map((architecture) => `quorate-${version}-1.${architecture}.rpm`),
-    ...["amd64", "arm64"].flatMap((architecture) => [`quorate_${version}_${architecture}.cdx.json`, deb(architecture)]),
-  ];
+  const expected = [version, `${version}+bundled`]
+    .flatMap((each) => [
+      ...["aarch64", "x86_64"].map((architecture) => `quorate-${each}-1.${architecture}.rpm`),
+      ...["amd64.cdx.json", "amd64.deb", "arm64.cdx.json", "arm64.deb"].map((ending) => `quorate_${each}_${ending}`),
+    ])
+    .concat(compatDeb, `quorate-pacemaker-compat-${version}-1.noarch.rpm`)
+    .sort();
   assert.deepEqual(readdirSync(files).sort(), ["SHA256SUMS", "SHA256SUMS.asc", ...expected]);
   assert.equal(run(files, "sha256sum", "--check", "SHA256SUMS"), expected.map((file) => `${file}: OK`).join("\n"));
   run(files, "gpgv", "--keyring", join(repository, "quorate.gpg"), "SHA256SUMS.asc", "SHA256SUMS");
@@ -53,8 +57,31 @@ test("the packages for arm64 contain only programs for arm64", (context) => {
   assert.equal(run(first.files, "rpm", "--query", "--package", "--queryformat=%{ARCH}", rpm), "aarch64");
 });
 
+test("the package with a runtime takes at most 130 MB, and the other one depends on the distribution's", () => {
+  const field = (file: string, name: string) => run(first.files, "dpkg-deb", "--field", file, name);
+  const megabytes = (file: string) => (Number(field(file, "Installed-Size")) * 1024) / 1e6;
+  assert.ok(megabytes(deb("amd64")) <= 130, `${megabytes(deb("amd64"))} MB`);
+  assert.doesNotMatch(field(deb("amd64"), "Depends"), /nodejs/);
+  assert.ok(megabytes(deb("amd64", "")) <= 30, `${megabytes(deb("amd64", ""))} MB`);
+  assert.match(field(deb("amd64", ""), "Depends"), /^nodejs \(>= 20\), /);
+});
+
+test("`npm run package` works on a system with only Node.js and npm, even without dpkg-deb", () => {
+  const script = `
+    ! command -v readelf micromamba xz || exit 1
+    mv /usr/bin/dpkg-deb /tmp
+    package=$(npm run --silent package | tail -n 1)
+    mv /tmp/dpkg-deb /usr/bin
+    ln -s /usr/local/bin/node /usr/bin/node
+    dpkg --force-depends --install "$package"
+    crm --version`;
+  assert.match(run(source, "scripts/minimal-root.sh", "sh", "-ec", script), /^crm \d+\.\d+/m);
+});
+
 test("the SBOM lists the runtime and the dependencies that are shipped", () => {
-  const { components } = JSON.parse(readFileSync(join(first.files, `quorate_${first.version}_amd64.cdx.json`), "utf8"));
+  const { components } = JSON.parse(
+    readFileSync(join(first.files, `quorate_${first.version}+bundled_amd64.cdx.json`), "utf8"),
+  );
   const versions = new Map(components.map(({ name, version }: Record<string, string>) => [name, version]));
   const { dependencies } = JSON.parse(readFileSync("package.json", "utf8"));
   for (const name of [...Object.keys(dependencies), "@koromix/koffi-linux-x64"]) assert.ok(versions.has(name), name);
@@ -63,8 +90,14 @@ test("the SBOM lists the runtime and the dependencies that are shipped", () => {
 });
 
 test("the repository keeps earlier versions, and refuses to change one", (context) => {
-  const index = readFileSync(join(second.repository, "dists/stable/main/binary-amd64/Packages"), "utf8");
-  assert.deepEqual(index.match(/(?<=^Version: ).*/gm)?.sort(), [first.version, second.version].sort());
+  for (const [component, suffix] of Object.entries({ main: "", bundled: "+bundled" })) {
+    const index = readFileSync(join(second.repository, `dists/stable/${component}/binary-amd64/Packages`), "utf8");
+    const expected = [first, second].flatMap(({ version }) => [
+      `quorate_${version}${suffix}_amd64.deb`,
+      `quorate-pacemaker-compat_${version}_all.deb`,
+    ]);
+    assert.deepEqual(index.match(/(?<=^Filename: .*\/)[^/\n]+$/gm)?.sort(), expected.sort());
+  }
   const changed = join(temporaryDirectory(context), deb("amd64"));
   writeFileSync(changed, "other contents");
   assert.throws(
@@ -74,8 +107,8 @@ test("the repository keeps earlier versions, and refuses to change one", (contex
 });
 
 test("lintian has no complaints, except for those in deploy/debian/lintian-overrides", () => {
-  const args = ["--fail-on", "error,warning", join(first.files, deb("amd64"))];
-  const { status, stdout, stderr } = spawnSync("lintian", args, { encoding: "utf8" });
+  const args = ["--fail-on", "error,warning", deb("amd64"), deb("amd64", ""), compatDeb];
+  const { status, stdout, stderr } = spawnSync("lintian", args, { cwd: first.files, encoding: "utf8" });
   assert.equal(status, 0, stdout + stderr);
 });
 

@@ -22,7 +22,7 @@ await inLab(import.meta.url, () => {
     await machine.powerOn();
     const { first, second } = preparedReleases();
     for (const { files, version } of [first, second])
-      await copyFile(machine, join(files, `quorate-${version}-1.x86_64.rpm`), `/tmp/${version}.rpm`);
+      await copyFile(machine, join(files, `quorate-${version}+bundled-1.x86_64.rpm`), `/tmp/${version}.rpm`);
     await machine.runOrFail(["sh", "-ec", "dpkg --purge --force-depends corosync crmsh pacemaker pacemaker-cli-utils"]);
     await machine.runOrFail(["ln", "-sf", "/bin/false", process.execPath]);
     const health = await testLifecycle(machine, {

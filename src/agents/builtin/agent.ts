@@ -2,6 +2,7 @@
  * The interface of built-in agents. Such an agent gets the same environment and files as any OCF agent, and returns the same
  * exit codes, but it runs within the caller's process: the executor, or the launcher in main.ts.
  */
+
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -11,6 +12,7 @@ import { errorSummary } from "../../core/model/invariant.js";
 import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
 import type { FailureDetails } from "../../core/protocol/host-io.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
+import { unlessCode } from "../../linux/errors.js";
 
 const MAX_POLL_MS: Millis = 20;
 /** The part of an operation's timeout that is kept for the steps after a wait, such as SIGKILL. */
@@ -214,12 +216,7 @@ export function isShortage(error: unknown): boolean {
 
 /** Empty if the file does not exist. */
 export function readIfPresent(file: string): string {
-  try {
-    return readFileSync(file, "utf8");
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
-    throw error;
-  }
+  return unlessCode(["ENOENT"], () => readFileSync(file, "utf8")) ?? "";
 }
 
 /** Replaces a file in one of the agents' own directories atomically. They are in memory, so nothing is synced. */

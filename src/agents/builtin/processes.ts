@@ -1,7 +1,9 @@
 /** Reads single processes in /proc (proc(5)). Their owners choose their names, which may contain any character. */
+
 import { closeSync, constants, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
 import { constants as osConstants } from "node:os";
 import { unlessThrown } from "../../core/model/invariant.js";
+import { unlessCode } from "../../linux/errors.js";
 import { executableOf, listPids, runsProgram } from "../../linux/programs.js";
 
 export interface ServerProcess {
@@ -92,11 +94,5 @@ export function sendSignal(pid: number, signal: NodeJS.Signals | number): boolea
 
 /** Other errors, such as a lack of descriptors, must not make a running server look stopped. */
 function unlessGone<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    const { code = "" } = error as NodeJS.ErrnoException;
-    if (["ENOENT", "ESRCH", "ENOTDIR", "ELOOP", "EACCES", "EPERM"].includes(code)) return undefined;
-    throw error;
-  }
+  return unlessCode(["ENOENT", "ESRCH", "ENOTDIR", "ELOOP", "EACCES", "EPERM"], read);
 }

@@ -1,6 +1,7 @@
 /** The failure of a command: a message for standard error and an exit code. */
 
 import { OverriddenOptionError } from "../../core/cib/options/changes.js";
+import { errorMessage } from "../../core/model/invariant.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
 import { UnsupportedConfigurationError } from "../../core/scheduler/resolve/unsupported.js";
 import { ExitCode, refusalExitCode } from "./exit-codes.js";
@@ -56,6 +57,27 @@ export function unsafe(message: string): CommandError {
 
 export function alreadyExists(message: string): CommandError {
   return new CommandError(ExitCode.alreadyExists, message);
+}
+
+export function invalidConfiguration(message: string): CommandError {
+  return new CommandError(ExitCode.invalidConfiguration, message);
+}
+
+/** Runs a synchronous action. Any failure becomes a CommandError with the message `SUBJECT: REASON`. */
+export function failingAs<T>(exitCode: number, subject: string, action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    throw new CommandError(exitCode, `${subject}: ${errorMessage(error)}`);
+  }
+}
+
+/** A handler for `catch` that turns a CommandError with this exit code, by default with any, into undefined. */
+export function ignoring(exitCode?: number): (error: unknown) => undefined {
+  return (error) => {
+    if (error instanceof CommandError && error.exitCode === (exitCode ?? error.exitCode)) return undefined;
+    throw error;
+  };
 }
 
 const MAX_LINE_LENGTH = 2000;

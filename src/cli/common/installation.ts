@@ -1,5 +1,5 @@
 /** Files of the installed package, located relative to the compiled module in dist/src/cli/common. */
-import { existsSync } from "node:fs";
+import { lstatSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 
@@ -26,9 +26,10 @@ export async function packageVersion(): Promise<string> {
   return (await readManifest()).version;
 }
 
-/** The Node.js that came with the package. Undefined in a checkout, which runs on that of the system. */
+/** The Node.js that came with the package. Undefined in a checkout, and in a package that links to the system's. */
 export async function bundledRuntime(): Promise<BundledRuntime | undefined> {
-  if (!existsSync(new URL("../../../../bin/node", import.meta.url))) return undefined;
+  const node = lstatSync(new URL("../../../../bin/node", import.meta.url), { throwIfNoEntry: false });
+  if (!node?.isFile()) return undefined;
   return { version: process.versions.node, supported: (await readManifest()).bundledNodejs };
 }
 

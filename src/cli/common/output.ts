@@ -19,6 +19,10 @@ export function exactValue(text: string): Output {
   return { text, isExact: true };
 }
 
+export function splitLines(text: string): string[] {
+  return text === "" ? [] : text.replace(/\n$/, "").split("\n");
+}
+
 /** The text to write, with its final line break. `isScreen` says whether the stream is a terminal. */
 export function formatOutput(output: Output, isScreen = false): string {
   if (typeof output === "string") return `${printable(output)}\n`;

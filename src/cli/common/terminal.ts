@@ -15,6 +15,19 @@ export interface Terminal {
   readonly promptSecret?: ((question: string) => Promise<string | undefined>) | undefined;
 }
 
+/** Whether the command was started as `quorate`, which is how it is run on a host that also has Pacemaker or crmsh. */
+export function isRunAsQuorate(): boolean {
+  return /\/quorate(\.js)?$/.test(process.argv[1] ?? "");
+}
+
+const SUGGESTED_COMMAND =
+  /(?<![\w./-])(?:crm(?= (?:-|(?:backend|cib|cluster|configure|corosync|fence|file|help|history|maintenance|node|ra|resource|setup|site|status|why)\b))|(crm_[a-z]+|stonith_admin)(?= -))/g;
+
+/** Renames the commands that a message suggests. Under their usual names they might act on Pacemaker's cluster. */
+export function withProgramName(text: string): string {
+  return isRunAsQuorate() ? text.replace(SUGGESTED_COMMAND, (_, tool) => (tool ? `quorate ${tool}` : "quorate")) : text;
+}
+
 let mustFinish = false;
 
 /**
@@ -45,8 +58,12 @@ export function processTerminal(): Terminal {
   return {
     // Not process.stdin.isTTY: that opens the stream, which most commands never read.
     isTty: isatty(0) && isatty(2),
-    print: (output) => void process.stdout.write(formatOutput(output, process.stdout.isTTY)),
-    printError: (line) => void process.stderr.write(formatOutput(line)),
+    print: (output) => {
+      const text = formatOutput(output, process.stdout.isTTY);
+      // A file or a pipe may receive data, which must not change.
+      process.stdout.write(process.stdout.isTTY ? withProgramName(text) : text);
+    },
+    printError: (line) => void process.stderr.write(withProgramName(formatOutput(line))),
     prompt: promptOnTerminal,
     promptSecret: promptWithoutEcho,
   };

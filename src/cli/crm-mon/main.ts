@@ -6,13 +6,14 @@ import { replaceFile } from "../../agents/safe-path.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { refuseUnsupportedEnvironment } from "../common/cib-environment.js";
-import { asCommandError, CommandError, errorLines } from "../common/command-error.js";
+import { asCommandError, type CommandError, errorLines, failingAs } from "../common/command-error.js";
 import { formatHelp } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { CRM_MON, packageVersion } from "../common/installation.js";
 import { formatOutput, multiLine } from "../common/output.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
 import { Session } from "../operations/session.js";
+import { NO_OPTIONS } from "../operations/session-services.js";
 import { CRM_MON_PROGRAM, type MonOptions, readMonOptions } from "./options.js";
 
 /** Returns the exit code. */
@@ -30,7 +31,8 @@ export async function crmMon(argv: readonly string[]): Promise<number> {
   } catch (error) {
     const failure = asCommandError(error);
     if (options?.form === "simple") return reportPluginError(failure, terminal);
-    return reportError(failure, terminal);
+    for (const line of errorLines(failure)) terminal.printError(`crm_mon: ${line}`);
+    return failure.exitCode;
   }
 }
 
@@ -78,7 +80,7 @@ async function printStates(options: MonOptions, terminal: Terminal): Promise<num
   const colour =
     outputTo === undefined && process.stdout.isTTY === true && !process.env.NO_COLOR && process.env.TERM !== "dumb";
   const agent = options.agent && new (await import("./external-agent.js")).ExternalAgent(options.agent);
-  const session = new Session(terminal, { force: false, yes: false, no: false, wait: false, colour });
+  const session = new Session(terminal, { ...NO_OPTIONS, colour });
   const print = (state: Awaited<ReturnType<Session["state"]>>) => {
     const { lines, exitCode } = renderStatus(state, Date.now(), { display, form, colour, page, refreshMs });
     if (outputTo === undefined) session.print(lines);
@@ -113,16 +115,7 @@ async function* watchStates(session: Session, { intervalMs }: MonOptions): Async
 
 /** Replaces the file atomically, so that readers never see partial content. */
 function writeStatusFile(path: string, text: string): void {
-  try {
-    replaceFile(path, text, { mode: 0o644 });
-  } catch (error) {
-    throw new CommandError(ExitCode.cannotCreate, `cannot write ${path}: ${(error as Error).message}`);
-  }
-}
-
-function reportError(error: CommandError, terminal: Terminal): number {
-  for (const line of errorLines(error)) terminal.printError(`crm_mon: ${line}`);
-  return error.exitCode;
+  failingAs(ExitCode.cannotCreate, `cannot write ${path}`, () => replaceFile(path, text, { mode: 0o644 }));
 }
 
 /** Reports an error as a Nagios plugin does: on standard output, with exit code 2 (critical) or 3 (unknown). */

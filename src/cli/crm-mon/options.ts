@@ -2,6 +2,7 @@
 
 import { parseDuration } from "../../core/model/duration.js";
 import { suggestName } from "../../core/model/nearest-name.js";
+import { defined } from "../../formats/common/defined.js";
 import type { DisplayOptions, FencingHistoryLevel, Section } from "../../status/display-options.js";
 import {
   DEFAULT_DISPLAY,
@@ -114,9 +115,7 @@ export function readMonOptions(argv: readonly string[], hasScreen: boolean): Mon
     display: applySections(options, readDisplay(options, format)),
     intervalMs: parseIntervalMs(options.get("interval") ?? "5s"),
     page: readPageOptions(options, format),
-    ...(outputTo === undefined ? {} : { outputTo }),
-    ...(agent ? { agent } : {}),
-    ...(pidFile === undefined ? {} : { pidFile }),
+    ...defined({ outputTo, agent, pidFile }),
   };
 }
 

@@ -36,17 +36,8 @@ export function listAgents(spec: string): CommandOutput {
   if (!agentClass) throw usageError(`unknown agent standard '${standard}': use one of ${STANDARDS.join(", ")}`);
   const agents = provider === OWN_PROVIDER ? ownAgents() : installedTypes(agentClass, provider);
   if (agents.length === 0) throw commandFailed(`No agents found for ${spec}`);
-  const attributes = { standard, ...(provider === undefined ? {} : { provider }) };
-  return {
-    lines: agents,
-    xml: [
-      element(
-        "agents",
-        attributes,
-        agents.map((agent) => textElement("agent", agent)),
-      ),
-    ],
-  };
+  const items = agents.map((agent) => textElement("agent", agent));
+  return { lines: agents, xml: [element("agents", { standard, provider }, items)] };
 }
 
 /**

@@ -20,12 +20,12 @@ export const COMMANDS = {
   "list-all-operations": (invocation) => showOperations(invocation, true),
   "list-standards": async () => (await import("./agent-queries.js")).listStandards(),
   "list-ocf-providers": async () => (await import("./agent-queries.js")).listProviders(),
-  "list-agents": async (invocation) =>
-    (await import("./agent-queries.js")).listAgents(invocation.text("list-agents") ?? ""),
-  "list-ocf-alternatives": async (invocation) =>
-    (await import("./agent-queries.js")).listProviders(invocation.text("list-ocf-alternatives")),
-  "show-metadata": async (invocation) =>
-    (await import("./agent-queries.js")).showMetadata(invocation.text("show-metadata") ?? ""),
+  "list-agents": async ({ options }) =>
+    (await import("./agent-queries.js")).listAgents(options.get("list-agents") ?? ""),
+  "list-ocf-alternatives": async ({ options }) =>
+    (await import("./agent-queries.js")).listProviders(options.get("list-ocf-alternatives")),
+  "show-metadata": async ({ options }) =>
+    (await import("./agent-queries.js")).showMetadata(options.get("show-metadata") ?? ""),
   "query-xml": async (invocation) =>
     queries.showResourceXml(await invocation.session.state(), invocation.resource, false),
   "query-xml-raw": async (invocation) =>
@@ -36,7 +36,7 @@ export const COMMANDS = {
       await invocation.session.state(),
       valueKind(invocation),
       invocation.configuredResource,
-      invocation.text("get-parameter") ?? "",
+      invocation.options.get("get-parameter") ?? "",
     );
   },
   locate: async (invocation) =>
@@ -45,22 +45,26 @@ export const COMMANDS = {
   stack: (invocation) => showConstraints(invocation, true),
   why: async (invocation) => {
     const { explainResources } = await import("../operations/explanation.js");
-    return explainResources(await invocation.session.state(), invocation.text("resource"), invocation.text("node"));
+    return explainResources(
+      await invocation.session.state(),
+      invocation.options.get("resource"),
+      invocation.options.get("node"),
+    );
   },
   cleanup: (invocation) => clearHistory(invocation, "cleanup"),
   refresh: (invocation) => clearHistory(invocation, "refresh"),
   "set-parameter": (invocation) => {
-    const value = invocation.text("parameter-value");
+    const value = invocation.options.get("parameter-value");
     if (value === undefined) throw usageError("no value given: add --parameter-value VALUE");
-    return changeParameter(invocation, invocation.text("set-parameter") ?? "", value);
+    return changeParameter(invocation, invocation.options.get("set-parameter") ?? "", value);
   },
-  "delete-parameter": (invocation) => changeParameter(invocation, invocation.text("delete-parameter") ?? ""),
+  "delete-parameter": (invocation) => changeParameter(invocation, invocation.options.get("delete-parameter") ?? ""),
   // As in Pacemaker, the constraint stays until --clear. Plain `crm resource move` creates none.
   move: (invocation) =>
     invocation.runCrm("move", placementArguments(invocation, true), { ...constraintOptions(invocation), pin: true }),
   ban: (invocation) => invocation.runCrm("ban", placementArguments(invocation, false), constraintOptions(invocation)),
   clear: (invocation) =>
-    invocation.runCrm("clear", [invocation.resource, invocation.text("node")], {
+    invocation.runCrm("clear", [invocation.resource, invocation.options.get("node")], {
       expired: invocation.options.has("expired"),
     }),
   restart: (invocation) =>
@@ -80,7 +84,7 @@ export const COMMANDS = {
   },
   delete: async (invocation) => (await import("./deletion.js")).deleteResource(invocation),
   validate: async (invocation) => (await import("./validation.js")).validate(invocation),
-  "force-check": (invocation) => forceOperation(invocation, "monitor", invocation.text("force-check")),
+  "force-check": (invocation) => forceOperation(invocation, "monitor", invocation.options.get("force-check")),
   "force-start": (invocation) => forceOperation(invocation, "start"),
   "force-stop": (invocation) => forceOperation(invocation, "stop"),
   "force-promote": (invocation) => forceOperation(invocation, "promote"),
@@ -97,27 +101,14 @@ function waitTimeoutMs({ options }: ResourceInvocation): number | undefined {
   return timeoutMs || undefined;
 }
 
-async function forceOperation(
-  invocation: ResourceInvocation,
-  operation: string,
-  level?: string,
-): Promise<CommandOutput> {
+async function forceOperation({ session, options, resource }: ResourceInvocation, operation: string, level?: string) {
   const { runForcedOperation } = await import("../operations/forced-operations.js");
-  return runForcedOperation(invocation.session, {
-    resource: invocation.resource,
-    operation,
-    level,
-    timeout: invocation.text("timeout"),
-  });
+  return runForcedOperation(session, { resource, operation, level, timeout: options.get("timeout") });
 }
 
-async function showOperations(invocation: ResourceInvocation, wholeHistory: boolean): Promise<CommandOutput> {
+async function showOperations({ session, options }: ResourceInvocation, all: boolean): Promise<CommandOutput> {
   const { listOperations } = await import("../operations/resource-operations.js");
-  return listOperations(await invocation.session.state(), {
-    resource: invocation.text("resource"),
-    node: invocation.text("node"),
-    all: wholeHistory,
-  });
+  return listOperations(await session.state(), { resource: options.get("resource"), node: options.get("node"), all });
 }
 
 async function showConstraints(invocation: ResourceInvocation, recursive: boolean): Promise<CommandOutput> {
@@ -134,12 +125,7 @@ async function clearHistory({ options, session }: ResourceInvocation, kind: "cle
 
 async function changeParameter(invocation: ResourceInvocation, name: string, value?: string): Promise<CommandOutput> {
   const { changeValue } = await import("../operations/resource-values.js");
-  const valueChange = {
-    kind: valueKind(invocation),
-    id: invocation.configuredResource,
-    name,
-    ...(value === undefined ? {} : { value }),
-  };
+  const valueChange = { kind: valueKind(invocation), id: invocation.configuredResource, name, value };
   const lines = await changeValue(invocation.session, valueChange, invocation.line);
   return { lines: invocation.options.has("quiet") ? [] : lines, xml: [] };
 }

@@ -1,9 +1,10 @@
 /** `crm_resource --delete`. The resource's type must be given too, as a guard against a mistyped ID. */
-import { allResources, type Resource } from "../../core/cib/configuration.js";
+
+import type { Resource } from "../../core/cib/configuration.js";
 import { getOwn } from "../../core/model/records.js";
 import { usageError } from "../common/command-error.js";
 import { runCrmCommand } from "../crm/main.js";
-import { requireResource } from "../operations/object-names.js";
+import { definitionOf, requireResource } from "../operations/object-names.js";
 import type { ResourceInvocation } from "./invocation.js";
 
 /** The CIB element names. `master` is the older name of a promotable clone. */
@@ -22,7 +23,7 @@ export async function deleteResource({ session, options, resource, line }: Resou
     throw usageError(`unknown resource type '${type}': use one of ${Object.keys(KIND_BY_ELEMENT_NAME).join(", ")}`);
   const state = await session.state();
   const id = requireResource(state, resource);
-  const configured = allResources(state.revision.configuration).find((each) => each.id === id);
+  const configured = definitionOf(state, id);
   if (configured && configured.kind !== kind) throw usageError(`${id} is a ${configured.kind}, not a ${kind}`);
   return runCrmCommand("configure", "delete", { args: [id], options: {}, line, session });
 }

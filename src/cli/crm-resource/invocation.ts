@@ -14,10 +14,6 @@ export class ResourceInvocation {
     readonly line: string,
   ) {}
 
-  text(name: string): string | undefined {
-    return this.options.get(name);
-  }
-
   get resource(): string {
     const id = this.options.get("resource");
     if (id) return id;

@@ -35,19 +35,18 @@ async function validateAsXml(agent: AgentName, pairs: readonly string[]): Promis
   return { lines: [], xml: [action], exitCode: rc };
 }
 
-function agentFromResource(
-  state: ClusterState,
-  name: string,
-): { readonly agent: AgentName; readonly pairs: readonly string[] } {
+interface AgentCall {
+  readonly agent: AgentName;
+  readonly pairs: readonly string[];
+}
+
+function agentFromResource(state: ClusterState, name: string): AgentCall {
   const primitive = requirePrimitive(state, name);
   const { params } = primitiveValues(primitive, state.revision.configuration);
   return { agent: primitive.agent, pairs: Object.entries(params).map(([key, value]) => `${key}=${value}`) };
 }
 
-function agentFromOptions({ options }: ResourceInvocation): {
-  readonly agent: AgentName;
-  readonly pairs: readonly string[];
-} {
+function agentFromOptions({ options }: ResourceInvocation): AgentCall {
   const type = options.get("agent");
   if (!type) throw usageError("nothing to validate: add --resource ID, or --agent TYPE with --option NAME=VALUE");
   const standard = options.get("class") ?? "ocf";

@@ -31,7 +31,6 @@ export const CIB: Commands = {
   reset: { arguments: "<name>", summary: "Overwrite a shadow CIB with the live configuration.", run: reset },
   delete: { arguments: "<name>", summary: "Delete a shadow CIB.", run: deleteShadow },
   list: {
-    arguments: "",
     summary: "List the shadow CIBs.",
     run: async ({ session }) => {
       session.print(await shadowNames());

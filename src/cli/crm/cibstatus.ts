@@ -11,7 +11,6 @@ import { suggestName } from "../../core/model/nearest-name.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { notSupported, usageError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
 import { requireNode, requireResource } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import type { Commands, Invocation } from "./command.js";
@@ -35,14 +34,12 @@ export const CIBSTATUS: Commands = {
   },
   quorum: { arguments: "<bool>", summary: "Simulate having or losing quorum.", run: injectQuorum },
   show: {
-    arguments: "",
     summary: "List the simulated events.",
     run: async ({ session }) => {
       session.print(session.syntheticEvents.map((flag) => flag.replace("--", "").replace("=", " ")));
     },
   },
   origin: {
-    arguments: "",
     summary: "Show where the status comes from: a file or `live`.",
     run: async ({ session }) => {
       session.print([session.statusFile ?? "live"]);
@@ -55,21 +52,18 @@ export const CIBSTATUS: Commands = {
   },
   save: { arguments: "<file>", summary: "Save the status, including the simulated events, to a CIB file.", run: save },
   run: {
-    arguments: "",
     summary: "Show the actions that the cluster would take.",
     run: (call) => simulate(call, "--run"),
   },
   simulate: {
-    arguments: "",
     summary: "Show the actions that the cluster would take, and the resulting status.",
     run: (call) => simulate(call, "--simulate"),
   },
 };
 
-function injectEvent(session: Session, flag: string): number {
+function injectEvent(session: Session, flag: string): void {
   session.syntheticEvents = [...session.syntheticEvents, flag];
   session.info("recorded for this shell session; use `run` or `simulate` to see the effect");
-  return ExitCode.ok;
 }
 
 const SIMULATE_OPTION_BY_NODE_STATE: Readonly<Record<string, string>> = {
@@ -78,7 +72,7 @@ const SIMULATE_OPTION_BY_NODE_STATE: Readonly<Record<string, string>> = {
   unclean: "node-fail",
 };
 
-async function injectNodeState({ args, session }: Invocation): Promise<number> {
+async function injectNodeState({ args, session }: Invocation): Promise<void> {
   const [name = "", state = ""] = args;
   const flag = SIMULATE_OPTION_BY_NODE_STATE[state];
   if (!flag) throw usageError(`unknown state '${state}': use ${Object.keys(SIMULATE_OPTION_BY_NODE_STATE).join(", ")}`);
@@ -98,7 +92,7 @@ const EXIT_CODE_BY_NAME: Readonly<Record<string, number>> = {
   failed_master: 9,
 };
 
-async function injectOperation({ args, session }: Invocation): Promise<number> {
+async function injectOperation({ args, session }: Invocation): Promise<void> {
   const [operation = "", rsc = "", result = "", ...optionalArgs] = args;
   const state = await session.state();
   const resource = requireResource(state, rsc);
@@ -137,13 +131,13 @@ function configuredIntervalMs({ revision }: ClusterState, id: string, operation:
 
 const TICKET_CHANGES = ["grant", "revoke", "standby", "activate"];
 
-async function injectTicket({ args: [name = "", change = ""], session }: Invocation): Promise<number> {
+async function injectTicket({ args: [name = "", change = ""], session }: Invocation): Promise<void> {
   if (!TICKET_CHANGES.includes(change))
     throw usageError(`unknown action '${change}': use ${TICKET_CHANGES.join(", ")}`);
   return injectEvent(session, `--ticket-${change}=${name}`);
 }
 
-async function injectQuorum({ args, session }: Invocation): Promise<number> {
+async function injectQuorum({ args, session }: Invocation): Promise<void> {
   const value = parseBoolean(args[0] ?? "");
   if (value === undefined) throw usageError(`'${args[0]}' is not a boolean: use true or false`);
   return injectEvent(session, `--quorum=${value ? 1 : 0}`);

@@ -4,7 +4,7 @@ import type { Session } from "../operations/session.js";
 
 export interface Command {
   /** The synopsis in commander's syntax: `<node>` is required, `[rsc...]` is optional and repeatable. */
-  readonly arguments: string;
+  readonly arguments?: string;
   readonly summary: string;
   readonly options?: readonly CommandOption[];
   /** Returns the exit code, or nothing for success. Throws CommandError on failure. */

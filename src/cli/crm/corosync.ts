@@ -9,7 +9,7 @@ import { qdeviceLines } from "../../status/text/witness-lines.js";
 import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { currentTiming, setTiming } from "../operations/timing.js";
-import { linkEdits, membershipChangeRequest } from "./cluster/membership-requests.js";
+import { changeMembership, linkEdits } from "./cluster/membership-requests.js";
 import type { Commands } from "./command.js";
 import { matchWord } from "./command-line/abbreviations.js";
 
@@ -28,7 +28,6 @@ export const COROSYNC: Commands = {
     },
   },
   show: {
-    arguments: "",
     summary: "Show the nodes and quorum options in corosync.conf format.",
     run: async ({ session }) => {
       const state = await session.state();
@@ -55,30 +54,16 @@ export const COROSYNC: Commands = {
       const { membership } = await session.state();
       const change = parseCorosyncChange(membership, args[0] ?? "", args[1] ?? "");
       if (change.kind === "refused") throw usageError(change.reason);
-      if (change.kind === "timing") {
-        await setTiming({ session, line }, change.setting);
-        return;
-      }
-      const message = await session.request(membershipChangeRequest(change.edit, line, session.options.force));
-      if (message) session.info(message);
+      if (change.kind === "timing") await setTiming({ session, line }, change.setting);
+      else await changeMembership({ session, line }, change.edit);
     },
   },
   link: {
     arguments: "<add|remove> <argument...>",
     summary: "Add a link, given as NODE=ADDRESS for every node, or remove the last link, given by its number.",
-    run: async ({ args, session, line }) => {
-      const edits = linkEdits((await session.state()).membership, args);
-      const message = await session.request({
-        kind: "change-membership",
-        edits,
-        force: session.options.force,
-        comment: line,
-      });
-      if (message) session.info(message);
-    },
+    run: async (call) => changeMembership(call, linkEdits((await call.session.state()).membership, call.args)),
   },
   reload: {
-    arguments: "",
     summary: "Has no effect: changes apply to all nodes immediately.",
     run: async ({ session }) => {
       session.info("nothing to reload: changes apply to all nodes immediately");

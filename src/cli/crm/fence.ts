@@ -114,10 +114,7 @@ async function monitorDevices(session: Session, node: NodeName, state: ClusterSt
 }
 
 function deviceErrorMessage(error: unknown): string {
-  return error instanceof CommandError && error.exitCode === ExitCode.error ? error.message : rethrow(error);
-}
-
-function rethrow(error: unknown): never {
+  if (error instanceof CommandError && error.exitCode === ExitCode.error) return error.message;
   throw error;
 }
 

@@ -1,8 +1,10 @@
 /** `crm maintenance`: suspends management of the whole cluster or of one resource. */
+
 import { suggestName } from "../../core/model/nearest-name.js";
 import { shellQuote } from "../../core/model/shell.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { splitLines } from "../common/output.js";
 import type { Session } from "../operations/session.js";
 import type { Command, Commands, Invocation } from "./command.js";
 
@@ -37,13 +39,13 @@ async function actionCommand({ args, session }: Invocation): Promise<number> {
 
 /** Runs the action on each of the other nodes in turn, over SSH. */
 async function runActionOnOtherNodes(resource: string, operation: string, session: Session): Promise<number> {
-  const { splitLines, resolveTargetNodes, forEachNode, runOnNode } = await import("./cluster/ssh.js");
+  const { resolveTargetNodes, forEachNode, runOnNode } = await import("./cluster/ssh.js");
   const force = session.options.force ? "--force " : "";
   const { others } = await resolveTargetNodes(session, []);
   return forEachNode(session, others, async (remoteNode) => {
     const { code, stdout, stderr } = await runOnNode(
       remoteNode,
-      `crm ${force}maintenance action ${shellQuote(resource)} ${operation}`,
+      `quorate ${force}maintenance action ${shellQuote(resource)} ${operation}`,
     );
     session.print(
       [...splitLines(stdout.toString()), ...splitLines(stderr)].map((line) => `${remoteNode.node}: ${line}`),
@@ -64,5 +66,5 @@ async function setMaintenance(call: Invocation, state: "on" | "off"): Promise<nu
     return ExitCode.ok;
   }
   const { runOptionsCommand } = await import("./configure/options.js");
-  return runOptionsCommand("property", { ...call, args: [`maintenance-mode=${state === "on"}`] });
+  return runOptionsCommand("property", { ...call, args: [`maintenance-mode=${state === "on" ? "true" : ""}`] });
 }

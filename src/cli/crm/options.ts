@@ -22,7 +22,6 @@ export const OPTIONS: Commands = {
   },
   ...Object.fromEntries(PREFERENCES.map(({ name, description }) => [name, preferenceCommand(name, description)])),
   reset: {
-    arguments: "",
     summary: "Restore the default preferences.",
     run: async ({ session }) => {
       await session.approveLocal("restore the default preferences");
@@ -30,7 +29,6 @@ export const OPTIONS: Commands = {
     },
   },
   save: {
-    arguments: "",
     summary: "Save the preferences given with -o. All other changes are saved automatically.",
     run: async ({ session }) => {
       await session.approveLocal("save the preferences");

@@ -7,7 +7,7 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import type { ExplainedRun } from "../../core/scheduler/explain/context.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { findAgentIssues, findIssues, formatIssue } from "../operations/configuration-issues.js";
+import { reportIssues } from "../operations/configuration-issues.js";
 import { scheduleCurrentState } from "../operations/explanation.js";
 import { requireNode } from "../operations/object-names.js";
 import type { Invocation } from "./command.js";
@@ -17,13 +17,7 @@ export async function verify({ args, session }: Invocation): Promise<number> {
   if (args[0] !== undefined && args[0] !== "scores")
     throw usageError(`unexpected argument '${args[0]}'; expected [scores]`);
   const state = await session.state();
-  const { configuration } = state.revision;
-  const issues = [
-    ...findIssues(configuration, state),
-    ...(session.options.force ? [] : await findAgentIssues(configuration)),
-  ];
-  for (const issue of issues)
-    session.terminal.printError(`${issue.severity === "error" ? "ERROR" : "WARNING"}: ${formatIssue(issue)}`);
+  const issues = await reportIssues(session, state);
   const run = await scheduleCurrentState(state);
   if (args[0] === "scores") {
     const { scoreLines } = await import("../../core/scheduler/explain/scores.js");

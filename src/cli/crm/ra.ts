@@ -12,7 +12,6 @@ const CLASSES: readonly AgentClass[] = ["lsb", "ocf", "service", "stonith", "sys
 
 export const RA: Commands = {
   classes: {
-    arguments: "",
     summary: "List the agent classes and the OCF providers.",
     run: async ({ session }) => {
       const { ocfProviders } = await loadAgentFiles();
@@ -80,12 +79,8 @@ async function resolveAgent(text: string): Promise<AgentName> {
   const installed = installedAgents();
   const sameType = text.includes(":") ? undefined : installed.find(({ type }) => type === text);
   if (sameType) return sameType;
-  throw noSuchObject(
-    `${formatAgent(agent)} is not installed on this node${suggestName(
-      agent.type,
-      installed.map(({ type }) => type),
-    )}`,
-  );
+  const types = installed.map(({ type }) => type);
+  throw noSuchObject(`${formatAgent(agent)} is not installed on this node${suggestName(agent.type, types)}`);
 }
 
 // ---- info ----

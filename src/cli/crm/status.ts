@@ -15,7 +15,8 @@ import { matchWord } from "./command-line/abbreviations.js";
 
 type DisplayChange = (options: DisplayOptions) => DisplayOptions;
 
-const KEYWORDS: ReadonlyMap<string, DisplayChange> = new Map<string, DisplayChange>([
+/** A keyword changes the display, or selects an output format other than text. */
+const KEYWORDS = new Map<string, DisplayChange | StatusForm>([
   ["bynode", (options) => ({ ...options, groupByNode: true })],
   ["inactive", (options) => ({ ...options, inactive: true })],
   ["ops", (options) => withSections(options, ["operations"])],
@@ -28,10 +29,6 @@ const KEYWORDS: ReadonlyMap<string, DisplayChange> = new Map<string, DisplayChan
   ["full", withFullDetail],
   ["verbose", (options) => ({ ...options, detail: true })],
   ["quiet", (options) => withoutSections(options, SUMMARY_SECTIONS)],
-]);
-
-/** The output formats other than text. */
-const FORMATS: ReadonlyMap<string, StatusForm> = new Map<string, StatusForm>([
   ["simple", "simple"],
   ["html", "html"],
   ["xml", "xml"],
@@ -61,14 +58,11 @@ export function parseStatusArguments(args: readonly string[]): StatusArguments {
 }
 
 function parseKeyword(word: string): DisplayChange | StatusForm {
-  const meanings = new Map<string, DisplayChange | StatusForm>([...KEYWORDS, ...FORMATS]);
-  const match = matchWord(word, meanings);
+  const match = matchWord(word, KEYWORDS);
   if (match.kind === "ambiguous")
     throw usageError(`ambiguous argument '${word}': it could be ${match.candidates.join(", ")}`);
   if (match.kind === "unknown") {
-    const hint = match.nearest
-      ? ` (did you mean "${match.nearest}"?)`
-      : `, known: ${[...KEYWORDS.keys(), ...FORMATS.keys()].join(" ")}`;
+    const hint = match.nearest ? ` (did you mean "${match.nearest}"?)` : `, known: ${[...KEYWORDS.keys()].join(" ")}`;
     throw usageError(`unknown argument '${word}'${hint}`);
   }
   return match.value;
@@ -87,7 +81,7 @@ async function status({ args, options, session }: Invocation): Promise<number> {
 }
 
 export const STATUS: Command = {
-  arguments: `[${[...KEYWORDS.keys(), ...FORMATS.keys()].join("|")}...]`,
+  arguments: `[${[...KEYWORDS.keys()].join("|")}...]`,
   summary: "Show whether the services are up, and the status of nodes and resources.",
   options: [{ flags: "--json", summary: "Print the status and the verdict as JSON." }],
   run: status,

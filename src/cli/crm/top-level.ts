@@ -33,7 +33,6 @@ export const TOP_LEVEL: Commands = {
     run: async (call) => (await import("./preview.js")).verify(call),
   },
   simulate: {
-    arguments: "",
     summary: "Show what the cluster would do if nodes left, failed or joined.",
     options: [
       { flags: "--down <node...>", summary: "Simulate a clean shutdown of this node." },

@@ -6,8 +6,7 @@ import { changeOptions, type ValueChanges } from "../../core/cib/options/changes
 import { findOption } from "../../core/cib/options/option.js";
 import { CLUSTER_PROPERTIES, canonicalProperty } from "../../core/cib/options/registry.js";
 import { suggestName } from "../../core/model/nearest-name.js";
-import { CommandError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
+import { invalidConfiguration } from "../common/command-error.js";
 
 export const SECTION_BY_KEYWORD = {
   property: "properties",
@@ -32,9 +31,6 @@ export function applyOptionChanges(
 /** Returns `name`. Throws CommandError if it is not a cluster property. */
 export function requireProperty(name: string): string {
   if (findOption(CLUSTER_PROPERTIES, canonicalProperty(name))) return name;
-  const hint = suggestName(
-    name,
-    CLUSTER_PROPERTIES.map((option) => option.name),
-  );
-  throw new CommandError(ExitCode.invalidConfiguration, `unknown property '${name}'${hint}`);
+  const names = CLUSTER_PROPERTIES.map((option) => option.name);
+  throw invalidConfiguration(`unknown property '${name}'${suggestName(name, names)}`);
 }

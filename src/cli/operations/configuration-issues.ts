@@ -8,8 +8,8 @@ import type { Issue } from "../../core/cib/validation/issue.js";
 import { validateConfiguration } from "../../core/cib/validation/validate.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { problemText } from "../../formats/common/problem.js";
-import { CommandError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
+import { invalidConfiguration } from "../common/command-error.js";
+import type { SessionServices } from "./session-services.js";
 
 export function findIssues(configuration: Configuration, { membership }: ClusterState): readonly Issue[] {
   return validateConfiguration(configuration, { nodes: Object.keys(membership.nodes) });
@@ -40,6 +40,17 @@ export async function findAgentIssues(
   return checkAgainstAgents(configuration, await lookUpAgents(configuration, cachedAgentMetadata), fullConfiguration);
 }
 
+/** Prints and returns all issues of the state's configuration. `--force` skips the agents. */
+export async function reportIssues(session: SessionServices, state: ClusterState): Promise<readonly Issue[]> {
+  const { configuration } = state.revision;
+  const issues = [
+    ...findIssues(configuration, state),
+    ...(session.options.force ? [] : await findAgentIssues(configuration)),
+  ];
+  for (const issue of issues) session.terminal.printError(`${issue.severity.toUpperCase()}: ${formatIssue(issue)}`);
+  return issues;
+}
+
 /** Translates the legacy options that a command has set. They override the existing values of their successors. */
 export function translateEdited(before: ClusterState, after: Configuration): Translated {
   const nodes = Object.keys(before.membership.nodes);
@@ -54,7 +65,7 @@ export async function requireValid(
 ): Promise<readonly Issue[]> {
   const issues = await findNewIssues(before, after, checkAgents);
   const errors = issues.filter(({ severity }) => severity === "error");
-  if (errors.length > 0) throw new CommandError(ExitCode.invalidConfiguration, errors.map(problemText).join("\n"));
+  if (errors.length > 0) throw invalidConfiguration(errors.map(problemText).join("\n"));
   return issues;
 }
 

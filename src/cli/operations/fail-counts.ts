@@ -1,21 +1,17 @@
 /** Reads and clears the fail counts of resources. */
 
-import { allResources, primitivesOf } from "../../core/cib/configuration.js";
 import { totalFailCount } from "../../core/cib/failure-attributes.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { formatScore } from "../../core/model/score.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { usageError } from "../common/command-error.js";
-import { requireNode, requireResourceOrHistory } from "./object-names.js";
+import { primitivesIn, requireNode, requireResourceOrHistory } from "./object-names.js";
 
 /** Resolves `id` to the primitive whose failures are counted. Throws a usage error if it contains several. */
 export function resolveFailCountResource(state: ClusterState, id: string): string {
   const resourceId = requireResourceOrHistory(state, id);
-  const resource = allResources(state.revision.configuration).find((each) => each.id === resourceId);
-  if (!resource) return resourceId;
-  const [firstPrimitive, ...otherPrimitives] = primitivesOf(resource);
-  if (firstPrimitive && otherPrimitives.length === 0) return firstPrimitive.id;
-  const names = primitivesOf(resource).map((member) => member.id);
+  const names = primitivesIn(state, resourceId).map((primitive) => primitive.id);
+  if (names.length <= 1) return names[0] ?? resourceId;
   throw usageError(`${resourceId} has no fail count of its own: specify one of ${names.join(", ")}`);
 }
 

@@ -28,14 +28,13 @@ export async function fenceNode(
   const states = session.states();
   await session.request({ kind: "fence", node, ...(action && { action }), ...(tag && { tag }) });
   let lastProgress = "";
-  const record = await waitForState(states, timeoutMs, `${node} is not fenced yet`, ({ status, dc }) => {
+  return waitForState(states, timeoutMs, `${node} is not fenced yet`, ({ status, dc }) => {
     const latest = status.fencing.findLast(({ id, target }) => target === node && !finishedIds.includes(id));
     if (latest?.progress && latest.progress !== lastProgress && latest.state === "pending")
       session.info(`${node}: ${latest.progress}`);
     lastProgress = latest?.progress ?? lastProgress;
     return latest && !isInProgress(latest, dc) ? latest : undefined;
   });
-  return record;
 }
 
 /** Also true if the action failed under a former DC, which may have been the target: the new DC retries it. */

@@ -1,9 +1,11 @@
 /** Compares versions of a file. The content of a secret file is never printed. */
+
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { containsPrivateKey } from "../../formats/managed-files/content.js";
+import { splitLines } from "../common/output.js";
 
 /** One side of a comparison. */
 export interface FileVersion {
@@ -24,9 +26,7 @@ export function compareVersions(path: string, before: FileVersion, after: FileVe
     const labels = [before, after].flatMap(({ label }) => ["--label", `${path} (${label})`]);
     const options = { input: after.content, encoding: "utf8", maxBuffer: Infinity } as const;
     const { stdout } = spawnSync("diff", ["-u", ...labels, join(directory, "before"), "-"], options);
-    return stdout
-      ? stdout.replace(/\n$/, "").split("\n")
-      : [`Files ${path} (${before.label}) and (${after.label}) differ`];
+    return stdout ? splitLines(stdout) : [`Files ${path} (${before.label}) and (${after.label}) differ`];
   } finally {
     rmSync(directory, { recursive: true });
   }

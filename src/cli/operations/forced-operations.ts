@@ -3,7 +3,8 @@
  * --force-start` and its relatives. The daemon executes the agent. Starting or promoting a resource that is already
  * active requires --force.
  */
-import { allResources, formatAgent, type Primitive } from "../../core/cib/configuration.js";
+
+import { formatAgent, type Primitive, primitivesOf } from "../../core/cib/configuration.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -11,7 +12,7 @@ import { element } from "../../formats/xml/element.js";
 import { unsafe, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { CommandOutput } from "../common/output.js";
-import { requireResource } from "./object-names.js";
+import { definitionOf, requireResource } from "./object-names.js";
 import { findActiveNodes } from "./resource-location.js";
 import type { Session } from "./session.js";
 
@@ -52,7 +53,7 @@ export async function runForcedOperation(session: Session, request: ForcedOperat
 /** Throws CommandError if the resource does not exist, or is a group or clone. */
 export function requirePrimitive(state: ClusterState, name: string): Primitive {
   const id = requireResource(state, name);
-  const resource = allResources(state.revision.configuration).find((each) => each.id === id);
+  const resource = definitionOf(state, id);
   if (resource?.kind === "primitive") return resource;
   throw usageError(`${id} is a ${resource?.kind}: name one of its primitives`);
 }
@@ -61,10 +62,7 @@ export function requirePrimitive(state: ClusterState, name: string): Primitive {
 function refuseIfActive(state: ClusterState, id: string): void {
   const activeNodes = findActiveNodes(id, state, Date.now());
   const isCloned = state.revision.configuration.resources.some(
-    (topLevel) =>
-      topLevel.kind === "clone" &&
-      (topLevel.child.id === id ||
-        (topLevel.child.kind === "group" && topLevel.child.members.some((member) => member.id === id))),
+    (topLevel) => topLevel.kind === "clone" && primitivesOf(topLevel).some((primitive) => primitive.id === id),
   );
   const conflicts = isCloned ? activeNodes.filter((node) => node === state.self) : activeNodes;
   if (conflicts.length === 0) return;

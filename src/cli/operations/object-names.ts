@@ -1,5 +1,7 @@
 /** Validates the names that a user typed. An unknown name throws CommandError (exit code 105) with a suggestion. */
-import { allResources, type Configuration } from "../../core/cib/configuration.js";
+
+import type { Primitive, Resource } from "../../core/cib/configuration.js";
+import { allResources, type Configuration, primitivesOf } from "../../core/cib/configuration.js";
 import { type FenceDevice, fenceDevices } from "../../core/fencing/device.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
 import { suggestName } from "../../core/model/nearest-name.js";
@@ -17,15 +19,23 @@ export function requireResource(state: ClusterState, id: string): ResourceId {
   throw notFoundError(`Resource '${id}' not found`, id, ids);
 }
 
+/** The definition of a resource at any depth. Undefined for an unknown id. */
+export function definitionOf({ revision }: ClusterState, id: string | undefined): Resource | undefined {
+  return allResources(revision.configuration).find((resource) => resource.id === id);
+}
+
+/** The primitives in a resource, or the resource itself if it is one. Empty for an unknown id. */
+export function primitivesIn(state: ClusterState, id: string | undefined): readonly Primitive[] {
+  const resource = definitionOf(state, id);
+  return resource ? primitivesOf(resource) : [];
+}
+
 export function requireDevice({ revision }: ClusterState, id: string): FenceDevice {
   const devices = fenceDevices(revision.configuration);
   const found = devices.find((device) => device.id === id);
   if (found) return found;
-  throw notFoundError(
-    `fence device '${id}' not found`,
-    id,
-    devices.map((device) => device.id),
-  );
+  const ids = devices.map((device) => device.id);
+  throw notFoundError(`fence device '${id}' not found`, id, ids);
 }
 
 /** Also accepts a deleted resource that still has an operation history. */

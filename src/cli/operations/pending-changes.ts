@@ -106,15 +106,8 @@ export class PendingChanges {
       const { configuration, base } = this;
       const comment = this.comments.join("; ");
       try {
-        await this.cluster.request(
-          {
-            kind: "replace-configuration",
-            configuration,
-            base: base.revision.version,
-            comment,
-          },
-          attempt === 1 ? confirmation : undefined,
-        );
+        const request = { kind: "replace-configuration", configuration, base: base.revision.version, comment } as const;
+        await this.cluster.request(request, attempt === 1 ? confirmation : undefined);
         return;
       } catch (error) {
         if (!(error instanceof CommandError) || error.exitCode !== ExitCode.outdated || attempt === MAX_ATTEMPTS)

@@ -1,18 +1,14 @@
 /** Refreshes the results of the readiness checks. */
 
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { CommandError } from "../common/command-error.js";
+import { ignoring } from "../common/command-error.js";
 import type { SessionServices } from "./session-services.js";
 
 /** Has all nodes repeat their checks, and returns the state. If that fails, the state has the earlier results. */
 export async function stateWithFreshReadiness(session: SessionServices): Promise<ClusterState> {
   const state = await session.liveState();
   if (state.dc === undefined) return state;
-  try {
-    const warning = await session.requestLive({ kind: "check-readiness" });
-    if (warning) session.warn(warning);
-  } catch (error) {
-    if (!(error instanceof CommandError)) throw error;
-  }
+  const warning = await session.requestLive({ kind: "check-readiness" }).catch(ignoring());
+  if (warning) session.warn(warning);
   return session.liveState();
 }

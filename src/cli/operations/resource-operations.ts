@@ -40,7 +40,9 @@ export function listOperations(state: ClusterState, { resource, node, all }: Ope
         .filter((instance) => (instance.node ?? observedNode.index) === observedNode.index)
         .flatMap((instance) => operationsOn(instance, observedNode, records.get(instance.historyId) ?? [], all));
     });
-  return { lines: operations.map(formatOperation), xml: [element("operations", {}, operations.map(operationElement))] };
+  const described = operations.map(describeOperation);
+  const children = described.map(({ xml }) => xml);
+  return { lines: described.map(({ line }) => line), xml: [element("operations", {}, children)] };
 }
 
 interface ListedOperation {
@@ -63,37 +65,21 @@ function operationsOn(
   return sorted.slice(Math.max(lastStartIndex, 0)).map((operation) => ({ instance, node, operation }));
 }
 
-function formatOperation({ instance, node, operation }: ListedOperation): string {
-  const { historyId, resource, active } = instance;
-  const { callId, rc, lastRcChange, execMs } = operation;
-  const details = [
-    `node=${node.name}`,
-    `call=${callId}`,
-    `rc=${rc}`,
-    ...(lastRcChange === 0 ? [] : [`last-rc-change='${formatDate(lastRcChange)}'`]),
-    `exec=${execMs}ms`,
+function describeOperation({ instance, node, operation }: ListedOperation): { line: string; xml: XmlElement } {
+  const { historyId: rsc, resource, active } = instance;
+  const { callId: call, rc, lastRcChange, execMs } = operation;
+  const [op, status, agent] = [
+    operation.imported?.xml.id ?? operation.id,
+    statusName(operation),
+    formatAgent(resource.agent),
   ];
-  const summary = `${historyId}\t(${formatAgent(resource.agent)}):\t ${active[0]?.role ?? "Stopped"}`;
-  return `${summary}: ${recordId(operation)} (${details.join(", ")}): ${statusName(operation)}`;
-}
-
-function operationElement({ instance, node, operation }: ListedOperation): XmlElement {
-  const { callId, rc, lastRcChange, execMs } = operation;
-  return element("operation", {
-    op: recordId(operation),
-    node: node.name,
-    call: String(callId),
-    rc: String(rc),
-    status: statusName(operation),
-    rsc: instance.historyId,
-    agent: formatAgent(instance.resource.agent),
-    ...(lastRcChange === 0 ? {} : { "last-rc-change": formatDate(lastRcChange) }),
-    "exec-time": String(execMs),
-  });
-}
-
-function recordId({ id, imported }: OperationHistory): string {
-  return imported?.xml.id ?? id;
+  const changed = lastRcChange === 0 ? undefined : formatDate(lastRcChange);
+  const details = `node=${node.name}, call=${call}, rc=${rc}${changed ? `, last-rc-change='${changed}'` : ""}`;
+  const attributes = { op, node: node.name, call, rc, status, rsc, agent };
+  return {
+    line: `${rsc}\t(${agent}):\t ${active[0]?.role ?? "Stopped"}: ${op} (${details}, exec=${execMs}ms): ${status}`,
+    xml: element("operation", { ...attributes, "last-rc-change": changed, "exec-time": execMs }),
+  };
 }
 
 function statusName({ status }: OperationHistory): string {

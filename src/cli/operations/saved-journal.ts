@@ -1,11 +1,11 @@
 /** Reads the journal saved by `crm report`, for `crm -H REPORT history`. */
+
 import { spawnSync } from "node:child_process";
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { parseJournal } from "../../client/saved-json.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
-import { errorMessage } from "../../core/model/invariant.js";
-import { CommandError } from "../common/command-error.js";
+import { failingAs } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
 export const JOURNAL_FILE = "entries.json";
@@ -13,15 +13,10 @@ const MAX_BYTES = 256 * 1024 * 1024;
 
 /** Reads the journal from a report archive or directory. Throws CommandError. */
 export function readReportJournal(source: string): readonly JournalEntry[] {
-  try {
-    const text = statSync(source).isDirectory()
-      ? readFileSync(join(source, JOURNAL_FILE), "utf8")
-      : extractJournal(source);
-    return parseJournal(text);
-  } catch (error) {
-    const reason = errorMessage(error);
-    throw new CommandError(ExitCode.noInput, `cannot read the journal from the report ${source}: ${reason}`);
-  }
+  return failingAs(ExitCode.noInput, `cannot read the journal from the report ${source}`, () => {
+    const isDirectory = statSync(source).isDirectory();
+    return parseJournal(isDirectory ? readFileSync(join(source, JOURNAL_FILE), "utf8") : extractJournal(source));
+  });
 }
 
 function extractJournal(archive: string): string {

@@ -29,6 +29,8 @@ export interface CommonOptions {
   readonly isTool?: boolean;
 }
 
+export const NO_OPTIONS: CommonOptions = { force: false, yes: false, no: false, wait: false, colour: false };
+
 export interface SessionServices {
   readonly terminal: Terminal;
   readonly options: CommonOptions;

@@ -55,6 +55,10 @@ export class Session implements SessionServices {
   private readonly approved = new WeakSet<Change>();
   /** The predicted impact of the changes of the current command. */
   impact: Impact = [];
+  /** The approved changes of the current command to the live cluster. */
+  changes: readonly Change[] = [];
+  /** Set by Ctrl-C in the interactive shell. The command then neither contacts the daemon nor gets a change approved. */
+  isInterrupted = false;
   /** The name of the active shadow CIB; undefined for the live configuration. */
   shadow: string | undefined;
   /** The CIB file that replaces the live cluster. While it is set, the session never connects to the daemon. */
@@ -95,6 +99,7 @@ export class Session implements SessionServices {
     this.commandOptions = options;
     this.changed = false;
     this.impact = [];
+    this.changes = [];
   }
 
   print(lines: readonly Output[]): void {
@@ -216,7 +221,15 @@ export class Session implements SessionServices {
       const impact = await review(this, { changes, isLive, confirmation, reported: this.impact, explained });
       this.impact = [...this.impact, ...impact];
     }
+    // A signal that arrived during the prediction is handled only in the next round of the event loop.
+    if (this.terminal.isTty) await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
+    this.refuseIfInterrupted();
     for (const change of changes) this.approved.add(change);
+    if (isLive) this.changes = [...this.changes, ...changes];
+  }
+
+  private refuseIfInterrupted(): void {
+    if (this.isInterrupted) throw commandFailed("interrupted");
   }
 
   /** Agents and monitoring scripts update attributes many times a minute, and nobody reads their warnings. */
@@ -314,7 +327,7 @@ export class Session implements SessionServices {
    * run assumes yes, so that it reaches the change.
    */
   async confirm(question: string, notice: readonly string[] = []): Promise<boolean> {
-    if (this.options.no) return false;
+    if (this.options.no || this.isInterrupted) return false;
     if (this.options.yes || this.options.force || this.options.dryRun) return true;
     if (!this.terminal.isTty) {
       const reason = `confirmation required: "${question}?"; run the command again with --yes`;
@@ -405,6 +418,7 @@ export class Session implements SessionServices {
 
   private async connect(): Promise<ClusterClient> {
     this.refuseFile();
+    this.refuseIfInterrupted();
     refuseUnsupportedEnvironment(this.environment);
     const { ClusterClient } = await import("../../client/cluster-client.js");
     // An interactive shell can outlive the daemon, so reconnect if necessary.

@@ -5,8 +5,9 @@
  * Agents run these tools many times a minute, so rarely used modules are imported on demand.
  */
 
+import { writeFileSync } from "node:fs";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { asCommandError, type CommandError, errorLines, usageError } from "../common/command-error.js";
+import { asCommandError, type CommandError, errorLines, failingAs, usageError } from "../common/command-error.js";
 import type { OptionSpec, ParsedOptions, ProgramSpec } from "../common/command-line.js";
 import {
   formatHelp,
@@ -18,9 +19,10 @@ import {
 } from "../common/command-line.js";
 import { ExitCode, exitCodeText } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
-import { type CommandOutput, multiLine, type Output } from "../common/output.js";
+import { type CommandOutput, formatOutput, multiLine, type Output } from "../common/output.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
 import { type Environment, Session } from "./session.js";
+import { NO_OPTIONS } from "./session-services.js";
 
 export interface Tool extends ProgramSpec {
   /** Replaces the usual output of `--version`. */
@@ -110,7 +112,7 @@ async function formatXml(
 }
 
 async function runInSession(tool: Tool, options: ParsedOptions, caller: Caller): Promise<CommandOutput | number> {
-  const common = { force: options.has("force"), yes: true, no: false, wait: false, colour: false, isTool: true };
+  const common = { ...NO_OPTIONS, force: options.has("force"), yes: true, isTool: true };
   const session = new Session(caller.terminal, common, caller.environment);
   try {
     return await session.runCommand(async () => {
@@ -136,12 +138,13 @@ function wantsXml(options: ParsedOptions): boolean {
   throw usageError(`unknown output format '${format}': use text or xml`);
 }
 
-/** Applies `--output-to`, where `-` means standard output. */
+/** Applies `--output-to`, where `-` means standard output. The file is truncated first. */
 async function openOutput(options: ParsedOptions, terminal: Terminal): Promise<Terminal> {
   const file = options.get("output-to") ?? "-";
   if (file === "-") return terminal;
-  const { fileTerminal } = await import("../common/file-terminal.js");
-  return fileTerminal(file, terminal);
+  const { openForWriting } = await import("../../agents/safe-path.js");
+  const descriptor = failingAs(ExitCode.cannotCreate, `--output-to ${file}`, () => openForWriting(file, "truncate"));
+  return { ...terminal, print: (output) => writeFileSync(descriptor, formatOutput(output)) };
 }
 
 /**

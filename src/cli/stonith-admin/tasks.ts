@@ -17,10 +17,10 @@ import { DEFAULT_DISPLAY, withFencingLevel } from "../../status/display-options.
 import { buildStatusModel } from "../../status/model.js";
 import { formatDate } from "../../status/text/date.js";
 import { fencingLines } from "../../status/text/fencing-lines.js";
-import { plainText } from "../../status/text/lines.js";
+import { plainText, pluralize } from "../../status/text/lines.js";
 import { commandXml, resultXml } from "../../status/xml/envelope.js";
 import { fencingXml } from "../../status/xml/history-xml.js";
-import { CommandError, commandFailed } from "../common/command-error.js";
+import { commandFailed, ignoring } from "../common/command-error.js";
 import { ExitCode, exitCodeText } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
 import { multiLine } from "../common/output.js";
@@ -30,14 +30,16 @@ import type { Session } from "../operations/session.js";
 import type { AdminOptions, AdminTask } from "./options.js";
 import { changeLevel, deregister, register } from "./registration.js";
 
-export async function runTask(session: Session, { task, timeoutMs, quiet }: AdminOptions): Promise<number> {
+export async function runTask(session: Session, options: AdminOptions): Promise<number> {
+  return (await run(session, options)) ?? ExitCode.ok;
+}
+
+async function run(session: Session, { task, timeoutMs, quiet }: AdminOptions) {
   switch (task.kind) {
     case "version":
-      session.print([`stonith_admin ${await packageVersion()}`]);
-      return ExitCode.ok;
+      return session.print([`stonith_admin ${await packageVersion()}`]);
     case "help":
-      session.print(task.text.split("\n"));
-      return ExitCode.ok;
+      return session.print(task.text.split("\n"));
     case "installed":
       return printCountedList(session, agentNames(), "fence device", quiet);
     case "registered":
@@ -50,7 +52,7 @@ export async function runTask(session: Session, { task, timeoutMs, quiet }: Admi
       return printMetadata(session, task.agent);
     case "query":
       await session.request({ kind: "query-device", device: task.device, query: "monitor" });
-      return ExitCode.ok;
+      return;
     case "history":
       session.refuseFile();
       return printHistory(session, task, quiet);
@@ -63,8 +65,9 @@ export async function runTask(session: Session, { task, timeoutMs, quiet }: Admi
       return fence(session, task, timeoutMs);
     case "clear-history": {
       const node = task.node === "*" ? undefined : requireNode(await session.state(), task.node);
-      session.info(await session.request({ kind: "clear-fencing-history", ...(node === undefined ? {} : { node }) }));
-      return ExitCode.ok;
+      return session.info(
+        await session.request({ kind: "clear-fencing-history", ...(node === undefined ? {} : { node }) }),
+      );
     }
     case "register":
       return register(session, task.device, task.agent, task.params);
@@ -74,18 +77,16 @@ export async function runTask(session: Session, { task, timeoutMs, quiet }: Admi
       return changeLevel(session, task);
     case "confirm": {
       const node = requireNode(await session.state(), task.node);
-      session.info(await session.request({ kind: "confirm-fenced", node }));
-      return ExitCode.ok;
+      return session.info(await session.request({ kind: "confirm-fenced", node }));
     }
   }
 }
 
 // ---- lists ----
 
-function printCountedList(session: Session, names: readonly string[], noun: string, quiet: boolean): number {
+function printCountedList(session: Session, names: readonly string[], noun: string, quiet: boolean): void {
   session.print(names);
-  if (!quiet) session.print([`${names.length} ${noun}${names.length === 1 ? "" : "s"} found`]);
-  return ExitCode.ok;
+  if (!quiet) session.print([`${pluralize(names.length, noun)} found`]);
 }
 
 function agentNames(): string[] {
@@ -98,7 +99,7 @@ function deviceIds({ revision }: ClusterState): string[] {
   return fenceDevices(revision.configuration).map(({ id }) => id);
 }
 
-async function printDevicesForNode(session: Session, name: string, quiet: boolean): Promise<number> {
+async function printDevicesForNode(session: Session, name: string, quiet: boolean): Promise<void> {
   const state = await session.state();
   const node = requireNode(state, name);
   const devices: string[] = [];
@@ -121,10 +122,7 @@ async function canFence(session: Session, state: ClusterState, id: string, node:
   const targetCheck = checkTarget(device, node);
   if (targetCheck.kind !== "ask") return targetCheck.kind === "yes";
   const request = { kind: "query-device", device: id, query: targetCheck.action, node } as const;
-  const output = await session.request(request).catch((error: unknown) => {
-    if (error instanceof CommandError && error.exitCode === ExitCode.error) return undefined;
-    throw error;
-  });
+  const output = await session.request(request).catch(ignoring(ExitCode.error));
   if (output === undefined) return false;
   const result = { kind: "exited", rc: 0, output, exitReason: "", execMs: 0 } as const;
   const answers: DeviceAnswers = withAnswer(undefined, targetCheck.action, node, result);
@@ -133,11 +131,10 @@ async function canFence(session: Session, state: ClusterState, id: string, node:
 
 // ---- agents ----
 
-async function printMetadata(session: Session, agent: string): Promise<number> {
+async function printMetadata(session: Session, agent: string): Promise<void> {
   const text = await readMetadataText({ class: "stonith", type: agent });
   if (typeof text !== "string") throw commandFailed(`${agent}: ${text.reason}`);
   session.print([multiLine(text)]);
-  return ExitCode.ok;
 }
 
 /** Validates the parameters against the agent's metadata. */
@@ -174,7 +171,7 @@ async function printHistory(
   session: Session,
   { node: name, all, asXml }: Extract<AdminTask, { kind: "history" }>,
   quiet: boolean,
-): Promise<number> {
+): Promise<void> {
   const state = await session.state();
   const onlyNode = name === "*" ? undefined : requireNode(state, name);
   if (asXml) {
@@ -183,25 +180,24 @@ async function printHistory(
     session.print([
       multiLine(resultXml(`stonith_admin --history ${name}`, [list], { code: ExitCode.ok, message: "OK" })),
     ]);
-    return ExitCode.ok;
+    return;
   }
   if (quiet) {
     const records = state.status.fencing.filter(({ target }) => onlyNode === undefined || target === onlyNode);
     session.print(records.map(({ time }) => String(Math.floor(time / 1000))));
-    return ExitCode.ok;
+    return;
   }
   const options = { ...withFencingLevel(DEFAULT_DISPLAY, all ? 3 : 2), ...(onlyNode && { onlyNode }) };
   const [, ...lines] = fencingLines(buildStatusModel(state, Date.now()), options).map(plainText);
   return printCountedList(session, lines, "event", false);
 }
 
-async function printLastFencing(session: Session, name: string, quiet: boolean): Promise<number> {
+async function printLastFencing(session: Session, name: string, quiet: boolean): Promise<void> {
   const state = await session.state();
   const node = requireNode(state, name);
   const record = lastConfirmedFencing(state.status.fencing, node);
   if (quiet) session.print([record ? String(Math.floor(record.time / 1000)) : "0"]);
   else session.print([`Node ${node} last fenced at: ${record ? formatDate(record.time) : "never"}`]);
-  return ExitCode.ok;
 }
 
 // ---- fencing ----
@@ -209,19 +205,13 @@ async function printLastFencing(session: Session, name: string, quiet: boolean):
 type FenceTask = Extract<AdminTask, { kind: "fence" }>;
 
 /** Fences without asking for confirmation, as Pacemaker's stonith_admin does. */
-async function fence(session: Session, task: FenceTask, timeoutMs: number): Promise<number> {
+async function fence(session: Session, task: FenceTask, timeoutMs: number): Promise<void> {
   const state = await session.state();
   const node = requireNode(state, task.node);
   const lastFencing = lastConfirmedFencing(state.status.fencing, node);
   const { toleranceMs, delayMs, tag } = task.fencing;
-  if (task.action !== "on" && lastFencing && Date.now() - lastFencing.time < toleranceMs) return ExitCode.ok;
+  if (task.action !== "on" && lastFencing && Date.now() - lastFencing.time < toleranceMs) return;
   await setTimeout(timerDelay(delayMs));
-  const record = await fenceNode(session, {
-    node,
-    action: task.action,
-    timeoutMs,
-    ...(tag === undefined ? {} : { tag }),
-  });
-  if (record.state === "succeeded") return ExitCode.ok;
-  throw commandFailed(`${task.action} of ${node} failed: ${record.reason}`);
+  const record = await fenceNode(session, { node, action: task.action, timeoutMs, tag });
+  if (record.state !== "succeeded") throw commandFailed(`${task.action} of ${node} failed: ${record.reason}`);
 }

@@ -2,7 +2,6 @@
 import { nodeStatusLines, ringStatusLines } from "../../status/text/link-lines.js";
 import { usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
-import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import { defineTool } from "../operations/tool.js";
 
@@ -29,18 +28,15 @@ export const corosyncCfgtool = defineTool({
   run,
 });
 
-async function run(options: ParsedOptions, session: Session): Promise<number> {
+async function run(options: ParsedOptions, session: Session): Promise<void> {
   session.refuseFile();
   switch (selectCommand(options, ["links", "nodes", "reload"])) {
     case "links":
-      session.print(ringStatusLines(await session.state()));
-      return ExitCode.ok;
+      return session.print(ringStatusLines(await session.state()));
     case "nodes":
-      session.print(nodeStatusLines(await session.state()));
-      return ExitCode.ok;
+      return session.print(nodeStatusLines(await session.state()));
     case "reload":
-      session.info("nothing to reload: configuration changes take effect on all nodes immediately");
-      return ExitCode.ok;
+      return session.info("nothing to reload: configuration changes take effect on all nodes immediately");
     case undefined:
       throw usageError("no command given: add -s or -n");
   }

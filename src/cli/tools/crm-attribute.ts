@@ -4,6 +4,7 @@
  * `crm_master` is the older form of `--promotion`. A promotion score is the node attribute `master-RESOURCE`.
  */
 
+import type { Values } from "../../core/cib/configuration.js";
 import { isAgentPropertySet } from "../../core/cib/options/agent-properties.js";
 import { configuredProperty, effectiveProperty } from "../../core/cib/options/registry.js";
 import { sortedKeys } from "../../core/model/names.js";
@@ -12,15 +13,21 @@ import { getOwn } from "../../core/model/records.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
-import { lastCommand, ParsedOptions } from "../common/command-line.js";
+import { ParsedOptions } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { type CommandOutput, exactValue } from "../common/output.js";
 import { currentValues } from "../operations/current-values.js";
+import { requireNode } from "../operations/object-names.js";
 import type { Environment, Session } from "../operations/session.js";
 import { defineTool, targetNode } from "../operations/tool.js";
-import { changeAttribute, type Lifetime, readAttribute, readLifetime } from "./node-attribute.js";
+import { changeAttribute, readLifetime } from "./node-attribute.js";
 
-const COMMANDS = ["query", "update", "delete"] as const;
+const EXCLUSIVE_OPTIONS = [
+  ["query", "update", "delete"],
+  ["default", "update", "delete"],
+  ["name", "pattern", "promotion"],
+  ["utilization", "pattern", "promotion"],
+];
 
 export const crmAttribute = defineTool({
   name: "crm_attribute",
@@ -72,51 +79,57 @@ export const crmMaster = defineTool({
   },
 });
 
-/** The value to query or change. */
-type AttributeTarget =
-  | { readonly kind: "node"; readonly name: string; readonly lifetime: Lifetime }
-  /** All node attributes whose names match. */
-  | { readonly kind: "pattern"; readonly name: string; readonly pattern: Pattern; readonly lifetime: Lifetime }
-  | { readonly kind: "capacity"; readonly name: string }
-  | { readonly kind: "option"; readonly name: string; readonly set?: string }
-  | { readonly kind: "default"; readonly name: string; readonly section: "rsc_defaults" | "op_defaults" };
+const SCOPES = ["crm_config", "rsc_defaults", "op_defaults", "nodes", "status"] as const;
+
+/** The values to query or change. */
+interface AttributeTarget {
+  readonly scope: (typeof SCOPES)[number];
+  readonly name: string;
+  /** Selects all node attributes whose names match. */
+  readonly pattern: Pattern | undefined;
+}
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
+  for (const group of EXCLUSIVE_OPTIONS) {
+    const [first, second] = group.filter((name) => options.has(name));
+    if (second) throw usageError(`--${first} cannot be combined with --${second}`);
+  }
   const target = readTarget(options, session.environment);
-  if (options.get("set-name") && target.kind !== "option")
-    throw notSupported("--set-name outside crm_config", "omit it to use the set that supplies the value");
-  const command = lastCommand(options, COMMANDS) ?? "query";
-  if (command === "query") return query(options, target, session);
-  await changeTarget(options, target, command === "update" ? options.get("update") : undefined, session);
+  if (!options.has("update") && !options.has("delete")) return query(options, target, session);
+  await changeTarget(options, target, session);
   return ExitCode.ok;
 }
 
 function readTarget(options: ParsedOptions, environment: Environment): AttributeTarget {
-  const lifetime = options.get("lifetime");
   const resource = options.get("promotion");
-  if (resource !== undefined) {
-    return {
-      kind: "node",
-      name: promotionScoreAttribute(resource, environment),
-      lifetime: readLifetime(lifetime ?? "reboot"),
-    };
-  }
-  const name = options.get("name") || options.get("pattern");
+  const name =
+    resource === undefined
+      ? options.get("name") || options.get("pattern")
+      : promotionScoreAttribute(resource, environment);
   if (!name) throw usageError("no attribute name given: add --name NAME, or --promotion");
-  if (options.has("utilization")) return { kind: "capacity", name };
-  const isNodeAttribute = lifetime !== undefined || options.has("node") || options.has("pattern");
-  const type = options.get("type") ?? (isNodeAttribute ? "nodes" : "crm_config");
-  const set = options.get("set-name");
-  if (type === "crm_config") return { kind: "option", name, ...(set && { set }) };
-  if (type === "rsc_defaults" || type === "op_defaults") return { kind: "default", name, section: type };
+  const scope = readScope(options);
+  const pattern = options.has("pattern") ? compilePattern(name) : undefined;
+  if (options.has("pattern") && !pattern) throw usageError(`invalid --pattern '${name}': not a regular expression`);
+  if (options.get("set-name") && scope !== "crm_config")
+    throw notSupported("--set-name outside crm_config", "omit it to use the set that supplies the value");
+  return { scope, name, pattern };
+}
+
+/** Refuses an option that would have no effect in the scope that the others select. */
+function readScope(options: ParsedOptions): AttributeTarget["scope"] {
+  const lifetime = options.has("lifetime") ? readLifetime(options.get("lifetime") ?? "") : undefined;
+  const nodeOption = ["node", "pattern", "promotion", "utilization"].find((name) => options.has(name));
+  const isTransient = lifetime ? lifetime === "reboot" : options.has("promotion");
+  const type = options.get("type") ?? (isTransient ? "status" : lifetime || nodeOption ? "nodes" : "crm_config");
   if (type === "tickets") throw notSupported("--type tickets", "use crm_ticket");
-  if (type !== "nodes" && type !== "status")
-    throw notSupported(`--type ${type}`, "use crm_config, rsc_defaults, op_defaults, nodes or status");
-  const effectiveLifetime = readLifetime(lifetime ?? (type === "status" ? "reboot" : "forever"));
-  if (options.has("name")) return { kind: "node", name, lifetime: effectiveLifetime };
-  const pattern = compilePattern(name);
-  if (!pattern) throw usageError(`invalid --pattern '${name}': not a regular expression`);
-  return { kind: "pattern", name, pattern, lifetime: effectiveLifetime };
+  const scope = SCOPES.find((each) => each === type);
+  if (!scope) throw notSupported(`--type ${type}`, "use crm_config, rsc_defaults, op_defaults, nodes or status");
+  const unused = [
+    lifetime && (lifetime === "reboot") !== (scope === "status") && `lifetime ${lifetime}`,
+    scope === "status" ? options.has("utilization") && "utilization" : scope !== "nodes" && nodeOption,
+  ].find(Boolean);
+  if (unused) throw usageError(`--${unused} does not apply to the section ${scope}`);
+  return scope;
 }
 
 function promotionScoreAttribute(resource: string, environment: Environment): string {
@@ -128,15 +141,21 @@ function promotionScoreAttribute(resource: string, environment: Environment): st
 // ---- queries ----
 
 async function query(options: ParsedOptions, target: AttributeTarget, session: Session): Promise<CommandOutput> {
+  const { scope, pattern } = target;
   const state = await session.state();
-  const node = await targetNode(options, session, state);
-  const names = target.kind === "pattern" ? namesMatching(state, node, target) : [target.name];
+  const values = await valuesIn(options, scope, session, state);
+  const names = pattern ? sortedKeys(values).filter((name) => pattern.test(name)) : [target.name];
   const attributes = names.flatMap((name) => {
-    const value = currentValue(state, node, target, name) ?? options.get("default") ?? builtInDefault(target);
+    const value =
+      scope === "crm_config"
+        ? (configuredProperty(values, name) ??
+          getOwn(values, name) ??
+          options.get("default") ??
+          effectiveProperty({}, name))
+        : (getOwn(values, name) ?? options.get("default"));
     return value === undefined ? [] : [{ name, value }];
   });
   if (attributes.length === 0) throw noSuchObject(`attribute ${target.name} not found`);
-  const scope = scopeName(target);
   return {
     lines: attributes.map(({ name, value }) =>
       options.has("quiet") ? exactValue(value) : `scope=${scope}  name=${name} value=${value}`,
@@ -145,107 +164,62 @@ async function query(options: ParsedOptions, target: AttributeTarget, session: S
   };
 }
 
-function scopeName(target: AttributeTarget): string {
-  switch (target.kind) {
-    case "option":
-      return "crm_config";
-    case "default":
-      return target.section;
-    case "capacity":
-      return "nodes";
-    default:
-      return target.lifetime === "reboot" ? "status" : "nodes";
+/** All values in the scope. Throws CommandError if the node is unknown. */
+async function valuesIn(
+  options: ParsedOptions,
+  scope: AttributeTarget["scope"],
+  session: Session,
+  state: ClusterState,
+): Promise<Values> {
+  const { properties, rscDefaults, opDefaults, nodes } = state.revision.configuration;
+  if (scope === "crm_config") {
+    const agentSet = properties.find((set) => set.id === options.get("set-name") && isAgentPropertySet(set));
+    // Pacemaker stores these facts as properties.
+    const facts = { "cluster-name": state.cluster, "dc-version": state.version, "cluster-infrastructure": "quorate" };
+    return { ...facts, ...currentValues(properties), ...agentSet?.values };
   }
-}
-
-function currentValue(state: ClusterState, node: string, target: AttributeTarget, name: string): string | undefined {
-  const { configuration } = state.revision;
-  switch (target.kind) {
-    case "option":
-      return propertyValue(state, name, target.set);
-    case "capacity":
-      return getOwn(currentValues(configuration.nodes[node]?.utilization), name);
-    case "default":
-      return getOwn(
-        currentValues(configuration[target.section === "rsc_defaults" ? "rscDefaults" : "opDefaults"]),
-        name,
-      );
-    default:
-      return readAttribute(state, node, name, target.lifetime);
-  }
-}
-
-/** The value of a cluster property, or of a value that an agent stores among the properties. */
-function propertyValue({ revision, cluster, version }: ClusterState, name: string, setId?: string): string | undefined {
-  const { properties } = revision.configuration;
-  const agentSet = properties.find((set) => set.id === setId && isAgentPropertySet(set));
-  const values = { ...currentValues(properties), ...agentSet?.values };
-  // Pacemaker stores these facts as properties.
-  const facts = { "cluster-name": cluster, "dc-version": version, "cluster-infrastructure": "quorate" };
-  return configuredProperty(values, name) ?? getOwn(values, name) ?? getOwn(facts, name);
-}
-
-function builtInDefault({ kind, name }: AttributeTarget): string | undefined {
-  return kind === "option" ? effectiveProperty({}, name) : undefined;
-}
-
-function namesMatching(
-  { revision, status }: ClusterState,
-  node: string,
-  { pattern, lifetime }: Extract<AttributeTarget, { kind: "pattern" }>,
-): readonly string[] {
-  const config = revision.configuration.nodes[node];
-  const values = lifetime === "reboot" ? status.nodes[node]?.attributes : currentValues(config?.attributes);
-  return sortedKeys(values ?? {}).filter((name) => pattern.test(name));
+  if (scope !== "nodes" && scope !== "status")
+    return currentValues(scope === "rsc_defaults" ? rscDefaults : opDefaults);
+  const node = requireNode(state, await targetNode(options, session, state));
+  if (scope === "status") return state.status.nodes[node]?.attributes ?? {};
+  return currentValues(nodes[node]?.[options.has("utilization") ? "utilization" : "attributes"]);
 }
 
 // ---- changes ----
 
-/** An undefined `value` deletes the attribute. */
-async function changeTarget(
-  options: ParsedOptions,
-  target: AttributeTarget,
-  value: string | undefined,
-  session: Session,
-): Promise<void> {
-  const { name } = target;
+async function changeTarget(options: ParsedOptions, target: AttributeTarget, session: Session): Promise<void> {
+  const { scope, name, pattern } = target;
+  const value = options.get("update");
   const valueChanges = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
-  const comment = `crm_attribute ${name}`;
-  switch (target.kind) {
-    case "option": {
-      const { set: propertySet } = target;
-      const edit = { kind: "property", ...valueChanges, ...(propertySet && { propertySet }) } as const;
-      const { requestEdit } = await import("../operations/edit-request.js");
-      await requestEdit({ session, line: comment }, await session.state(), edit);
-      return;
-    }
-    case "capacity": {
-      const node = await targetNode(options, session);
-      await session.request({ kind: "edit", edit: { kind: "node-utilization", node, ...valueChanges }, comment });
-      return;
-    }
-    case "default": {
-      const { applyOptionChanges } = await import("../operations/cluster-options.js");
-      const { validateAndStage } = await import("../operations/staging.js");
-      const state = await session.pendingChanges.state();
-      // As in `crm configure`, an empty value restores the default.
-      const changes = value ? valueChanges : { set: {}, remove: [name] };
-      await validateAndStage(
-        { session, line: comment },
-        state,
-        applyOptionChanges(state.revision.configuration, target.section, changes),
-      );
-      return;
-    }
-    case "pattern": {
-      const node = await targetNode(options, session);
-      const state = await session.state();
-      const names = namesMatching(state, node, target);
-      if (names.length === 0 && target.lifetime === "forever") session.pendingChanges.confirmUnchanged(state);
-      for (const attributeName of names) await changeAttribute(session, node, attributeName, target.lifetime, value);
-      return;
-    }
-    case "node":
-      return changeAttribute(session, await targetNode(options, session), name, target.lifetime, value);
+  const call = { session, line: `crm_attribute ${name}` };
+  if (scope === "crm_config") {
+    const propertySet = options.get("set-name");
+    const edit = { kind: "property", ...valueChanges, ...(propertySet && { propertySet }) } as const;
+    const { requestEdit } = await import("../operations/edit-request.js");
+    await requestEdit(call, await session.state(), edit);
+    return;
   }
+  if (scope !== "nodes" && scope !== "status") {
+    const { applyOptionChanges } = await import("../operations/cluster-options.js");
+    const { validateAndStage } = await import("../operations/staging.js");
+    const state = await session.pendingChanges.state();
+    // As in `crm configure`, an empty value restores the default.
+    const changes = value ? valueChanges : { set: {}, remove: [name] };
+    await validateAndStage(call, state, applyOptionChanges(state.revision.configuration, scope, changes));
+    return;
+  }
+  const node = await targetNode(options, session);
+  const lifetime = scope === "status" ? "reboot" : "forever";
+  if (options.has("utilization")) {
+    await session.request({
+      kind: "edit",
+      edit: { kind: "node-utilization", node, ...valueChanges },
+      comment: call.line,
+    });
+  } else if (pattern) {
+    const state = await session.state();
+    const names = sortedKeys(await valuesIn(options, scope, session, state)).filter((each) => pattern.test(each));
+    if (names.length === 0 && lifetime === "forever") session.pendingChanges.confirmUnchanged(state);
+    for (const each of names) await changeAttribute(session, node, each, lifetime, value);
+  } else await changeAttribute(session, node, name, lifetime, value);
 }

@@ -1,8 +1,9 @@
 /** `crm_rule`: tells whether a rule's date condition holds. pcs uses it to hide expired constraints. See crm_rule(8). */
+
 import type { DateCondition, Rule } from "../../core/cib/configuration.js";
 import { dateHolds, periodOf } from "../../core/scheduler/resolve/dates.js";
-import { AttributeSetReader } from "../../formats/cib-xml/attribute-sets.js";
-import { AttributeReader } from "../../formats/cib-xml/attribute-values.js";
+import { readRule } from "../../formats/cib-xml/attribute-sets.js";
+import { ElementReader } from "../../formats/cib-xml/attribute-values.js";
 import { printCib } from "../../formats/cib-xml/printer.js";
 import { CibProblems } from "../../formats/cib-xml/problems.js";
 import { element, type XmlElement } from "../../formats/xml/element.js";
@@ -62,8 +63,7 @@ function findRule(cib: XmlElement, id: string): Rule {
     parent.tag === "rule" && parent.attributes.id === id ? [parent] : parent.children.flatMap(search);
   const [rule] = search(cib);
   if (!rule) throw noSuchObject(`no rule has the id ${id}`);
-  const problems = new CibProblems("", "CIB");
-  return new AttributeSetReader(problems, new AttributeReader(problems), new Map()).readRule(rule);
+  return readRule(new ElementReader(new CibProblems("", "CIB")), rule);
 }
 
 function checkRule(rule: Rule, now: number): { readonly code: number; readonly text: string } {

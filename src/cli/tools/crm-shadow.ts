@@ -55,21 +55,21 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
     case "display":
       return textOutput([(await activeShadow(session).text()).trimEnd()]);
     case "diff":
-      return runCrm(session, "cib", "diff", activeShadow(session).name);
+      return runCrmLine(["cib", "diff", activeShadow(session).name], session);
     case "edit":
       activeShadow(session);
-      return runCrm(session, "configure", "edit");
+      return runCrmLine(["configure", "edit"], session);
     case "create":
     case "create-empty": {
       const mode = command === "create-empty" ? ["empty"] : [];
-      const exitCode = await runCrm(session, "cib", "new", name, ...mode);
+      const exitCode = await runCrmLine(["cib", "new", name, ...mode], session);
       return exitCode === ExitCode.ok ? activateShadow(name, options, session) : exitCode;
     }
     case "switch":
       await new ShadowCib(name, session).text();
       return activateShadow(name, options, session);
     default:
-      return runCrm(session, "cib", command, name);
+      return runCrmLine(["cib", command, name], session);
   }
 }
 
@@ -80,10 +80,6 @@ function activeShadow(session: Session): ShadowCib {
 
 function textOutput(lines: readonly string[]): CommandOutput {
   return { lines, xml: [] };
-}
-
-async function runCrm(session: Session, ...args: readonly string[]): Promise<number> {
-  return runCrmLine(args, session);
 }
 
 function activateShadow(name: string, options: ParsedOptions, { terminal }: Session): number {

@@ -1,11 +1,9 @@
 /** `crm_verify`: validates the live configuration or a CIB. Errors are always printed. See crm_verify(8). */
 
 import { writePrivateFile } from "../../agents/safe-path.js";
-import { errorMessage } from "../../core/model/invariant.js";
-import type { ConfigurationResult } from "../../formats/common/configuration-result.js";
-import { formatProblem, sortedProblems } from "../../formats/common/problem.js";
+import { formatProblem, type Problem, sortedProblems } from "../../formats/common/problem.js";
 import { printXml } from "../../formats/xml/printer.js";
-import { CommandError, usageError } from "../common/command-error.js";
+import { CommandError, failingAs, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { CommandOutput } from "../common/output.js";
@@ -46,12 +44,13 @@ interface VerificationResult {
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput> {
   const verification = await check(options, session);
   const file = options.get("save-xml");
-  if (file !== undefined) save(file, await verification.text());
-  if (verification.errors.length > 0)
-    throw new CommandError(
-      verification.isNotCib ? ExitCode.data : ExitCode.invalidConfiguration,
-      verification.errors.join("\n"),
-    );
+  if (file !== undefined) {
+    const text = await verification.text();
+    failingAs(ExitCode.cannotCreate, `--save-xml ${file}`, () => writePrivateFile(file, text));
+  }
+  const { errors, isNotCib } = verification;
+  if (errors.length > 0)
+    throw new CommandError(isNotCib ? ExitCode.data : ExitCode.invalidConfiguration, errors.join("\n"));
   if (options.has("verbose")) for (const warning of verification.warnings) session.warn(warning);
   return { lines: [], xml: [] };
 }
@@ -93,19 +92,7 @@ async function checkText(text: string, file: string): Promise<VerificationResult
   const result = parseCibXml(text, file, {
     nodeIds: Object.fromEntries(nodes.map(({ name, id }) => [name, Number(id)])),
   });
-  return { ...formatResult(result), text: async () => text };
-}
-
-function formatResult(result: ConfigurationResult): Omit<VerificationResult, "text"> {
-  if (result.kind === "ok") return { errors: [], warnings: sortedProblems(result.warnings).map(formatProblem) };
-  const errors = sortedProblems(result.problems).map(formatProblem);
-  return { errors, warnings: [], ...(result.wrongFormat ? { isNotCib: true } : {}) };
-}
-
-function save(file: string, text: string): void {
-  try {
-    writePrivateFile(file, text);
-  } catch (error) {
-    throw new CommandError(ExitCode.cannotCreate, `--save-xml ${file}: ${errorMessage(error)}`);
-  }
+  const format = (problems: readonly Problem[]) => sortedProblems(problems).map(formatProblem);
+  if (result.kind === "ok") return { errors: [], warnings: format(result.warnings), text: async () => text };
+  return { errors: format(result.problems), warnings: [], isNotCib: result.wrongFormat, text: async () => text };
 }

@@ -6,6 +6,7 @@
  * privileged unless the registry marks them `delegable`. A change is judged by comparing all privileged settings
  * before and after it, with the conditions under which they apply. Removing or overriding one therefore counts too.
  */
+
 import type { Permission } from "../cib/acl/permission.js";
 import { type CibElement, selects } from "../cib/acl/xpath.js";
 import { isCliConstraintId, isCliConstraintOf } from "../cib/cli-constraints.js";
@@ -15,6 +16,7 @@ import { BOOTSTRAP_SET } from "../cib/options/attribute-sets.js";
 import { findOption, type OptionSpec } from "../cib/options/option.js";
 import { CLUSTER_PROPERTIES, NODE_ATTRIBUTES, OPERATION_OPTIONS, RESOURCE_META } from "../cib/options/registry.js";
 import { FALLBACK_ATTRIBUTE } from "../handover/reports.js";
+import { groupBy } from "../model/collections.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { suggestSubject } from "./required-access.js";
 import { canReadAll, canWriteCib } from "./rules.js";
@@ -89,14 +91,9 @@ function privilegedSettings(
   chains: readonly Chain[],
   attributeAccess: AttributeAccess,
 ): ReadonlyMap<string, readonly Setting[]> {
-  const byName = new Map<string, Setting[]>();
-  for (const setting of chains.flatMap((chain) => settingsAt(chain, attributeAccess))) {
-    if (setting.delegable === "always") continue;
-    const entries = byName.get(setting.name) ?? [];
-    entries.push(setting);
-    byName.set(setting.name, entries);
-  }
-  return byName;
+  const settings = chains.flatMap((chain) => settingsAt(chain, attributeAccess));
+  const privileged = settings.filter(({ delegable }) => delegable !== "always");
+  return groupBy(privileged, ({ name }) => name);
 }
 
 function settingsAt(chain: Chain, attributeAccess: AttributeAccess): readonly Setting[] {

@@ -103,20 +103,16 @@ export function withImpossibleValues(edit: Edit): Edit {
 
 /** Suggests a narrow permission subject, such as `meta:vip:target-role`, that covers the last element of `chain`. */
 export function suggestSubject(chain: readonly CibElement[], cib: CibElement): string {
-  const [owner, set, element] = chain.slice(-3);
+  const [, , element] = chain.slice(-3);
   if (element?.tag === "rsc_location" && element.attributes.rsc !== undefined && isCoveredByLocation(element, cib))
     return xpathToSubject(`//rsc_location[@rsc='${element.attributes.rsc}']`);
-  const subject = xpathToSubject(suggestXPath(chain, owner, set, element));
+  const subject = xpathToSubject(suggestXPath(chain));
   if (!subject.startsWith("ref:") || isCoveredById(chain, cib)) return subject;
   return `xpath://${element?.tag}[@id='${element?.attributes.id}']`;
 }
 
-function suggestXPath(
-  chain: readonly CibElement[],
-  owner?: CibElement,
-  set?: CibElement,
-  element?: CibElement,
-): string {
+function suggestXPath(chain: readonly CibElement[]): string {
+  const [owner, set, element] = chain.slice(-3);
   const { name, id, uname } = element?.attributes ?? {};
   if (element?.tag === "nvpair") {
     const nvpairStep = `nvpair[@name='${name}']`;

@@ -16,7 +16,7 @@ import { keyedChildren } from "./cib-element.js";
 
 const UNRESTRICTED_USERS = ["root", "hacluster"];
 
-export function isAclEnabled(configuration: Configuration): boolean {
+function isAclEnabled(configuration: Configuration): boolean {
   return clusterProperty(configuration, "enable-acl");
 }
 

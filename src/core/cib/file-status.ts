@@ -3,7 +3,14 @@
 import { type NodeName, sortedKeys } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { FileReport } from "./conditions.js";
-import { findFile, type ManagedFile, type ManagedFiles, type RolloutResult } from "./managed-files.js";
+import {
+  findFile,
+  type ManagedFile,
+  type ManagedFiles,
+  missingValues,
+  type RolloutResult,
+  withFiles,
+} from "./managed-files.js";
 import type { ClusterStatus } from "./status.js";
 
 function hasInstalled(report: FileReport | undefined, { path, rollout }: ManagedFile): boolean {
@@ -46,9 +53,24 @@ export type RolloutProgress =
   | { readonly phase: "rolling-back"; readonly nodes: readonly NodeName[]; readonly result: RolloutResult }
   | { readonly phase: "finished"; readonly result: RolloutResult };
 
+/**
+ * The members that take part in a rollout. One that has joined without the values of a template can install nothing.
+ * Like an offline node, it catches up later, and does not take over until then.
+ */
+export function rolloutMembers({ current, rollout }: ManagedFiles, status: ClusterStatus): NodeName[] {
+  const wanted = withFiles(current, rollout?.files ?? []).filter(({ path }) => findFile(current, path));
+  const lacksValues = (node: NodeName) => {
+    const { files: report, installing } = status.nodes[node]?.conditions ?? {};
+    // A missing value may be unused, so the node must also have failed to install the file.
+    if (!report?.error || installing !== undefined) return false;
+    return wanted.some((file) => !Object.hasOwn(report.installed, file.path) && missingValues(file, node).length > 0);
+  };
+  return sortedKeys(status.nodes).filter((node) => status.nodes[node]?.state === "member" && !lacksValues(node));
+}
+
 /** Undefined if the revision does not know the rollout. */
 export function rolloutProgress(files: ManagedFiles, status: ClusterStatus, id: string): RolloutProgress | undefined {
-  const members = sortedKeys(status.nodes).filter((node) => status.nodes[node]?.state === "member");
+  const members = rolloutMembers(files, status);
   const conditionsOf = (node: NodeName) => status.nodes[node]?.conditions;
   const reportOf = (node: NodeName) => conditionsOf(node)?.files;
   const { rollout } = files;

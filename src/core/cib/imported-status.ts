@@ -9,6 +9,8 @@ export interface ImportedCluster {
   /** In document order, without Pacemaker Remote nodes. Heartbeat clusters used UUIDs as ids. */
   readonly nodes: readonly { readonly name: NodeName; readonly id: string }[];
   readonly haveWatchdog: boolean;
+  /** Whether the CIB comes from a Quorate cluster with `two_node`, on which availability mode depends. */
+  readonly twoNode?: true;
   /** Whether this partition has had quorum (`no-quorum-panic`). A CIB does not record that for each node. */
   readonly hadQuorum: boolean;
 }

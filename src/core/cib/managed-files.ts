@@ -168,6 +168,13 @@ export function valuesOn({ values }: FileTemplate, node: NodeName): Values {
   return Object.fromEntries([...defaults, ...own, [NODE_PLACEHOLDER, node]]);
 }
 
+/** The names that have a value for other nodes, but not for this one. */
+export function missingValues({ template }: FileData, node: NodeName): string[] {
+  if (!template) return [];
+  const names = Object.keys(template.values).map((key) => key.slice(key.indexOf(":") + 1));
+  return names.filter((name) => !Object.hasOwn(valuesOn(template, node), name));
+}
+
 /** The file as a host needs it: a template has only the values of `node`, by placeholder. */
 export function forNode<File extends FileData>(file: File, node: NodeName): File {
   return file.template ? { ...file, template: { values: valuesOn(file.template, node) } } : file;

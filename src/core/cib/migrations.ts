@@ -154,6 +154,11 @@ function arrivedAfterRecords(
   return newerRecords.length > 0 && newerRecords.every(isInconclusive) ? [{ node: target, operations }] : [];
 }
 
+function migrationsTo(nodes: NodeStatuses, target: NodeName): readonly OperationRecord[] {
+  const isToTarget = (each: OperationRecord) => each.operation === "migrate_to" && each.migrateTarget === target;
+  return Object.values(nodes).flatMap(({ operations }) => Object.values(operations).filter(isToTarget));
+}
+
 /** The resources with a pending migration to `target` that no monitor has found there, including from lost nodes. */
 export function pendingMigrationsTo(nodes: NodeStatuses, target: NodeName): readonly ResourceId[] {
   const targetRecords = Object.values(nodes[target]?.operations ?? {});
@@ -161,23 +166,15 @@ export function pendingMigrationsTo(nodes: NodeStatuses, target: NodeName): read
     targetRecords.some((each) => {
       return each.resource === resource && each.callId > callId && each.operation === "monitor" && each.rc === OcfRc.ok;
     });
-  return Object.values(nodes).flatMap(({ operations }) =>
-    Object.values(operations)
-      .filter((each) => each.operation === "migrate_to" && each.migrateTarget === target && each.outcome === "pending")
-      .filter((migration) => !wasFound(migration))
-      .map(({ resource }) => resource),
-  );
+  return migrationsTo(nodes, target)
+    .filter((each) => each.outcome === "pending" && !wasFound(each))
+    .map(({ resource }) => resource);
 }
 
 /** Whether `target` may be running a migrated resource on which it has completed no operation since. */
 export function mayHaveArrived(nodes: NodeStatuses, target: NodeName): boolean {
   const targetRecords = Object.values(nodes[target]?.operations ?? {});
-  const migrations = Object.values(nodes).flatMap(({ operations }) =>
-    Object.values(operations).filter(
-      ({ operation, migrateTarget }) => operation === "migrate_to" && migrateTarget === target,
-    ),
-  );
-  return migrations.some(
+  return migrationsTo(nodes, target).some(
     (each) => !targetRecords.some((other) => other.resource === each.resource && completedAfter(each, other)),
   );
 }

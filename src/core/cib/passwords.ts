@@ -4,7 +4,8 @@
  */
 
 import { mapValues } from "../model/records.js";
-import type { Alert, Clone, Configuration, Group, Resource, Template, Values, XmlNote } from "./configuration.js";
+import type { Alert, Configuration, Resource, Template, Values, XmlNote } from "./configuration.js";
+import { mapChildren } from "./editing/map-resources.js";
 import { mapSets } from "./options/attribute-sets.js";
 
 export const OBSCURED = "******";
@@ -47,14 +48,7 @@ export function mapParams(configuration: Configuration, replace: ParamReplacer):
 }
 
 function mapResource(resource: Resource, replace: ParamReplacer): Resource {
-  switch (resource.kind) {
-    case "primitive":
-      return mapOwnParams(resource, replace);
-    case "group":
-      return mapGroup(resource, replace);
-    case "clone":
-      return { ...mapOwnParams(resource, replace), child: mapChild(resource.child, replace) };
-  }
+  return mapChildren(mapOwnParams(resource, replace), (child) => mapResource(child, replace));
 }
 
 function mapAlert(alert: Alert, replace: ParamReplacer): Alert {
@@ -67,14 +61,6 @@ function mapAlert(alert: Alert, replace: ParamReplacer): Alert {
       attributes: mapValueSet(each.attributes, `${id} to ${each.value}`, replace),
     })),
   };
-}
-
-function mapChild(child: Clone["child"], replace: ParamReplacer): Clone["child"] {
-  return child.kind === "primitive" ? mapOwnParams(child, replace) : mapGroup(child, replace);
-}
-
-function mapGroup(group: Group, replace: ParamReplacer): Group {
-  return { ...mapOwnParams(group, replace), members: group.members.map((member) => mapOwnParams(member, replace)) };
 }
 
 function mapOwnParams<T extends Resource | Template>(owner: T, replace: ParamReplacer): T {

@@ -38,6 +38,8 @@ export interface MergeInput {
   readonly maxTrials: number;
 }
 
+export type MergeSides = Pick<MergeInput, "base" | "preferred" | "other">;
+
 export interface MergedRevision {
   readonly content: Omit<Revision, "version" | "author" | "time" | "comment">;
   /** The changes that `content` lacks. */

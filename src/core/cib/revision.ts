@@ -6,6 +6,7 @@
  */
 
 import type { Name, ResourceId } from "../model/names.js";
+import { memoize } from "../model/records.js";
 import type { Timing } from "../model/timing.js";
 import type { Configuration, Values } from "./configuration.js";
 import { type Credentials, NO_CREDENTIALS } from "./credentials.js";
@@ -89,15 +90,11 @@ export function credentialsOf(revision: Revision): Credentials {
 }
 
 /** Callers detect changes by object identity, so each revision is copied only once. */
-const redacted = new WeakMap<Revision, Revision>();
+const redacted = memoize(({ credentials: _, pending: _pending, ...rest }: Revision): Revision => rest);
 
 /** The revision as clients get it: without keys, join tokens and a pending change. */
 export function withoutCredentials(revision: Revision): Revision {
-  if (!revision.credentials && !revision.pending) return revision;
-  const { credentials: _, pending: _pending, ...rest } = revision;
-  const copy = redacted.get(revision) ?? rest;
-  redacted.set(revision, copy);
-  return copy;
+  return revision.credentials || revision.pending ? redacted(revision) : revision;
 }
 
 export function includesVersion(versions: readonly RevisionVersion[], version: RevisionVersion): boolean {

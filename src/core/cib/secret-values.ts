@@ -40,6 +40,16 @@ export function withSecretValues({ configuration, secrets }: ConfigurationWithSe
   });
 }
 
+/** The parameters that have a placeholder. `owner` is a resource, a template or an alert. */
+export function secretParameters(configuration: Configuration): { readonly owner: string; readonly name: string }[] {
+  const parameters: { owner: string; name: string }[] = [];
+  mapParams(configuration, (owner, name, value) => {
+    if (value === SECRET_PLACEHOLDER) parameters.push({ owner, name });
+    return value;
+  });
+  return parameters;
+}
+
 /** Returns the secrets that the configuration still uses. `missing` names the first placeholder without a value. */
 export function referencedSecrets(
   configuration: Configuration,
@@ -47,13 +57,11 @@ export function referencedSecrets(
 ): { readonly secrets?: SecretValues; readonly missing?: string } {
   const usedSecrets: Record<ResourceId, Record<string, string>> = {};
   let missing: string | undefined;
-  mapParams(configuration, (owner, name, value) => {
-    if (value !== SECRET_PLACEHOLDER) return value;
+  for (const { owner, name } of secretParameters(configuration)) {
     const secret = lookUpSecret(secrets, owner, name);
     if (secret === undefined) missing ??= `${name} of ${owner}`;
     else usedSecrets[owner] = { ...usedSecrets[owner], [name]: secret };
-    return value;
-  });
+  }
   return {
     ...(Object.keys(usedSecrets).length > 0 ? { secrets: usedSecrets } : {}),
     ...(missing === undefined ? {} : { missing }),

@@ -20,20 +20,25 @@ export interface AddressFindings {
   readonly use?: Exclude<AddressUse, "probing">;
   /** Absent if there is no gateway, and while its state is changing. */
   readonly gateway?: GatewayState;
+  /**
+   * The node has lost its link or started since it last heard its peer. A switch may block such a port for half a
+   * minute, so the node may have taken the address only because it heard nobody.
+   */
+  readonly isReconnected?: boolean;
 }
 
 /** One of two nodes that hold the same address. */
-export interface Holder {
-  readonly gateway: GatewayState | undefined;
+export interface Holder extends AddressFindings {
   /** The call id of its latest start of the address; -Infinity if a probe found the address. */
   readonly startCallId: number;
 }
 
 /**
  * Negative if the clients use `a`, positive if they use `b`, and 0 if that is unknown. A node that has been without its
- * gateway had no clients. Otherwise they have followed the announcement of the later start.
+ * gateway or its link had no clients. Otherwise they have followed the announcement of the later start.
  */
 export function compareHolders(a: Holder, b: Holder): number {
   const byGateway = Number(b.gateway === "reachable") - Number(a.gateway === "reachable");
-  return byGateway || Number(b.startCallId > a.startCallId) - Number(a.startCallId > b.startCallId);
+  const byLink = Number(a.isReconnected === true) - Number(b.isReconnected === true);
+  return byGateway || byLink || Number(b.startCallId > a.startCallId) - Number(a.startCallId > b.startCallId);
 }

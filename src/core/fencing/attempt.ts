@@ -11,111 +11,94 @@
 import { formatDuration } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { nextRandom } from "../model/prng.js";
-import { chainStep, type Now } from "../model/step.js";
-import { type Cause, cause, causeCode, joinCauses, trace } from "../model/trace.js";
+import { type Cause, cause, causeCode, joinCauses } from "../model/trace.js";
 import type { FenceAgentResult } from "./agent-call.js";
 import { deviceDelay } from "./delay.js";
 import { type FenceDevice, fenceDevices, maxTries } from "./device.js";
-import { candidateExecutors, isBusy, runOrQueueCommand, withProgress } from "./device-command.js";
-import type { DeviceCommand, FencerEnvironment, FencerState, FencerStep, FencingAttempt } from "./fencer-state.js";
-import { withAttempt } from "./fencer-state.js";
+import { candidateExecutors, enterPhase, isBusy, runOrQueueCommand } from "./device-command.js";
+import type { DeviceCommand, FencerContext, FencerEnvironment, FencingAttempt } from "./fencer-state.js";
 import {
   abandonPowerOn,
   cancelAttempt,
   failAttempt,
+  NOT_NEEDED,
   repeatedFencingDelay,
-  reportPoweredOff,
   succeedAttempt,
 } from "./outcome.js";
 import { sbdFailure } from "./sbd.js";
 import { checkTarget, isOff, isValidAnswer, withAnswer } from "./targets.js";
-import { findTopologyLevels, type LevelStep, type PlannedLevel, planLevel } from "./topology.js";
-import { startWatchdogWait, watchdogUnusableCause } from "./watchdog-wait.js";
+import { findTopologyLevels, type LevelStep, planLevel } from "./topology.js";
+import { canUseWatchdog, startWatchdogWait, watchdogUnusableCause } from "./watchdog-wait.js";
 
-/** Takes the next step of the attempt on `target`: plan its levels, query a device, wait, fence, or finish. */
-export function advanceAttempt(state: FencerState, target: NodeName, env: FencerEnvironment, now: Now): FencerStep {
-  const attempt = state.attempts[target];
-  if (!attempt) return { state, effects: [] };
-  const planned = attempt.levels ? attempt : planLevels(state, attempt, env);
-  return runNextAction(withAttempt(state, planned), planned, env, now);
+/** Takes the next step of the attempt: plan its levels, query a device, wait, fence, or finish. */
+export function advanceAttempt(context: FencerContext, attempt: FencingAttempt): void {
+  const planned = attempt.levels ? attempt : planLevels(context, attempt);
+  context.setAttempt(planned);
+  runNextAction(context, planned);
 }
 
-function planLevels(state: FencerState, attempt: FencingAttempt, env: FencerEnvironment): FencingAttempt {
+function planLevels({ state, env }: FencerContext, attempt: FencingAttempt): FencingAttempt {
   const { target, action } = attempt.request;
   const devices = fenceDevices(env.configuration);
-  const canFence = ({ id }: FenceDevice) => checkDeviceTarget(state, devices, id, target).kind === "yes";
-  const unfencingDevices = devices.filter((device) => action === "on" && device.unfences && canFence(device));
-  if (unfencingDevices.length > 0) {
-    const ids = unfencingDevices.map(({ id }) => id);
-    return { ...attempt, levels: [planLevel(1, ids, action, devices)], mayQueryDevices: false };
-  }
+  const capable = devices.filter((device) => checkTarget(device, target, state.answers[device.id]).kind === "yes");
+  const unfencing = capable.filter((device) => action === "on" && device.unfences).map(({ id }) => id);
+  if (unfencing.length > 0)
+    return { ...attempt, levels: [planLevel(1, unfencing, action, devices)], mayQueryDevices: false };
   const topology = findTopologyLevels(env.configuration, target);
-  if (topology) {
-    const levels = topology.map((level) => planLevel(level.index, level.devices, action, devices));
-    return { ...attempt, levels, mayQueryDevices: false };
-  }
-  const ids = devices.filter(canFence).map(({ id }) => id);
-  return {
-    ...attempt,
-    levels: ids.map((id, index) => planLevel(index + 1, [id], action, devices)),
-    mayQueryDevices: true,
-  };
+  const levels =
+    topology?.map((level) => planLevel(level.index, level.devices, action, devices)) ??
+    capable.map(({ id }, index) => planLevel(index + 1, [id], action, devices));
+  return { ...attempt, levels, mayQueryDevices: !topology };
 }
 
-function checkDeviceTarget(state: FencerState, devices: readonly FenceDevice[], id: ResourceId, target: NodeName) {
-  const device = devices.find((candidate) => candidate.id === id);
-  return device ? checkTarget(device, target, state.answers[id]) : ({ kind: "no" } as const);
+function findDevice({ env }: FencerContext, id: ResourceId): FenceDevice | undefined {
+  return fenceDevices(env.configuration).find((device) => device.id === id);
+}
+
+function deviceUnavailable(id: ResourceId): Cause {
+  return cause("device-unavailable", [id], `device ${id} is not available`);
 }
 
 /** Starts the next step of the current level. Falls back to querying devices when no level is left. */
-function runNextAction(state: FencerState, attempt: FencingAttempt, env: FencerEnvironment, now: Now): FencerStep {
+export function runNextAction(context: FencerContext, attempt: FencingAttempt): void {
   const [level] = attempt.levels ?? [];
-  if (!level) return queryNextDevice(state, attempt, env, now);
+  if (!level) return void queryNextDevice(context, attempt);
   const [step] = level.steps;
-  if (!step) return attempt.successReported ? finishPowerOn(state, attempt) : succeedAttempt(state, attempt, now);
-  const device = fenceDevices(env.configuration).find(({ id }) => id === step.device);
-  if (!device)
-    return failLevel(
-      state,
-      attempt,
-      cause("device-unavailable", [step.device], `device ${step.device} is not available`),
-      env,
-      now,
-    );
-  const unmet = unmetPrecondition(attempt, step, env);
-  if (unmet) return failLevel(state, attempt, unmet, env, now);
-  return (
-    startDelay(state, attempt, device, env, now) ?? runCommand(state, attempt, { kind: "action", ...step }, env, now)
-  );
+  if (!step) return void (attempt.successReported ? finishPowerOn(context, attempt) : succeedAttempt(context, attempt));
+  const device = findDevice(context, step.device);
+  if (!device) return void failLevel(context, attempt, deviceUnavailable(step.device));
+  const unmet = unmetPrecondition(context, attempt, step);
+  if (unmet) failLevel(context, attempt, unmet);
+  else if (!startDelay(context, attempt, device)) runCommand(context, attempt, { kind: "action", ...step });
 }
 
 /** Why the step's success would prove nothing. It is checked before the agent runs, and again afterwards. */
-function unmetPrecondition({ request }: FencingAttempt, step: LevelStep, env: FencerEnvironment): Cause | undefined {
-  const device = fenceDevices(env.configuration).find(({ id }) => id === step.device);
+function unmetPrecondition(context: FencerContext, { request }: FencingAttempt, step: LevelStep): Cause | undefined {
+  const device = findDevice(context, step.device);
   if (!device || step.action === "on") return undefined;
-  return sbdFailure(device, request.target, env.status.nodes[request.target]);
+  return sbdFailure(device, request.target, context.env.status.nodes[request.target]);
 }
 
-function finishPowerOn(state: FencerState, { request: { target } }: FencingAttempt): FencerStep {
-  const { [target]: _done, ...attempts } = state.attempts;
-  return {
-    state: { ...state, attempts },
-    effects: [trace("info", "fencing.powered-on", { target }, `${target} is powered on again`)],
-  };
+function finishPowerOn(context: FencerContext, { request: { target } }: FencingAttempt): void {
+  const { [target]: _done, ...attempts } = context.state.attempts;
+  context.update({ attempts });
+  context.trace("info", "fencing.powered-on", { target }, `${target} is powered on again`);
 }
 
 /** Queries the next device with a dynamic target list. If none is left, waits for the watchdog or fails. */
-function queryNextDevice(state: FencerState, attempt: FencingAttempt, env: FencerEnvironment, now: Now): FencerStep {
-  const { target } = attempt.request;
-  const devices = attempt.mayQueryDevices ? fenceDevices(env.configuration) : [];
-  for (const device of devices) {
-    const check = checkTarget(device, target, state.answers[device.id]);
-    if (check.kind !== "ask") continue;
-    return runCommand(state, attempt, { kind: "query", device: device.id, action: check.action }, env, now);
+function queryNextDevice(context: FencerContext, attempt: FencingAttempt): void {
+  const query = nextQuery(context, attempt);
+  if (query) runCommand(context, attempt, query);
+  else if (canUseWatchdog(attempt, context.env)) startWatchdogWait(context, attempt);
+  else failAttempt(context, attempt, failureCause(attempt, context.env));
+}
+
+function nextQuery({ state, env }: FencerContext, attempt: FencingAttempt): DeviceCommand | undefined {
+  for (const device of attempt.mayQueryDevices ? fenceDevices(env.configuration) : []) {
+    const check = checkTarget(device, attempt.request.target, state.answers[device.id]);
+    if (check.kind === "ask") return { kind: "query", device: device.id, action: check.action };
   }
-  return (
-    startWatchdogWait(state, attempt, env, now) ?? failAttempt(state, attempt, failureCause(attempt, env), env, now)
-  );
+  return undefined;
 }
 
 function failureCause(attempt: FencingAttempt, env: FencerEnvironment): Cause {
@@ -132,20 +115,14 @@ function noDeviceCause({ request: { target } }: FencingAttempt, env: FencerEnvir
 // --- delays ---------------------------------------------------------------------------------------------------------
 
 /**
- * Starts the delay that precedes a device's first action. Returns undefined if there is no delay or it has elapsed.
+ * Starts the delay that precedes a device's first action. Returns false if there is no delay or it has elapsed.
  * Delays only matter if the target can fence back, so the device is asked meanwhile whether the target is already off.
  */
-function startDelay(
-  state: FencerState,
-  attempt: FencingAttempt,
-  device: FenceDevice,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep | undefined {
+function startDelay(context: FencerContext, attempt: FencingAttempt, device: FenceDevice): boolean {
   const { target, action, delays = [] } = attempt.request;
   const followsCommand = attempt.phase.kind === "running";
-  if (action === "on" || followsCommand || attempt.delayedDevices.includes(device.id)) return undefined;
-  const { value, seed } = nextRandom(state.randomSeed);
+  if (action === "on" || followsCommand || attempt.delayedDevices.includes(device.id)) return false;
+  const { value, seed } = nextRandom(context.state.randomSeed);
   const deviceDelayMs = deviceDelay(device.params, target, value);
   const deviceDelayParam = `pcmk_delay_${device.params.pcmk_delay_max === undefined ? "base" : "max"}`;
   const activeDelays = [
@@ -153,46 +130,19 @@ function startDelay(
     ...(attempt.delayedDevices.length === 0 ? delays : []),
   ].filter(({ ms }) => ms > 0);
   const totalMs = activeDelays.reduce((sum, { ms }) => sum + ms, 0);
-  if (totalMs === 0) return undefined;
+  if (totalMs === 0) return false;
+
   const description = activeDelays.map(({ ms, reason }) => `${reason}: ${formatDuration(ms)}`).join(", ");
   const codes = activeDelays.map(({ ms, code }) => causeCode(code, formatDuration(ms)));
   const fields = { target, device: device.id, delay: formatDuration(totalMs), because: codes };
-  const started: FencerStep = {
-    state: { ...state, randomSeed: seed },
-    effects: [
-      trace(
-        "info",
-        "fencing.delayed",
-        fields,
-        `Delaying fencing of ${target} with ${device.id} by up to ${formatDuration(totalMs)} (${description})`,
-      ),
-    ],
-  };
+  const text = `Delaying fencing of ${target} with ${device.id} by up to ${fields.delay} (${description})`;
+  context.update({ randomSeed: seed });
+  context.trace("info", "fencing.delayed", fields, text);
   const waiting: FencingAttempt = { ...attempt, delayedDevices: [...attempt.delayedDevices, device.id] };
-  return chainStep(started, (updated) => checkPowerDuringDelay(updated, waiting, device, now.mono + totalMs, env, now));
-}
-
-function checkPowerDuringDelay(
-  state: FencerState,
-  attempt: FencingAttempt,
-  device: FenceDevice,
-  until: number,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
-  if (isBusy(state, attempt, device)) return waitUntil(state, attempt, until, env, now);
-  return runCommand(state, attempt, { kind: "power-check", device: device.id, action: "status", until }, env, now);
-}
-
-function waitUntil(
-  state: FencerState,
-  attempt: FencingAttempt,
-  until: number,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
-  const waiting: FencingAttempt = { ...attempt, phase: { kind: "delayed", until } };
-  return withProgress({ state: withAttempt(state, waiting), effects: [] }, waiting, env, now);
+  const until = context.now.mono + totalMs;
+  if (isBusy(context, waiting, device)) enterPhase(context, waiting, { kind: "delayed", until });
+  else runCommand(context, waiting, { kind: "power-check", device: device.id, action: "status", until });
+  return true;
 }
 
 /**
@@ -200,293 +150,159 @@ function waitUntil(
  * each fencing hits the node just after its reboot.
  */
 function handlePowerCheck(
-  state: FencerState,
+  context: FencerContext,
   attempt: FencingAttempt,
   { device, until }: Extract<DeviceCommand, { kind: "power-check" }>,
   result: FenceAgentResult,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
+): void {
   const { target } = attempt.request;
-  const isLoop = state.recentFencings[target]?.hadRejoined && repeatedFencingDelay(state, target, now) !== undefined;
-  if (!isOff(result) || isLoop) return waitUntil(state, attempt, until, env, now);
-  const traceStep: FencerStep = {
-    state,
-    effects: [
-      trace(
-        "info",
-        "fencing.delay-skipped",
-        { target, device },
-        `${device} reports that ${target} is already off; skipping the delay`,
-      ),
-    ],
-  };
-  return chainStep(traceStep, (updated) => runNextAction(updated, resetCommand(attempt), env, now));
-}
-
-/** Continues an attempt whose fencing delay has elapsed. */
-export function handleDelayExpired(
-  state: FencerState,
-  attempt: FencingAttempt,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
-  return runNextAction(state, attempt, env, now);
+  const isLoop = context.state.recentFencings[target]?.hadRejoined && repeatedFencingDelay(context, target);
+  if (!isOff(result) || isLoop) return void enterPhase(context, attempt, { kind: "delayed", until });
+  const text = `${device} reports that ${target} is already off; skipping the delay`;
+  context.trace("info", "fencing.delay-skipped", { target, device }, text);
+  runNextAction(context, resetCommand(attempt));
 }
 
 // --- running --------------------------------------------------------------------------------------------------------
 
-function runCommand(
-  state: FencerState,
-  attempt: FencingAttempt,
-  command: DeviceCommand,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
-  const device = fenceDevices(env.configuration).find(({ id }) => id === command.device);
-  if (!device)
-    return failLevel(
-      state,
-      attempt,
-      cause("device-unavailable", [command.device], `device ${command.device} is not available`),
-      env,
-      now,
-    );
-  return runOrQueueCommand(state, attempt, command, device, env, now);
+function runCommand(context: FencerContext, attempt: FencingAttempt, command: DeviceCommand): void {
+  const device = findDevice(context, command.device);
+  if (device) runOrQueueCommand(context, attempt, command, device);
+  else failLevel(context, attempt, deviceUnavailable(command.device));
 }
 
 /** Starts the queued commands whose devices have become free, oldest attempt first. */
-export function startQueuedCommands(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
-  return Object.values(state.attempts).reduce<FencerStep>(
-    (result, { request: { target } }) =>
-      chainStep(result, (updated) => {
-        const attempt = updated.attempts[target];
-        if (attempt?.phase.kind !== "queued") return { state: updated, effects: [] };
-        const { command } = attempt.phase;
-        const device = fenceDevices(env.configuration).find(({ id }) => id === command.device);
-        if (device && isBusy(updated, attempt, device)) return { state: updated, effects: [] };
-        return runCommand(updated, attempt, command, env, now);
-      }),
-    { state, effects: [] },
-  );
+export function startQueuedCommands(context: FencerContext): void {
+  for (const attempt of Object.values(context.state.attempts)) {
+    if (attempt.phase.kind !== "queued") continue;
+    const device = findDevice(context, attempt.phase.command.device);
+    if (!device || !isBusy(context, attempt, device)) runCommand(context, attempt, attempt.phase.command);
+  }
 }
 
 // --- results --------------------------------------------------------------------------------------------------------
 
 /** Handles the result of a fence agent. A result with an unknown `correlationId` is stale and is ignored. */
-export function handleAgentResult(
-  state: FencerState,
-  correlationId: number,
-  result: FenceAgentResult,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
-  const attempt = Object.values(state.attempts).find(
+export function handleAgentResult(context: FencerContext, correlationId: number, result: FenceAgentResult): void {
+  const attempt = Object.values(context.state.attempts).find(
     ({ phase }) => phase.kind === "running" && phase.correlationId === correlationId,
   );
-  if (attempt?.phase.kind !== "running") return { state, effects: [] };
-  if (attempt.nextRequest) return { state: withAttempt(state, resetCommand(attempt)), effects: [] };
+  if (attempt?.phase.kind !== "running") return;
   const { command } = attempt.phase;
-  if (command.kind === "power-check") return handlePowerCheck(state, attempt, command, result, env, now);
-  if (command.kind === "query") return handleQueryResult(state, attempt, command, result, env, now);
-  const succeeded = result.kind === "exited" && result.rc === 0;
-  if (succeeded && isFalseSuccess(attempt, command, env)) {
-    return failLevel(
-      state,
-      attempt,
-      cause(
-        "false-success",
-        [command.device],
-        `${command.device} reported success, but its target (the DC) is still running; check the device's host map`,
-      ),
-      env,
-      now,
-    );
-  }
-  const hasRestarted = env.status.nodes[attempt.request.target]?.incarnation !== attempt.request.incarnation;
-  const unmet = succeeded && !hasRestarted ? unmetPrecondition(attempt, command, env) : undefined;
-  if (unmet) return failLevel(state, attempt, unmet, env, now);
-  return succeeded
-    ? handleActionSuccess(state, { ...attempt, needed: attempt.needed && !hasRestarted }, env, now)
-    : handleActionFailure(state, attempt, command, result, env, now);
+  if (attempt.nextRequest) context.setAttempt(resetCommand(attempt));
+  else if (command.kind === "power-check") handlePowerCheck(context, attempt, command, result);
+  else if (command.kind === "query") handleQueryResult(context, attempt, command, result);
+  else if (result.kind === "exited" && result.rc === 0) verifyActionSuccess(context, attempt, command);
+  else handleActionFailure(context, attempt, command, result);
 }
 
-/** True if the device reports having fenced this node, which is evidently still running. Nothing was recovered yet. */
-function isFalseSuccess(
-  { request }: FencingAttempt,
-  command: DeviceCommand,
-  { members: [self] }: FencerEnvironment,
-): boolean {
-  return request.target === self && command.kind === "action" && command.action !== "on";
+function verifyActionSuccess(context: FencerContext, attempt: FencingAttempt, command: LevelStep): void {
+  const { env } = context;
+  // The device reports having fenced this node, which is evidently still running. Nothing was recovered yet.
+  if (attempt.request.target === env.members[0] && command.action !== "on") {
+    const text = `${command.device} reported success, but its target (the DC) is still running; check the device's host map`;
+    return void failLevel(context, attempt, cause("false-success", [command.device], text));
+  }
+  const hasRestarted = env.status.nodes[attempt.request.target]?.incarnation !== attempt.request.incarnation;
+  const unmet = hasRestarted ? undefined : unmetPrecondition(context, attempt, command);
+  if (unmet) failLevel(context, attempt, unmet);
+  else handleActionSuccess(context, { ...attempt, needed: attempt.needed && !hasRestarted });
 }
 
 function handleQueryResult(
-  state: FencerState,
+  context: FencerContext,
   attempt: FencingAttempt,
   command: Extract<DeviceCommand, { kind: "query" }>,
   result: FenceAgentResult,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
+): void {
   const { device, action } = command;
   const { target } = attempt.request;
   const isAnswered = isValidAnswer(action, result);
-  if (!isAnswered && canRetry(attempt, command, result, env)) {
-    return retryCommand(
-      state,
-      attempt,
-      command,
-      deviceFailure(command, result, `${device}: ${action} ${describeFailure(result)}`),
-      env,
-      now,
-    );
+  if (!isAnswered && canRetry(context, attempt, command, result)) {
+    const failure = deviceFailure(command, result, `${device}: ${action} ${describeFailure(result)}`);
+    return void retryCommand(context, attempt, command, failure);
   }
-  const deviceAnswers = withAnswer(state.answers[device], action, target, result);
-  const answers = { ...state.answers, [device]: deviceAnswers };
-  const targets = action === "list" ? deviceAnswers.listed?.join(" ") : target;
-  const failure = deviceFailure(
-    command,
-    result,
-    `${device} cannot ${action === "list" ? "list its targets" : `report the power state of ${target}`}: ${describeFailure(result)}`,
-  );
-  const traceStep: FencerStep = {
-    state: { ...state, answers },
-    effects: [
-      isAnswered
-        ? trace(
-            "info",
-            "fencing.device-targets",
-            { device, targets: action === "list" ? deviceAnswers.listed : target },
-            `${device} can fence ${targets || "no nodes"}`,
-          )
-        : trace("error", "fencing.query-failed", { target, cause: failure }, failure.text),
-    ],
-  };
-  const failures = isAnswered ? attempt.failures : [...attempt.failures, failure];
-  const unplanned: FencingAttempt = { ...resetCommand(attempt), levels: undefined, failures };
-  return chainStep(traceStep, (updated) =>
-    planQueriedDevice(withAttempt(updated, unplanned), unplanned, device, env, now),
-  );
+  const answers = withAnswer(context.state.answers[device], action, target, result);
+  context.update({ answers: { ...context.state.answers, [device]: answers } });
+  if (isAnswered) {
+    const targets = action === "list" ? answers.listed : target;
+    const text = `${device} can fence ${[targets].flat().join(" ") || "no nodes"}`;
+    context.trace("info", "fencing.device-targets", { device, targets }, text);
+    return void planQueriedDevice(context, attempt, device);
+  }
+  const question = action === "list" ? "list its targets" : `report the power state of ${target}`;
+  const failure = deviceFailure(command, result, `${device} cannot ${question}: ${describeFailure(result)}`);
+  context.trace("error", "fencing.query-failed", { target, cause: failure }, failure.text);
+  planQueriedDevice(context, { ...attempt, failures: [...attempt.failures, failure] }, device);
 }
 
 /** Plans a level for the device that just answered a query. All earlier devices have already failed. */
-function planQueriedDevice(
-  state: FencerState,
-  attempt: FencingAttempt,
-  device: ResourceId,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
-  const devices = fenceDevices(env.configuration);
-  const canFence = checkDeviceTarget(state, devices, device, attempt.request.target).kind === "yes";
-  const levels: readonly PlannedLevel[] = canFence ? [planLevel(1, [device], attempt.request.action, devices)] : [];
-  const planned: FencingAttempt = { ...attempt, levels };
-  return runNextAction(withAttempt(state, planned), planned, env, now);
+function planQueriedDevice(context: FencerContext, attempt: FencingAttempt, id: ResourceId): void {
+  const { target, action } = attempt.request;
+  const device = findDevice(context, id);
+  const canFence = device && checkTarget(device, target, context.state.answers[id]).kind === "yes";
+  advanceAttempt(context, { ...resetCommand(attempt), levels: canFence ? [planLevel(1, [id], action, [device])] : [] });
 }
 
-function handleActionSuccess(
-  state: FencerState,
-  attempt: FencingAttempt,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
+function handleActionSuccess(context: FencerContext, attempt: FencingAttempt): void {
   const [level, ...laterLevels] = attempt.levels ?? [];
-  if (!level) return { state, effects: [] };
-  const remainingSteps = level.steps.slice(1);
+  if (!level) return;
+  const steps = level.steps.slice(1);
   const succeeded: FencingAttempt = {
     ...attempt,
-    levels: [{ ...level, steps: remainingSteps }, ...laterLevels],
+    levels: [{ ...level, steps }, ...laterLevels],
     tries: 0,
     triedOn: [],
   };
-  const isPoweredOff =
-    !succeeded.successReported && attempt.request.action !== "on" && remainingSteps[0]?.action === "on";
-  const reported = isPoweredOff
-    ? reportPoweredOff(state, succeeded, now)
-    : { state: withAttempt(state, succeeded), effects: [] };
-  return chainStep(reported, (updated) =>
-    runNextAction(updated, { ...succeeded, successReported: succeeded.successReported || isPoweredOff }, env, now),
-  );
+  // Success is reported as soon as the target is off. The attempt remains, so that its devices can power it on again.
+  const isPoweredOff = !attempt.successReported && attempt.request.action !== "on" && steps[0]?.action === "on";
+  if (isPoweredOff) succeedAttempt(context, succeeded);
+  advanceAttempt(context, { ...succeeded, successReported: attempt.successReported || isPoweredOff });
 }
 
 function handleActionFailure(
-  state: FencerState,
+  context: FencerContext,
   attempt: FencingAttempt,
   command: DeviceCommand,
   result: FenceAgentResult,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
+): void {
   const failure = deviceFailure(command, result, `${command.device}: ${describeFailure(result)}`);
-  if (!attempt.needed && !attempt.successReported)
-    return cancelAttempt(state, attempt, cause("not-needed", [], "no longer needed"), now);
-  if (canRetry(attempt, command, result, env)) return retryCommand(state, attempt, command, failure, env, now);
-  return failLevel(state, attempt, failure, env, now);
+  if (!attempt.needed && !attempt.successReported) cancelAttempt(context, attempt, NOT_NEEDED);
+  else if (canRetry(context, attempt, command, result)) retryCommand(context, attempt, command, failure);
+  else failLevel(context, attempt, failure);
 }
 
 function canRetry(
+  context: FencerContext,
   attempt: FencingAttempt,
-  command: DeviceCommand,
+  { device: id, action }: DeviceCommand,
   result: FenceAgentResult,
-  env: FencerEnvironment,
 ): boolean {
-  const device = fenceDevices(env.configuration).find(({ id }) => id === command.device);
-  if (!device || attempt.tries + 1 >= maxTries(device, command.action)) return false;
+  const device = findDevice(context, id);
+  if (!device || attempt.tries + 1 >= maxTries(device, action)) return false;
   if (result.kind !== "timed-out") return true;
-  const lastExecutor = attempt.phase.kind === "running" ? [attempt.phase.node] : [];
-  const tried = [...attempt.triedOn, ...lastExecutor];
-  return candidateExecutors(device, attempt.request.target, command.action, env).some((node) => !tried.includes(node));
+  const tried = triedNodes(attempt);
+  return candidateExecutors(device, attempt.request.target, action, context.env).some((node) => !tried.includes(node));
 }
 
-function retryCommand(
-  state: FencerState,
-  attempt: FencingAttempt,
-  command: DeviceCommand,
-  failure: Cause,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
-  const lastExecutor = attempt.phase.kind === "running" ? [attempt.phase.node] : [];
-  const retried: FencingAttempt = {
-    ...attempt,
-    tries: attempt.tries + 1,
-    triedOn: [...attempt.triedOn, ...lastExecutor],
-  };
-  const traceStep: FencerStep = {
-    state: withAttempt(state, retried),
-    effects: [trace("error", "fencing.retrying", { cause: failure }, `${failure.text}; trying again`)],
-  };
-  return chainStep(traceStep, (updated) => runCommand(updated, retried, command, env, now));
+/** Includes the node that has just run the command. */
+function triedNodes({ triedOn, phase }: FencingAttempt): readonly NodeName[] {
+  return phase.kind === "running" ? [...triedOn, phase.node] : triedOn;
 }
 
-function failLevel(
-  state: FencerState,
-  attempt: FencingAttempt,
-  failure: Cause,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
-  if (attempt.successReported) return abandonPowerOn(state, attempt, failure);
+function retryCommand(context: FencerContext, attempt: FencingAttempt, command: DeviceCommand, failure: Cause): void {
+  const retried: FencingAttempt = { ...attempt, tries: attempt.tries + 1, triedOn: triedNodes(attempt) };
+  context.setAttempt(retried);
+  context.trace("error", "fencing.retrying", { cause: failure }, `${failure.text}; trying again`);
+  runCommand(context, retried, command);
+}
+
+function failLevel(context: FencerContext, attempt: FencingAttempt, failure: Cause): void {
+  if (attempt.successReported) return void abandonPowerOn(context, attempt, failure);
   const levels = attempt.levels?.slice(1) ?? [];
-  const remaining: FencingAttempt = { ...resetCommand(attempt), levels, failures: [...attempt.failures, failure] };
-  const hasFallback = levels.length > 0 || hasUnqueriedDevice(state, remaining, env);
-  const traceStep: FencerStep = {
-    state: withAttempt(state, remaining),
-    effects: hasFallback
-      ? [trace("error", "fencing.next-device", { cause: failure }, `${failure.text}; trying the next device`)]
-      : [],
-  };
-  return chainStep(traceStep, (updated) => runNextAction(updated, remaining, env, now));
-}
-
-function hasUnqueriedDevice(
-  state: FencerState,
-  { mayQueryDevices, request }: FencingAttempt,
-  { configuration }: FencerEnvironment,
-): boolean {
-  const needsQuery = ({ id, ...rest }: FenceDevice) =>
-    checkTarget({ id, ...rest }, request.target, state.answers[id]).kind === "ask";
-  return mayQueryDevices && fenceDevices(configuration).some(needsQuery);
+  if (levels.length > 0 || nextQuery(context, attempt))
+    context.trace("error", "fencing.next-device", { cause: failure }, `${failure.text}; trying the next device`);
+  advanceAttempt(context, { ...resetCommand(attempt), levels, failures: [...attempt.failures, failure] });
 }
 
 /** Resets the per-command fields before the next command. */

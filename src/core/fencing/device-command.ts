@@ -5,11 +5,9 @@
 
 import type { FencingAction } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import type { Now } from "../model/step.js";
-import { cause, trace } from "../model/trace.js";
+import { cause } from "../model/trace.js";
 import { actionLimit, buildAgentSpec, type FenceDevice } from "./device.js";
-import type { DeviceCommand, FencerEnvironment, FencerState, FencerStep, FencingAttempt } from "./fencer-state.js";
-import { withAttempt } from "./fencer-state.js";
+import type { DeviceCommand, FencerContext, FencerEnvironment, FencingAttempt } from "./fencer-state.js";
 import { failAttempt, interruptedAttempts, pendingRecord } from "./outcome.js";
 import { devicePort } from "./targets.js";
 
@@ -18,28 +16,21 @@ const RESULT_GRACE_MS = 10_000;
 
 /** Runs the command now, or queues it if the device has reached its `pcmk_action_limit`. */
 export function runOrQueueCommand(
-  state: FencerState,
+  context: FencerContext,
   attempt: FencingAttempt,
   command: DeviceCommand,
   device: FenceDevice,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
-  if (!isBusy(state, attempt, device)) return startAgent(state, attempt, command, device, env, now);
-  const queued: FencingAttempt = { ...attempt, phase: { kind: "queued", command } };
-  const fields = { target: attempt.request.target, device: device.id };
-  const text = `${attempt.request.target}: waiting for ${device.id}, which is busy (pcmk_action_limit)`;
-  return withProgress(
-    { state: withAttempt(state, queued), effects: [trace("info", "fencing.queued", fields, text)] },
-    queued,
-    env,
-    now,
-  );
+): void {
+  if (!isBusy(context, attempt, device)) return void startAgent(context, attempt, command, device);
+  const { target } = attempt.request;
+  enterPhase(context, attempt, { kind: "queued", command });
+  const text = `${target}: waiting for ${device.id}, which is busy (pcmk_action_limit)`;
+  context.trace("info", "fencing.queued", { target, device: device.id }, text);
 }
 
 /** Whether attempts on other targets have used up the device's `pcmk_action_limit`. */
-export function isBusy({ attempts }: FencerState, attempt: FencingAttempt, device: FenceDevice): boolean {
-  const others = Object.values(attempts).filter(
+export function isBusy({ state }: FencerContext, attempt: FencingAttempt, device: FenceDevice): boolean {
+  const others = Object.values(state.attempts).filter(
     ({ request, phase }) =>
       request.target !== attempt.request.target && phase.kind === "running" && phase.command.device === device.id,
   );
@@ -47,66 +38,42 @@ export function isBusy({ attempts }: FencerState, attempt: FencingAttempt, devic
 }
 
 function startAgent(
-  state: FencerState,
+  context: FencerContext,
   attempt: FencingAttempt,
   command: DeviceCommand,
   device: FenceDevice,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
+): void {
+  const { state, env, now } = context;
   const target = attempt.request.target;
   const nodes = candidateExecutors(device, target, command.action, env);
   const node =
     nodes.find((name) => !attempt.triedOn.includes(name)) ?? nodes[attempt.tries % Math.max(1, nodes.length)];
   if (node === undefined)
-    return failAttempt(
-      state,
+    return void failAttempt(
+      context,
       attempt,
       cause("no-executor", [], "no other node is online to run the fence device"),
-      env,
-      now,
     );
   const correlationId = state.nextId;
   const agentTarget = command.action === "list" ? undefined : { node: target, port: devicePort(device, target) };
   const defaultSpec = buildAgentSpec(device, command.action, env.configuration, agentTarget);
   const spec =
     command.kind === "power-check" ? { ...defaultSpec, timeoutMs: Math.max(1, command.until - now.mono) } : defaultSpec;
-  const running: FencingAttempt = {
-    ...attempt,
-    phase: {
-      kind: "running",
-      correlationId,
-      node,
-      command,
-      run: spec,
-      since: now.mono,
-      until: command.kind === "power-check" ? command.until : now.mono + spec.timeoutMs + RESULT_GRACE_MS,
-    },
-  };
-  const started: FencerStep = {
-    state: { ...withAttempt(state, running), nextId: correlationId + 1 },
-    effects: [
-      { kind: "run", node, correlationId, run: spec },
-      trace(
-        "info",
-        "fencing.agent-started",
-        { action: spec.action, target, device: device.id, agent: device.agent, on: node },
-        `${node} runs ${device.id} (${device.agent}): ${spec.action} ${target}`,
-      ),
-    ],
-  };
-  return running.successReported ? started : withProgress(started, running, env, now);
+  const until = command.kind === "power-check" ? command.until : now.mono + spec.timeoutMs + RESULT_GRACE_MS;
+  const phase = { kind: "running", correlationId, node, command, run: spec, since: now.mono, until } as const;
+  if (attempt.successReported) context.setAttempt({ ...attempt, phase });
+  else enterPhase(context, attempt, phase);
+  context.update({ nextId: correlationId + 1 });
+  context.effects.push({ kind: "run", node, correlationId, run: spec });
+  const fields = { action: spec.action, target, device: device.id, agent: device.agent, on: node };
+  const text = `${node} runs ${device.id} (${device.agent}): ${spec.action} ${target}`;
+  context.trace("info", "fencing.agent-started", fields, text);
 }
 
-/** Prepends a progress record for the attempt to the effects of `result`. */
-export function withProgress(
-  result: FencerStep,
-  attempt: FencingAttempt,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
-  const record = pendingRecord(attempt, env, now);
-  return { state: result.state, effects: [{ kind: "progress", record }, ...result.effects] };
+/** Stores the attempt in its new phase, and reports the progress. */
+export function enterPhase(context: FencerContext, attempt: FencingAttempt, phase: FencingAttempt["phase"]): void {
+  context.setAttempt({ ...attempt, phase });
+  context.effects.push({ kind: "progress", record: pendingRecord(context, { ...attempt, phase }) });
 }
 
 /**

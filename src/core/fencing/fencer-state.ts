@@ -5,8 +5,8 @@ import type { ClusterStatus, FencingAction, FencingRecord } from "../cib/status.
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { PublicText } from "../model/public-text.js";
-import type { Step } from "../model/step.js";
-import type { Cause, TraceEvent } from "../model/trace.js";
+import type { Now } from "../model/step.js";
+import { type Cause, type TraceEvent, trace } from "../model/trace.js";
 import type { FenceAgentResult, FenceAgentSpec } from "./agent-call.js";
 import type { FencingDelay } from "./race.js";
 import type { DeviceAnswers } from "./targets.js";
@@ -132,8 +132,25 @@ export interface FencerEnvironment {
   readonly quorateSince: number | undefined;
 }
 
-export type FencerStep = Step<FencerState, FencerEffect>;
+/** One step of the fencer. Its functions replace `state` and append to `effects`. */
+export class FencerContext {
+  readonly effects: FencerEffect[] = [];
 
-export function withAttempt(state: FencerState, attempt: FencingAttempt): FencerState {
-  return { ...state, attempts: { ...state.attempts, [attempt.request.target]: attempt } };
+  constructor(
+    public state: FencerState,
+    readonly env: FencerEnvironment,
+    readonly now: Now,
+  ) {}
+
+  update(changes: Partial<FencerState>): void {
+    this.state = { ...this.state, ...changes };
+  }
+
+  setAttempt(attempt: FencingAttempt): void {
+    this.update({ attempts: { ...this.state.attempts, [attempt.request.target]: attempt } });
+  }
+
+  trace(...event: Parameters<typeof trace>): void {
+    this.effects.push(trace(...event));
+  }
 }

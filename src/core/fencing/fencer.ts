@@ -13,44 +13,62 @@
  * Rules: Pacemaker Explained, "Fencing" and "Unfencing".
  */
 
+import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
-import { chainStep, type Now } from "../model/step.js";
-import { cause, storedText, trace } from "../model/trace.js";
-import { advanceAttempt, handleAgentResult, handleDelayExpired, startQueuedCommands } from "./attempt.js";
-import type {
-  FenceRequest,
-  FencerEffect,
-  FencerEnvironment,
-  FencerInput,
-  FencerState,
-  FencerStep,
-  FencingAttempt,
+import { mapValues } from "../model/records.js";
+import type { Now, Step } from "../model/step.js";
+import { cause, storedText } from "../model/trace.js";
+import { advanceAttempt, handleAgentResult, runNextAction, startQueuedCommands } from "./attempt.js";
+import {
+  type FenceRequest,
+  FencerContext,
+  type FencerEffect,
+  type FencerEnvironment,
+  type FencerInput,
+  type FencerState,
+  type FencingAttempt,
+  newFencer,
 } from "./fencer-state.js";
-import { newFencer, withAttempt } from "./fencer-state.js";
-import { cancelAttempt, pendingRecord, repeatedFencingDelay, retryKey } from "./outcome.js";
+import { cancelAttempt, NOT_NEEDED, pendingRecord, repeatedFencingDelay, retryKey } from "./outcome.js";
 import { updateWatchdogWaits } from "./watchdog-wait.js";
 
-export function stepFencer(state: FencerState, input: FencerInput, env: FencerEnvironment, now: Now): FencerStep {
-  const handled = chainStep(handleInput(state, input, env, now), (next) => startDeferredRequests(next, env, now));
-  return chainStep(handled, (next) => startQueuedCommands(next, env, now));
+export function stepFencer(
+  state: FencerState,
+  input: FencerInput,
+  env: FencerEnvironment,
+  now: Now,
+): Step<FencerState, FencerEffect> {
+  const context = new FencerContext(state, env, now);
+  handleInput(context, input);
+  startDeferredRequests(context);
+  startQueuedCommands(context);
+  return { state: context.state, effects: context.effects };
 }
 
-function handleInput(state: FencerState, input: FencerInput, env: FencerEnvironment, now: Now): FencerStep {
+function handleInput(context: FencerContext, input: FencerInput): void {
   switch (input.kind) {
     case "request":
-      return handleRequest(state, input.request, env, now);
+      handleRequest(context, input.request);
+      break;
     case "agent-finished":
-      return handleAgentResult(state, input.correlationId, input.result, env, now);
+      handleAgentResult(context, input.correlationId, input.result);
+      break;
     case "changed":
-      return chainStep(resendCommands({ ...state, answers: {} }, env, now), (next) =>
-        chainStep(retryLostCommands(next, env, now), (updated) => updateWatchdogWaits(updated, env, now)),
-      );
+      context.update({ answers: {} });
+      resendCommands(context);
+      retryLostCommands(context);
+      updateWatchdogWaits(context);
+      break;
     case "scheduled":
-      return cancelUnneededAttempts(state, input.targets, now);
+      cancelUnneededAttempts(context, input.targets);
+      break;
     case "time":
-      return chainStep(timeOutCommands(state, env, now), (next) =>
-        chainStep(expireDelays(next, env, now), (updated) => updateWatchdogWaits(updated, env, now)),
-      );
+      timeOutCommands(context);
+      expireDelays(context);
+      updateWatchdogWaits(context);
+      break;
+    default:
+      assertNever(input);
   }
 }
 
@@ -73,52 +91,37 @@ export function nextRetryTime(state: FencerState, now: number): number {
   return Math.min(Number.POSITIVE_INFINITY, ...retryTimes);
 }
 
-function handleRequest(state: FencerState, fenceRequest: FenceRequest, env: FencerEnvironment, now: Now): FencerStep {
-  const current = state.attempts[fenceRequest.target];
-  const isFencing = fenceRequest.action !== "on";
+function handleRequest(context: FencerContext, request: FenceRequest): void {
+  const { state, now } = context;
+  const current = state.attempts[request.target];
+  const retry = state.retryState[retryKey(request)];
+  const isFencing = request.action !== "on";
+  const reject = (reason: string) => context.effects.push({ kind: "ended", request, succeeded: false, reason });
   if (current && isFencing && current.request.action === "on") {
-    return chainStep(
-      cancelAttempt(state, current, cause("superseded", [], "superseded by a fencing request"), now),
-      (next) => handleRequest(next, fenceRequest, env, now),
-    );
-  }
-  if (current && !current.successReported) {
+    cancelAttempt(context, current, cause("superseded", [], "superseded by a fencing request"));
+    handleRequest(context, request);
+  } else if (current && !current.successReported) {
     const joinsCurrent = isFencing || current.request.action === "on";
-    return joinsCurrent ? { state, effects: [] } : rejectRequest(state, fenceRequest, "the node is being fenced");
-  }
-  const retry = state.retryState[retryKey(fenceRequest)];
-  if (retry && now.mono < retry.notBefore) {
-    const seconds = Math.ceil((retry.notBefore - now.mono) / 1000);
-    return rejectRequest(state, fenceRequest, `attempt ${retry.count} failed; retrying in ${seconds} s`);
-  }
-  if (current?.phase.kind === "running")
-    return { state: withAttempt(state, { ...current, nextRequest: fenceRequest }), effects: [] };
-  return startAttempt(state, fenceRequest, env, now);
+    if (!joinsCurrent) reject("the node is being fenced");
+  } else if (retry && now.mono < retry.notBefore)
+    reject(`attempt ${retry.count} failed; retrying in ${Math.ceil((retry.notBefore - now.mono) / 1000)} s`);
+  else if (current?.phase.kind === "running") context.setAttempt({ ...current, nextRequest: request });
+  else startAttempt(context, request);
 }
 
 /** Starts the requests that were waiting for a running command to finish. */
-function startDeferredRequests(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
-  const deferred = Object.values(state.attempts).flatMap(({ nextRequest, phase }) =>
-    nextRequest && phase.kind === "deciding" ? [nextRequest] : [],
-  );
-  return deferred.reduce<FencerStep>(
-    (result, fenceRequest) => chainStep(result, (next) => startAttempt(next, fenceRequest, env, now)),
-    {
-      state,
-      effects: [],
-    },
-  );
+function startDeferredRequests(context: FencerContext): void {
+  for (const { nextRequest, phase } of Object.values(context.state.attempts))
+    if (nextRequest && phase.kind === "deciding") startAttempt(context, nextRequest);
 }
 
-function rejectRequest(state: FencerState, fenceRequest: FenceRequest, reason: string): FencerStep {
-  return { state, effects: [{ kind: "ended", request: fenceRequest, succeeded: false, reason }] };
-}
-
-function startAttempt(state: FencerState, fenceRequest: FenceRequest, env: FencerEnvironment, now: Now): FencerStep {
-  const delay = fenceRequest.action === "on" ? undefined : repeatedFencingDelay(state, fenceRequest.target, now);
+function startAttempt(context: FencerContext, request: FenceRequest): void {
+  const { target, action, reason, delays = [] } = request;
+  const { nextId } = context.state;
+  const delay = action === "on" ? undefined : repeatedFencingDelay(context, target);
   const attempt: FencingAttempt = {
-    id: `${fenceRequest.target}.${now.wall}.${state.nextId}`,
-    request: delay ? { ...fenceRequest, delays: [...(fenceRequest.delays ?? []), delay] } : fenceRequest,
+    id: `${target}.${context.now.wall}.${nextId}`,
+    request: delay ? { ...request, delays: [...delays, delay] } : request,
     levels: undefined,
     mayQueryDevices: false,
     tries: 0,
@@ -129,61 +132,32 @@ function startAttempt(state: FencerState, fenceRequest: FenceRequest, env: Fence
     successReported: false,
     phase: { kind: "deciding" },
   };
-  const started: FencerStep = {
-    state: { ...withAttempt(state, attempt), nextId: state.nextId + 1 },
-    effects: [
-      { kind: "record", record: pendingRecord(attempt, env, now) },
-      trace(
-        "warn",
-        "fencing.started",
-        { action: fenceRequest.action, target: fenceRequest.target, cause: storedText(fenceRequest.reason) },
-        `Fencing ${fenceRequest.target} (${fenceRequest.action}): ${fenceRequest.reason}`,
-      ),
-    ],
-  };
-  return chainStep(started, (next) => advanceAttempt(next, fenceRequest.target, env, now));
+  context.update({ nextId: nextId + 1 });
+  context.effects.push({ kind: "record", record: pendingRecord(context, attempt) });
+  const fields = { action, target, cause: storedText(reason) };
+  context.trace("warn", "fencing.started", fields, `Fencing ${target} (${action}): ${reason}`);
+  advanceAttempt(context, attempt);
 }
 
 /** Restarts the commands whose executor has left the view, since their results will never arrive. */
-function retryLostCommands(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
-  const lost = Object.values(state.attempts).filter(
-    ({ phase }) => phase.kind === "running" && !env.members.includes(phase.node),
-  );
-  return lost.reduce<FencerStep>(
-    (result, attempt) =>
-      chainStep(result, (next) =>
-        advanceAttempt(
-          withAttempt(next, { ...attempt, phase: { kind: "deciding" } }),
-          attempt.request.target,
-          env,
-          now,
-        ),
-      ),
-    { state, effects: [] },
-  );
+function retryLostCommands(context: FencerContext): void {
+  for (const attempt of Object.values(context.state.attempts))
+    if (attempt.phase.kind === "running" && !context.env.members.includes(attempt.phase.node))
+      advanceAttempt(context, { ...attempt, phase: { kind: "deciding" } });
 }
 
 /**
  * Cancels the attempts on nodes that the latest transition no longer fences, for example because they rejoined. An
  * action that is in flight cannot be recalled, but it is not retried if it fails.
  */
-function cancelUnneededAttempts(state: FencerState, targets: readonly NodeName[], now: Now): FencerStep {
-  const attempts = Object.values(state.attempts).map((attempt) => dropUnneededRequest(attempt, targets));
-  const fencings = attempts.filter(({ successReported, request: { action } }) => !successReported && action !== "on");
-  const updated: FencerState = {
-    ...state,
-    attempts: Object.fromEntries(attempts.map((each) => [each.request.target, each])),
-  };
-  return fencings.reduce<FencerStep>(
-    (result, attempt) =>
-      chainStep(result, (next) => {
-        const needed = targets.includes(attempt.request.target);
-        if (needed || isActionInFlight(attempt))
-          return { state: withAttempt(next, { ...attempt, needed }), effects: [] };
-        return cancelAttempt(next, attempt, cause("not-needed", [], "no longer needed"), now);
-      }),
-    { state: updated, effects: [] },
-  );
+function cancelUnneededAttempts(context: FencerContext, targets: readonly NodeName[]): void {
+  context.update({ attempts: mapValues(context.state.attempts, (attempt) => dropUnneededRequest(attempt, targets)) });
+  for (const attempt of Object.values(context.state.attempts)) {
+    if (attempt.successReported || attempt.request.action === "on") continue;
+    const needed = targets.includes(attempt.request.target);
+    if (needed || isActionInFlight(attempt)) context.setAttempt({ ...attempt, needed });
+    else cancelAttempt(context, attempt, NOT_NEEDED);
+  }
 }
 
 function dropUnneededRequest(attempt: FencingAttempt, targets: readonly NodeName[]): FencingAttempt {
@@ -196,46 +170,29 @@ function isActionInFlight({ phase }: FencingAttempt): boolean {
 }
 
 /** Resends running commands and pending records after a view change, which may have lost any of them. */
-function resendCommands(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
-  const { members, status } = env;
-  const attempts = Object.values(state.attempts);
-  const isPending = ({ id }: FencingAttempt) =>
-    status.fencing.some((record) => record.id === id && record.state === "pending");
-  const records = attempts
-    .filter((attempt) => !attempt.successReported && !isPending(attempt))
-    .map((attempt) => ({ kind: "record" as const, record: pendingRecord(attempt, env, now) }));
-  const commands = attempts.flatMap<FencerEffect>(({ phase }) =>
-    phase.kind === "running" && members.includes(phase.node)
-      ? [{ kind: "run", node: phase.node, correlationId: phase.correlationId, run: phase.run }]
-      : [],
-  );
-  return { state, effects: [...records, ...commands] };
+function resendCommands(context: FencerContext): void {
+  const { members, status } = context.env;
+  const attempts = Object.values(context.state.attempts);
+  for (const attempt of attempts) {
+    const isPending = status.fencing.some(({ id, state }) => id === attempt.id && state === "pending");
+    if (!attempt.successReported && !isPending)
+      context.effects.push({ kind: "record", record: pendingRecord(context, attempt) });
+  }
+  for (const { phase } of attempts)
+    if (phase.kind === "running" && members.includes(phase.node))
+      context.effects.push({ kind: "run", node: phase.node, correlationId: phase.correlationId, run: phase.run });
 }
 
-function timeOutCommands(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
-  const overdue = Object.values(state.attempts).flatMap(({ phase }) =>
-    phase.kind === "running" && phase.until <= now.mono ? [phase] : [],
-  );
-  return overdue.reduce<FencerStep>(
-    (result, { correlationId, node, run: { timeoutMs } }) =>
-      chainStep(result, (next) => {
-        const exitReason = `no answer from ${node}`;
-        const timeout = { kind: "timed-out", rc: 1, output: "", exitReason, execMs: timeoutMs } as const;
-        return handleAgentResult(next, correlationId, timeout, env, now);
-      }),
-    { state, effects: [] },
-  );
+function timeOutCommands(context: FencerContext): void {
+  for (const { phase } of Object.values(context.state.attempts)) {
+    if (phase.kind !== "running" || phase.until > context.now.mono) continue;
+    const exitReason = `no answer from ${phase.node}`;
+    const timeout = { kind: "timed-out", rc: 1, output: "", exitReason, execMs: phase.run.timeoutMs } as const;
+    handleAgentResult(context, phase.correlationId, timeout);
+  }
 }
 
-function expireDelays(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
-  const expired = Object.values(state.attempts).filter(
-    ({ phase }) => phase.kind === "delayed" && phase.until <= now.mono,
-  );
-  return expired.reduce<FencerStep>(
-    (result, attempt) => chainStep(result, (next) => handleDelayExpired(next, attempt, env, now)),
-    {
-      state,
-      effects: [],
-    },
-  );
+function expireDelays(context: FencerContext): void {
+  for (const attempt of Object.values(context.state.attempts))
+    if (attempt.phase.kind === "delayed" && attempt.phase.until <= context.now.mono) runNextAction(context, attempt);
 }

@@ -9,17 +9,17 @@ import { clusterProperty } from "../cib/options/registry.js";
 import type { FencingRecord } from "../cib/status.js";
 import { formatDuration } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
+import { mapValues } from "../model/records.js";
 import type { Now } from "../model/step.js";
-import { type Cause, cause, joinCauses, trace } from "../model/trace.js";
+import { type Cause, cause, joinCauses } from "../model/trace.js";
 import { fenceDevices } from "./device.js";
-import {
-  type DeviceCommand,
-  type FenceRequest,
-  type FencerEnvironment,
-  type FencerState,
-  type FencerStep,
-  type FencingAttempt,
-  withAttempt,
+import type {
+  DeviceCommand,
+  FenceRequest,
+  FencerContext,
+  FencerEnvironment,
+  FencerState,
+  FencingAttempt,
 } from "./fencer-state.js";
 import type { FencingDelay } from "./race.js";
 import { positiveAnswers } from "./targets.js";
@@ -29,26 +29,17 @@ const INITIAL_BACKOFF_MS = 1000;
 const MAX_BACKOFF_MS = 30_000;
 const EXHAUSTED_BACKOFF_MS = 900_000;
 
-export function succeedAttempt(state: FencerState, attempt: FencingAttempt, now: Now): FencerStep {
+export function succeedAttempt(context: FencerContext, attempt: FencingAttempt): void {
   const { request } = attempt;
-  const powerState = request.action === "on" ? "on" : "off";
-  const recentFencings = powerState === "off" ? recordFencing(state, attempt, now) : state.recentFencings;
-  return {
-    state: { ...clearRetryState(withoutAttempt(state, request.target), request.target), recentFencings },
-    effects: [
-      {
-        kind: "record",
-        record: fencingRecord(attempt, "succeeded", request.reason, joinCauses(attempt.failures).text, now),
-      },
-      trace(
-        "warn",
-        "fencing.succeeded",
-        { target: request.target, state: powerState, device: lastDevice(attempt) },
-        `${request.target} is ${powerState}, ${describeConfirmation(attempt)}`,
-      ),
-      { kind: "ended", request, succeeded: true, reason: "" },
-    ],
-  };
+  const { target } = request;
+  const state = request.action === "on" ? "on" : "off";
+  if (state === "off") recordFencing(context, attempt);
+  context.state = clearRetryState(withoutAttempt(context.state, target), target);
+  const record = fencingRecord(attempt, "succeeded", request.reason, joinCauses(attempt.failures).text, context.now);
+  context.effects.push({ kind: "record", record });
+  const text = `${target} is ${state}, ${describeConfirmation(attempt)}`;
+  context.trace("warn", "fencing.succeeded", { target, state, device: lastDevice(attempt) }, text);
+  context.effects.push({ kind: "ended", request, succeeded: true, reason: "" });
 }
 
 /** Two fencings of a node count as consecutive if they are less than this far apart. */
@@ -57,54 +48,38 @@ const REPEAT_WINDOW_MS = 120_000;
 /** Why a fencing action that was pending in an earlier view is recorded as failed. */
 export const VIEW_CHANGED = cause("view-changed", [], "the view changed before it was confirmed");
 
-function recordFencing(
-  { recentFencings }: FencerState,
-  { request: { target }, needed }: FencingAttempt,
-  { mono }: Now,
-): FencerState["recentFencings"] {
-  const previous = recentFencings[target];
-  const count = previous && mono - previous.at < REPEAT_WINDOW_MS ? previous.count + 1 : 1;
-  return { ...recentFencings, [target]: { count, at: mono, hadRejoined: !needed } };
+export const NOT_NEEDED = cause("not-needed", [], "no longer needed");
+
+function recordFencing(context: FencerContext, { request: { target }, needed }: FencingAttempt): void {
+  const { state, now } = context;
+  const previous = state.recentFencings[target];
+  const count = previous && now.mono - previous.at < REPEAT_WINDOW_MS ? previous.count + 1 : 1;
+  context.update({
+    recentFencings: { ...state.recentFencings, [target]: { count, at: now.mono, hadRejoined: !needed } },
+  });
 }
 
 /**
  * An increasing delay for a node that is fenced repeatedly, so that it has time to rejoin and report its resources.
  * This breaks loops in which each fencing kills the daemon that started after the previous one.
  */
-export function repeatedFencingDelay(
-  { recentFencings }: FencerState,
-  target: NodeName,
-  { mono }: Now,
-): FencingDelay | undefined {
-  const recent = recentFencings[target];
-  if (!recent || recent.count < 2 || mono - recent.at >= REPEAT_WINDOW_MS) return undefined;
+export function repeatedFencingDelay({ state, now }: FencerContext, target: NodeName): FencingDelay | undefined {
+  const recent = state.recentFencings[target];
+  if (!recent || recent.count < 2 || now.mono - recent.at >= REPEAT_WINDOW_MS) return undefined;
   const ms = Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** (recent.count - 2));
   return { ms, code: "repeated-fencing", reason: `time to rejoin after ${recent.count} consecutive fencings` };
 }
 
-/** Reports success as soon as the target is off, and keeps the attempt so that its devices can power it on again. */
-export function reportPoweredOff(state: FencerState, attempt: FencingAttempt, now: Now): FencerStep {
-  const ended = succeedAttempt(state, attempt, now);
-  return { state: withAttempt(ended.state, { ...attempt, successReported: true }), effects: ended.effects };
-}
-
 /** Ends an attempt whose target was fenced but could not be powered on again. An administrator must do that. */
-export function abandonPowerOn(state: FencerState, attempt: FencingAttempt, failure: Cause): FencerStep {
+export function abandonPowerOn(context: FencerContext, attempt: FencingAttempt, failure: Cause): void {
   const { target } = attempt.request;
   const text = `${target} was fenced but could not be fully powered on again: ${failure.text}`;
-  return {
-    state: withoutAttempt(state, target),
-    effects: [trace("error", "fencing.power-on-failed", { target, cause: failure }, text)],
-  };
+  context.state = withoutAttempt(context.state, target);
+  context.trace("error", "fencing.power-on-failed", { target, cause: failure }, text);
 }
 
-export function failAttempt(
-  state: FencerState,
-  attempt: FencingAttempt,
-  cause: Cause,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
+export function failAttempt(context: FencerContext, attempt: FencingAttempt, cause: Cause): void {
+  const { state, env, now } = context;
   const reason = cause.text;
   const { target } = attempt.request;
   const key = retryKey(attempt.request);
@@ -116,35 +91,22 @@ export function failAttempt(
   const verb = attempt.request.action === "on" ? "unfenced" : "fenced";
   const fields = { action: attempt.request.action, target, attempt: count, retry: formatDuration(backoffMs), cause };
   const progress = `attempt ${count}; retrying after ${formatDuration(backoffMs)}, or run \`crm node fence ${target}\``;
-  return {
-    state: {
-      ...withoutAttempt(state, target),
-      retryState: { ...state.retryState, [key]: { count, notBefore: now.mono + backoffMs } },
-    },
-    effects: [
-      { kind: "record", record: fencingRecord(attempt, "failed", reason, progress, now) },
-      trace(
-        "error",
-        "fencing.failed",
-        fields,
-        `${target} could not be ${verb} (attempt ${count}): ${reason}; ${retryHint}`,
-      ),
-      { kind: "ended", request: attempt.request, succeeded: false, reason },
-    ],
-  };
+  const retryState = { ...state.retryState, [key]: { count, notBefore: now.mono + backoffMs } };
+  context.state = { ...withoutAttempt(state, target), retryState };
+  context.effects.push({ kind: "record", record: fencingRecord(attempt, "failed", reason, progress, now) });
+  const text = `${target} could not be ${verb} (attempt ${count}): ${reason}; ${retryHint}`;
+  context.trace("error", "fencing.failed", fields, text);
+  context.effects.push({ kind: "ended", request: attempt.request, succeeded: false, reason });
 }
 
-export function cancelAttempt(state: FencerState, attempt: FencingAttempt, cause: Cause, now: Now): FencerStep {
+export function cancelAttempt(context: FencerContext, attempt: FencingAttempt, cause: Cause): void {
   const reason = cause.text;
   const { target } = attempt.request;
-  return {
-    state: clearRetryState(withoutAttempt(state, target), target),
-    effects: [
-      { kind: "record", record: fencingRecord(attempt, "failed", reason, joinCauses(attempt.failures).text, now) },
-      trace("info", "fencing.cancelled", { target, cause }, `Fencing of ${target} cancelled: ${reason}`),
-      { kind: "ended", request: attempt.request, succeeded: false, reason },
-    ],
-  };
+  context.state = clearRetryState(withoutAttempt(context.state, target), target);
+  const record = fencingRecord(attempt, "failed", reason, joinCauses(attempt.failures).text, context.now);
+  context.effects.push({ kind: "record", record });
+  context.trace("info", "fencing.cancelled", { target, cause }, `Fencing of ${target} cancelled: ${reason}`);
+  context.effects.push({ kind: "ended", request: attempt.request, succeeded: false, reason });
 }
 
 /** Clears the retry backoff and the repeated-fencing delay of a node, for a manual fencing request. */
@@ -164,7 +126,7 @@ export function retryKey({ target, action }: FenceRequest): string {
   return action === "on" ? `${target} on` : target;
 }
 
-export function pendingRecord(attempt: FencingAttempt, env: FencerEnvironment, now: Now): FencingRecord {
+export function pendingRecord({ env, now }: FencerContext, attempt: FencingAttempt): FencingRecord {
   return fencingRecord(attempt, "pending", attempt.request.reason, progressText(attempt, env), now);
 }
 
@@ -178,20 +140,9 @@ function fencingRecord(
   const { target, action, origin, reason: cause } = attempt.request;
   const delegate =
     attempt.phase.kind === "running" ? attempt.phase.node : attempt.phase.kind === "watchdog" ? target : "";
+  const { id } = attempt;
   const device = lastDevice(attempt);
-  const record = {
-    id: attempt.id,
-    target,
-    action,
-    origin,
-    delegate,
-    device,
-    state,
-    cause,
-    reason,
-    progress,
-    time: now.wall,
-  };
+  const record = { id, target, action, origin, delegate, device, state, cause, reason, progress, time: now.wall };
   const tookMs = state === "succeeded" ? actionDuration(attempt, now) : undefined;
   return tookMs === undefined ? record : { ...record, tookMs };
 }
@@ -213,10 +164,7 @@ function describeConfirmation(attempt: FencingAttempt): string {
 /** Removes the attempt and drops negative query results, so that the next attempt queries those devices again. */
 function withoutAttempt(state: FencerState, target: NodeName): FencerState {
   const { [target]: _done, ...attempts } = state.attempts;
-  const answers = Object.fromEntries(
-    Object.entries(state.answers).map(([id, deviceAnswers]) => [id, positiveAnswers(deviceAnswers)]),
-  );
-  return { ...state, attempts, answers };
+  return { ...state, attempts, answers: mapValues(state.answers, positiveAnswers) };
 }
 
 /** The attempts on `target` since its last finished one that were cut short by a change of DC, oldest first. */

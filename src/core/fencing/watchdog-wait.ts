@@ -11,40 +11,24 @@
 import { usesWatchdogFencing } from "../cib/options/registry.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
-import { chainStep, type Now } from "../model/step.js";
-import { type Cause, cause, trace } from "../model/trace.js";
-import type { FencerEnvironment, FencerState, FencerStep, FencingAttempt } from "./fencer-state.js";
-import { withAttempt } from "./fencer-state.js";
+import { type Cause, cause } from "../model/trace.js";
+import type { FencerContext, FencerEnvironment, FencingAttempt } from "./fencer-state.js";
 import { failAttempt, pendingRecord, succeedAttempt } from "./outcome.js";
 import { checkWatchdogTiming, watchdogTimeout } from "./watchdog.js";
 
-/** Starts the wait, or returns undefined if the target's watchdog cannot be relied on. */
-export function startWatchdogWait(
-  state: FencerState,
-  attempt: FencingAttempt,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep | undefined {
-  const { request } = attempt;
-  if (!canUseWatchdog(attempt, env)) return undefined;
-  const phase = { kind: "watchdog" as const, until: nextCheckTime(attempt, env, now) };
-  const waiting: FencingAttempt = { ...attempt, phase };
-  const { target, incarnation } = request;
-  const selfFence = env.members.includes(target) ? [{ kind: "self-fence" as const, target, incarnation }] : [];
-  const seconds = Math.ceil((phase.until - now.mono) / 1000);
-  const event =
-    selfFence.length > 0
-      ? trace("info", "fencing.self-fence-requested", { target }, `Asking ${target} to self-fence with its watchdog`)
-      : trace(
-          "info",
-          "fencing.watchdog-wait",
-          { target, seconds },
-          `Waiting ${seconds} s for the watchdog of ${target}`,
-        );
-  return {
-    state: withAttempt(state, waiting),
-    effects: [{ kind: "progress", record: waitRecord(waiting, env, now) }, ...selfFence, event],
-  };
+/** The caller must have checked `canUseWatchdog`. */
+export function startWatchdogWait(context: FencerContext, attempt: FencingAttempt): void {
+  const { target, incarnation } = attempt.request;
+  const until = nextCheckTime(context, attempt);
+  waitUntil(context, attempt, until);
+  if (context.env.members.includes(target)) {
+    context.effects.push({ kind: "self-fence", target, incarnation });
+    const text = `Asking ${target} to self-fence with its watchdog`;
+    return void context.trace("info", "fencing.self-fence-requested", { target }, text);
+  }
+  const seconds = Math.ceil((until - context.now.mono) / 1000);
+  const text = `Waiting ${seconds} s for the watchdog of ${target}`;
+  context.trace("info", "fencing.watchdog-wait", { target, seconds }, text);
 }
 
 /** Why the target's watchdog cannot be relied on. Undefined if it can, or if watchdog fencing does not apply. */
@@ -61,7 +45,7 @@ export function watchdogUnusableCause(
   return checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs: targetTimeout(target, env), twoNode });
 }
 
-function canUseWatchdog(attempt: FencingAttempt, env: FencerEnvironment): boolean {
+export function canUseWatchdog(attempt: FencingAttempt, env: FencerEnvironment): boolean {
   const enabled = usesWatchdogFencing(env.configuration) && attempt.request.action !== "on";
   return enabled && watchdogUnusableCause(attempt, env) === undefined;
 }
@@ -78,54 +62,41 @@ function targetTimeout(target: NodeName, { configuration, status, tokenMs }: Fen
 }
 
 /** A target that is still a member gets one watchdog timeout to leave the view. */
-function nextCheckTime(attempt: FencingAttempt, env: FencerEnvironment, now: Now): number {
+function nextCheckTime({ env, now }: FencerContext, attempt: FencingAttempt): number {
   const resetAt = resetGuaranteedAt(attempt, env);
   return Number.isFinite(resetAt) ? resetAt : now.mono + targetTimeout(attempt.request.target, env);
 }
 
-function waitRecord(attempt: FencingAttempt, env: FencerEnvironment, now: Now): ReturnType<typeof pendingRecord> {
+function waitUntil(context: FencerContext, attempt: FencingAttempt, until: number): void {
+  const { env, now } = context;
+  const waiting: FencingAttempt = { ...attempt, phase: { kind: "watchdog", until } };
   const resetAt = resetGuaranteedAt(attempt, env);
-  const record = pendingRecord(attempt, env, now);
-  return Number.isFinite(resetAt) ? { ...record, until: Math.round(now.wall + resetAt - now.mono) } : record;
+  const end = Number.isFinite(resetAt) && { until: Math.round(now.wall + resetAt - now.mono) };
+  context.setAttempt(waiting);
+  context.effects.push({ kind: "progress", record: { ...pendingRecord(context, waiting), ...end } });
 }
 
 /**
  * Completes the waits that have elapsed, fails those that can no longer succeed, and updates the end time of the rest.
  */
-export function updateWatchdogWaits(state: FencerState, env: FencerEnvironment, now: Now): FencerStep {
-  return Object.keys(state.attempts).reduce<FencerStep>(
-    (result, target) => chainStep(result, (next) => updateWatchdogWait(next, next.attempts[target], env, now)),
-    { state, effects: [] },
-  );
+export function updateWatchdogWaits(context: FencerContext): void {
+  for (const attempt of Object.values(context.state.attempts)) updateWatchdogWait(context, attempt);
 }
 
-function updateWatchdogWait(
-  state: FencerState,
-  attempt: FencingAttempt | undefined,
-  env: FencerEnvironment,
-  now: Now,
-): FencerStep {
-  if (attempt?.phase.kind !== "watchdog") return { state, effects: [] };
+function updateWatchdogWait(context: FencerContext, attempt: FencingAttempt): void {
+  if (attempt.phase.kind !== "watchdog") return;
+  const { env, now } = context;
   const { target } = attempt.request;
-  const problem = canUseWatchdog(attempt, env)
-    ? undefined
-    : (watchdogUnusableCause(attempt, env) ?? cause("watchdog-disabled", [], "stonith-watchdog-timeout is off"));
-  if (problem !== undefined) return failAttempt(state, attempt, problem, env, now);
-  if (resetGuaranteedAt(attempt, env) <= now.mono) return succeedAttempt(state, attempt, now);
-  const until = nextCheckTime(attempt, env, now);
-  if (until === attempt.phase.until) return { state, effects: [] };
-  if (attempt.phase.until <= now.mono && env.members.includes(target)) {
-    return failAttempt(
-      state,
-      attempt,
-      cause("still-member", [target], `${target} was asked to self-fence but has not left the cluster`),
-      env,
-      now,
-    );
+  if (!canUseWatchdog(attempt, env)) {
+    const disabled = cause("watchdog-disabled", [], "stonith-watchdog-timeout is off");
+    return void failAttempt(context, attempt, watchdogUnusableCause(attempt, env) ?? disabled);
   }
-  const waiting: FencingAttempt = { ...attempt, phase: { kind: "watchdog", until } };
-  return {
-    state: withAttempt(state, waiting),
-    effects: [{ kind: "progress", record: waitRecord(waiting, env, now) }],
-  };
+  if (resetGuaranteedAt(attempt, env) <= now.mono) return void succeedAttempt(context, attempt);
+  const until = nextCheckTime(context, attempt);
+  if (until === attempt.phase.until) return;
+  if (attempt.phase.until <= now.mono && env.members.includes(target)) {
+    const text = `${target} was asked to self-fence but has not left the cluster`;
+    return void failAttempt(context, attempt, cause("still-member", [target], text));
+  }
+  waitUntil(context, attempt, until);
 }

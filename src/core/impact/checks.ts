@@ -77,8 +77,13 @@ function proposalParameters(
 ): Values {
   const before = current.settings;
   if (ADDRESS_AGENTS.includes(agent.type)) {
+    // An address that another resource keeps on another interface is a different address.
+    const isElsewhere = (each: ResourceId, { nic }: Values) =>
+      each !== id && after.resourcesById.has(each) && nic && params.nic && nic !== params.nic;
     const known = before.primitives.flatMap((each) =>
-      before.nodes.flatMap((node) => addressesIn(each.parametersOn(node))),
+      before.nodes
+        .map((node) => each.parametersOn(node))
+        .flatMap((values) => (isElsewhere(each.id, values) ? [] : addressesIn(values))),
     );
     const added = addressesIn(params).filter((address) => !known.includes(address));
     return added.length > 0 ? { CRM_meta_proposed: "true", CRM_meta_new_addresses: added.join(" ") } : {};

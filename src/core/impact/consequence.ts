@@ -22,6 +22,8 @@ export type Consequence =
       readonly to: readonly NodeName[];
       readonly keepsSessions: boolean;
     }
+  /** A resource is deleted in maintenance. */
+  | { readonly kind: "deferred-stop"; readonly resource: ResourceId; readonly nodes: readonly NodeName[] }
   /** An unmanaged resource keeps running on a node that leaves. */
   | { readonly kind: "abandon"; readonly resource: ResourceId; readonly node: NodeName }
   | {
@@ -85,6 +87,8 @@ function describe(consequence: Consequence, subject: string): string {
       const { from, to, keepsSessions } = consequence;
       return `${subject} will move from ${from.join(", ")} to ${to.join(", ")}; sessions will ${keepsSessions ? "survive" : "end"}`;
     }
+    case "deferred-stop":
+      return `${subject} will stop on ${nodes} when maintenance ends: deleted from the configuration`;
     case "abandon":
       return (
         `${subject} will keep running unmanaged on ${consequence.node}; start that node again, or stop the resource by ` +

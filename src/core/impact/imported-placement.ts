@@ -7,7 +7,7 @@
 import { allResources, type Configuration, type LocationConstraint, type Values } from "../cib/configuration.js";
 import { mapResources } from "../cib/editing/map-resources.js";
 import { failureAttributeResource } from "../cib/failure-attributes.js";
-import { changeUnconditionalSets } from "../cib/options/changes.js";
+import { changeUnconditionalSets, type ValueChanges } from "../cib/options/changes.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../cib/status.js";
 import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
@@ -29,6 +29,9 @@ export interface KeptPlacement {
   readonly pins: readonly (LocationConstraint | Extract<Pin, { kind: "meta" }>)[];
 }
 
+/** An action that changes where or in which role a resource runs. */
+export type PlacementChange = Pick<ResourceAction, "resource" | "node" | "operation">;
+
 const INTERRUPTIONS = ["stop", "demote", "migrate_to"];
 const CHANGES = [...INTERRUPTIONS, "start", "promote"];
 /** Limits the time spent on lowering single scores. Every result is valid, whether or not the limit is reached. */
@@ -44,12 +47,11 @@ export function lastingAttributes({ attributes }: NodeStatus): Values {
 
 /**
  * The cluster in a saved CIB as Quorate finds it: with the results of probes instead of a history, and without failures.
- * Undefined if no resource is running. `now` is in milliseconds since 1970.
+ * `now` is in milliseconds since 1970.
  */
-export function stateAfterProbes(saved: ClusterState, now: number): ClusterState | undefined {
+export function stateAfterProbes(saved: ClusterState, now: number): ClusterState {
   const { observation } = currentView(schedulerInput(saved, now));
   const instances = observation.instances.filter(({ kind }) => kind !== "orphan");
-  if (instances.every(({ active }) => active.length === 0)) return undefined;
   const nodes = mapValues(saved.status.nodes, (status, name) => {
     if (status.state !== "member") return status;
     const index = observation.nodes.findIndex((node) => node.name === name);
@@ -71,29 +73,46 @@ function probeRecord(resource: ResourceId, agent: OperationRecord["agent"], rc: 
   return { resource, agent, operation: "monitor", callId: 1, digest: "", ...times, ...result };
 }
 
+export function withMaintenance(configuration: Configuration, isOn: boolean): Configuration {
+  const name = "maintenance-mode";
+  const change: ValueChanges = isOn ? { set: { [name]: "true" }, remove: [] } : { set: {}, remove: [name] };
+  return { ...configuration, properties: changeUnconditionalSets(configuration.properties, change) };
+}
+
+export function interrupts({ operation }: PlacementChange): boolean {
+  return INTERRUPTIONS.includes(operation);
+}
+
 /** Runs the cluster with this configuration until it has settled, as it would once maintenance mode has ended. */
 export function forecastTakeover(state: ClusterState, configuration: Configuration, now: number) {
-  const properties = changeUnconditionalSets(configuration.properties, { set: {}, remove: ["maintenance-mode"] });
-  const revision = { ...state.revision, configuration: { ...configuration, properties } };
-  const { actions, runs } = forecast({ ...state, revision }, [], now);
+  const revision = { ...state.revision, configuration: withMaintenance(configuration, false) };
+  const future = forecast({ ...state, revision }, [], now);
   // Moving a fence device only moves its monitor.
-  const changes = actions.filter(
+  const changes = future.actions.filter(
     (action): action is ResourceAction =>
       action.kind === "resource" && action.agent.class !== "stonith" && CHANGES.includes(action.operation),
   );
-  return { runs, changes, interruptions: changes.filter(({ operation }) => INTERRUPTIONS.includes(operation)) };
+  return { ...future, changes, interruptions: changes.filter(interrupts) };
 }
 
 /**
  * Adds as little as possible to the configuration, so that no running resource is stopped, moved or demoted. A stop that
- * a mandatory constraint requires remains. `state` comes from `stateAfterProbes`.
+ * a mandatory constraint requires remains. `state` comes from `stateAfterProbes`. `predictChanges` stands for the scheduler that
+ * will manage the resources.
  */
-export function keepPlacement(state: ClusterState, configuration: Configuration, now: number): KeptPlacement {
+export function keepPlacement(
+  state: ClusterState,
+  configuration: Configuration,
+  now: number,
+  predictChanges = (candidate: Configuration): readonly PlacementChange[] =>
+    forecastTakeover(state, candidate, now).changes,
+): KeptPlacement {
   const view = currentView(schedulerInput(state, now));
   let forecasts = 0;
   const predict = (pins: readonly Pin[]) => {
     forecasts++;
-    return forecastTakeover(state, withPins(configuration, pins).configuration, now);
+    const changes = predictChanges(withPins(configuration, pins).configuration);
+    return { changes, interruptions: changes.filter(interrupts) };
   };
   let pins: readonly Pin[] = [];
   let outcome = predict(pins);
@@ -127,7 +146,7 @@ export function keepPlacement(state: ClusterState, configuration: Configuration,
 }
 
 /** A preference for the node on which the action would interrupt the resource. */
-function preferences({ settings }: ClusterView, { resource: id, node, operation }: ResourceAction): Pin[] {
+function preferences({ settings }: ClusterView, { resource: id, node, operation }: PlacementChange): Pin[] {
   const primitive = settings.resourcesById.get(primitiveId(id));
   if (primitive?.kind !== "primitive") return [];
   const resource = (primitive.clone ?? primitive.group ?? primitive).id;
@@ -135,7 +154,7 @@ function preferences({ settings }: ClusterView, { resource: id, node, operation 
 }
 
 /** Prevents a start or promotion for which a running resource would have to make room. */
-function restraints(view: ClusterView, { resource: id, node, operation }: ResourceAction): Pin[] {
+function restraints(view: ClusterView, { resource: id, node, operation }: PlacementChange): Pin[] {
   const primitive = view.settings.resourcesById.get(primitiveId(id));
   if (primitive?.kind !== "primitive" || INTERRUPTIONS.includes(operation)) return [];
   const ban = { kind: "location", resource: primitive.clone?.id ?? primitive.id, node, score: -INFINITY } as const;

@@ -9,16 +9,16 @@ import { type ResourceId, sortedKeys } from "../model/names.js";
 import { mapValues } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { assertWithinLimits } from "../scheduler/checked-view.js";
-import { currentView } from "../scheduler/current.js";
-import { resolve } from "../scheduler/resolve/resolve.js";
+import { type ClusterView, currentView } from "../scheduler/current.js";
 import type { Settings } from "../scheduler/resolve/settings.js";
+import { resumedFailures, suspendedFailures } from "../scheduler/suspended-failures.js";
 import { NOT_MANAGED } from "./assessment.js";
 import { applyChange, type Change, isPartOf } from "./change.js";
 import { redefinedPrimitives } from "./checks.js";
 import type { Consequence, Impact, Severity } from "./consequence.js";
 import { type FailedCheck, type Forecast, forecast, schedulerInput } from "./forecast.js";
 import { lostProtection, lostService } from "./resilience.js";
-import { serviceChanges, withReasons } from "./services.js";
+import { deferredStops, LEASE_ENDS, serviceChanges, withReasons } from "./services.js";
 
 /**
  * `checks` are the failures among the `proposedChecks`, and `now` is in milliseconds since 1970. Throws if the scheduler
@@ -35,9 +35,10 @@ export function predictImpact(
   const input = schedulerInput(changed, now);
   assertWithinLimits(input);
   const current = currentView(schedulerInput(state, now));
-  const settings = resolve(input);
+  const next = currentView(input);
+  const { settings } = next;
   const redefined = redefinedPrimitives(current.settings, settings);
-  const future = forecast(withoutProblems(changed, redefined), checks, now);
+  const future = forecast(withoutProblems(applyChanges(changed, cleanups(current, next), now), redefined), checks, now);
   let unchanged: Forecast | undefined;
   const baseline = () => (unchanged ??= forecast(state, [], now));
 
@@ -63,12 +64,21 @@ export function predictImpact(
       : []),
     ...failedChecks,
     ...withReasons(services, future).map(rate),
+    ...deferredStops(future.view)
+      .filter(({ resource }) => current.settings.resourcesById.has(resource))
+      .map(rate),
     ...[...lostProtection(future, baseline), ...lostService(future, baseline, checks)].map(rate),
   ];
 }
 
 export function applyChanges(state: ClusterState, changes: readonly Change[], now: number): ClusterState {
   return changes.reduce((each, change) => applyChange(each, change, now), state);
+}
+
+/** The cleanups that the DC makes by itself when the change ends some maintenance. */
+function cleanups(before: ClusterView, after: ClusterView): Change[] {
+  const suspended = ({ input, observation }: ClusterView) => suspendedFailures(input, observation);
+  return resumedFailures(suspended(before), suspended(after)).map((each) => ({ kind: "cleanup", ...each }));
 }
 
 /** Whether a service leaves its place, even if only for a moment. */
@@ -107,6 +117,8 @@ function severityOf(consequence: Consequence, changes: readonly Change[], state:
     case "stop":
     case "demote":
     case "restart":
+      // The administrator expects maintenance to keep the address up.
+      if (consequence.reason === LEASE_ENDS) return "dangerous";
       return changes.some((change) => asksForInterruption(change, consequence.resource, state))
         ? "requested"
         : "harmful";

@@ -12,7 +12,7 @@ import { directDependencies } from "../scheduler/takeover.js";
 import type { Consequence, ServiceChange } from "./consequence.js";
 import { type Forecast, type Location, locations, NOWHERE } from "./forecast.js";
 
-const LEASE_ENDS =
+export const LEASE_ENDS =
   "a leased address ends with its daemon, even if it is not managed; move it first, or use `crm cluster restart`";
 
 /** The fate of each primitive, from `current` to the end of the forecast. */
@@ -46,6 +46,18 @@ export function serviceChanges(current: ClusterView, future: Forecast): Conseque
       );
     }),
   ];
+}
+
+/** The deleted resources that keep running only because of maintenance. */
+export function deferredStops({ settings, observation: { instances, nodes } }: ClusterView) {
+  return instances.flatMap(({ resource, active }) => {
+    if (!resource.orphan || !settings.options["stop-orphan-resources"]) return [];
+    const hosts = active.map(({ node }) => at(nodes, node)).filter((node) => resource.maintenance || node.maintenance);
+    const names = hosts.map(({ name }) => name);
+    return names.length > 0
+      ? ({ kind: "deferred-stop", resource: primitiveId(resource.id), nodes: names } as const)
+      : [];
+  });
 }
 
 function nodesOf(operations: readonly ResourceAction[], ...names: readonly string[]): NodeName[] {

@@ -166,12 +166,14 @@ export interface ServingPeriod {
   readonly end?: ServingEnd;
 }
 
+/** `no-server`: every server behind the proxy is down. `disabled`: the service is no longer meant to run. */
+export const END_REASONS = ["stopped", "failed", "lease-ended", "no-server", "disabled", "check-failed"] as const;
+
 export interface ServingEnd {
   readonly time: number;
   /** Set if the service may have ended up to this long before or after `time`. */
   readonly errorMs?: Millis;
-  /** `no-server`: every server behind the proxy is down. `disabled`: the service is no longer meant to run. */
-  readonly reason: "stopped" | "failed" | "lease-ended" | "no-server" | "disabled" | "check-failed";
+  readonly reason: (typeof END_REASONS)[number];
   /** The part of the service, or the check, to which the reason applies. */
   readonly resource: ResourceId;
 }

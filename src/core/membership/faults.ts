@@ -5,17 +5,32 @@ import type { Name, NodeName } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import { joinPublic, type PublicText, publicText } from "../model/public-text.js";
 
+/** In the order of their numbers on the wire. */
+export const FAULT_KINDS = [
+  "connection",
+  "unresponsive",
+  "disk",
+  "executor",
+  "lease",
+  "storage",
+  "slow",
+  "delayed",
+  "worker",
+] as const;
+
 /**
  * A fault that a node announces in its heartbeats.
  * - `connection`: no data arrives over TCP from the peer `subject`
  * - `unresponsive`: the peer `subject` did not answer this node, its DC
+ * - `delayed`: a message to the peer `subject` has been on its way for over a second
+ * - `worker`: the worker process `subject` was recently replaced
  * - `slow`: the peer `subject` keeps acknowledging heartbeats more than a token late
  * - `disk`, `executor`: a write or an agent run does not complete; `subject` is empty
  * - `storage`: the newest revision is not on the node's disk, which may be full; `subject` is empty
  * - `lease`: the lease of the resource `subject` has expired, and its address is down
  */
 export interface NodeFault {
-  readonly kind: "connection" | "unresponsive" | "disk" | "executor" | "lease" | "storage" | "slow";
+  readonly kind: (typeof FAULT_KINDS)[number];
   readonly subject: Name;
 }
 
@@ -57,13 +72,17 @@ export function faultsExcept(faults: readonly NodeFault[], others: readonly Node
 export function describeFault(
   node: NodeName,
   { kind, subject }: NodeFault,
-  diagnosis = publicText`the TCP connection carries no data; check the firewall and the MTU`,
+  diagnosis = publicText`the TCP connection carries no data; check the firewall, the MTU and packet loss`,
 ): PublicText {
   switch (kind) {
     case "connection":
       return publicText`${node} cannot reach ${subject}: heartbeats arrive but ${diagnosis}`;
     case "unresponsive":
       return publicText`${subject} is connected but does not answer its DC ${node}; check the logs of both daemons`;
+    case "delayed":
+      return publicText`messages from ${node} to ${subject} are delayed; check the MTU, packet loss and the firewall`;
+    case "worker":
+      return publicText`${subject} on ${node} froze or died, and was replaced; check the log of the daemon`;
     case "slow":
       return publicText`a round trip from ${node} to ${subject} takes longer than the token timeout; check the latency of the network and the load of both`;
     case "disk":

@@ -19,9 +19,11 @@ import { isDispatchLimitReached } from "./controller/dispatch.js";
 import { hasPeerExits } from "./fencer/restart-grace.js";
 import { flushJournal, journalQuorumChange } from "./journal/replication.js";
 import { journalLocalChanges } from "./local-events.js";
+import { trackAwaitedMessages } from "./peers/connection-faults.js";
 import { extendReservation } from "./peers/epoch-reservation.js";
+import { trackAgentRuns } from "./peers/overdue-tasks.js";
 import { journalStall, measureStall } from "./peers/pause-detection.js";
-import { isCheckDue, trackAgentRuns } from "./peers/progress.js";
+import { isCheckDue } from "./peers/progress.js";
 import { detectReconnect } from "./peers/reconnect.js";
 import { updateQuorum } from "./quorum/quorum-status.js";
 import { driveWitnessClient } from "./quorum/witness-client.js";
@@ -73,6 +75,7 @@ export function stepNode(before: NodeState, input: NodeInput, now: Now): Step<No
   handleInput(context, input);
   if (!canSkipReconcile(context, before)) finishStep(context, before);
   trackAgentRuns(context, input);
+  trackAwaitedMessages(context);
   untrackedLoopState(context).steppedAt = now.mono;
   return { state: context.state, effects: context.effects };
 }

@@ -89,7 +89,8 @@ export function handleMessage(context: StepContext, from: Member, message: PeerM
 }
 
 function expireWrites(context: StepContext): void {
-  for (const { from, number, error } of overdueWrites(context)) {
+  const isUndelivered = (node: NodeName) => (context.state.peers.progress.connections[node]?.stuckMs ?? 0) > 0;
+  for (const { from, number, error } of overdueWrites(context, isUndelivered)) {
     markWriteInDoubt(context, from);
     handleAcknowledgement(context, from, number, error);
   }

@@ -15,6 +15,7 @@ import { sendRevisionToNonMember } from "./config/reconfiguration.js";
 import { applyTiming, recordPeerTiming } from "./config/timing.js";
 import type { Handlers } from "./context/subsystem.js";
 import { handleSchedulerFailure, handleTransitionPlan } from "./controller/transition.js";
+import { restartFailingCheck } from "./executor/checks.js";
 import { handleClearedHistory } from "./executor/deleted-resources.js";
 import { runForcedOperation } from "./executor/forced-operations.js";
 import { executeOperation, stopClearedMonitors } from "./executor/operations.js";
@@ -88,6 +89,7 @@ export const SHARED_HANDLERS = {
     },
     execute(context, message) {
       prepareActivation(context, message.operation);
+      restartFailingCheck(context, message.operation);
       executeOperation(context, message, (spec) => withoutConflictCheck(context, withStopDelay(context.state, spec)));
     },
   },
@@ -119,6 +121,7 @@ function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind:
 }
 
 function handleSchedulerResult(context: StepContext, correlationId: number, result: SchedulerResult): void {
+  if (result.kind === "merged") return;
   if (result.kind === "decided") {
     const isIdle = handleTransitionPlan(context, correlationId, result.decision);
     if (isIdle) grantNextShutdown(context);

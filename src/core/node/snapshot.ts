@@ -10,10 +10,10 @@ import { rotationStatus } from "./config/key-rotation.js";
 import { currentQuorum, newestRevision } from "./context/queries.js";
 import { etcdStatus } from "./etcd/status.js";
 import { gateFaultReports } from "./leases/addresses.js";
+import { faultReports } from "./peers/fault-reports.js";
 import { mismatchReports } from "./peers/mismatches.js";
 import { stallReports } from "./peers/pause-detection.js";
 import { peerReports } from "./peers/peer-info.js";
-import { faultReports } from "./peers/progress.js";
 import { witnessStatus } from "./quorum/witness-client.js";
 import type { NodeState } from "./subsystems.js";
 

@@ -4,6 +4,7 @@
  * The DC emits a self-contained job and keeps handling messages. The host calls `runSchedulerJob` on another thread and
  * passes the result back as an input. If the cluster changes in the meantime, the DC submits a new job.
  */
+import type { MergedRevision, MergeSides } from "../cib/revision-merge.js";
 import type { OneShotRequest } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Refusal } from "../model/refusal.js";
@@ -14,6 +15,7 @@ import { type ScheduleInput, withStatus } from "../scheduler/input.js";
 import { runScheduler } from "../scheduler/pipeline.js";
 import { type Schedule, schedule, verificationError } from "../scheduler/schedule.js";
 import { applyGraph } from "./apply-graph.js";
+import { mergeChecked } from "./checked-merge.js";
 
 export type OneShotMove = Extract<OneShotRequest, { kind: "move" }>;
 
@@ -21,13 +23,16 @@ export type SchedulerJob =
   /** Compute the next transition. With `saveAs`, the host keeps the input under that name if it leads to actions. */
   | { readonly kind: "decide"; readonly input: ScheduleInput; readonly saveAs?: string }
   /** Check that a move request would succeed and would not be undone by the next run. */
-  | { readonly kind: "check-move"; readonly input: ScheduleInput; readonly move: OneShotMove };
+  | { readonly kind: "check-move"; readonly input: ScheduleInput; readonly move: OneShotMove }
+  /** See `mergeChecked`. */
+  | { readonly kind: "merge"; readonly input: ScheduleInput; readonly sides: MergeSides; readonly isServing: boolean };
 
 export type SchedulerResult =
   /** The scheduler threw, timed out or ran out of memory. */
   | { readonly kind: "failed"; readonly error: string }
   | { readonly kind: "decided"; readonly decision: TransitionPlan }
-  | { readonly kind: "move-checked"; readonly refusal?: Refusal };
+  | { readonly kind: "move-checked"; readonly refusal?: Refusal }
+  | { readonly kind: "merged"; readonly merged: MergedRevision };
 
 export type TransitionPlan = Omit<Schedule, "placements">;
 
@@ -43,6 +48,8 @@ export function runSchedulerJob(job: SchedulerJob): SchedulerResult {
       const refusal = checkMove(job.input, job.move);
       return { kind: "move-checked", ...(refusal ? { refusal } : {}) };
     }
+    case "merge":
+      return { kind: "merged", merged: mergeChecked(job.sides, job.input, job.isServing) };
   }
 }
 

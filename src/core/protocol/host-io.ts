@@ -62,7 +62,7 @@ export type NodeInput =
   /** An interface or its addresses have changed, whether or not the cluster's links use it. */
   | { readonly kind: "network-changed" }
   /** A worker process of the daemon has died or hung. `reason` begins with its name. */
-  | { readonly kind: "worker-failed"; readonly reason: string }
+  | { readonly kind: "worker-failed"; readonly worker: Name; readonly reason: string }
   | { readonly kind: "readiness-checked"; readonly correlationId: number; readonly result: ReadinessResult }
   | { readonly kind: "traffic-read"; readonly query: TrafficQuery; readonly traffic: Traffic | undefined }
   | { readonly kind: "host-task-finished"; readonly task: HostTask; readonly result: HostTaskResult }
@@ -263,6 +263,8 @@ export interface NetworkProbeResult {
   /** Whether any gateway, or another host with any of the addresses, responded. Absent if there was nothing to ask. */
   readonly responded?: boolean;
   readonly peerResponded?: boolean;
+  /** For a gateway probe: how often the address's interface has lost or gained its carrier. Absent if there is none. */
+  readonly carrierChanges?: number | undefined;
 }
 
 export type HeartbeatHint =
@@ -271,8 +273,10 @@ export type HeartbeatHint =
 
 /** The state of the message connections with a peer, at the moment when one of its heartbeats arrives. */
 export interface ConnectionSample {
-  /** Bytes from the peer's current daemon, excluding handshakes. Keepalives increase it at least once per token. */
+  /** Bytes from the peer's current daemon, excluding handshakes and repeats. Keepalives increase it once per token. */
   readonly receivedBytes: number;
+  /** The number of the oldest message to the peer that it has not confirmed, if there is one. */
+  readonly undelivered?: number | undefined;
   /** The likely cause if it stops growing. Continues the sentence "heartbeats arrive but ...". */
   readonly diagnosis: PublicText;
 }

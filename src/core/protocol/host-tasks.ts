@@ -1,16 +1,23 @@
 /**
- * Work on programs that run outside the cluster, for a takeover from keepalived and the way back
- * (docs/internals/keepalived-takeover.md). Only root may request it. Running a health check on request works the same way.
+ * Work on programs that run outside the cluster, for a takeover from keepalived or Pacemaker and the way back
+ * (docs/internals/takeover.md). Only root may request it. Running a health check on request works the same way.
  */
 
 import type { CheckRun } from "../cib/check-settings.js";
+import type { SecretValues } from "../cib/revision.js";
 import type { NodeName } from "../model/names.js";
 import type { ViewId } from "../model/view-id.js";
 
 export const HOST_PROXIES = ["haproxy", "nginx"] as const;
 export const HOST_PROGRAMS = ["keepalived", ...HOST_PROXIES] as const;
+/** In the order in which they stop. */
+export const PACEMAKER_PROGRAMS = ["pacemakerd", "corosync-qdevice", "corosync"] as const;
+/** These do not outlive corosync or Pacemaker, and cannot be retired. */
+export const PACEMAKER_DEPENDENTS = ["sbd", "boothd", "dlm_controld", "pmxcfs"] as const;
+/** `cibsecret` stores each value in RESOURCE/PARAMETER below this directory. */
+export const PACEMAKER_SECRETS = "/var/lib/pacemaker/lrm/secrets";
 export type HostProxy = (typeof HOST_PROXIES)[number];
-export type HostProgram = (typeof HOST_PROGRAMS)[number];
+export type HostProgram = (typeof HOST_PROGRAMS)[number] | (typeof PACEMAKER_PROGRAMS)[number];
 
 /** The tasks that change nothing. Each returns JSON. */
 export const HOST_QUERIES = ["report", "read-files", "read-script", "find-duplicates", "run-check"] as const;
@@ -40,15 +47,22 @@ export interface HostTask {
   readonly subject: string;
 }
 
-/** A task as the member passes it to its host. `check` belongs to `run-check`. */
-export type HostTaskRun = HostTask & { readonly check?: CheckRun | undefined };
+/** A task as the member passes it to its host. `check` belongs to `run-check`, and `secrets` to `restore pacemakerd`. */
+export type HostTaskRun = HostTask & {
+  readonly check?: CheckRun | undefined;
+  readonly secrets?: SecretValues | undefined;
+};
 
 export type HostTaskResult = { readonly kind: "done" | "failed"; readonly message: string };
 
 export interface HostReport {
-  /** The addresses on all interfaces. */
+  /** The addresses on all interfaces, each both as `ADDRESS` and as `ADDRESS%INTERFACE`. */
   readonly addresses: readonly string[];
+  /** The configuration file of a keepalived that runs in a container on the node's network, as the node sees it. */
+  readonly containerFile?: string | undefined;
   readonly programs: Readonly<Record<HostProgram, ProgramReport>>;
+  /** Those of `PACEMAKER_DEPENDENTS` that run. */
+  readonly dependents: readonly (typeof PACEMAKER_DEPENDENTS)[number][];
 }
 
 export interface ProgramReport {

@@ -31,3 +31,8 @@ export function checkedView(snapshot: ScheduleInput): ClusterView {
 export function tryView(snapshot: ScheduleInput): ClusterView | undefined {
   return unlessThrown(() => checkedView(snapshot));
 }
+
+/** The resources that availability mode lets both nodes run. */
+export function sharedResources(input: ScheduleInput) {
+  return tryView(input)?.settings.primitives.filter((each) => each.availability) ?? [];
+}

@@ -80,19 +80,22 @@ export interface ClearAction extends ActionBase {
   readonly retry?: RetryCount;
 }
 
-export type ChangeKind =
-  | "fence"
-  | "unfence"
-  | "start"
-  | "stop"
-  | "move"
-  | "restart"
-  | "recover"
-  | "promote"
-  | "demote"
-  | "leave"
-  | "migrate"
-  | "reload";
+export const CHANGE_KINDS = [
+  "fence",
+  "unfence",
+  "start",
+  "stop",
+  "move",
+  "restart",
+  "recover",
+  "promote",
+  "demote",
+  "leave",
+  "migrate",
+  "reload",
+] as const;
+
+export type ChangeKind = (typeof CHANGE_KINDS)[number];
 
 /** The number of summary lines that carry reasons. */
 export const MAX_EXPLAINED_LINES = 100;

@@ -47,8 +47,9 @@ export function leaseInput(
   { quorum }: MembershipConfig,
   previous?: MembershipConfig,
 ): Pick<ScheduleInput, "leases" | "twoNode"> {
-  if (imported || (previous && previous.quorum.twoNode !== quorum.twoNode)) return {};
+  if (previous && previous.quorum.twoNode !== quorum.twoNode) return {};
   if (quorum.twoNode) return { twoNode: true };
+  if (imported) return {};
   return { leases: leases ? (leases.expired ? "over" : "running") : "none" };
 }
 

@@ -9,6 +9,7 @@ import { summarize } from "./explain/summary.js";
 import type { ExplainedLine, TransitionGraph } from "./graph.js";
 import type { ScheduleInput } from "./input.js";
 import { runScheduler, type SchedulerRun } from "./pipeline.js";
+import { type SuspendedFailure, suspendedFailures } from "./suspended-failures.js";
 
 export interface Schedule {
   readonly graph: TransitionGraph;
@@ -19,6 +20,7 @@ export interface Schedule {
   /** The retries that are not due yet. */
   readonly retries: readonly ScheduledRetry[];
   readonly failedDrains: readonly Drain[];
+  readonly suspendedFailures: readonly SuspendedFailure[];
   /** Where each instance should run, by instance label. */
   readonly placements: Readonly<Record<string, Placement>>;
   /**
@@ -28,7 +30,7 @@ export interface Schedule {
   readonly recheckAt: number | undefined;
 }
 
-export interface ScheduledRetry {
+interface ScheduledRetry {
   /** The id in the node's operation history. */
   readonly resource: ResourceId;
   readonly node: NodeName;
@@ -61,6 +63,7 @@ export function toSchedule(run: SchedulerRun): Schedule {
     warnings,
     retries,
     failedDrains: failedDrains(run.model, run.plan),
+    suspendedFailures: suspendedFailures(run.input, observation),
     placements: collectPlacements(run),
     recheckAt,
   };

@@ -124,7 +124,7 @@ export function stepArbiter(state: ArbiterState, input: ArbiterInput, now: Milli
   const record = removeExpired(state.clusters[input.cluster] ?? { nodes: {}, leases: [], claims: {} }, now);
   switch (input.kind) {
     case "request":
-      return handleRequest(state, record, input, now);
+      return handleRequest(record, { ...input, state, now });
     case "disconnected": {
       const { [input.node]: gone, ...others } = record.nodes;
       // A node reconnects after a timeout, and must then still count as late.
@@ -154,42 +154,37 @@ function removeExpired(record: ClusterRecord, now: Millis): ClusterRecord {
   return { ...record, nodes: Object.fromEntries(nodes), leases: record.leases.filter((lease) => lease.until > now) };
 }
 
-type RequestInput = Extract<ArbiterInput, { kind: "request" }>;
+/** A request, with the state of the witness and the time at its arrival. */
+type RequestContext = Extract<ArbiterInput, { kind: "request" }> & {
+  readonly state: ArbiterState;
+  readonly now: Millis;
+};
 
-function handleRequest(
-  state: ArbiterState,
-  record: ClusterRecord,
-  input: RequestInput,
-  now: Millis,
-): Step<ArbiterState, ArbiterEffect> {
-  const { cluster, node, request } = input;
-  const validationError = validateRequest(state, record, input);
-  const withRequest = validationError === undefined ? recordRequest(record, node, request, now) : record;
-  const vote = decideVote(state, withRequest, input, validationError, now);
-  const { record: after, verdict, denial } = validationError ? vote : handleClaim(state, vote, input, now);
+function handleRequest(record: ClusterRecord, context: RequestContext): Step<ArbiterState, ArbiterEffect> {
+  const { state, cluster, node, request } = context;
+  const invalid = validateRequest(record, context);
+  const vote = invalid
+    ? refuse(record, invalid)
+    : handleClaim(decideVote(recordRequest(record, context), context), context);
+  const { record: after, verdict, denial } = vote;
   const { longestLeaseMs } = state;
   const response = { longestLeaseMs, leaseMs: 0, retryMs: 0, reason: "", ...verdict, number: request.number };
   const traces = traceNewHolder(record, after, cluster);
-  const oldest = response.verdict === "granted" ? updateMinRevisions(state, input) : state.oldest;
-  const holders = response.verdict === "granted" ? updateHolders(state, input) : state.holders;
+  const oldest = response.verdict === "granted" ? updateMinRevisions(context) : state.oldest;
+  const holders = response.verdict === "granted" ? updateHolders(context) : state.holders;
   return {
     state: { ...withRecord(state, cluster, after), oldest, holders },
     effects: [
       ...(oldest === state.oldest && holders === state.holders ? [] : [{ kind: "persist", oldest, holders } as const]),
       ...traces,
-      ...(denial ? [traceDenial(input, denial)] : []),
+      ...(denial ? [traceDenial(context, denial)] : []),
       { kind: "answer", cluster, node, response },
     ],
   };
 }
 
 /** Records the request's claim, and adds the acknowledgement and the other nodes' claims to the verdict. */
-function handleClaim(
-  state: ArbiterState,
-  vote: VoteDecision,
-  { node, request }: RequestInput,
-  now: Millis,
-): VoteDecision {
+function handleClaim(vote: VoteDecision, { state, node, request, now }: RequestContext): VoteDecision {
   const { record, verdict } = vote;
   const claimAcknowledged = request.claimMs > 0 && mayAcknowledge(state, record, node, now);
   const claims = recordClaim(pruneClaims(record.claims, request, now), node, request.claimMs, claimAcknowledged, now);
@@ -216,13 +211,13 @@ function startupWaitEnd({ startedAt, longestLeaseMs }: ArbiterState): Millis {
 }
 
 /** Raises the cluster's minimum revision if the request asks the witness to persist a newer one. */
-function updateMinRevisions({ oldest }: ArbiterState, { cluster, request }: RequestInput): MinRevisions {
+function updateMinRevisions({ state: { oldest }, cluster, request }: RequestContext): MinRevisions {
   const minRevision = oldest[cluster];
   const newer = request.reconfiguring && (!minRevision || compareVersions(request.revision, minRevision) > 0);
   return newer ? { ...oldest, [cluster]: request.revision } : oldest;
 }
 
-function updateHolders({ holders }: ArbiterState, { cluster, request: { view } }: RequestInput): LastHolders {
+function updateHolders({ state: { holders }, cluster, request: { view } }: RequestContext): LastHolders {
   return view && !sameViewId(view.id, holders[cluster]) ? { ...holders, [cluster]: view.id } : holders;
 }
 
@@ -237,11 +232,7 @@ export function findLowEpoch(
 }
 
 /** Returns the reason why a request is malformed or stale. Such a request is refused and not recorded. */
-function validateRequest(
-  state: ArbiterState,
-  record: ClusterRecord,
-  { cluster, node, request }: RequestInput,
-): Cause | undefined {
+function validateRequest(record: ClusterRecord, { state, cluster, node, request }: RequestContext): Cause | undefined {
   const { nodeIds, view, leaseMs, tokenMs } = request;
   if (!Object.hasOwn(nodeIds, node)) return cause("not-listed", [node], `${node} is not in its own node list`);
   if (!record.nodes[node] && Object.keys(record.nodes).length >= MAX_NODES)
@@ -285,12 +276,8 @@ export function staleRevisionCause(
   );
 }
 
-function recordRequest(
-  record: ClusterRecord,
-  node: NodeName,
-  { view, tokenMs, incarnation }: WitnessRequest,
-  now: Millis,
-): ClusterRecord {
+function recordRequest(record: ClusterRecord, { node, request, now }: RequestContext): ClusterRecord {
+  const { view, tokenMs, incarnation } = request;
   const previous = record.nodes[node]?.candidate;
   const since = previous && view && sameViewId(previous.view.id, view.id) ? previous.since : now;
   const sameDaemon = record.nodes[node]?.incarnation === incarnation ? record.nodes[node] : undefined;
@@ -311,28 +298,20 @@ interface VoteDecision {
   readonly verdict: Partial<WitnessResponse> & Pick<WitnessResponse, "verdict">;
 }
 
-function decideVote(
-  state: ArbiterState,
-  record: ClusterRecord,
-  { cluster, request }: RequestInput,
-  validationError: Cause | undefined,
-  now: Millis,
-): VoteDecision {
-  const refuse = (denial: Cause): VoteDecision => ({
-    record,
-    denial,
-    verdict: { verdict: "refused", reason: denial.text },
-  });
+function refuse(record: ClusterRecord, denial: Cause): VoteDecision {
+  return { record, denial, verdict: { verdict: "refused", reason: denial.text } };
+}
+
+function decideVote(record: ClusterRecord, { state, cluster, request, now }: RequestContext): VoteDecision {
   const defer = (denial: Cause, retryMs: Millis): VoteDecision => {
     const verdict = retryMs <= RIVAL_WAIT_TOKENS * request.tokenMs ? "wait" : "refused";
     return { record, denial, verdict: { verdict, reason: denial.text, retryMs } };
   };
-  if (validationError !== undefined) return refuse(validationError);
   const { view } = request;
   if (!view) return { record, verdict: { verdict: "noted" } };
 
   const refusal = findRefusal(record, request, view, now);
-  if (refusal) return refuse(refusal);
+  if (refusal) return refuse(record, refusal);
 
   const lease = record.leases.find((existing) => sameViewId(existing.view.id, view.id));
   if (lease && lease === record.leases.at(-1)) return grant(record, request, view, now);
@@ -347,7 +326,8 @@ function decideVote(
   }
   const rivalWait = findRivalWait(record, request, view, now);
   if (rivalWait) return defer(rivalWait.cause, rivalWait.until - now);
-  if (record.leases.length >= MAX_LEASES) return refuse(cause("too-many-views", [], "too many views in a short time"));
+  if (record.leases.length >= MAX_LEASES)
+    return refuse(record, cause("too-many-views", [], "too many views in a short time"));
   const lowEpoch = findLowEpoch(view, state.holders[cluster]);
   return lowEpoch ? { record, verdict: lowEpoch } : grant(record, request, view, now);
 }
@@ -363,7 +343,7 @@ export function leaseHeldCause({ view }: Lease): Cause {
   return cause("lease-held", [id, members], `view ${id} (${members.join(" ")}) has the votes`);
 }
 
-function traceDenial({ cluster, node }: RequestInput, denial: Cause): ArbiterEffect {
+function traceDenial({ cluster, node }: RequestContext, denial: Cause): ArbiterEffect {
   const text = `refused votes to ${node}: ${denial.text}`;
   return {
     kind: "trace",

@@ -86,6 +86,9 @@ export interface WitnessClientEnvironment {
   readonly claimMs: (now: Millis) => Millis;
 }
 
+/** The environment and the monotonic time of one step. */
+type StepContext = WitnessClientEnvironment & { readonly now: Millis };
+
 type WitnessClientEffect =
   | { readonly kind: "ask"; readonly witness: WitnessOptions; readonly request: WitnessRequest }
   /** See `WitnessResponse.holderEpoch`. */
@@ -126,17 +129,8 @@ function sameOptionalVersion(a: RevisionVersion | undefined, b: RevisionVersion 
 }
 
 /** True while a verdict on the view's votes is expected soon, so that decisions that depend on quorum should wait. */
-export function awaitsVotes(
-  state: WitnessClientState,
-  {
-    witness,
-    view,
-    change,
-    strict,
-    tokenMs,
-  }: Pick<WitnessClientEnvironment, "witness" | "view" | "change" | "strict" | "tokenMs">,
-  now: Millis,
-): boolean {
+export function awaitsVotes(state: WitnessClientState, env: WitnessClientEnvironment, now: Millis): boolean {
+  const { witness, view, change, strict, tokenMs } = env;
   if (!view || holdsVotes(state, view, strict ? change : undefined, now)) return false;
   if (!hasSubject(state.voteRequest, view, change)) return true;
   const undecided = !state.lastVerdict || state.lastVerdict.verdict === "wait";
@@ -177,28 +171,22 @@ export function stepWitnessClient(
   now: Millis,
 ): WitnessClientStep {
   const { witness } = env;
-  if (!witness)
-    return {
-      state: state === INITIAL_WITNESS_CLIENT ? state : { ...INITIAL_WITNESS_CLIENT, number: state.number },
-      effects: [],
-    };
+  if (!witness) return { state: state === INITIAL_WITNESS_CLIENT ? state : reset(state), effects: [] };
   const { identity = `${witness.address} ${witness.port}` } = env;
-  const handled = handleInput(dropStaleState(resetIfWitnessChanged(state, identity), env, now), input, env, now);
-  if (!isDue(handled.state, env, now)) return handled;
-  const sent = sendRequest(handled.state, witness, env, now);
+  const context = { ...env, now };
+  const current = state.endpoint === identity ? state : { ...reset(state), endpoint: identity };
+  const handled = handleInput(dropStaleState(current, context), input, context);
+  if (!isDue(handled.state, context)) return handled;
+  const sent = sendRequest(handled.state, witness, context);
   return { state: sent.state, effects: [...handled.effects, ...sent.effects] };
 }
 
-function resetIfWitnessChanged(state: WitnessClientState, endpoint: string): WitnessClientState {
-  return state.endpoint === endpoint ? state : { ...INITIAL_WITNESS_CLIENT, number: state.number, endpoint };
+function reset({ number }: WitnessClientState): WitnessClientState {
+  return { ...INITIAL_WITNESS_CLIENT, number };
 }
 
 /** Drops a lease that has expired or belongs to another view, and the verdict on a request that no longer applies. */
-function dropStaleState(
-  state: WitnessClientState,
-  { view, change }: WitnessClientEnvironment,
-  now: Millis,
-): WitnessClientState {
+function dropStaleState(state: WitnessClientState, { view, change, now }: StepContext): WitnessClientState {
   const { lease, voteRequest, lastVerdict, ...rest } = state;
   const validLease = lease && sameViewId(lease.view, view?.id) && now < lease.until ? lease : undefined;
   const isSameSubject = view ? hasSubject(voteRequest, view, change) : voteRequest === undefined;
@@ -227,37 +215,24 @@ function sameSubject(a: RequestSubject | undefined, b: RequestSubject | undefine
   return sameViewId(a?.view, b?.view) && sameOptionalVersion(a?.change, b?.change);
 }
 
-function handleInput(
-  state: WitnessClientState,
-  input: WitnessClientInput,
-  env: WitnessClientEnvironment,
-  now: Millis,
-): WitnessClientStep {
-  switch (input.kind) {
-    case "tick":
-      return { state, effects: [] };
-    case "answered":
-      return state.inFlight?.number === input.response.number
-        ? handleAnswer(state, input.response, env, now)
-        : unchanged(state);
-    case "failed":
-      return state.inFlight?.number === input.number ? handleFailure(state, input.reason, env, now) : unchanged(state);
-  }
-}
-
-function unchanged(state: WitnessClientState): WitnessClientStep {
+/** Only the outcome of the request in flight counts. */
+function handleInput(state: WitnessClientState, input: WitnessClientInput, context: StepContext): WitnessClientStep {
+  const awaited = state.inFlight?.number;
+  if (input.kind === "answered" && input.response.number === awaited)
+    return handleAnswer(state, input.response, context);
+  if (input.kind === "failed" && input.number === awaited) return handleFailure(state, input.reason, context);
   return { state, effects: [] };
 }
 
-function handleAnswer(
-  state: WitnessClientState,
-  response: WitnessResponse,
-  { tokenMs, minTokenMs = tokenMs }: WitnessClientEnvironment,
-  now: Millis,
-): WitnessClientStep {
+function nextRegularRequestAt({ inFlight }: WitnessClientState, { tokenMs, minTokenMs, now }: StepContext): Millis {
+  return (inFlight?.at ?? now) + (minTokenMs ?? tokenMs) / REQUESTS_PER_TOKEN;
+}
+
+function handleAnswer(state: WitnessClientState, response: WitnessResponse, context: StepContext): WitnessClientStep {
+  const { now } = context;
   const { inFlight, ...rest } = state;
   const retryAt = response.retryMs > 0 ? now + Math.max(response.retryMs, MIN_RETRY_MS) : Number.POSITIVE_INFINITY;
-  const nextAt = Math.max(now, Math.min(retryAt, (inFlight?.at ?? now) + minTokenMs / REQUESTS_PER_TOKEN));
+  const nextAt = Math.max(now, Math.min(retryAt, nextRegularRequestAt(state, context)));
   const effects = state.lastError
     ? [trace("info", "quorum.witness-reachable", {}, "the witness is reachable again")]
     : [];
@@ -268,49 +243,28 @@ function handleAnswer(
     return { state: next, effects };
   const { verdict, reason, holderEpoch } = response;
   const outranked = holderEpoch === undefined ? [] : [{ kind: "outranked", epoch: holderEpoch } as const];
-  const lease = verdict === "granted" ? leaseFrom(inFlight, inFlight.view, response, now) : {};
+  const lease = verdict === "granted" ? { lease: leaseFrom(inFlight, inFlight.view, response, now) } : {};
   const isSameVerdict = state.lastVerdict?.verdict === verdict && state.lastVerdict.reason === reason;
-  const lastVerdict = isSameVerdict ? state.lastVerdict : { verdict, reason };
-  return {
-    state: { ...next, ...lease, ...(lastVerdict && { lastVerdict }) },
-    effects: [...effects, ...traceVerdict(state, response), ...outranked],
-  };
+  const lastVerdict = isSameVerdict ? {} : { lastVerdict: { verdict, reason } };
+  const denial = isSameVerdict || verdict === "granted" ? [] : [traceDenial(response)];
+  return { state: { ...next, ...lease, ...lastVerdict }, effects: [...effects, ...denial, ...outranked] };
 }
 
 /** The lease runs from when the request was sent, and is never longer than requested. */
-function leaseFrom(
-  inFlight: InFlightRequest,
-  view: ViewId,
-  response: WitnessResponse,
-  now: Millis,
-): Pick<WitnessClientState, "lease"> {
-  const { at, leaseMs, change } = inFlight;
+function leaseFrom({ at, leaseMs, change }: InFlightRequest, view: ViewId, response: WitnessResponse, now: Millis) {
   const claimsLeftMs = Math.max(0, ...(response.otherClaims ?? []).map(({ leftMs }) => leftMs));
   const claims = claimsLeftMs > 0 ? { otherClaimsEndAt: now + claimsLeftMs } : {};
-  return { lease: { view, until: at + Math.min(leaseMs, response.leaseMs), ...(change ? { change } : {}), ...claims } };
+  return { view, until: at + Math.min(leaseMs, response.leaseMs), ...(change ? { change } : {}), ...claims };
 }
 
-function traceVerdict(state: WitnessClientState, { verdict, reason }: WitnessResponse): readonly WitnessClientEffect[] {
-  const isUnchanged = state.lastVerdict?.verdict === verdict && state.lastVerdict.reason === reason;
-  if (isUnchanged || verdict === "granted" || verdict === "noted") return [];
-  return [
-    trace(
-      verdict === "wait" ? "debug" : "info",
-      "quorum.witness-denied",
-      { cause: storedText(reason) },
-      `the witness did not grant its votes: ${reason}`,
-    ),
-  ];
+function traceDenial({ verdict, reason }: WitnessResponse): WitnessClientEffect {
+  const text = `the witness did not grant its votes: ${reason}`;
+  return trace(verdict === "wait" ? "debug" : "info", "quorum.witness-denied", { cause: storedText(reason) }, text);
 }
 
-function handleFailure(
-  state: WitnessClientState,
-  reason: string,
-  { tokenMs, minTokenMs = tokenMs }: WitnessClientEnvironment,
-  now: Millis,
-): WitnessClientStep {
+function handleFailure(state: WitnessClientState, reason: string, context: StepContext): WitnessClientStep {
   const { inFlight, ...rest } = state;
-  const nextAt = Math.max(now + MIN_RETRY_MS, (inFlight?.at ?? now) + minTokenMs / REQUESTS_PER_TOKEN);
+  const nextAt = Math.max(context.now + MIN_RETRY_MS, nextRegularRequestAt(state, context));
   const failure =
     inFlight?.view && sameSubject(inFlight, state.voteRequest)
       ? ({ lastVerdict: { verdict: "failed", reason } } as const)
@@ -321,18 +275,13 @@ function handleFailure(
   return { state: { ...rest, nextAt, lastError: reason, ...failure }, effects };
 }
 
-function isDue(state: WitnessClientState, { view, change }: WitnessClientEnvironment, now: Millis): boolean {
+function isDue(state: WitnessClientState, { view, change, now }: StepContext): boolean {
   if (state.inFlight) return view !== undefined && !hasSubject(state.inFlight, view, change);
   return now >= state.nextAt || (view !== undefined && !state.lastVerdict);
 }
 
-function sendRequest(
-  state: WitnessClientState,
-  witness: WitnessOptions,
-  env: WitnessClientEnvironment,
-  now: Millis,
-): WitnessClientStep {
-  const { incarnation, tokenMs, nodeIds, nonVoters = [], view, change, revision } = env;
+function sendRequest(state: WitnessClientState, witness: WitnessOptions, context: StepContext): WitnessClientStep {
+  const { incarnation, tokenMs, nodeIds, nonVoters = [], view, change, revision, now } = context;
   const number = state.number + 1;
   const request: WitnessRequest = {
     number,
@@ -347,7 +296,7 @@ function sendRequest(
     reconfiguring: change !== undefined,
     ...(view ? { view } : {}),
     holdsLease: holdsVotes(state, view, undefined, now),
-    claimMs: env.claimMs(now),
+    claimMs: context.claimMs(now),
   };
   const inFlight = { number, at: now, leaseMs: request.leaseMs, ...(view ? requestSubject(view, change) : {}) };
   return { state: { ...state, number, inFlight }, effects: [{ kind: "ask", witness, request }] };

@@ -1,6 +1,6 @@
 /**
- * Reports immediately when a resource's address is removed from its interface, or when that interface's carrier changes.
- * Agents list their addresses in the watch file.
+ * Reports immediately when a resource's address is removed from its interface, or when that interface's carrier or
+ * MAC address changes. Agents list their addresses in the watch file.
  */
 import type { ResourceId } from "../../core/model/names.js";
 import type { InterfaceAddress } from "../../linux/netlink/addresses.js";
@@ -15,7 +15,7 @@ export interface AddressEvents {
   readonly removed: (resource: ResourceId, description: string) => void;
   /** An interface that carries one of the resource's addresses has lost carrier, or was set down. */
   readonly linkDown: (resource: ResourceId) => void;
-  /** An interface that carries one of the resource's addresses has regained carrier. */
+  /** An interface that carries one of the resource's addresses has regained carrier, or has a new MAC address. */
   readonly linkUp: (resource: ResourceId) => void;
   readonly warn: (message: string) => void;
 }
@@ -51,7 +51,7 @@ export class AddressWatch {
     this.monitor.close();
   }
 
-  private handleChange({ removed, carriers }: NetworkChange): void {
+  private handleChange({ removed, carriers, readdressed }: NetworkChange): void {
     const gone = new Set(removed.map(({ index, address }) => `${index} ${address}`));
     for (const [resource, addresses] of [...this.watched]) {
       const lost = addresses.find(({ index, address }) => gone.has(`${index} ${address}`));
@@ -60,7 +60,8 @@ export class AddressWatch {
         this.events.removed(resource, `${lost.address} was removed from ${lost.nic}`);
         continue;
       }
-      for (const { state } of carriers.filter((link) => addresses.some(({ index }) => index === link.index)))
+      const links = [...carriers, ...readdressed.filter(({ state }) => state === "up")];
+      for (const { state } of links.filter((link) => addresses.some(({ index }) => index === link.index)))
         (state === "up" ? this.events.linkUp : this.events.linkDown)(resource);
     }
   }

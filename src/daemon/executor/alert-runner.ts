@@ -5,7 +5,7 @@
  * overflows, the oldest entries are dropped and their number is logged. As in Pacemaker, agents run as `hacluster`,
  * provided that the user exists and the daemon is root.
  */
-import { SEARCH_PATH } from "../../agents/agent-files.js";
+import { AGENT_PATH } from "../../agents/agent-files.js";
 import { type AgentResult, runAgent } from "../../agents/agent-process.js";
 import { type AlertRun, alertVariables } from "../../core/alerts/alert-runs.js";
 import type { WorkerLogger } from "../log.js";
@@ -69,7 +69,7 @@ async function runAlertAgent({ path, timeoutMs, time, timestampFormat, environme
     timestamp_epoch: String(Math.floor(time / 1000)),
     timestamp_usec: String(Math.round((time % 1000) * 1000)),
   });
-  const variables = { PATH: SEARCH_PATH, LC_ALL: "C", ...environment, ...timestamps };
+  const variables = { PATH: AGENT_PATH, LC_ALL: "C", ...environment, ...timestamps };
   const run = { path, args: [], environment: variables, input: "", timeoutMs };
   const user = process.getuid?.() === 0 ? await userIds(CLUSTER_USER).catch((error: Error) => error) : undefined;
   // A failed lookup must not make the program run as root.
@@ -85,7 +85,7 @@ async function formatTimestamp(time: number, format: string): Promise<string> {
   const result = await runAgent({
     path: "date",
     args: [`--date=@${(time / 1000).toFixed(3)}`, `+${format}`],
-    environment: { PATH: SEARCH_PATH, LC_ALL: "C", ...(TZ === undefined ? {} : { TZ }) },
+    environment: { PATH: AGENT_PATH, LC_ALL: "C", ...(TZ === undefined ? {} : { TZ }) },
     input: "",
     timeoutMs: DATE_TIMEOUT_MS,
   });

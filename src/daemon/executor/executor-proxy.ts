@@ -6,29 +6,18 @@
  */
 
 import { isRepeatable } from "../../agents/agent-process.js";
+import { toLeaseDeadline } from "../../agents/lease-deadline.js";
 import type { CheckRun } from "../../core/cib/check-settings.js";
-import type { OperationSpec } from "../../core/cib/operation-spec.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
-import type {
-  NetworkProbe,
-  NetworkProbeResult,
-  OperationResult,
-  OperationRun,
-  ReadinessResult,
-} from "../../core/protocol/host-io.js";
-import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks.js";
-import type { Traffic } from "../../core/protocol/traffic.js";
+import type { OperationResult, OperationRun } from "../../core/protocol/host-io.js";
 import type { Logger } from "../log.js";
+import { clock, type EffectHandlers } from "../loop.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";
 import type { WorkerProcess } from "../workers/worker-process.js";
 import type { ExecutorPaths } from "./executor.js";
 import type { ExecutorEvents, ExecutorService } from "./executor-worker.js";
-
-type Worker = WorkerProcess<ExecutorService>;
 
 export class ExecutorProxy {
   private readonly worker: RestartingWorker<ExecutorService>;
@@ -36,6 +25,8 @@ export class ExecutorProxy {
   private readonly activeDevices = new Set<ResourceId>();
   /** The health checks, which a replacement resumes. */
   private readonly checks = new Map<ResourceId, CheckRun>();
+  /** The leased addresses for which the worker has a deadline. */
+  private readonly startingAddresses = new Set<ResourceId>();
 
   constructor(
     private readonly paths: Omit<ExecutorPaths, "tools">,
@@ -50,12 +41,12 @@ export class ExecutorProxy {
   }
 
   open(): Promise<void> {
-    return this.worker.use(this.prepare);
+    return this.prepare(this.worker.first);
   }
 
   /** Never rejects. */
   async runOperation(run: OperationRun): Promise<OperationResult> {
-    const attempt = () => this.worker.use((worker) => worker.call("runOperation", run));
+    const attempt = () => this.worker.call("runOperation", run);
     try {
       const result = await (isRepeatable(run.operation) ? attempt().catch(attempt) : attempt());
       if (run.operation === "stop") this.activeDevices.delete(run.resource);
@@ -67,61 +58,61 @@ export class ExecutorProxy {
     }
   }
 
-  /** Never rejects. */
-  checkReadiness(spec: OperationSpec | undefined): Promise<ReadinessResult> {
-    return this.worker
-      .use((worker) => worker.call("checkReadiness", spec))
-      .catch((error) => ({ ...interrupted(error), method: "none", kind: "not-run" }));
-  }
+  /** The effects that only the worker executes. If it dies meanwhile, they complete with a failure. */
+  readonly effects = {
+    "check-readiness": async ({ correlationId, operation }) => {
+      const failed = (error: unknown) => ({ ...interrupted(error), method: "none", kind: "not-run" }) as const;
+      const result = await this.worker.call("checkReadiness", operation).catch(failed);
+      return { kind: "readiness-checked", correlationId, result };
+    },
+    "run-host-task": async ({ task }) => {
+      const failed = (error: unknown) => ({ kind: "failed", message: errorSummary(error) }) as const;
+      return { kind: "host-task-finished", task, result: await this.worker.call("runHostTask", task).catch(failed) };
+    },
+    "read-traffic": async ({ query }) => {
+      const traffic = await this.worker.call("readTraffic", query.resource, query.since).catch(() => undefined);
+      return { kind: "traffic-read", query, traffic };
+    },
+    "run-file-task": async ({ correlationId, task }) => {
+      const result = await this.worker.call("runFileTask", task).catch((error) => ({ error: errorSummary(error) }));
+      return { kind: "file-task-finished", correlationId, result };
+    },
+    "probe-network": async ({ correlationId, probe }) => {
+      const result = await this.worker.call("probeNetwork", probe).catch(() => ({}));
+      return { kind: "network-probed", correlationId, result };
+    },
+    "run-fence-agent": async ({ correlationId, run }) => {
+      const result = await this.worker
+        .call("runFenceAgent", run)
+        .catch((error) => ({ ...interrupted(error), output: "" }));
+      return { kind: "fence-agent-finished", correlationId, result };
+    },
+    "set-check": ({ resource, run, resumes }) =>
+      void this.worker.use((worker) => {
+        if (run) this.checks.set(resource, run);
+        else this.checks.delete(resource);
+        worker.notify("setCheck", resource, run, resumes);
+      }),
+    "network-healed": () => this.worker.notify("announceAddresses"),
+    "handover-data": ({ resource, text }) => this.worker.notify("storeHandoverData", resource, text),
+    "record-active": ({ resource, spec }) => this.worker.notify("recordActive", resource, spec),
+    alert: ({ run }) => this.worker.notify("alert", run),
+  } satisfies Partial<EffectHandlers>;
 
-  /** Never rejects. */
-  runHostTask(task: HostTaskRun): Promise<HostTaskResult> {
-    return this.worker
-      .use((worker) => worker.call("runHostTask", task))
-      .catch((error: unknown) => ({ kind: "failed", message: errorSummary(error) }));
+  /** Sets or removes the time on the node's clock after which an agent must not add the resource's addresses. */
+  setLeaseDeadline(resource: ResourceId, addUntil: number | undefined): void {
+    const deadline = addUntil === undefined ? undefined : toLeaseDeadline(addUntil, () => clock.now());
+    if (deadline !== undefined) this.startingAddresses.add(resource);
+    else if (!this.startingAddresses.delete(resource)) return;
+    this.worker.notify("setLeaseDeadline", resource, deadline);
   }
-
-  /** Never rejects. */
-  readTraffic(resource: ResourceId, since: number): Promise<Traffic | undefined> {
-    return this.worker.use((worker) => worker.call("readTraffic", resource, since)).catch(() => undefined);
-  }
-
-  /** Never rejects. */
-  runFileTask(task: FileTask): Promise<FileTaskResult> {
-    return this.worker
-      .use((worker) => worker.call("runFileTask", task))
-      .catch((error) => ({ error: errorSummary(error) }));
-  }
-
-  /** Never rejects. */
-  probeNetwork(probe: NetworkProbe): Promise<NetworkProbeResult> {
-    return this.worker.use((worker) => worker.call("probeNetwork", probe)).catch(() => ({}));
-  }
-
-  /** Never rejects. */
-  runFenceAgent(run: FenceAgentSpec): Promise<FenceAgentResult> {
-    return this.worker
-      .use((worker) => worker.call("runFenceAgent", run))
-      .catch((error) => ({ ...interrupted(error), output: "" }));
-  }
-
-  setCheck(resource: ResourceId, run: CheckRun | undefined, resumes: boolean): void {
-    void this.worker.use((worker) => {
-      if (run) this.checks.set(resource, run);
-      else this.checks.delete(resource);
-      worker.notify("setCheck", resource, run, resumes);
-    });
-  }
-
-  readonly notify: Worker["notify"] = (method, ...args) =>
-    void this.worker.use((worker) => worker.notify(method, ...args));
 
   async close(): Promise<void> {
-    await this.worker.use((worker) => worker.call("close"));
+    await this.worker.call("close");
     await this.worker.terminate();
   }
 
-  private readonly prepare = async (worker: Worker) => {
+  private readonly prepare = async (worker: WorkerProcess<ExecutorService>) => {
     await worker.call("open", this.paths, this.activeDevices);
     for (const [resource, run] of this.checks) worker.notify("setCheck", resource, run, true);
   };

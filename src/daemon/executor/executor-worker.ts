@@ -6,26 +6,14 @@ import type { ResourceId } from "../../core/model/names.js";
 import { connectToMain } from "../workers/worker-process.js";
 import { AlertRunner } from "./alert-runner.js";
 import { Executor, type ExecutorCallbacks, type ExecutorPaths } from "./executor.js";
+import { runFenceAgent } from "./fence-agent.js";
 import { NetworkProber } from "./network-probe.js";
 import { ToolProcess } from "./tool-process.js";
 
-export interface ExecutorService
-  extends Pick<
-    Executor,
-    | "runOperation"
-    | "checkReadiness"
-    | "readTraffic"
-    | "runHostTask"
-    | "runFileTask"
-    | "runFenceAgent"
-    | "announceAddresses"
-    | "storeHandoverData"
-    | "setLeaseDeadline"
-    | "recordActive"
-    | "close"
-  > {
+export interface ExecutorService extends Omit<Executor, "checks"> {
   open(paths: Omit<ExecutorPaths, "tools">, activeDevices: Set<ResourceId>): void;
   setCheck: Executor["checks"]["set"];
+  runFenceAgent: typeof runFenceAgent;
   alert(run: AlertRun): void;
   probeNetwork: NetworkProber["probe"];
 }
@@ -34,26 +22,25 @@ export interface ExecutorService
 export type ExecutorEvents = Required<Omit<ExecutorCallbacks, "warn">>;
 
 export function runExecutorWorker(): void {
-  let executor: Executor | undefined;
+  let executor: Executor;
   let tools: ToolProcess | undefined;
-  const requireExecutor = () => executor as Executor;
   const prober = new NetworkProber();
   const service: ExecutorService = {
     open: (paths, activeDevices) => {
       tools = new ToolProcess(join(paths.runDirectory, "tools"), paths.socket, logger);
       executor = new Executor({ ...paths, tools }, events, activeDevices);
     },
-    runOperation: (operation) => requireExecutor().runOperation(operation),
-    checkReadiness: (operation) => requireExecutor().checkReadiness(operation),
-    readTraffic: (resource, since) => requireExecutor().readTraffic(resource, since),
-    runHostTask: (task) => requireExecutor().runHostTask(task),
-    runFileTask: (task) => requireExecutor().runFileTask(task),
-    runFenceAgent: (run) => requireExecutor().runFenceAgent(run),
-    announceAddresses: () => requireExecutor().announceAddresses(),
-    storeHandoverData: (resource, text) => requireExecutor().storeHandoverData(resource, text),
-    setLeaseDeadline: (resource, deadline) => requireExecutor().setLeaseDeadline(resource, deadline),
-    recordActive: (resource, spec) => requireExecutor().recordActive(resource, spec),
-    setCheck: (...args) => requireExecutor().checks.set(...args),
+    runOperation: (operation) => executor.runOperation(operation),
+    checkReadiness: (operation) => executor.checkReadiness(operation),
+    readTraffic: (resource, since) => executor.readTraffic(resource, since),
+    runHostTask: (task) => executor.runHostTask(task),
+    runFileTask: (task) => executor.runFileTask(task),
+    runFenceAgent,
+    announceAddresses: () => executor.announceAddresses(),
+    storeHandoverData: (resource, text) => executor.storeHandoverData(resource, text),
+    setLeaseDeadline: (resource, deadline) => executor.setLeaseDeadline(resource, deadline),
+    recordActive: (resource, spec) => executor.recordActive(resource, spec),
+    setCheck: (...args) => executor.checks.set(...args),
     probeNetwork: (probe) => prober.probe(probe),
     alert: (run) => alerts.run(run),
     close: () => {

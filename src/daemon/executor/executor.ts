@@ -1,7 +1,7 @@
 /**
- * Executes resource operations and fence agents on this node. Interpreting the results is left to the core.
+ * Executes resource operations on this node. Interpreting the results is left to the core.
  *
- * Operations on one resource are serialised. Different resources run concurrently, and fence agents are never queued.
+ * Operations on one resource are serialised. Different resources run concurrently.
  * Every run produces exactly one result.
  *
  * Agent classes:
@@ -22,7 +22,13 @@ import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { agentPath, isInstalled, ocfAgentPath, PACKAGE_ROOT } from "../../agents/agent-files.js";
 import { setLauncherLockFile } from "../../agents/agent-launcher.js";
-import { type AgentResult, type AgentRun, notRun, terminateRunningAgents } from "../../agents/agent-process.js";
+import {
+  type AgentResult,
+  type AgentRun,
+  notRun,
+  syntheticResult,
+  terminateRunningAgents,
+} from "../../agents/agent-process.js";
 import { type AgentHost, replaceRunFile } from "../../agents/builtin/agent.js";
 import { BuiltInAgents, isBuiltIn } from "../../agents/builtin/built-in-agents.js";
 import { leaseDeadlineFile } from "../../agents/lease-deadline.js";
@@ -32,7 +38,6 @@ import type { CheckResult } from "../../core/cib/check-results.js";
 import type { CheckRun } from "../../core/cib/check-settings.js";
 import type { AgentName } from "../../core/cib/configuration.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import { buildMonitorSpec } from "../../core/fencing/device.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
@@ -50,7 +55,7 @@ import { AddressWatch, type WatchedAddress } from "./address-watch.js";
 import { AgentAttributes, type AttributeWriter } from "./agent-attributes.js";
 import { AgentSbin } from "./agent-sbin.js";
 import { exitReason } from "./exit-reason.js";
-import { invokeFenceAgent, runFenceAgent } from "./fence-agent.js";
+import { invokeFenceAgent } from "./fence-agent.js";
 import { HandoverFiles } from "./handover-files.js";
 import { HealthChecks } from "./health-checks.js";
 import { runInitScript } from "./init-script.js";
@@ -208,11 +213,6 @@ export class Executor {
   /** Never rejects. */
   runFileTask(task: FileTask): Promise<FileTaskResult> {
     return this.files.run(task);
-  }
-
-  /** Never rejects. */
-  runFenceAgent(spec: FenceAgentSpec): Promise<FenceAgentResult> {
-    return runFenceAgent(spec);
   }
 
   /** Announces all addresses on this node, in the background. */
@@ -441,11 +441,6 @@ function endsWatchFirst(spec: OperationSpec): boolean {
 function isRunningAfter({ operation, interval }: OperationSpec, rc: number): boolean {
   if (operation === "monitor") return interval === 0 && rc !== OcfRc.notRunning && rc !== OcfRc.notInstalled;
   return rc === OcfRc.ok && STARTING_OPERATIONS.has(operation);
-}
-
-/** A result for an operation that needs no process. */
-function syntheticResult(rc: number, stderr = ""): AgentResult {
-  return { kind: "exited", rc, stdout: "", stderr };
 }
 
 /**

@@ -5,7 +5,7 @@
  * logged error (`Nov 22 00:50:41 ERROR: TEXT`), or the last line.
  */
 
-import type { AgentResult } from "../../agents/agent-process.js";
+import type { AgentOutput, AgentResult } from "../../agents/agent-process.js";
 import { OcfRc } from "../../core/model/ocf.js";
 
 const MAX_LENGTH = 300;
@@ -37,13 +37,7 @@ export function oneLine(text: string): string {
 }
 
 /** The last `ocf-exit-reason:` line. The shell trace is searched too, because dash sends standard error there. */
-function reportedReason({
-  stderr,
-  trace = "",
-}: {
-  readonly stderr: string;
-  readonly trace?: string;
-}): string | undefined {
+function reportedReason({ stderr, trace = "" }: AgentOutput): string | undefined {
   return [...`${trace}\n${stderr}`.matchAll(/^ocf[-_]exit[-_]reason:(.*)$/gm)].at(-1)?.[1]?.trim();
 }
 

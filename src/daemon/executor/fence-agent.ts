@@ -3,7 +3,7 @@
  * and exit code 0 means success. Timeouts are handled as for any other agent (agent-process.ts).
  */
 
-import { fenceAgentPath, SEARCH_PATH } from "../../agents/agent-files.js";
+import { AGENT_PATH, fenceAgentPath } from "../../agents/agent-files.js";
 import { type AgentResult, notRun, runAgent } from "../../agents/agent-process.js";
 import { GLUE_PROGRAM, glueCall, isGluePlugin } from "../../agents/glue-plugins.js";
 import type { Values } from "../../core/cib/configuration.js";
@@ -14,24 +14,12 @@ import { toOutcome } from "./outcome.js";
 /** A device may list every machine in a data centre, and truncation must not drop the target. */
 const MAX_OUTPUT_BYTES = 512 * 1024;
 
-const ENVIRONMENT = { PATH: SEARCH_PATH, LC_ALL: "C" };
+const ENVIRONMENT = { PATH: AGENT_PATH, LC_ALL: "C" };
 
-/** Runs the agent named in `spec`. Never rejects: a failure to run it is reported in the result. */
-export async function runFenceAgent(spec: FenceAgentSpec): Promise<FenceAgentResult> {
-  return runTimed(spec, invokeFenceAgent);
-}
-
-/** Like `runFenceAgent`, with an explicit path to the agent. */
-export async function runFenceProgram(path: string, spec: FenceAgentSpec): Promise<FenceAgentResult> {
-  return runTimed(spec, (run) => invokeProgram(path, run));
-}
-
-async function runTimed(
-  spec: FenceAgentSpec,
-  run: (spec: FenceAgentSpec) => Promise<AgentResult>,
-): Promise<FenceAgentResult> {
+/** Runs the agent named in `spec`, or the program at `path`. Never rejects: a failure to run it is in the result. */
+export async function runFenceAgent(spec: FenceAgentSpec, path?: string): Promise<FenceAgentResult> {
   const startedAt = performance.now();
-  const result = await run(spec);
+  const result = await (path === undefined ? invokeFenceAgent(spec) : invokeProgram(path, spec));
   const output = result.kind === "not-run" ? "" : result.stdout;
   const execMs = Math.round(performance.now() - startedAt);
   return { ...toOutcome(result), output, exitReason: exitReason(result, spec.timeoutMs), execMs };

@@ -4,12 +4,12 @@
  * Monitor maps to `status`, which has its own exit codes: 0 is running, 1 to 3 are not running, and anything else is an
  * error. Other actions share codes 0 to 7 with OCF. Init scripts take no parameters and cannot be promoted or migrated.
  */
-import { initScriptPath, SEARCH_PATH } from "../../agents/agent-files.js";
-import { type AgentResult, type AgentRun, notRun } from "../../agents/agent-process.js";
+import { AGENT_PATH, initScriptPath } from "../../agents/agent-files.js";
+import { type AgentResult, type AgentRun, notRun, syntheticResult } from "../../agents/agent-process.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { OcfRc } from "../../core/model/ocf.js";
 
-const ENVIRONMENT = { PATH: SEARCH_PATH, LC_ALL: "C" };
+const ENVIRONMENT = { PATH: AGENT_PATH, LC_ALL: "C" };
 
 const ACTIONS: Readonly<Record<string, string>> = { start: "start", stop: "stop", monitor: "status", reload: "reload" };
 
@@ -24,8 +24,7 @@ export async function runInitScript(
   const path = initScriptPath(agent);
   const action = ACTIONS[operation];
   if (path === undefined) return notRun(`${JSON.stringify(agent.type)} is not a valid init script name`);
-  if (action === undefined)
-    return { kind: "exited", rc: OcfRc.unimplemented, stdout: "", stderr: `init scripts do not support ${operation}` };
+  if (action === undefined) return syntheticResult(OcfRc.unimplemented, `init scripts do not support ${operation}`);
   const result = await run({ path, args: [action], environment: ENVIRONMENT, input: "", timeoutMs });
   if (result.kind === "exited")
     return { ...result, rc: action === "status" ? statusRc(result.rc) : actionRc(result.rc) };

@@ -18,13 +18,13 @@ export class NetworkProber {
     const addresses = kernelSpelling(probe.addresses);
     const linkOf = (address: string) => (probe.nic ? network.link(probe.nic) : network.localNetwork(address)?.link);
     if (probe.kind === "gateway") {
-      const index = (addresses[0] && linkOf(addresses[0])?.index) || 0;
+      const { index = 0, carrierChanges } = (addresses[0] && linkOf(addresses[0])) || {};
       const gateways =
         probe.gateways.length > 0
           ? kernelSpelling(probe.gateways).map((address) => ({ address, index }))
           : addresses.flatMap((address) => this.gateways(network, address, linkOf(address), probe.nic));
       const answers = await Promise.all(distinct(gateways).map((each) => ping(each.address, each.index, probe.waitMs)));
-      return answers.length === 0 ? {} : { responded: answers.includes(true) };
+      return { carrierChanges, ...(answers.length > 0 && { responded: answers.includes(true) }) };
     }
     const peer = kernelSpelling(probe.peer);
     const targets = addresses.flatMap((own) => {
@@ -43,7 +43,8 @@ export class NetworkProber {
       : [];
     if (found.length > 0) this.knownGateways.set(key, found);
     const known = this.knownGateways.get(key) ?? [];
-    if (found.length > 0 || link?.state !== "up" || network.holders([address]).length > 0) return known;
+    if (found.length > 0 || link?.state !== "up") return known;
+    if (network.holders([address]).some(({ index }) => index === link.index)) return known;
     // A router's only address on this network may have moved to the peer. Without one, no gateway can answer.
     return known.filter((gateway) => network.localNetwork(gateway.address, link));
   }

@@ -9,7 +9,7 @@
  * must therefore be idempotent.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import type { AgentResult } from "../../agents/agent-process.js";
+import { type AgentResult, syntheticResult } from "../../agents/agent-process.js";
 import { BusFailure } from "../../agents/systemd/systemd-bus.js";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import { isIdle, isSteady, type JobOutcome, SystemdUnits, type UnitState } from "../../agents/systemd/units.js";
@@ -243,8 +243,7 @@ function missingUnitResult(operation: string, reason: string): UnitResult {
 }
 
 function exited(rc: number, reason = ""): UnitResult {
-  const stderr = reason && `ocf-exit-reason:${reason.replace(/\s+/g, " ")}`;
-  return { result: { kind: "exited", rc, stdout: "", stderr }, pids: [] };
+  return { result: syntheticResult(rc, reason && `ocf-exit-reason:${reason.replace(/\s+/g, " ")}`), pids: [] };
 }
 
 function notRun(code: string, reason: string): UnitResult {

@@ -2,6 +2,7 @@
  * The contents of managed files, in a directory that only root can read. `HASH` is a complete content, and `HASH.part`
  * one that is being received. A content is checked against its hash before it is renamed, and whenever it is loaded.
  */
+
 import { constants } from "node:fs";
 import { mkdir, open, readdir, readFile, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -10,6 +11,7 @@ import { errorSummary } from "../../core/model/invariant.js";
 import { CHUNK_BYTES, type Chunk, type ChunkRef, isLastChunk } from "../../core/protocol/content-chunks.js";
 import type { FileTaskResult } from "../../core/protocol/file-tasks.js";
 import { contentHash } from "../../formats/managed-files/content.js";
+import { ignoreCodes } from "../../linux/errors.js";
 import { replaceFile, syncDirectory } from "../store/durable-file.js";
 import { FileHashes } from "./file-hashes.js";
 
@@ -64,10 +66,7 @@ export class ContentStore {
   /** Erases the damaged contents, and those that are not in `keep`, if given. Returns the hashes of the intact ones. */
   async sweep(keep: ReadonlySet<string> | undefined): Promise<string[]> {
     const isKept = (name: string) => keep?.has(name) ?? isContentHash(name);
-    const names = await readdir(this.directory).catch((error: NodeJS.ErrnoException) => {
-      if (error.code === "ENOENT") return [];
-      throw error;
-    });
+    const names = (await readdir(this.directory).catch(ignoreCodes("ENOENT"))) ?? [];
     const stored: string[] = [];
     for (const name of names) {
       const path = join(this.directory, name);

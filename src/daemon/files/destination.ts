@@ -4,9 +4,11 @@
  * The directories are examined from the root downwards, and each must be one that only root can change. No other user
  * can then replace a component with a symbolic link, so the result stays true until the file has been written.
  */
+
 import type { Stats } from "node:fs";
 import { lstat, realpath } from "node:fs/promises";
 import { dirname, join, normalize } from "node:path";
+import { ignoreCodes } from "../../linux/errors.js";
 
 const KERNEL_DIRECTORIES = ["/proc", "/sys", "/dev"];
 const WRITABLE_BY_OTHERS = 0o022;
@@ -30,7 +32,7 @@ export async function checkDestination(path: string, reserved: readonly string[]
   let directoryStats = await lstat(directory);
   for (const name of path.slice(1).split("/")) {
     const entry = join(directory, name);
-    const stats = await lstatIfExists(entry);
+    const stats = await lstat(entry).catch(ignoreCodes("ENOENT"));
     // Other users can add entries to a sticky directory such as /tmp, but cannot replace a subdirectory of root's.
     const isProtectedEntry = entry !== path && stats !== undefined && (directoryStats.mode & STICKY) !== 0;
     const isWritable = (directoryStats.mode & WRITABLE_BY_OTHERS) !== 0 && !isProtectedEntry;
@@ -56,13 +58,4 @@ function unsafeDirectory(path: string, directory: string): Error {
   const remedy = `chown root ${directory} && chmod go-w ${directory}`;
   const choice = directory === dirname(path) ? "another directory" : "another path";
   return new Error(`users other than root can write to ${directory}: choose ${choice}, or run: ${remedy}`);
-}
-
-async function lstatIfExists(path: string): Promise<Stats | undefined> {
-  try {
-    return await lstat(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
-  }
 }

@@ -8,11 +8,13 @@
  * The copies can hold private keys, so they are kept only while their path is in the record, and those of a secret
  * file only until VERSION is committed.
  */
+
 import { mkdir, readdir, readFile, rm, rmdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Values } from "../../core/cib/configuration.js";
 import type { ManagedFile } from "../../core/cib/managed-files.js";
 import { contentHash } from "../../formats/managed-files/content.js";
+import { ignoreCodes } from "../../linux/errors.js";
 import { replaceFile } from "../store/durable-file.js";
 import { createDirectories, type LocalFile } from "./install.js";
 
@@ -101,11 +103,8 @@ export class FileStore {
 
 /** Deletes the files below `directory` that are not kept, and the directories that are then empty. */
 async function prune(directory: string, isKept: (file: string) => boolean): Promise<void> {
-  const entries = await readdir(directory, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT") return [];
-    throw error;
-  });
-  for (const entry of entries) {
+  const entries = await readdir(directory, { withFileTypes: true }).catch(ignoreCodes("ENOENT"));
+  for (const entry of entries ?? []) {
     const path = join(directory, entry.name);
     if (entry.isDirectory()) {
       await prune(path, isKept);

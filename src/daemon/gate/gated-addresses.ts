@@ -13,17 +13,27 @@ export interface GateLease {
   readonly guardedUntil: Millis;
 }
 
+/** The keys are `ADDRESS`, for all interfaces, and `ADDRESS%INTERFACE`. */
 export type GateContents = ReadonlyMap<string, GateLease>;
 
+/** The interface is unknown until the agent has reported it, unless the resource sets `nic`. */
+export interface Placement {
+  readonly address: string;
+  readonly nic?: string | undefined;
+}
+
 export class GatedAddresses {
-  private readonly addresses = new Map<ResourceId, readonly string[]>();
+  private readonly placements = new Map<ResourceId, readonly Placement[]>();
+  /** The keys of each resource, derived from `placements`. */
+  private keys: ReadonlyMap<ResourceId, readonly string[]> = new Map();
   private readonly leases = new Map<ResourceId, GateLease & { readonly releaseAt?: Millis }>();
 
   /** Ignores words that are not IP addresses, which the agent refuses. */
-  setAddresses(resource: ResourceId, words: readonly string[]): void {
-    const addresses = words.filter((word) => isIP(word) !== 0 && !word.includes("%")).map(canonical);
-    if (addresses.length > 0) this.addresses.set(resource, addresses);
-    else this.addresses.delete(resource);
+  setAddresses(resource: ResourceId, placements: readonly Placement[]): void {
+    const valid = placements.filter(({ address }) => isIP(address) !== 0 && !address.includes("%")).map(canonical);
+    if (valid.length > 0) this.placements.set(resource, valid);
+    else this.placements.delete(resource);
+    this.keys = assignKeys(this.placements);
   }
 
   /** Applies a `lease` effect. */
@@ -52,8 +62,8 @@ export class GatedAddresses {
       if (lease.releaseAt !== undefined && lease.releaseAt <= now) this.leases.delete(resource);
       else {
         // A renamed resource shares its addresses with its predecessor for a moment.
-        for (const address of this.addresses.get(resource) ?? [])
-          if (lease.openUntil >= (contents.get(address)?.openUntil ?? 0)) contents.set(address, lease);
+        for (const key of this.keys.get(resource) ?? [])
+          if (lease.openUntil >= (contents.get(key)?.openUntil ?? 0)) contents.set(key, lease);
       }
     }
     return contents;
@@ -68,6 +78,22 @@ export class GatedAddresses {
   }
 }
 
-function canonical(address: string): string {
-  return new SocketAddress({ address, family: isIP(address) === 6 ? "ipv6" : "ipv4" }).address;
+/**
+ * Linux answers for an address on all interfaces, unless it is link-local, so it is gated on all. If resources have it
+ * on different interfaces, each is also gated on its own, because their leases may end at different times.
+ */
+function assignKeys(placements: ReadonlyMap<ResourceId, readonly Placement[]>): Map<ResourceId, readonly string[]> {
+  const nics = new Map<string, Set<string | undefined>>();
+  for (const { address, nic } of [...placements.values()].flat())
+    nics.set(address, (nics.get(address) ?? new Set()).add(nic));
+  const keysOf = ({ address, nic }: Placement) => {
+    if (!nic) return [address];
+    if (/^fe[89ab].:/.test(address)) return [`${address}%${nic}`];
+    return nics.get(address)?.size === 1 ? [address] : [address, `${address}%${nic}`];
+  };
+  return new Map([...placements].map(([resource, each]) => [resource, each.flatMap(keysOf)]));
+}
+
+function canonical({ address, nic }: Placement): Placement {
+  return { address: new SocketAddress({ address, family: isIP(address) === 6 ? "ipv6" : "ipv4" }).address, nic };
 }

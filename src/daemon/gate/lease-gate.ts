@@ -14,7 +14,7 @@ import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { OperationResult } from "../../core/protocol/host-io.js";
 import { NftablesSession } from "../system/nftables-session.js";
-import { type GateContents, GatedAddresses } from "./gated-addresses.js";
+import { type GateContents, GatedAddresses, type Placement } from "./gated-addresses.js";
 import { addNonceCommands, installCommands, uninstallCommands, updateCommands } from "./rules.js";
 
 /** The lifetime of the nonce in successive attempts at one update. The gate closes early by up to this much. */
@@ -71,16 +71,16 @@ export class LeaseGate {
   }
 
   /** Records the addresses that an agent has reported. An empty list only means that an operation is running. */
-  track(resource: ResourceId, watched: readonly { readonly address: string }[]): void {
-    const addresses = watched.map(({ address }) => address);
-    if (addresses.length > 0) this.setAddresses(resource, addresses);
+  track(resource: ResourceId, watched: readonly Placement[]): void {
+    if (watched.length > 0) this.setAddresses(resource, watched);
   }
 
   /** Calls `run` once the gate covers the addresses that the operation adds, and releases those that it removes. */
   async around(spec: OperationSpec, run: () => Promise<OperationResult>): Promise<OperationResult> {
     const { resource, operation, params } = spec;
     if (["start", "migrate_from"].includes(operation) && params.CRM_meta_requires === "lease") {
-      this.setAddresses(resource, (params.ip ?? "").split(/[ ,]+/));
+      const placements = (params.ip ?? "").split(/[ ,]+/).map((address) => ({ address, nic: params.nic }));
+      this.setAddresses(resource, placements);
       if (this.status === "confirmed") this.holdOperations();
     }
     if (this.heldOperations) await this.heldOperations;
@@ -100,8 +100,8 @@ export class LeaseGate {
     });
   }
 
-  private setAddresses(resource: ResourceId, addresses: readonly string[]): void {
-    this.gated.setAddresses(resource, addresses);
+  private setAddresses(resource: ResourceId, placements: readonly Placement[]): void {
+    this.gated.setAddresses(resource, placements);
     this.schedule();
   }
 

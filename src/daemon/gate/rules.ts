@@ -1,10 +1,11 @@
 /**
  * The nftables commands of the lease gate (docs/internals/lease-gate.md). An address is silent while it is in the set
- * `guarded` and not in the set `open`. No rule names an interface, so the gate covers all present and future ones.
+ * `guarded` and not in the set `open`. No rule names an interface, so the gate covers all present and future ones,
+ * unless the element itself names one.
  */
-import { GATE_TABLE, gateSet } from "../../agents/builtin/vip/gate.js";
+import { GATE_SCOPES, GATE_TABLE, type GateScope, gateKey, gateSet } from "../../agents/builtin/vip/gate.js";
 import type { Millis } from "../../core/model/duration.js";
-import { AF_INET, AF_INET6, addressBytes, type Family, familyOf } from "../../linux/inet.js";
+import { AF_INET, familyOf } from "../../linux/inet.js";
 import { type Message, uint32 } from "../../linux/netlink/message.js";
 import type { FilterChain, SetElement, Table } from "../../linux/netlink/nftables.js";
 import {
@@ -20,11 +21,11 @@ import { ARP_SENDER, dropDifference, ipField, type Rule } from "../../linux/netl
 /** One tick at 100 Hz. The kernel rounds a shorter timeout down to 0, which means that the element never expires. */
 const MIN_TIMEOUT_MS: Millis = 10;
 
-const VERSIONS = [AF_INET, AF_INET6] as const;
+const IPV4_SCOPES = GATE_SCOPES.filter(({ family }) => family === AF_INET);
 
 interface GateTable {
   readonly family: Table["family"];
-  readonly versions: readonly Family[];
+  readonly scopes: readonly GateScope[];
   readonly chains: readonly FilterChain[];
 }
 
@@ -35,7 +36,7 @@ interface GateTable {
 const TABLES: readonly GateTable[] = [
   {
     family: "inet",
-    versions: VERSIONS,
+    scopes: GATE_SCOPES,
     chains: [
       {
         name: "prerouting",
@@ -48,10 +49,8 @@ const TABLES: readonly GateTable[] = [
   },
   {
     family: "arp",
-    versions: [AF_INET],
-    chains: [
-      { name: "output", hook: "arp output", priority: 0, rules: [dropDifference(ARP_SENDER, ...sets(AF_INET))] },
-    ],
+    scopes: IPV4_SCOPES,
+    chains: [{ name: "output", hook: "arp output", priority: 0, rules: IPV4_SCOPES.map(dropArp) }],
   },
 ];
 
@@ -70,24 +69,32 @@ function tables(owner: string) {
 /** In an ordinary table, so that adding a nonce also detects a flushed ruleset. */
 const NONCES = [{ family: "inet", name: GATE_TABLE }, "nonces"] as const;
 
-function sets(version: Family): [guarded: string, open: string] {
-  return [gateSet("guarded", version), gateSet("open", version)];
+function sets(scope: GateScope): [guarded: string, open: string] {
+  return [gateSet("guarded", scope), gateSet("open", scope)];
+}
+
+function dropArp(scope: GateScope): Rule {
+  return dropDifference(ARP_SENDER, ...sets(scope), scope.hasNic ? "out" : undefined);
 }
 
 function dropIp(direction: "source" | "destination"): Rule[] {
-  return VERSIONS.map((version) => dropDifference(ipField(version, direction), ...sets(version)));
+  const side = direction === "source" ? "out" : "in";
+  return GATE_SCOPES.map((scope) =>
+    dropDifference(ipField(scope.family, direction), ...sets(scope), scope.hasNic ? side : undefined),
+  );
 }
 
 /** Idempotent. Keeps the elements of a previous daemon, whose addresses may still exist. */
 export function installCommands(owner: string): readonly Message[] {
   const commands = tables(owner).flatMap((table) => [
     addTable(table, table.isOwned),
-    ...table.versions.flatMap((version) =>
-      sets(version).map((set) => addTimeoutSet(table, set, version === AF_INET ? "ipv4_addr" : "ipv6_addr")),
-    ),
+    ...table.scopes.flatMap((scope) => {
+      const address = scope.family === AF_INET ? "ipv4_addr" : "ipv6_addr";
+      return sets(scope).map((set) => addTimeoutSet(table, set, scope.hasNic ? ["ifname", address] : [address]));
+    }),
     ...table.chains.flatMap((chain) => setFilterChain(table, chain)),
   ]);
-  return [...commands, addTimeoutSet(...NONCES, "mark")];
+  return [...commands, addTimeoutSet(...NONCES, ["mark"])];
 }
 
 export function uninstallCommands(owner: string): readonly Message[] {
@@ -99,6 +106,7 @@ export function addNonceCommands(nonce: number, timeoutMs: Millis): readonly Mes
 }
 
 export interface AddressTimeouts {
+  /** `ADDRESS` or `ADDRESS%INTERFACE`. */
   readonly address: string;
   readonly openMs: Millis;
   /** Applies to the ordinary tables, which must not block the address for ever if nobody is left to clean up. */
@@ -112,18 +120,18 @@ export function updateCommands(
   released: readonly string[],
   nonce: number,
 ): readonly Message[] {
-  const commands = VERSIONS.flatMap((version) => {
+  const commands = GATE_SCOPES.flatMap((scope) => {
     const present = gated.flatMap((each) =>
-      familyOf(each.address) === version ? { ...each, ...keyOf(each.address) } : [],
+      isInScope(each.address, scope) ? { ...each, ...keyOf(each.address) } : [],
     );
     const kept = present.map(({ key }) => ({ key }));
-    const gone = released.filter((address) => familyOf(address) === version).map(keyOf);
+    const gone = released.filter((address) => isInScope(address, scope)).map(keyOf);
     const all = [...kept, ...gone];
     const guardedFor = present.flatMap(({ key, guardedMs }) => expiring(key, guardedMs));
     const openFor = present.flatMap(({ key, openMs }) => expiring(key, openMs));
-    const [guarded, open] = sets(version);
+    const [guarded, open] = sets(scope);
     return tables(owner)
-      .filter(({ versions }) => versions.includes(version))
+      .filter(({ scopes }) => scopes.includes(scope))
       .flatMap((table) => [
         ...remove(table, guarded, table.isOwned ? gone : all),
         ...addElements(table, guarded, table.isOwned ? kept : guardedFor),
@@ -135,8 +143,14 @@ export function updateCommands(
   return [...commands, ...deleteElements(...NONCES, [{ key: uint32(nonce) }])];
 }
 
-function keyOf(address: string): SetElement {
-  return { key: addressBytes(address) };
+function isInScope(element: string, { family, hasNic }: GateScope): boolean {
+  const [address = "", nic] = element.split("%");
+  return familyOf(address) === family && hasNic === (nic !== undefined);
+}
+
+function keyOf(element: string): SetElement {
+  const [address = "", nic] = element.split("%");
+  return { key: gateKey(address, nic) };
 }
 
 function expiring(key: Buffer, timeoutMs: Millis): readonly SetElement[] {

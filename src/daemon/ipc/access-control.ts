@@ -23,7 +23,6 @@ import {
   canWriteCib,
   filterReadable,
   findDeniedChange,
-  isAclEnabled,
   userPermissions,
 } from "../../core/access/rules.js";
 import { credentialMask, withoutStashedValues } from "../../core/access/secret-masking.js";
@@ -51,7 +50,7 @@ import { confirmationRequest } from "../../core/protocol/client-api.js";
 import { configurationElement } from "../../formats/cib-xml/printer.js";
 import { readConfigurationElement } from "../../formats/cib-xml/reader.js";
 import { childOf, element, type XmlElement } from "../../formats/xml/element.js";
-import { checkFileRequest, withoutFileHashes } from "./file-access.js";
+import { checkFileRequest, type Refused, withoutFileHashes } from "./file-access.js";
 import type { Caller } from "./peer-credentials.js";
 import { withWrittenMatches } from "./written-permissions.js";
 
@@ -60,7 +59,11 @@ export type AccessDecision =
   | { readonly kind: "allowed"; readonly request: Request; readonly message?: string }
   | Extract<Response, { readonly kind: "done" | "refused" }>;
 
-type Refused = Extract<Response, { readonly kind: "refused" }>;
+/** A user to whom the ACLs apply. */
+interface User {
+  readonly name: string;
+  readonly permissions: readonly Permission[];
+}
 
 export class AccessControl {
   /** The visible part of the current configuration, by user. Cached because every status update includes it. */
@@ -72,22 +75,18 @@ export class AccessControl {
   authorize(caller: Caller, original: Request): AccessDecision {
     const request =
       "comment" in original ? { ...original, comment: truncate(original.comment, PERMITTED_LIMITS.text) } : original;
-    const { name, permissions } = this.resolveUser(caller);
+    const user = this.restrictedUser(caller);
     // The cheap checks come first, because the work of the others depends on the request.
     const isWrite = request.kind === "replace-configuration" || request.kind === "edit";
     // Deny even a write that would change nothing: a read-only user must not add revisions to the history.
-    if (isWrite && permissions && !permissions.some(({ kind }) => kind === "write"))
-      return denied(name, "change the configuration", "write");
+    if (isWrite && user && !user.permissions.some(({ kind }) => kind === "write"))
+      return denied(user, "change the configuration", "write");
     // These make other nodes work, and their results belong to the status.
-    if (
-      ["check-readiness", "get-traffic"].includes(request.kind) &&
-      permissions &&
-      accessAt(permissions, "cib", "status") === "deny"
-    )
-      return denied(name, "see the status", "read status");
+    if (["check-readiness", "get-traffic"].includes(request.kind) && user && !canReadStatus(user))
+      return denied(user, "see the status", "read status");
     const tooLarge = sizeError("the request", request);
     if (tooLarge) return refused(tooLarge, "invalid");
-    if (request.kind === "get-traffic") return this.authorizeTrafficQuery(name, permissions, request);
+    if (request.kind === "get-traffic") return this.authorizeTrafficQuery(user, request);
     const fileRefusal = checkFileRequest(caller, request);
     if (fileRefusal) return fileRefusal;
     if (
@@ -99,75 +98,71 @@ export class AccessControl {
         `the configuration contains a hidden value (${OBSCURED}): replace it with the real value`,
         "invalid",
       );
-    return permissions ? this.checkRestricted(name, permissions, request) : { kind: "allowed", request };
+    return user ? this.checkRestricted(user, request) : { kind: "allowed", request };
   }
 
   /** Any user may send this request to other nodes, so only two names and a number are passed on. */
-  private authorizeTrafficQuery(
-    name: string,
-    permissions: readonly Permission[] | undefined,
-    { kind, resource, node, since }: RequestOf<"get-traffic">,
-  ): AccessDecision {
+  private authorizeTrafficQuery(user: User | undefined, query: RequestOf<"get-traffic">): AccessDecision {
+    const { kind, resource, node, since } = query;
     if (Math.max(resource.length, node.length) > LIMITS.nameLength)
       return refused(`a name is longer than ${LIMITS.nameLength} characters`, "invalid");
     const request = { kind, resource, node, since };
-    return permissions ? this.checkRestricted(name, permissions, request) : { kind: "allowed", request };
+    return user ? this.checkRestricted(user, request) : { kind: "allowed", request };
   }
 
-  private checkRestricted(name: string, permissions: readonly Permission[], request: Request): AccessDecision {
-    if (!canWriteCib(permissions) && this.addedBytes(name, permissions, request) > LIMITS.delegatedBytes)
-      return denied(name, `add more than ${LIMITS.delegatedBytes / 1024} KiB in one request`, "write cib");
+  private checkRestricted(user: User, request: Request): AccessDecision {
+    if (!canWriteCib(user.permissions) && this.addedBytes(user, request) > LIMITS.delegatedBytes)
+      return denied(user, `add more than ${LIMITS.delegatedBytes / 1024} KiB in one request`, "write cib");
     switch (request.kind) {
       case "replace-configuration":
-        return this.authorizeReplacement(name, permissions, request);
+        return this.authorizeReplacement(user, request);
       case "edit":
-        return this.authorizeEdit(name, permissions, request);
+        return this.authorizeEdit(user, request);
       default: {
         const denial =
-          this.checkPermission(name, permissions, requiredAccess(request)) ??
-          this.checkPermission(name, permissions, additionalAccess(request)) ??
-          this.checkAttributes(name, permissions, request) ??
-          this.checkTargetVisible(name, permissions, request);
+          this.checkPermission(user, requiredAccess(request)) ??
+          this.checkPermission(user, additionalAccess(request)) ??
+          this.checkAttributes(user, request) ??
+          this.checkTargetVisible(user, request);
         return denial ?? { kind: "allowed", request };
       }
     }
   }
 
   /** Counts only what the user may see, so that the limit does not reveal the length of a hidden value. */
-  private addedBytes(name: string, permissions: readonly Permission[], request: Request): number {
+  private addedBytes(user: User, request: Request): number {
     if (request.kind !== "replace-configuration") return estimateBytes(request);
-    const shown = this.filterConfiguration(this.currentRevision().configuration, name, permissions);
+    const shown = this.filterConfiguration(this.currentRevision().configuration, user);
     return estimateBytes({ ...request.configuration, xmlNotes: undefined }) - estimateBytes(shown);
   }
 
   /** Checks permission to create a join token, which lets its holder add a node. Returns undefined if allowed. */
   authorizeInvite(caller: Caller): Refused | undefined {
-    const user = this.resolveUser(caller);
-    return user.permissions && this.checkPermission(user.name, user.permissions, "cib");
+    const user = this.restrictedUser(caller);
+    return user && this.checkPermission(user, "cib");
   }
 
   /** The part of a response that the caller may see. */
   filterResponse(caller: Caller, unfiltered: Response): Response {
-    const user = this.resolveUser(caller);
+    const user = this.restrictedUser(caller);
     if (unfiltered.kind === "refused" || unfiltered.kind === "operation") {
-      const seesOutput = !user.permissions || canReadAll(user.permissions);
+      const seesOutput = !user || canReadAll(user.permissions);
       return seesOutput ? unfiltered : projectResponse(unfiltered, PUBLIC_PROJECTION);
     }
     if (!["state", "history", "journal"].includes(unfiltered.kind)) return unfiltered;
-    const { name, permissions } = user;
     const response = withoutStashedValues(withoutFileHashes(caller, unfiltered), this.state().revision);
-    if (!permissions || (canWriteCib(permissions) && canReadAll(permissions))) return response;
-    if (accessAt(permissions, "cib", "status") === "deny") return denied(name, "see the status", "read status");
-    if (response.kind === "journal" && this.hiddenResourceIds(name, permissions).size > 0)
-      return denied(name, "read the journal, which covers hidden resources", "read cib");
-    const readable = projectResponse(response, this.projection(name, permissions));
+    if (!user || (canWriteCib(user.permissions) && canReadAll(user.permissions))) return response;
+    if (!canReadStatus(user)) return denied(user, "see the status", "read status");
+    if (response.kind === "journal" && this.hiddenResourceIds(user).size > 0)
+      return denied(user, "read the journal, which covers hidden resources", "read cib");
+    const readable = projectResponse(response, this.projection(user));
     if (readable.kind !== "state" || response.kind !== "state") return readable;
     const { revision, status } = readable.state;
     const hidden = hiddenResources(response.state.revision.configuration, revision.configuration);
     const { secrets } = referencedSecrets(revision.configuration, response.state.revision.secrets);
     const state = {
       ...readable.state,
-      revision: secrets && canWriteCib(permissions) ? { ...revision, secrets } : revision,
+      revision: secrets && canWriteCib(user.permissions) ? { ...revision, secrets } : revision,
       status: visibleStatus(status, hidden),
     };
     return { kind: "state", state };
@@ -177,54 +172,49 @@ export class AccessControl {
    * The data that a restricted user may see. Comments and agent output can quote any value, so they are shown only to
    * users who may read the whole configuration.
    */
-  private projection(name: string, permissions: readonly Permission[]): Projection {
+  private projection(user: User): Projection {
     const current = this.state().revision;
     const { secrets = {} } = current;
     const filter = (unfiltered: Configuration) => {
-      const visible = this.filterConfiguration(unfiltered, name, permissions);
+      const visible = this.filterConfiguration(unfiltered, user);
       if (unfiltered === current.configuration) return visible;
       return mapParams(visible, (owner, param, value) => {
         if (lookUpSecret(secrets, owner, param) !== undefined) return SECRET_PLACEHOLDER;
         // Permissions follow a renamed object, so they no longer protect it under its old name.
-        return canReadAll(permissions) || paramOwners(current.configuration).has(owner) ? value : OBSCURED;
+        return canReadAll(user.permissions) || paramOwners(current.configuration).has(owner) ? value : OBSCURED;
       });
     };
     const configuration = (unfiltered: Configuration) => assumePublic(filter(unfiltered));
-    if (!canReadAll(permissions)) return { ...PUBLIC_PROJECTION, configuration };
+    if (!canReadAll(user.permissions)) return { ...PUBLIC_PROJECTION, configuration };
     const output = (text: string) => assumePublic(credentialMask(current)(text));
     const secretNames = Object.values(secrets).flatMap((values) => Object.keys(values));
     const comment = (text: string) => output(secretNames.some((param) => text.includes(param)) ? "" : text);
     return { configuration, attributes: (attributes) => mapValues(attributes, output), value: output, comment, output };
   }
 
-  private hiddenResourceIds(name: string, permissions: readonly Permission[]): ReadonlySet<string> {
+  private hiddenResourceIds(user: User): ReadonlySet<string> {
     const { configuration } = this.currentRevision();
-    return hiddenResources(configuration, this.filterConfiguration(configuration, name, permissions));
+    return hiddenResources(configuration, this.filterConfiguration(configuration, user));
   }
 
-  private checkAttributes(name: string, permissions: readonly Permission[], request: Request): Refused | undefined {
-    if (request.kind !== "set-status-attributes" || canWriteCib(permissions)) return undefined;
+  private checkAttributes(user: User, request: Request): Refused | undefined {
+    if (request.kind !== "set-status-attributes" || canWriteCib(user.permissions)) return undefined;
     const names = [...Object.keys(request.set), ...request.remove];
     const attribute = findPrivilegedAttribute(toCib(this.currentRevision().configuration), names);
     return attribute === undefined
       ? undefined
-      : denied(name, `change ${attribute} of node ${request.node}`, "write cib");
+      : denied(user, `change ${attribute} of node ${request.node}`, "write cib");
   }
 
   /** `write status` and `write cib` do not extend to a resource that the user may not see. */
-  private checkTargetVisible(name: string, permissions: readonly Permission[], request: Request): Refused | undefined {
+  private checkTargetVisible(user: User, request: Request): Refused | undefined {
     const id = request.kind === "query-device" ? request.device : "resource" in request ? request.resource : undefined;
-    if (id === undefined || !this.hiddenResourceIds(name, permissions).has(primitiveId(id))) return undefined;
-    return denied(name, `act on ${id}`, `read ref:${id}`);
+    if (id === undefined || !this.hiddenResourceIds(user).has(primitiveId(id))) return undefined;
+    return denied(user, `act on ${id}`, `read ref:${id}`);
   }
 
-  private resolveUser({ name }: Caller): { name: string; permissions?: readonly Permission[] } {
-    if (!isAclEnabled(this.state().revision.configuration)) return { name };
-    const permissions = this.permissionsOf(name);
-    return { name, ...(permissions ? { permissions } : {}) };
-  }
-
-  private permissionsOf(name: string): readonly Permission[] | undefined {
+  /** Undefined if the caller is unrestricted. */
+  private restrictedUser({ name }: Caller): User | undefined {
     const { revision, membership } = this.state();
     const { configuration } = revision;
     const granted = userPermissions(name, configuration);
@@ -233,37 +223,33 @@ export class AccessControl {
     const permissions =
       byUser.get(name) ?? withWrittenMatches(granted, configuration, { nodeIds: nodeIdsByName(membership) });
     byUser.set(name, permissions);
-    return permissions;
+    return { name, permissions };
   }
 
-  private checkPermission(
-    name: string,
-    permissions: readonly Permission[],
-    required: RequiredAccess,
-  ): Refused | undefined {
+  private checkPermission(user: User, required: RequiredAccess): Refused | undefined {
     switch (required) {
       case "read":
         return undefined;
       case "status":
-        return accessAt(permissions, "cib", "status") === "write"
+        return accessAt(user.permissions, "cib", "status") === "write"
           ? undefined
-          : denied(name, "change the status", "write status");
+          : denied(user, "change the status", "write status");
       case "cib":
-        return canWriteCib(permissions) ? undefined : denied(name, "perform this operation", "write cib");
+        return canWriteCib(user.permissions) ? undefined : denied(user, "perform this operation", "write cib");
       default:
-        return this.checkEditTargets(name, permissions, required);
+        return this.checkEditTargets(user, required);
     }
   }
 
   /** Checks the elements that an edit addresses, whether or not it would change them. */
-  private checkEditTargets(name: string, permissions: readonly Permission[], edit: Edit): Refused | undefined {
+  private checkEditTargets(user: User, edit: Edit): Refused | undefined {
     const { configuration, nodes } = this.currentRevision();
     const before = edit.kind === "add-location" ? { ...configuration, constraints: [] } : configuration;
     const edited = applyEdit(before, edit, nodes);
-    return edited.kind === "refused" ? edited : checkElements(name, permissions, before, edited.configuration);
+    return edited.kind === "refused" ? edited : checkElements(user, before, edited.configuration);
   }
 
-  private authorizeEdit(name: string, permissions: readonly Permission[], request: RequestOf<"edit">): AccessDecision {
+  private authorizeEdit(user: User, request: RequestOf<"edit">): AccessDecision {
     const { configuration, nodes, version: base } = this.currentRevision();
     const edited = applyEdit(configuration, request.edit, nodes);
     if (edited.kind === "refused") return edited;
@@ -271,11 +257,11 @@ export class AccessControl {
     // Check the edit with impossible values first, so that the outcome cannot confirm a guess at a hidden value. Skip
     // this for users who can read everything, because an XPath permission may allow them only certain values.
     const targetDenial =
-      !canReadAll(permissions) && this.checkEditTargets(name, permissions, withImpossibleValues(request.edit));
+      !canReadAll(user.permissions) && this.checkEditTargets(user, withImpossibleValues(request.edit));
     if (targetDenial) return targetDenial;
     if (edited.configuration === configuration)
       return { kind: "allowed", request: confirmationRequest(this.state()), message };
-    const denial = this.checkChange(name, permissions, edited.configuration);
+    const denial = this.checkChange(user, edited.configuration);
     if (denial) return denial;
     const { edit: _, ...envelope } = request;
     const replacement = { kind: "replace-configuration", configuration: edited.configuration, base } as const;
@@ -287,36 +273,32 @@ export class AccessControl {
   }
 
   /** Merges a configuration that the user edited, based on the visible part, into the complete one. */
-  private authorizeReplacement(
-    name: string,
-    permissions: readonly Permission[],
-    request: RequestOf<"replace-configuration">,
-  ): AccessDecision {
+  private authorizeReplacement(user: User, request: RequestOf<"replace-configuration">): AccessDecision {
     const { configuration: current, version } = this.currentRevision();
     if (request.base && compareVersions(request.base, version) !== 0)
       return refused("the configuration has changed since it was read: reload it and try again", "conflict");
-    if (canWriteAll(permissions)) return { kind: "allowed", request: { ...request, base: version } };
-    const shown = this.filterConfiguration(current, name, permissions);
+    if (canWriteAll(user)) return { kind: "allowed", request: { ...request, base: version } };
+    const shown = this.filterConfiguration(current, user);
     // Checked first, because the outcome of merging would reveal whether a guess at a hidden value is right.
-    const visibleDenial = shown !== current && checkElements(name, permissions, shown, request.configuration);
+    const visibleDenial = shown !== current && checkElements(user, shown, request.configuration);
     if (visibleDenial) return visibleDenial;
     // Notes can hold any XML, which would take effect when a more privileged user writes the CIB back.
     const { xmlNotes: _, ...submitted } = request.configuration;
     const merged = threeWayMerge(shown, submitted, current);
     if (merged.kind === "conflict")
       return refused(
-        `${merged.paths.map(formatPath).join(", ")}: ${name} may not change an object that is partly hidden by ACLs`,
+        `${merged.paths.map(formatPath).join(", ")}: ${user.name} may not change an object that is partly hidden by ACLs`,
       );
     const { configuration } = merged;
-    const denial = this.checkChange(name, permissions, configuration);
+    const denial = this.checkChange(user, configuration);
     return denial ?? { kind: "allowed", request: { ...request, configuration, base: version } };
   }
 
-  private checkChange(name: string, permissions: readonly Permission[], after: Configuration): Refused | undefined {
+  private checkChange(user: User, after: Configuration): Refused | undefined {
     const before = this.currentRevision().configuration;
-    const denial = checkElements(name, permissions, before, after);
+    const denial = checkElements(user, before, after);
     if (denial) return denial;
-    if (canWriteAll(permissions)) return undefined;
+    if (canWriteAll(user)) return undefined;
     const [oldValues, newValues] = [valuesOutsideCib(before), valuesOutsideCib(after)];
     const path = [...newValues.keys(), ...oldValues.keys()].find(
       (key) => oldValues.has(key) !== newValues.has(key) || !deepEqual(oldValues.get(key), newValues.get(key)),
@@ -324,7 +306,7 @@ export class AccessControl {
     return path === undefined
       ? undefined
       : refused(
-          `${name} may not change ${path}: ACLs cannot check a value that is not part of the CIB; make this change as root`,
+          `${user.name} may not change ${path}: ACLs cannot check a value that is not part of the CIB; make this change as root`,
         );
   }
 
@@ -333,18 +315,14 @@ export class AccessControl {
     return { ...revision, nodes: Object.keys(membership.nodes) };
   }
 
-  private filterConfiguration(
-    unfiltered: Configuration,
-    name: string,
-    permissions: readonly Permission[],
-  ): Configuration {
+  private filterConfiguration(unfiltered: Configuration, user: User): Configuration {
     const { configuration: active, nodes } = this.currentRevision();
-    const cached = unfiltered === active ? this.visibleCache.get(unfiltered)?.get(name) : undefined;
+    const cached = unfiltered === active ? this.visibleCache.get(unfiltered)?.get(user.name) : undefined;
     if (cached) return cached;
-    const visible = visibleConfiguration(unfiltered, toCib(unfiltered), nodes, permissions);
+    const visible = visibleConfiguration(unfiltered, toCib(unfiltered), nodes, user.permissions);
     if (unfiltered === active) {
       const byUser = this.visibleCache.get(unfiltered) ?? new Map<string, Configuration>();
-      this.visibleCache.set(unfiltered, byUser.set(name, visible));
+      this.visibleCache.set(unfiltered, byUser.set(user.name, visible));
     }
     return visible;
   }
@@ -358,23 +336,22 @@ function valuesOutsideCib(configuration: Configuration): ReadonlyMap<string, unk
   return valuesLostInCib(configuration, readConfigurationElement(configurationElement(configuration, {})));
 }
 
-function checkElements(
-  name: string,
-  permissions: readonly Permission[],
-  before: Configuration,
-  after: Configuration,
-): Refused | undefined {
+function checkElements(user: User, before: Configuration, after: Configuration): Refused | undefined {
   // The message names no object, because `after` can contain hidden ones.
   if (limitIssues(after, 1).length > 0)
     return refused("the changed configuration exceeds the size limits: run `crm configure verify` on it", "invalid");
   const [cib, changed] = [toCib(before), toCib(after)];
-  const privileged = findPrivilegedChange(permissions, cib, changed);
-  if (privileged) return denied(name, privileged.action, privileged.permission);
-  const chain = findDeniedChange(permissions, cib, changed);
-  return chain && denied(name, `change ${describeElement(chain)}`, `write ${suggestSubject(chain, cib)}`);
+  const privileged = findPrivilegedChange(user.permissions, cib, changed);
+  if (privileged) return denied(user, privileged.action, privileged.permission);
+  const chain = findDeniedChange(user.permissions, cib, changed);
+  return chain && denied(user, `change ${describeElement(chain)}`, `write ${suggestSubject(chain, cib)}`);
 }
 
-function canWriteAll(permissions: readonly Permission[]): boolean {
+function canReadStatus({ permissions }: User): boolean {
+  return accessAt(permissions, "cib", "status") !== "deny";
+}
+
+function canWriteAll({ permissions }: User): boolean {
   return canWriteCib(permissions) && permissions.every(({ kind }) => kind === "write");
 }
 
@@ -425,7 +402,7 @@ function describeElement(chain: readonly CibElement[]): string {
   return [tag, attributes.name ?? attributes.uname ?? attributes.id].filter(Boolean).join(" ");
 }
 
-function denied(name: string, action: string, permission: string): Refused {
+function denied({ name }: User, action: string, permission: string): Refused {
   return refused(`${name} may not ${action}: none of this user's roles grants \`${permission}\``);
 }
 

@@ -8,7 +8,7 @@ import { memoize } from "../../core/model/records.js";
 import type { Request, Response } from "../../core/protocol/client-api.js";
 import { type Caller, isRoot } from "./peer-credentials.js";
 
-type Refused = Extract<Response, { readonly kind: "refused" }>;
+export type Refused = Extract<Response, { readonly kind: "refused" }>;
 
 const ROOT_ONLY: Partial<Record<Request["kind"], string>> = {
   "restore-backup": "restore a backup",

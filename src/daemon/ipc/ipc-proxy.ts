@@ -9,7 +9,8 @@ import type { Request, Response } from "../../core/protocol/client-api.js";
 import type { Logger } from "../log.js";
 import { DeltaEncoder } from "../workers/delta.js";
 import { WorkerProcess } from "../workers/worker-process.js";
-import { type IpcHost, IpcServer } from "./ipc-server.js";
+import type { IpcHost } from "./ipc-server.js";
+import { readOnlySocketPath, socketPath } from "./ipc-sockets.js";
 import type { IpcService, NodeService } from "./ipc-worker.js";
 import { ListSource, type Queryable } from "./replica.js";
 
@@ -69,7 +70,7 @@ export class IpcProxy {
     await this.worker?.call("close").catch(() => undefined);
     await this.worker?.terminate();
     // The worker has dropped root, so it cannot remove its sockets.
-    for (const socket of [IpcServer.socketPath(this.runDirectory), IpcServer.readOnlySocketPath(this.runDirectory)])
+    for (const socket of [socketPath(this.runDirectory), readOnlySocketPath(this.runDirectory)])
       await unlink(socket).catch(() => undefined);
   }
 

@@ -10,7 +10,6 @@
  */
 
 import type { Server, Socket } from "node:net";
-import { join } from "node:path";
 import { PUBLIC_PROJECTION, projectResponse } from "../../core/access/projection.js";
 import { RefusalBudget } from "../../core/access/refusal-budget.js";
 import type { Revision } from "../../core/cib/revision.js";
@@ -19,7 +18,7 @@ import { HistoryFrameEncoder } from "../../wire/history-frame.js";
 import { AccessControl, type AccessDecision } from "./access-control.js";
 import { FairQueue, UserQueue } from "./fair-queue.js";
 import { IpcClient, QUERY_KINDS } from "./ipc-client.js";
-import { ADMINISTRATORS, listenAt, READERS } from "./ipc-sockets.js";
+import { ADMINISTRATORS, listenAt, READERS, readOnlySocketPath, socketPath } from "./ipc-sockets.js";
 import { type Caller, ClientAuthenticator, quotaOwner } from "./peer-credentials.js";
 import { limitsFor, Quota, quotaKey } from "./quota.js";
 
@@ -55,14 +54,6 @@ export class IpcServer {
     this.access = new AccessControl(host.state);
   }
 
-  static socketPath(runDirectory: string): string {
-    return join(runDirectory, "quorated.sock");
-  }
-
-  static readOnlySocketPath(runDirectory: string): string {
-    return join(runDirectory, "quorated.ro.sock");
-  }
-
   /**
    * Rejects if a socket cannot be created. No client is served before the caller has resumed, because the caller needs
    * the server to reply, and may have privileges to drop.
@@ -70,9 +61,9 @@ export class IpcServer {
   static async open(runDirectory: string, host: IpcHost): Promise<IpcServer> {
     const ipc = new IpcServer(host);
     try {
-      const path = IpcServer.socketPath(runDirectory);
+      const path = socketPath(runDirectory);
       ipc.servers.push(await listenAt(path, ADMINISTRATORS, ipc.acceptor(false)));
-      const readOnly = IpcServer.readOnlySocketPath(runDirectory);
+      const readOnly = readOnlySocketPath(runDirectory);
       ipc.servers.push(await listenAt(readOnly, READERS, ipc.acceptor(true)));
       setImmediate(() => ipc.acceptEarlyConnections());
       return ipc;

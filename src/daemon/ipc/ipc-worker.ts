@@ -9,6 +9,7 @@ import { type Delta, DeltaDecoder } from "../workers/delta.js";
 import { dropRoot, unprivilegedAccount } from "../workers/privileges.js";
 import { connectToMain } from "../workers/worker-process.js";
 import { type IpcHost, IpcServer } from "./ipc-server.js";
+import { socketPath } from "./ipc-sockets.js";
 import { ListReplica, type ListUpdate } from "./replica.js";
 
 const SOCKET_CHECK_MS = 2000;
@@ -40,7 +41,7 @@ export function runIpcWorker(): void {
       const account = await unprivilegedAccount(runDirectory, logger);
       server = await IpcServer.open(runDirectory, host);
       dropRoot(account);
-      setInterval(() => exitIfRemoved(IpcServer.socketPath(runDirectory)), SOCKET_CHECK_MS).unref();
+      setInterval(() => exitIfRemoved(socketPath(runDirectory)), SOCKET_CHECK_MS).unref();
     },
     changed: () => server?.changed(),
     close: () => server?.close(),

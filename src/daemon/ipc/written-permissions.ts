@@ -6,7 +6,7 @@ import { keyedChildren } from "../../core/access/cib-element.js";
 import type { Permission } from "../../core/cib/acl/permission.js";
 import { selects, type XPath } from "../../core/cib/acl/xpath.js";
 import type { Configuration } from "../../core/cib/configuration.js";
-import { resolveIdRef } from "../../formats/cib-xml/attribute-sets.js";
+import { resolveIdRef } from "../../formats/cib-xml/attribute-values.js";
 import { configurationElement, type PrintContext } from "../../formats/cib-xml/printer.js";
 import { applyNotes } from "../../formats/cib-xml/xml-notes.js";
 import { element, type XmlElement } from "../../formats/xml/element.js";

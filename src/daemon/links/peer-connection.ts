@@ -134,12 +134,13 @@ export class PeerConnection {
     this.reader.push(chunk);
     try {
       for (let bytes = this.reader.next(); bytes && !this.closed; bytes = this.reader.next())
-        this.receive(peerFrameCodec.decode(bytes));
+        this.receive(peerFrameCodec.decode(bytes), bytes.length);
     } catch (error) {
       if (!(error instanceof FrameTooLarge)) throw error;
       this.close(error.message);
     }
-    if (this.session && this.confirmed && !this.closed) this.session.receivedBytes += chunk.length;
+    if (this.session && this.confirmed && !this.closed)
+      this.session.partialBytes = Math.max(this.session.partialBytes, this.reader.bufferedBytes);
     if (this.session && this.session.receivedUpTo > this.acknowledgedUpTo) this.acknowledge();
     // Node.js would read megabytes from one socket in a single turn.
     if (isSliceUsedUp() && !this.socket.isPaused()) {
@@ -148,13 +149,19 @@ export class PeerConnection {
     }
   }
 
-  private receive(decoded: Decoded<PeerFrame>): void {
+  private receive(decoded: Decoded<PeerFrame>, bytes: number): void {
     if (!decoded.ok) this.close(`invalid frame: ${decoded.reason}`);
     else if (decoded.value.kind === "hello") this.handleHello(decoded.value);
     else if (decoded.value.kind === "goodbye") this.close(`closed by the peer: ${decoded.value.reason}`);
     else if (!this.session) this.close("expected a hello as the first frame");
     else {
       this.confirm();
+      if (
+        decoded.value.kind === "data" ? decoded.value.number > this.session.receivedUpTo : decoded.value.padding?.length
+      ) {
+        this.session.receivedBytes += Math.max(bytes, this.session.partialBytes);
+        this.session.partialBytes = 0;
+      }
       if (decoded.value.kind === "data") this.handleData(this.session, decoded.value.number, decoded.value.message);
       else this.session.outgoing.acknowledge(decoded.value.number);
     }
@@ -176,6 +183,8 @@ export class PeerConnection {
     this.reader.setLimit(MAX_FRAME_BYTES);
     this.acknowledge();
     this.sendPending();
+    // Only a keepalive behind the pending messages shows that the new connection works.
+    this.acknowledge(KEEPALIVE_PADDING);
   }
 
   private handleData(session: PeerSession, number: number, message: Uint8Array): void {

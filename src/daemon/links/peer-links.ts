@@ -175,9 +175,10 @@ export class PeerLinks {
       peer.connections.size === 0 && [...peer.dials.values()].some(({ socket }) => !socket.connecting);
     const symptom = isTcpConnected
       ? "connects and then stalls; check the MTU"
-      : "does not answer; check the firewall and the MTU";
+      : "does not answer; check the firewall, the MTU and packet loss";
     return {
-      receivedBytes: peer.session.receivedBytes,
+      receivedBytes: peer.session.receivedBytes + peer.session.partialBytes,
+      undelivered: peer.session.outgoing.after(0)?.number,
       diagnosis: publicText`TCP port ${this.settings.port} ${symptom}`,
     };
   }

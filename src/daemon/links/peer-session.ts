@@ -23,8 +23,10 @@ export class PeerSession {
   readonly outgoing: OutgoingStream;
   /** 0 until the first incarnation is known. */
   peerIncarnation = 0;
-  /** Bytes received from that incarnation, excluding handshakes. */
+  /** Bytes of the new messages and the keepalives of that incarnation. */
   receivedBytes = 0;
+  /** The most bytes that have arrived of the next of these. A new connection that gets no further is no progress. */
+  partialBytes = 0;
   private peerStream = 0;
   private received = 0;
 
@@ -60,6 +62,7 @@ export class PeerSession {
     if (this.peerIncarnation !== 0) this.outgoing.restart();
     this.peerIncarnation = incarnation;
     this.receivedBytes = 0;
+    this.partialBytes = 0;
     this.peerStream = 0;
     this.received = 0;
     return true;

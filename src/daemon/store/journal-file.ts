@@ -17,11 +17,10 @@ import type { JournalEntry } from "../../core/journal/entry.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { journalEntry } from "../../wire/codecs/journal.js";
 import type { WorkerLogger } from "../log.js";
-import { formatLine, parseLine } from "./checksummed-line.js";
+import { formatLine, splitLines } from "./checksummed-line.js";
 import { readStateFile, syncDirectory } from "./durable-file.js";
 
 const FILE_BYTES = 4 * 1024 * 1024;
-const NEWLINE = 0x0a;
 
 interface QueuedAppend {
   readonly entries: readonly JournalEntry[];
@@ -118,22 +117,16 @@ async function readEntries(
   logger: WorkerLogger,
 ): Promise<{ readonly entries: readonly JournalEntry[]; readonly validBytes: number }> {
   const content = (await readStateFile(path)).content ?? Buffer.alloc(0);
-  const entries: JournalEntry[] = [];
-  const corruptOffsets: number[] = [];
-  let offset = 0;
-  for (let end = content.indexOf(NEWLINE); end >= 0; end = content.indexOf(NEWLINE, offset)) {
-    const entry = decodeEntry(parseLine(content.toString("utf8", offset, end)));
-    if (entry) entries.push(entry);
-    else corruptOffsets.push(offset);
-    offset = end + 1;
-  }
+  const { lines, tornBytes } = splitLines(content);
+  const decoded = lines.map(({ record }) => decodeEntry(record));
+  const corruptOffsets = lines.filter((_, index) => !decoded[index]).map(({ offset }) => offset);
   if (corruptOffsets.length > 0) {
     logger.error(
       { file: path, offsets: corruptOffsets },
       `${path}: skipped ${corruptOffsets.length} damaged line(s), the first at byte ${corruptOffsets[0]}`,
     );
   }
-  return { entries, validBytes: offset };
+  return { entries: decoded.filter((entry) => entry !== undefined), validBytes: content.length - tornBytes };
 }
 
 /** Returns undefined for an entry that this version cannot decode. */

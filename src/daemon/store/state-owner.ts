@@ -1,9 +1,6 @@
 /** The state directory is unusable until an administrator acts. The message names the file, the problem and the fix. */
 export class StateDirectoryError extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = "StateDirectoryError";
-  }
+  override readonly name = "StateDirectoryError";
 }
 
 /** The node that owns the state. It is stored in the files in order to detect a copied disk or directory. */

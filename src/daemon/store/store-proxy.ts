@@ -31,7 +31,7 @@ export class StoreProxy {
     const reopen = async (store: WorkerProcess<StoreService>) => proxy?.reopen(store, settings);
     const worker = new RestartingWorker({ program: "store-worker", served: {}, reopen, onFatal }, logger);
     try {
-      const { disk, incarnation } = await worker.use((store) => store.call("open", settings));
+      const { disk, incarnation } = await worker.first.call("open", settings);
       proxy = new StoreProxy(worker, disk, incarnation);
       return proxy;
     } catch (error) {
@@ -54,18 +54,19 @@ export class StoreProxy {
   /** Call once the run directory exists, and before `runScheduler`. */
   openArchive(stateDir: string, runDir: string): void {
     this.archiveDirectories = [stateDir, runDir];
-    void this.worker.use((store) => store.notify("openArchive", stateDir, runDir));
+    this.worker.notify("openArchive", stateDir, runDir);
   }
 
-  /** See `SchedulerWorker.submit`. */
+  /** See `SchedulerWorker.submit`. A job that the worker's death interrupts is repeated once. */
   runScheduler(job: SchedulerJob): Promise<SchedulerResult> {
-    return this.worker
-      .use((store) => store.call("runScheduler", this.encoders.jobs.encode(job)))
+    const attempt = () => this.worker.use((store) => store.call("runScheduler", this.encoders.jobs.encode(job)));
+    return attempt()
+      .catch(attempt)
       .catch((error) => ({ kind: "failed", error: errorSummary(error) }));
   }
 
   async close(): Promise<void> {
-    await this.worker.use((store) => store.call("close"));
+    await this.worker.call("close");
     await this.worker.terminate();
   }
 

@@ -27,7 +27,6 @@ import * as z from "zod/mini";
 import { compareVersions, formatVersion, type RevisionVersion } from "../../core/cib/revision.js";
 import { assertNever, errorMessage } from "../../core/model/invariant.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
-import type { StorageHealth } from "../../core/protocol/peer-messages.js";
 import type { WorkerLogger } from "../log.js";
 import { ensurePrivateDirectory } from "../system/private-directory.js";
 import { HistoryFile, type LoadedHistory } from "./history-file.js";
@@ -41,6 +40,7 @@ import { type LoadedRecord, TwoCopyFile } from "./two-copy-file.js";
 const epochRecordSchema = z.object({
   epoch: countSchema,
   storageHealth: z.enum(["intact", "empty", "damaged"]),
+  /** The newest revision in the history. A history that ends earlier has lost data. */
   newest: z.optional(revisionVersionSchema),
   isLeaseExtensionPossible: z.optional(z.boolean()),
 });
@@ -56,13 +56,7 @@ interface QueuedWrite {
 }
 
 /** The content of the epoch file. */
-interface EpochRecord {
-  readonly epoch: number;
-  readonly storageHealth: StorageHealth;
-  /** The newest revision in the history. A history that ends earlier has lost data. */
-  readonly newest?: RevisionVersion | undefined;
-  readonly isLeaseExtensionPossible?: boolean | undefined;
-}
+type EpochRecord = Readonly<z.infer<typeof epochRecordSchema>>;
 
 interface Files {
   readonly lock: StateLock;

@@ -3,7 +3,12 @@ import { readdirSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { Network } from "../../agents/builtin/vip/network.js";
 import { parseAddresses } from "../../agents/builtin/vip/settings.js";
-import { configurationPaths, findHostProcesses, readCommand } from "../../agents/host-programs.js";
+import {
+  configurationPaths,
+  findContainerizedKeepalived,
+  findHostProcesses,
+  readCommand,
+} from "../../agents/host-programs.js";
 import { findUntrustedMatch, readMatchingFiles, readScript } from "../../agents/keepalived-files.js";
 import type { CheckRun } from "../../core/cib/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
@@ -12,9 +17,10 @@ import {
   HOST_PROGRAMS,
   type HostProgram,
   type HostReport,
-  type HostTask,
   type HostTaskResult,
   type HostTaskRun,
+  PACEMAKER_DEPENDENTS,
+  PACEMAKER_PROGRAMS,
   type ProgramReport,
 } from "../../core/protocol/host-tasks.js";
 import type { TextFile } from "../../formats/keepalived/statements.js";
@@ -23,8 +29,17 @@ import { listTcpSockets } from "../../linux/netlink/tcp-sockets.js";
 import { socketsOf } from "../../linux/programs.js";
 import { findUntrustedComponent } from "../../linux/root-controlled.js";
 import type { Directories } from "./retirement.js";
-import { findUnmanaged, isUnitEnabled, readRecord, restore, restoreCommand, retire } from "./retirement.js";
+import {
+  findUnmanaged,
+  isUnitEnabled,
+  readRecord,
+  restore,
+  restoreCommand,
+  retire,
+  storePacemakerSecrets,
+} from "./retirement.js";
 
+const PROGRAMS = [...HOST_PROGRAMS, ...PACEMAKER_PROGRAMS];
 /** A result must fit into one peer message. */
 const MAX_RESULT_LENGTH = 1024 * 1024;
 const PROBE_MS: Millis = 300;
@@ -46,7 +61,7 @@ export async function runHostTask(
   }
 }
 
-async function execute({ task, subject }: HostTask, directories: Directories): Promise<unknown> {
+async function execute({ task, subject, secrets }: HostTaskRun, directories: Directories): Promise<unknown> {
   switch (task) {
     case "report":
       return report(directories);
@@ -64,6 +79,7 @@ async function execute({ task, subject }: HostTask, directories: Directories): P
     case "retire":
       return retire(parseProgram(subject), directories);
     case "restore":
+      if (secrets) await storePacemakerSecrets(secrets);
       return restore(parseProgram(subject), directories);
     case "announce":
       for (const { link, address } of new Network().holders(parseAddresses(subject)))
@@ -73,8 +89,8 @@ async function execute({ task, subject }: HostTask, directories: Directories): P
 }
 
 function parseProgram(name: string): HostProgram {
-  const program = HOST_PROGRAMS.find((each) => each === name);
-  if (!program) throw new Error(`the program must be one of ${HOST_PROGRAMS.join(", ")}`);
+  const program = PROGRAMS.find((each) => each === name);
+  if (!program) throw new Error(`the program must be one of ${PROGRAMS.join(", ")}`);
   return program;
 }
 
@@ -102,13 +118,12 @@ async function report(directories: Directories): Promise<HostReport> {
       listeners: [...new Set(listeners.map(({ local }) => `${local.address}:${local.port}`))],
     };
   };
+  const network = new Network();
   return {
-    addresses: new Network().addresses.map(({ address }) => address),
-    programs: {
-      keepalived: await describe("keepalived"),
-      haproxy: await describe("haproxy"),
-      nginx: await describe("nginx"),
-    },
+    addresses: network.addresses.flatMap(({ address, link }) => [address, `${address}%${network.baseName(link)}`]),
+    containerFile: findContainerizedKeepalived(),
+    programs: Object.fromEntries(await Promise.all(PROGRAMS.map(async (each) => [each, await describe(each)]))),
+    dependents: PACEMAKER_DEPENDENTS.filter((program) => findHostProcesses(program).length > 0),
   };
 }
 

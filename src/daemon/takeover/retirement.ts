@@ -7,6 +7,7 @@
  * Never: a program is stopped before the record of how to start it again is on disk.
  */
 import { execFile, spawn } from "node:child_process";
+import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -17,8 +18,9 @@ import { readIfPresent } from "../../agents/builtin/agent.js";
 import { readProcess, sendSignal } from "../../agents/builtin/processes.js";
 import { isWantedUnit } from "../../agents/builtin/servers/competitors.js";
 import { findHostProcesses, findMainProcesses, readCommand } from "../../agents/host-programs.js";
+import type { SecretValues } from "../../core/cib/revision.js";
 import type { Millis } from "../../core/model/duration.js";
-import type { HostProgram } from "../../core/protocol/host-tasks.js";
+import { type HostProgram, PACEMAKER_SECRETS } from "../../core/protocol/host-tasks.js";
 import { unitOf } from "../../linux/programs.js";
 import type { AgentDirectories } from "../executor/ocf-environment.js";
 import { replaceFile } from "../store/durable-file.js";
@@ -37,6 +39,8 @@ interface Retirement {
 }
 
 const TIMEOUT_MS: Millis = 20_000;
+/** Pacemaker's nodes leave one after the other. A client waits 60 seconds for an answer. */
+const STOP_TIMEOUT_MS: Millis = 50_000;
 const POLL_MS: Millis = 20;
 /** A program that rejects its configuration has exited by then. */
 const STARTUP_MS: Millis = 300;
@@ -68,7 +72,7 @@ export async function retire(program: HostProgram, directories: Directories): Pr
   if (program === "keepalived") await kill(processes, unit);
   else if (unit) await systemctl("stop", unit);
   else if (main !== undefined) sendSignal(main, "SIGTERM");
-  await waitUntil(() => !processes.some(readProcess), "it has not exited");
+  await waitUntil(() => !processes.some(readProcess), "it has not exited", STOP_TIMEOUT_MS);
   for (const each of record.enabledUnits) await systemctl("disable", each);
 }
 
@@ -83,6 +87,18 @@ export async function restore(program: HostProgram, directories: Directories): P
   await waitUntil(isRunning, "it does not run: check its configuration and its log");
   for (const each of enabledUnits) await systemctl("enable", each);
   rmSync(recordPath(program, directories), { force: true });
+}
+
+/** Writes the files that `cibsecret set` would copy to every node over SSH: each value, and its MD5 hash. */
+export async function storePacemakerSecrets(secrets: SecretValues): Promise<void> {
+  for (const [resource, values] of Object.entries(secrets)) {
+    mkdirSync(join(PACEMAKER_SECRETS, resource), { recursive: true, mode: 0o700 });
+    for (const [name, value] of Object.entries(values)) {
+      const path = join(PACEMAKER_SECRETS, resource, name);
+      await replaceFile(path, `${value}\n`);
+      await replaceFile(`${path}.sign`, `${createHash("md5").update(value).digest("hex")}\n`);
+    }
+  }
 }
 
 /** The command of `restore`, now or after `retire`. Undefined if the program is neither retired nor running. */
@@ -135,15 +151,15 @@ async function startCommand([program = "", ...args]: readonly string[], cwd: str
 }
 
 async function systemctl(...args: readonly string[]): Promise<string> {
-  const run = promisify(execFile)("systemctl", args, { env: { PATH: SEARCH_PATH }, timeout: TIMEOUT_MS });
+  const run = promisify(execFile)("systemctl", args, { env: { PATH: SEARCH_PATH }, timeout: STOP_TIMEOUT_MS });
   const { stdout } = await run.catch(({ stderr, message }: Error & { readonly stderr?: string }) => {
     throw new Error(stderr?.trim() || message);
   });
   return stdout;
 }
 
-async function waitUntil(condition: () => boolean, problem: string): Promise<void> {
-  for (const deadline = performance.now() + TIMEOUT_MS; !condition(); await delay(POLL_MS))
+async function waitUntil(condition: () => boolean, problem: string, timeoutMs = TIMEOUT_MS): Promise<void> {
+  for (const deadline = performance.now() + timeoutMs; !condition(); await delay(POLL_MS))
     if (performance.now() > deadline) throw new Error(problem);
 }
 

@@ -2,6 +2,7 @@
 import { Command } from "commander";
 import { formatProblem } from "../../formats/common/problem.js";
 import { parseWitnessYaml, type WitnessConfig } from "../../formats/node-config/witness-yaml.js";
+import { initgroups, seteuid, setgid, setuid } from "../../linux/credentials.js";
 import { readClusterKey } from "../config/cluster-key.js";
 import { type Log, openLog } from "../log.js";
 import {
@@ -53,9 +54,9 @@ async function actAs(user: string): Promise<number> {
     const account = await userIds(user);
     if (!account) throw new Error("there is no such user; create it with useradd --system");
     if (process.geteuid?.() !== 0) throw new Error("only root can use --user");
-    (process as unknown as { initgroups(user: string, group: number): void }).initgroups(user, account.gid);
-    process.setgid?.(account.gid);
-    process.seteuid?.(account.uid);
+    initgroups(user, account.gid);
+    setgid(account.gid);
+    seteuid(account.uid);
     return account.uid;
   } catch (error) {
     throw new StartupError(ExitCode.system, `${PROGRAM}: cannot run as ${user}: ${(error as Error).message}`);
@@ -65,8 +66,8 @@ async function actAs(user: string): Promise<number> {
 /** Suspends the effect of `actAs`, if `uid` is its result. */
 async function asRoot<T>(uid: number | undefined, action: () => Promise<T>): Promise<T> {
   if (uid === undefined) return action();
-  process.seteuid?.(0);
-  return action().finally(() => process.seteuid?.(uid));
+  seteuid(0);
+  return action().finally(() => seteuid(uid));
 }
 
 async function readConfig(file: string): Promise<WitnessConfig> {
@@ -105,8 +106,8 @@ async function run(config: WitnessConfig, keys: WitnessSettings["keys"], uid: nu
   );
   // With an effective user of root, this also sets the real and saved users, and clears the capabilities of all threads.
   if (uid !== undefined) {
-    process.seteuid?.(0);
-    process.setuid?.(uid);
+    seteuid(0);
+    setuid(uid);
   }
   log.logger.info({ port, clusters: [...keys.keys()] }, `starting quorate-witness ${await programVersion()}`);
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => void shutDown(witness, log));

@@ -10,6 +10,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod/mini";
 import type { LastHolders, MinRevisions } from "../../core/witness/arbiter.js";
+import { ignoreCodes } from "../../linux/errors.js";
 import { replaceFile } from "../store/durable-file.js";
 import { countSchema, revisionVersionSchema } from "../store/schemas.js";
 import { STATE_FORMAT } from "../store/state-format.js";
@@ -24,10 +25,7 @@ const contentSchema = z.object({
   ),
 });
 
-interface Content {
-  readonly clusters: MinRevisions;
-  readonly holders?: LastHolders | undefined;
-}
+type Content = Readonly<z.infer<typeof contentSchema>>;
 
 export class CorruptRevisionsFile extends Error {}
 
@@ -44,10 +42,7 @@ export class RevisionsFile {
   static async open(directory: string): Promise<RevisionsFile> {
     await ensurePrivateDirectory(directory, 0o700);
     const path = join(directory, FILE_NAME);
-    const text = await readFile(path, "utf8").catch((error: NodeJS.ErrnoException) => {
-      if (error.code === "ENOENT") return undefined;
-      throw error;
-    });
+    const text = await readFile(path, "utf8").catch(ignoreCodes("ENOENT"));
     return new RevisionsFile(path, text === undefined ? { clusters: {} } : parse(path, text));
   }
 
@@ -88,12 +83,8 @@ function parse(path: string, text: string): Content {
   try {
     return contentSchema.parse(JSON.parse(text));
   } catch {
-    throw corruptFileError(path);
+    const advice =
+      "remove it when all nodes of every cluster that uses this witness are online and show the same node list";
+    throw new CorruptRevisionsFile(`${path} is damaged: ${advice}`);
   }
-}
-
-function corruptFileError(path: string): CorruptRevisionsFile {
-  const advice =
-    "remove it when all nodes of every cluster that uses this witness are online and show the same node list";
-  return new CorruptRevisionsFile(`${path} is damaged: ${advice}`);
 }

@@ -2,6 +2,7 @@
 import { statSync, writeFileSync } from "node:fs";
 import { totalmem } from "node:os";
 import { unlessThrown } from "../../core/model/invariant.js";
+import { dropSupplementaryGroups, setegid, seteuid, setgid, setuid } from "../../linux/credentials.js";
 import { dieWithParent } from "../../linux/process.js";
 import { peerCredentials } from "../../linux/socket.js";
 import type { WorkerLogger } from "../log.js";
@@ -45,13 +46,13 @@ export async function unprivilegedAccount(directory: string, logger: WorkerLogge
 
 function checkAccess({ uid, gid }: UserIds, directory: string): void {
   try {
-    process.setgroups?.([]);
-    process.setegid?.(gid);
-    process.seteuid?.(uid);
+    dropSupplementaryGroups();
+    setegid(gid);
+    seteuid(uid);
     statSync(`${directory}/.`);
   } finally {
-    process.seteuid?.(0);
-    process.setegid?.(0);
+    seteuid(0);
+    setegid(0);
     dieWithDaemon();
   }
 }
@@ -59,7 +60,7 @@ function checkAccess({ uid, gid }: UserIds, directory: string): void {
 /** Irreversible. */
 export function dropRoot(account: UserIds | undefined): void {
   if (!account) return;
-  process.setgid?.(account.gid);
-  process.setuid?.(account.uid);
+  setgid(account.gid);
+  setuid(account.uid);
   dieWithDaemon();
 }

@@ -30,11 +30,27 @@ export class RestartingWorker<Remote> {
     this.worker = this.spawn();
   }
 
-  /** Runs actions in order, as soon as a worker is ready. Calls that are pending when it dies are rejected. */
+  /** For the first call, which fails if the worker cannot start. */
+  get first(): WorkerProcess<Remote> {
+    return this.worker;
+  }
+
+  /**
+   * Runs actions in order, as soon as a worker has answered a ping. Calls that are pending when it dies are rejected.
+   * The ping keeps a call from a frozen worker, where its outcome would be unknown; the replacement gets it instead.
+   */
   async use<T>(action: (worker: WorkerProcess<Remote>) => T | Promise<T>): Promise<T> {
+    while (this.restarting) await this.restarting;
+    await this.worker.ping().catch(() => undefined);
     while (this.restarting) await this.restarting;
     return action(this.worker);
   }
+
+  readonly call: WorkerProcess<Remote>["call"] = (method, ...args) =>
+    this.use((worker) => worker.call(method, ...args));
+
+  readonly notify: WorkerProcess<Remote>["notify"] = (method, ...args) =>
+    void this.use((worker) => worker.notify(method, ...args));
 
   terminate(): Promise<void> {
     this.terminated = true;

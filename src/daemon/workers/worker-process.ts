@@ -8,6 +8,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { PACKAGE_ROOT } from "../../agents/agent-files.js";
 import { trySpawn } from "../../agents/try-spawn.js";
+import { processState } from "../../linux/process-start-time.js";
 import type { WorkerLogger } from "../log.js";
 import { Channel } from "./channel.js";
 import { dieWithDaemon, dropOomProtection, MAX_HEAP_MIB } from "./privileges.js";
@@ -15,20 +16,26 @@ import { dieWithDaemon, dropOomProtection, MAX_HEAP_MIB } from "./privileges.js"
 /** Limits V8's young generation, which by default grows to 48 MiB in each process. */
 const YOUNG_GENERATION_OPTION = "--max-semi-space-size=4";
 
-const PING_INTERVAL_MS = 5000;
-const MAX_MISSED_PINGS = 3;
-/** A worker that is still loading its code on a busy machine gets longer. */
-const MAX_MISSED_FIRST_PINGS = 12;
+const PING_INTERVAL_MS = 400;
+/**
+ * By process state, the intervals after which a worker that ignores a ping counts as frozen. They are few, because a
+ * recovery may be waiting. A sleeping worker gets more, since it may be in a short synchronous call.
+ */
+const FROZEN_INTERVALS: Readonly<Record<string, number>> = { T: 2, t: 2, S: 4 };
+/** A worker that is short of CPU or waits for a disk gets 15 s, since a replacement would be no faster. */
+const MAX_BUSY_INTERVALS = 38;
+/** A worker that is still loading its code gets a minute. */
+const MAX_FIRST_INTERVALS = 150;
 
 /** Served by every worker. */
 interface Liveness {
   ping(): void;
 }
 
-const failureListeners = new Set<(reason: string) => void>();
+const failureListeners = new Set<(program: string, reason: string) => void>();
 
 /** Calls `listener` with a sentence whenever a worker of this process dies. Returns a function that ends this. */
-export function watchWorkerFailures(listener: (reason: string) => void): () => void {
+export function watchWorkerFailures(listener: (program: string, reason: string) => void): () => void {
   failureListeners.add(listener);
   return () => failureListeners.delete(listener);
 }
@@ -46,6 +53,8 @@ function spawnWorker(program: string): ChildProcess {
     spawn(process.execPath, args, {
       stdio: ["ignore", "ignore", "inherit", "ipc"],
       serialization: "advanced",
+      // See linux/credentials.ts.
+      env: { ...process.env, UV_USE_IO_URING: "0" },
       detached: true,
     }),
   );
@@ -93,24 +102,28 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
       const error = new Error(`${program} ${this.isUnresponsive ? "stopped responding" : description}`);
       this.rejectPending(error);
       onDeath(error);
-      for (const listener of failureListeners) listener(error.message);
+      for (const listener of failureListeners) listener(program, error.message);
     });
     this.killWhenUnresponsive();
   }
 
-  /** Counts pings instead of time, so that a pause of the whole machine is not blamed on the worker. */
+  ping(): Promise<void> {
+    return (this as unknown as Channel<Liveness>).call("ping");
+  }
+
+  /** Counts intervals instead of time, so that a pause of the whole machine is not blamed on the worker. */
   private killWhenUnresponsive(): void {
-    let remaining = MAX_MISSED_FIRST_PINGS;
-    const ping = () =>
-      (this as unknown as Channel<Liveness>).call("ping").then(
-        () => {
-          remaining = MAX_MISSED_PINGS;
-        },
-        () => undefined,
-      );
-    void ping();
+    let [remaining, idle, hasStarted] = [MAX_FIRST_INTERVALS, 0, false];
+    let isWaiting = false;
+    const onAnswer = () => {
+      [remaining, idle, hasStarted, isWaiting] = [MAX_BUSY_INTERVALS, 0, true, false];
+    };
     const timer = setInterval(() => {
-      if (remaining-- > 0) return void ping();
+      const limit = isWaiting && hasStarted ? FROZEN_INTERVALS[processState(this.child.pid ?? 0)] : undefined;
+      idle = limit === undefined ? 0 : idle + 1;
+      if (!isWaiting) this.ping().then(onAnswer, () => undefined);
+      isWaiting = true;
+      if (remaining-- > 0 && idle < (limit ?? Infinity)) return;
       this.isUnresponsive = true;
       this.child.kill("SIGKILL");
     }, PING_INTERVAL_MS).unref();

@@ -3,46 +3,40 @@
  *
  * Group ACLs and ACLs from schemas before pacemaker-2.0 are ignored with a warning, so they grant no access.
  */
+
 import { subjectToXPath, xpathToSubject } from "../../core/cib/acl/permission.js";
 import type { AclRole, AclTarget, Configuration } from "../../core/cib/configuration.js";
+import { unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import { defined } from "../common/defined.js";
-import { childrenOf, element, type XmlElement } from "../xml/element.js";
-import type { AttributeReader } from "./attribute-values.js";
-import { makeXmlId } from "./ids.js";
-import type { CibProblems } from "./problems.js";
+import { childrenOf, element, optionalElement, type XmlElement } from "../xml/element.js";
+import type { ElementReader } from "./attribute-values.js";
+import { idElements, makeXmlId } from "./ids.js";
 
 const SUPPORTED_TAGS = ["acl_role", "acl_target", "acl_permission", "role"];
 
-export class AccessReader {
-  constructor(
-    private readonly problems: CibProblems,
-    private readonly attributeReader: AttributeReader,
-  ) {}
-
-  readSection(section: XmlElement | undefined): Pick<Configuration, "aclRoles" | "aclTargets"> {
-    for (const child of section?.children ?? []) {
-      const unsupported = [child, ...child.children].find(({ tag }) => !SUPPORTED_TAGS.includes(tag));
-      if (unsupported) this.problems.warning(unsupported, `<${unsupported.tag}> is not supported and grants no access`);
-    }
-    const aclRoles = childrenOf(section, "acl_role").map((role) => this.readRole(role));
-    const aclTargets = childrenOf(section, "acl_target").map((target) => this.readTarget(target));
-    return defined({
-      aclRoles: aclRoles.length > 0 ? aclRoles : undefined,
-      aclTargets: aclTargets.length > 0 ? aclTargets : undefined,
-    });
+export function readAccess(
+  reader: ElementReader,
+  section: XmlElement | undefined,
+): Pick<Configuration, "aclRoles" | "aclTargets"> {
+  for (const child of section?.children ?? []) {
+    const unsupported = [child, ...child.children].find(({ tag }) => !SUPPORTED_TAGS.includes(tag));
+    if (unsupported) reader.problems.warning(unsupported, `<${unsupported.tag}> is not supported and grants no access`);
   }
+  const aclRoles = childrenOf(section, "acl_role").map((role) => readRole(reader, role));
+  const aclTargets = childrenOf(section, "acl_target").map((target) => readTarget(reader, target));
+  return defined({ aclRoles: unlessEmpty(aclRoles), aclTargets: unlessEmpty(aclTargets) });
+}
 
-  private readRole(role: XmlElement): AclRole {
-    const permissions = childrenOf(role, "acl_permission").map(({ attributes }) => {
-      return `${attributes.kind} ${readSubject(attributes)}`;
-    });
-    return { id: this.attributeReader.required(role, "id"), permissions };
-  }
+function readRole(reader: ElementReader, role: XmlElement): AclRole {
+  const permissions = childrenOf(role, "acl_permission").map(({ attributes }) => {
+    return `${attributes.kind} ${readSubject(attributes)}`;
+  });
+  return { id: reader.required(role, "id"), permissions };
+}
 
-  private readTarget(target: XmlElement): AclTarget {
-    const roles = childrenOf(target, "role").map((role) => this.attributeReader.required(role, "id"));
-    return { id: target.attributes.name ?? this.attributeReader.required(target, "id"), roles };
-  }
+function readTarget(reader: ElementReader, target: XmlElement): AclTarget {
+  const roles = childrenOf(target, "role").map((role) => reader.required(role, "id"));
+  return { id: target.attributes.name ?? reader.required(target, "id"), roles };
 }
 
 function readSubject({ reference, "object-type": type, attribute, xpath = "" }: XmlElement["attributes"]): string {
@@ -53,20 +47,20 @@ function readSubject({ reference, "object-type": type, attribute, xpath = "" }: 
 }
 
 export function printAccess({ aclRoles = [], aclTargets = [] }: Configuration): readonly XmlElement[] {
-  if (aclRoles.length + aclTargets.length === 0) return [];
-  return [element("acls", {}, [...aclRoles.map(printRole), ...aclTargets.map(printTarget)])];
+  const targets = aclTargets.map(({ id, roles }) => element("acl_target", { id }, idElements("role", roles)));
+  return optionalElement("acls", [...aclRoles.map(printRole), ...targets]);
 }
 
 function printRole({ id, permissions }: AclRole): XmlElement {
-  return element(
-    "acl_role",
-    { id },
-    permissions.map((text, index) => {
-      const [kind = "", ...subject] = text.split(" ");
-      const permission = { id: makeXmlId(id, kind, String(index + 1)), kind, ...printSubject(subject.join(" ")) };
-      return element("acl_permission", permission);
-    }),
-  );
+  const children = permissions.map((text, index) => {
+    const [kind = "", ...subject] = text.split(" ");
+    return element("acl_permission", {
+      id: makeXmlId(id, kind, String(index + 1)),
+      kind,
+      ...printSubject(subject.join(" ")),
+    });
+  });
+  return element("acl_role", { id }, children);
 }
 
 function printSubject(subject: string): XmlElement["attributes"] {
@@ -75,12 +69,4 @@ function printSubject(subject: string): XmlElement["attributes"] {
   const [, type, attribute] = /^(?:type|tag):(\S+)(?: attribute:(\S+))?$/.exec(subject) ?? [];
   if (type !== undefined) return defined({ "object-type": type, attribute });
   return { xpath: subjectToXPath(subject) ?? subject };
-}
-
-function printTarget({ id, roles }: AclTarget): XmlElement {
-  return element(
-    "acl_target",
-    { id },
-    roles.map((role) => element("role", { id: role })),
-  );
 }

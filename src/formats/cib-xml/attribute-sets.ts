@@ -17,165 +17,131 @@ import type {
 import { effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { ATTRIBUTE_OPERATIONS, DATE_OPERATIONS, VALUE_SOURCES, VALUE_TYPES } from "../common/choices.js";
 import { defined } from "../common/defined.js";
-import { quoted } from "../common/problem.js";
 import { withSpelling } from "../common/spelling.js";
-import { childOf, type XmlElement } from "../xml/element.js";
-import { type AttributeReader, writtenIn } from "./attribute-values.js";
-import type { CibProblems } from "./problems.js";
+import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
+import { type ElementReader, writtenIn } from "./attribute-values.js";
 
-/** Reads attribute sets and rules. `byId` holds the possible targets of an `id-ref`. */
-export class AttributeSetReader {
-  constructor(
-    private readonly problems: CibProblems,
-    private readonly attributeReader: AttributeReader,
-    private readonly byId: ReadonlyMap<string, XmlElement>,
-  ) {}
+/** A single set without a rule becomes plain. Its id and score are kept in the XML notes. */
+export function readOptions(reader: ElementReader, parent: XmlElement | undefined, tag: string): Options {
+  const sets = readSets(reader, parent, tag);
+  return sets.length === 1 && !sets[0]?.rule ? optionsOf(effectiveValues(sets)) : sets;
+}
 
-  /** A single set without a rule becomes plain. Its id and score are kept in the XML notes. */
-  readOptions(parent: XmlElement | undefined, tag: string): Options {
-    const sets = this.readSets(parent, tag);
-    return sets.length === 1 && !sets[0]?.rule ? optionsOf(effectiveValues(sets)) : sets;
-  }
+export function readSets(reader: ElementReader, parent: XmlElement | undefined, tag: string): readonly AttributeSet[] {
+  return childrenOf(parent, tag).map((child) => readSet(reader, child));
+}
 
-  readSets(parent: XmlElement | undefined, tag: string): readonly AttributeSet[] {
-    return (parent?.children ?? []).filter((child) => child.tag === tag).map((child) => this.readSet(child));
-  }
+function readSet(reader: ElementReader, original: XmlElement): AttributeSet {
+  const set = reader.resolve(original);
+  const rule = childOf(set, "rule");
+  const isReference = set !== original;
+  const parsed = {
+    id: isReference ? "" : (set.attributes.id ?? ""),
+    score: reader.score(set) ?? 0,
+    ...(rule ? { rule: isReference ? withoutIds(readRule(reader, rule)) : readRule(reader, rule) } : {}),
+    values: readPairs(reader, set),
+  };
+  return parsed.score === 0 ? parsed : withSpelling(parsed, writtenIn(set));
+}
 
-  resolve(element: XmlElement): XmlElement {
-    const reference = element.attributes["id-ref"];
-    const target = resolveIdRef(element, this.byId);
-    if (reference !== undefined && target === element)
-      this.problems.error(element, `id-ref to ${quoted(reference)}, but no <${element.tag}> has this id`, "id-ref");
-    return target;
-  }
-
-  private readSet(original: XmlElement): AttributeSet {
-    const set = this.resolve(original);
-    const rule = childOf(set, "rule");
-    const isReference = set !== original;
-    const parsed = {
-      id: isReference ? "" : (set.attributes.id ?? ""),
-      score: this.attributeReader.score(set) ?? 0,
-      ...(rule ? { rule: isReference ? withoutIds(this.readRule(rule)) : this.readRule(rule) } : {}),
-      values: this.readPairs(set),
-    };
-    return parsed.score === 0 ? parsed : withSpelling(parsed, writtenIn(set));
-  }
-
-  /** If a name occurs more than once, the first value wins. A pair without a value has no effect. */
-  private readPairs(set: XmlElement): Values {
-    const values: Record<string, string> = {};
-    for (const original of set.children) if (original.tag === "nvpair") this.readPair(original, values);
-    return values;
-  }
-
-  private readPair(original: XmlElement, values: Record<string, string>): void {
-    const pair = this.resolve(original);
-    const name = original.attributes.name ?? this.attributeReader.required(pair, "name");
+/** If a name occurs more than once, the first value wins. A pair without a value has no effect. */
+function readPairs(reader: ElementReader, set: XmlElement): Values {
+  const values: Record<string, string> = {};
+  for (const original of childrenOf(set, "nvpair")) {
+    const pair = reader.resolve(original);
+    const name = original.attributes.name ?? reader.required(pair, "name");
     const { value } = pair.attributes;
-    if (name === "__proto__") this.problems.error(pair, "the name __proto__ is not allowed", "name");
+    if (name === "__proto__") reader.problems.error(pair, "the name __proto__ is not allowed", "name");
     else if (value !== undefined && !Object.hasOwn(values, name)) values[name] = value;
   }
+  return values;
+}
 
-  readRule(original: XmlElement): Rule {
-    const rule = this.resolve(original);
-    return rule === original ? this.readResolvedRule(rule) : withoutIds(this.readResolvedRule(rule));
-  }
+export function readRule(reader: ElementReader, original: XmlElement): Rule {
+  const rule = reader.resolve(original);
+  const { attributes } = rule;
+  const parsed: Rule = {
+    kind: "rule",
+    id: attributes.id ?? "",
+    boolean: reader.choice(rule, "boolean-op", ["and", "or"] as const) ?? "and",
+    ...defined({
+      score: reader.score(rule),
+      scoreAttribute: attributes["score-attribute"],
+      role: reader.role(rule, "role"),
+    }),
+    conditions: rule.children.flatMap((child) => readCondition(reader, child)),
+  };
+  const spelled = withSpelling(parsed, writtenIn(rule));
+  return rule === original ? spelled : withoutIds(spelled);
+}
 
-  private readResolvedRule(rule: XmlElement): Rule {
-    const attributes = rule.attributes;
-    const parsed: Rule = {
-      kind: "rule",
-      id: attributes.id ?? "",
-      boolean: this.attributeReader.choice(rule, "boolean-op", ["and", "or"] as const) ?? "and",
-      ...defined({
-        score: this.attributeReader.score(rule),
-        scoreAttribute: attributes["score-attribute"],
-        role: this.attributeReader.role(rule, "role"),
-      }),
-      conditions: rule.children.flatMap((child) => this.readCondition(child)),
-    };
-    return withSpelling(parsed, writtenIn(rule));
+function readCondition(reader: ElementReader, element: XmlElement): Condition[] {
+  switch (element.tag) {
+    case "rule":
+      return [readRule(reader, element)];
+    case "expression":
+      return [readAttributeCondition(reader, reader.resolve(element))];
+    case "date_expression":
+      return [readDateCondition(reader, reader.resolve(element))];
+    case "rsc_expression":
+      return [readResourceCondition(reader.resolve(element))];
+    case "op_expression":
+      return [readOperationCondition(reader, reader.resolve(element))];
+    default:
+      return [];
   }
+}
 
-  private readCondition(element: XmlElement): Condition[] {
-    switch (element.tag) {
-      case "rule":
-        return [this.readRule(element)];
-      case "expression":
-        return [this.readAttributeCondition(this.resolve(element))];
-      case "date_expression":
-        return [this.readDateCondition(this.resolve(element))];
-      case "rsc_expression":
-        return [this.readResourceCondition(this.resolve(element))];
-      case "op_expression":
-        return [this.readOperationCondition(this.resolve(element))];
-      default:
-        return [];
-    }
-  }
+function readAttributeCondition(reader: ElementReader, element: XmlElement): AttributeCondition {
+  const { id = "", value } = element.attributes;
+  const attribute = reader.required(element, "attribute");
+  const operation = reader.choice(element, "operation", ATTRIBUTE_OPERATIONS);
+  if (!operation)
+    reader.problems.error(element, `<${element.tag}> has a missing or invalid operation attribute`, "operation");
+  return {
+    kind: "attribute",
+    id,
+    attribute,
+    operation: operation ?? "eq",
+    ...defined({
+      type: reader.choice(element, "type", VALUE_TYPES),
+      value,
+      valueSource: reader.choice(element, "value-source", VALUE_SOURCES),
+    }),
+  };
+}
 
-  private readAttributeCondition(element: XmlElement): AttributeCondition {
-    const { id = "", value } = element.attributes;
-    return {
-      kind: "attribute",
-      id,
-      attribute: this.attributeReader.required(element, "attribute"),
-      operation:
-        this.attributeReader.choice(element, "operation", ATTRIBUTE_OPERATIONS) ??
-        this.reportInvalidOperation(element, "eq"),
-      ...defined({
-        type: this.attributeReader.choice(element, "type", VALUE_TYPES),
-        value,
-        valueSource: this.attributeReader.choice(element, "value-source", VALUE_SOURCES),
-      }),
-    };
-  }
+function readDateCondition(reader: ElementReader, element: XmlElement): DateCondition {
+  const { id = "", start, end } = element.attributes;
+  return {
+    kind: "date",
+    id,
+    operation: reader.choice(element, "operation", DATE_OPERATIONS) ?? "in_range",
+    ...defined({
+      start,
+      end,
+      duration: readDateParts(childOf(element, "duration")),
+      spec: readDateParts(childOf(element, "date_spec")),
+    }),
+  };
+}
 
-  private readDateCondition(element: XmlElement): DateCondition {
-    const { id = "", start, end } = element.attributes;
-    return {
-      kind: "date",
-      id,
-      operation: this.attributeReader.choice(element, "operation", DATE_OPERATIONS) ?? "in_range",
-      ...defined({
-        start,
-        end,
-        duration: readDateParts(childOf(element, "duration")),
-        spec: readDateParts(childOf(element, "date_spec")),
-      }),
-    };
-  }
+function readResourceCondition(element: XmlElement): ResourceCondition {
+  const { id = "", class: agentClass, provider, type } = element.attributes;
+  return { kind: "resource", id, ...defined({ class: agentClass, provider, type }) };
+}
 
-  private readResourceCondition(element: XmlElement): ResourceCondition {
-    const { id = "", class: agentClass, provider, type } = element.attributes;
-    return { kind: "resource", id, ...defined({ class: agentClass, provider, type }) };
-  }
-
-  private readOperationCondition(element: XmlElement): OperationCondition {
-    const { id = "" } = element.attributes;
-    const name = this.attributeReader.required(element, "name");
-    const interval = this.attributeReader.interval(element);
-    return withSpelling({ kind: "operation", id, name, ...defined({ interval }) }, writtenIn(element));
-  }
-
-  private reportInvalidOperation<T>(element: XmlElement, fallback: T): T {
-    this.problems.error(element, `<${element.tag}> has a missing or invalid operation attribute`, "operation");
-    return fallback;
-  }
+function readOperationCondition(reader: ElementReader, element: XmlElement): OperationCondition {
+  const { id = "" } = element.attributes;
+  const name = reader.required(element, "name");
+  const interval = reader.interval(element);
+  return withSpelling({ kind: "operation", id, name, ...defined({ interval }) }, writtenIn(element));
 }
 
 /** Clears the ids of a copied condition, which would otherwise duplicate those of the original. */
 function withoutIds<T extends Condition>(condition: T): T {
   const anonymous = { ...condition, id: "" };
   return anonymous.kind === "rule" ? { ...anonymous, conditions: anonymous.conditions.map(withoutIds) } : anonymous;
-}
-
-/** Returns the target of the element's `id-ref`, or the element itself if there is no target with the same tag. */
-export function resolveIdRef(element: XmlElement, byId: ReadonlyMap<string, XmlElement>): XmlElement {
-  const reference = element.attributes["id-ref"];
-  const target = reference === undefined ? undefined : byId.get(reference);
-  return target?.tag === element.tag ? target : element;
 }
 
 function readDateParts(element: XmlElement | undefined): Values | undefined {

@@ -22,8 +22,28 @@ export function writtenIn({ attributes }: XmlElement): Written {
   return { interval, score, role, withRole, symmetrical, influence, requireAll, sequential };
 }
 
-export class AttributeReader {
-  constructor(private readonly problems: CibProblems) {}
+/** Returns the target of the element's `id-ref`, or the element itself if there is no target with the same tag. */
+export function resolveIdRef(element: XmlElement, byId: ReadonlyMap<string, XmlElement>): XmlElement {
+  const reference = element.attributes["id-ref"];
+  const target = reference === undefined ? undefined : byId.get(reference);
+  return target?.tag === element.tag ? target : element;
+}
+
+/** The context of all functions that read a configuration. `byId` holds the possible targets of a reference. */
+export class ElementReader {
+  constructor(
+    readonly problems: CibProblems,
+    readonly byId: ReadonlyMap<string, XmlElement> = new Map(),
+  ) {}
+
+  /** Like `resolveIdRef`, but reports a missing target. */
+  resolve(element: XmlElement): XmlElement {
+    const reference = element.attributes["id-ref"];
+    const target = resolveIdRef(element, this.byId);
+    if (reference !== undefined && target === element)
+      this.problems.error(element, `id-ref to ${quoted(reference)}, but no <${element.tag}> has this id`, "id-ref");
+    return target;
+  }
 
   /** Reports an error and returns "" if the attribute is missing or empty. */
   required(element: XmlElement, attribute: string): string {

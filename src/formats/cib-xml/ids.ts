@@ -1,11 +1,16 @@
 /** Generates crmsh-style XML ids for elements that have no id in the model. */
-import type { XmlElement } from "../xml/element.js";
+import { element, type XmlElement } from "../xml/element.js";
 import { NON_UNIQUE_ID_TAGS } from "./schema.js";
 
 /** Joins the parts with `-` and replaces characters that are invalid in an XML id with `_`. */
 export function makeXmlId(...parts: readonly string[]): string {
   const joined = parts.join("-").replace(/[^-\w.]/g, "_");
   return /^[A-Za-z_]/.test(joined) ? joined : `_${joined}`;
+}
+
+/** Elements that only name another object, such as the members of a tag. */
+export function idElements(tag: string, ids: readonly string[]): XmlElement[] {
+  return ids.map((id) => element(tag, { id }));
 }
 
 /** Elements whose ids may be generated, and to which the model never refers by id. */
@@ -37,11 +42,11 @@ export function withUniqueIds(root: XmlElement): XmlElement {
     taken.add(unique);
     return unique;
   };
-  const rename = (element: XmlElement): XmlElement => {
-    const { tag, attributes } = element;
+  const rename = (original: XmlElement): XmlElement => {
+    const { tag, attributes } = original;
     const { id } = attributes;
     const renamed = id !== undefined && RENAMABLE_TAGS.has(tag) ? { ...attributes, id: takeUnique(id) } : attributes;
-    return { ...element, attributes: renamed, children: element.children.map(rename) };
+    return { ...original, attributes: renamed, children: original.children.map(rename) };
   };
   collect(root);
   return hasDuplicates ? rename(root) : root;

@@ -1,8 +1,10 @@
 /** Warns about attributes and elements that the readers skip, such as a misspelt attribute or a second section. */
+
 import { suggestName } from "../../core/model/nearest-name.js";
 import { getOwn } from "../../core/model/records.js";
 import type { XmlElement } from "../xml/element.js";
 import type { CibProblems } from "./problems.js";
+import { CONFIGURATION_SECTIONS } from "./schema.js";
 
 const SET = "id-ref score";
 
@@ -45,10 +47,7 @@ const KNOWN_ATTRIBUTES = new Map(
 
 /** Parents in which only the first child with one of these tags is read. */
 const SINGLE_CHILDREN: Readonly<Record<string, readonly string[]>> = {
-  configuration: [
-    ...["crm_config", "nodes", "resources", "constraints", "fencing-topology", "rsc_defaults", "op_defaults"],
-    ...["acls", "tags", "alerts"],
-  ],
+  configuration: CONFIGURATION_SECTIONS,
   cluster_property_set: ["rule"],
   instance_attributes: ["rule"],
   meta_attributes: ["rule"],

@@ -2,7 +2,6 @@
 import { allResources, type Configuration } from "../../core/cib/configuration.js";
 import { findOption } from "../../core/cib/options/option.js";
 import { CLUSTER_PROPERTIES } from "../../core/cib/options/registry.js";
-import { SECRET_PLACEHOLDER } from "../../core/cib/secret-values.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";
 import { CIB_SCHEMA, configurationElement, type PrintContext } from "./printer.js";
@@ -22,6 +21,7 @@ const DROPPED: Readonly<Record<string, string>> = {
     "the resource needs a fence device; remove the option in Quorate too, or the address disappears when quorated stops",
   trace: "use the parameter trace_ra",
   "trace-directory": "use the parameter trace_dir",
+  check: "Pacemaker has no health checks, so only the agent's monitor remains",
   fails: TOLERANCE,
   timeouts: TOLERANCE,
 };
@@ -67,7 +67,6 @@ function translate(parent: XmlElement, outerOwner: string, warn: Warn): XmlEleme
 
 function translatePair(pair: XmlElement, setTag: string, warn: Warn): XmlElement | [] {
   const { name = "", value = "" } = pair.attributes;
-  if (value === SECRET_PLACEHOLDER) warn(`${name} is a secret: store its value with Pacemaker's cibsecret`);
   if (setTag === "meta_attributes") return isDropped(name, value, warn) ? [] : pair;
   if (setTag !== "cluster_property_set") return pair;
   // Pacemaker 2.1 ignores the names and values that Pacemaker 3 introduced.

@@ -1,7 +1,6 @@
 /** Prints attribute sets and rules as CIB XML. */
 
 import type { AttributeSet, Condition, Options, Rule, Values } from "../../core/cib/configuration.js";
-import { defined } from "../common/defined.js";
 import { cibScore, spell } from "../common/spelling.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { makeXmlId } from "./ids.js";
@@ -15,7 +14,7 @@ function printSet(tag: string, set: AttributeSet, generatedId: string): XmlEleme
   const id = set.id || generatedId;
   const score = set.score === 0 ? undefined : cibScore(spell(set, "score"));
   const rule = set.rule ? [printRule(set.rule, makeXmlId(id, "rule"))] : [];
-  return element(tag, defined({ id, score }), [...rule, ...printPairs(id, set.values)]);
+  return element(tag, { id, score }, [...rule, ...printPairs(id, set.values)]);
 }
 
 function printPairs(setId: string, values: Values): readonly XmlElement[] {
@@ -34,7 +33,7 @@ export function printRule(rule: Rule, generatedId: string): XmlElement {
   const conditions = rule.conditions.map((condition, index) =>
     printCondition(condition, makeXmlId(id, index === 0 ? "expression" : `expression-${index}`)),
   );
-  return element("rule", defined(attributes), conditions);
+  return element("rule", attributes, conditions);
 }
 
 function printCondition(condition: Condition, generatedId: string): XmlElement {
@@ -44,22 +43,22 @@ function printCondition(condition: Condition, generatedId: string): XmlElement {
       return printRule(condition, generatedId);
     case "attribute": {
       const { attribute, operation, type, value, valueSource } = condition;
-      return element("expression", defined({ id, attribute, operation, type, value, "value-source": valueSource }));
+      return element("expression", { id, attribute, operation, type, value, "value-source": valueSource });
     }
     case "date": {
       const { operation, start, end, duration, spec } = condition;
-      return element("date_expression", defined({ id, operation, start, end }), [
+      return element("date_expression", { id, operation, start, end }, [
         ...(duration ? [element("duration", { id: makeXmlId(id, "duration"), ...duration })] : []),
         ...(spec ? [element("date_spec", { id: makeXmlId(id, "date_spec"), ...spec })] : []),
       ]);
     }
     case "resource": {
       const { class: agentClass, provider, type } = condition;
-      return element("rsc_expression", defined({ id, class: agentClass, provider, type }));
+      return element("rsc_expression", { id, class: agentClass, provider, type });
     }
     case "operation": {
       const interval = spell(condition, "interval");
-      return element("op_expression", defined({ id, name: condition.name, interval }));
+      return element("op_expression", { id, name: condition.name, interval });
     }
   }
 }

@@ -11,46 +11,33 @@ import type {
   ResourceSet,
   Rule,
 } from "../../core/cib/configuration.js";
-import { defined } from "../common/defined.js";
 import { cibScore, spell, spellSymmetrical } from "../common/spelling.js";
 import { element, type XmlElement } from "../xml/element.js";
-import { makeXmlId } from "./ids.js";
+import { idElements, makeXmlId } from "./ids.js";
 import { printRule } from "./print-attribute-sets.js";
 
 export function printConstraint(constraint: Constraint): XmlElement {
   const { kind, id } = constraint;
   switch (kind) {
     case "location":
-      return constraint.until === undefined
-        ? printLocation(constraint)
-        : printExpiringLocation(constraint, constraint.until);
+      return printLocation(asLocationRule(constraint));
     case "location-rule":
-      return printLocationRule(constraint);
+      return printLocation(constraint);
     case "colocation": {
-      const { resource, with: primary, lifetime } = constraint;
-      const resourceAttributes = {
-        rsc: resource,
+      const resources = {
+        rsc: constraint.resource,
         "rsc-role": spell(constraint, "role"),
-        "with-rsc": primary,
+        "with-rsc": constraint.with,
         "with-rsc-role": spell(constraint, "withRole"),
       };
       return element(
         "rsc_colocation",
-        defined({
-          id,
-          score: cibScore(spell(constraint, "score")),
-          ...resourceAttributes,
-          ...colocationOptions(constraint),
-        }),
-        printLifetime(id, lifetime),
+        colocationAttributes(constraint, resources),
+        printLifetime(id, constraint.lifetime),
       );
     }
     case "colocation-set":
-      return element(
-        "rsc_colocation",
-        defined({ id, score: cibScore(spell(constraint, "score")), ...colocationOptions(constraint) }),
-        printResourceSets(id, constraint.sets),
-      );
+      return element("rsc_colocation", colocationAttributes(constraint), printResourceSets(id, constraint.sets));
     case "order": {
       const { first, firstAction, then, thenAction } = constraint;
       const actionAttributes = {
@@ -60,13 +47,10 @@ export function printConstraint(constraint: Constraint): XmlElement {
         "then-action": thenAction === firstAction ? undefined : thenAction,
       };
       const requireAll = spell(constraint, "requireAll");
-      return element(
-        "rsc_order",
-        defined({ id, ...orderOptions(constraint), ...actionAttributes, "require-all": requireAll }),
-      );
+      return element("rsc_order", { id, ...orderOptions(constraint), ...actionAttributes, "require-all": requireAll });
     }
     case "order-set":
-      return element("rsc_order", defined({ id, ...orderOptions(constraint) }), printResourceSets(id, constraint.sets));
+      return element("rsc_order", { id, ...orderOptions(constraint) }, printResourceSets(id, constraint.sets));
     case "ticket": {
       const { resource, ticket, lossPolicy, sets } = constraint;
       const attributes = {
@@ -76,39 +60,25 @@ export function printConstraint(constraint: Constraint): XmlElement {
         ticket,
         "loss-policy": lossPolicy,
       };
-      return element("rsc_ticket", defined(attributes), printResourceSets(id, sets ?? []));
+      return element("rsc_ticket", attributes, printResourceSets(id, sets ?? []));
     }
   }
 }
 
-function printLocation(constraint: LocationConstraint): XmlElement {
-  const { id, resource, node, discovery } = constraint;
-  const [score, role] = [cibScore(spell(constraint, "score")), spell(constraint, "role")];
-  const attributes = { id, rsc: resource, node, score, role, "resource-discovery": discovery };
-  return element("rsc_location", defined(attributes));
-}
-
 /** A constraint with an expiry time is printed as a date rule, as crm_resource does. */
-function printExpiringLocation(
-  { id, resource, node, score, role, discovery, spelling }: LocationConstraint,
-  until: string,
-): XmlElement {
-  const rule: Rule = {
-    kind: "rule",
-    id: "",
-    boolean: "and",
-    score,
-    ...defined({ role, spelling }),
-    conditions: [
-      { kind: "attribute", id: "", attribute: "#uname", operation: "eq", type: "string", value: node },
-      { kind: "date", id: "", operation: "lt", end: until },
-    ],
-  };
-  const attributes = defined({ id, rsc: resource, "resource-discovery": discovery });
-  return element("rsc_location", attributes, [printRule(rule, makeXmlId(id, "rule"))]);
+function asLocationRule({ resource, until, ...fields }: LocationConstraint): LocationRuleConstraint {
+  const of = { kind: "resource", id: resource } as const;
+  if (until === undefined) return { ...fields, kind: "location-rule", of, rules: [] };
+  const { id, node, score, role, discovery, spelling } = fields;
+  const conditions: Rule["conditions"] = [
+    { kind: "attribute", id: "", attribute: "#uname", operation: "eq", type: "string", value: node },
+    { kind: "date", id: "", operation: "lt", end: until },
+  ];
+  const rule: Rule = { kind: "rule", id: "", boolean: "and", score, role, spelling, conditions };
+  return { kind: "location-rule", id, of, discovery, rules: [rule] };
 }
 
-function printLocationRule(constraint: LocationRuleConstraint): XmlElement {
+function printLocation(constraint: LocationRuleConstraint): XmlElement {
   const { id, of: subject, node, rules, discovery, lifetime } = constraint;
   const attributes = {
     id,
@@ -119,7 +89,7 @@ function printLocationRule(constraint: LocationRuleConstraint): XmlElement {
     role: spell(constraint, "role"),
     "resource-discovery": discovery,
   };
-  return element("rsc_location", defined(attributes), [
+  return element("rsc_location", attributes, [
     ...(subject.kind === "sets" ? printResourceSets(id, subject.sets) : []),
     ...rules.map((rule, index) => printRule(rule, makeXmlId(id, index === 0 ? "rule" : `rule-${index}`))),
     ...printLifetime(id, lifetime),
@@ -143,13 +113,13 @@ function printResourceSets(id: string, sets: readonly ResourceSet[]): readonly X
       score: cibScore(spell(set, "score")),
       kind: set.kind,
     };
-    const members = set.members.map((id) => element("resource_ref", { id }));
-    return element("resource_set", defined(attributes), members);
+    return element("resource_set", attributes, idElements("resource_ref", set.members));
   });
 }
 
-function colocationOptions(constraint: ColocationConstraint | ColocationSetConstraint) {
-  return { "node-attribute": constraint.nodeAttribute, influence: spell(constraint, "influence") };
+function colocationAttributes(constraint: ColocationConstraint | ColocationSetConstraint, resources = {}) {
+  const options = { "node-attribute": constraint.nodeAttribute, influence: spell(constraint, "influence") };
+  return { id: constraint.id, score: cibScore(spell(constraint, "score")), ...resources, ...options };
 }
 
 function orderOptions(order: OrderConstraint | OrderSetConstraint) {

@@ -10,7 +10,7 @@ import { clusterNodes, type ScheduleInput } from "../../core/scheduler/input.js"
 import type { NodeReport, OperationHistory, ResourceHistory } from "../../core/scheduler/node-reports.js";
 import { nodeReports } from "../../core/scheduler/node-reports.js";
 import { defined } from "../common/defined.js";
-import { element, type XmlElement } from "../xml/element.js";
+import { element, optionalElement, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";
 import { CIB_SCHEMA, configurationElement } from "./printer.js";
 import { applyNotes } from "./xml-notes.js";
@@ -38,7 +38,9 @@ function statusElement(input: ScheduleInput, nodeIds: Values): XmlElement {
   const tickets = Object.entries(input.status.tickets ?? {}).map(([name, ticket]) =>
     printTicket(name, schedulingState(ticket)),
   );
-  return element("status", {}, [...nodes, ...(tickets.length > 0 ? [element("tickets", {}, tickets)] : [])]);
+  // The quorum options have no place in a CIB, but its schema allows any attribute here.
+  const attributes = input.twoNode ? { "two-node": "true" } : {};
+  return element("status", attributes, [...nodes, ...optionalElement("tickets", tickets)]);
 }
 
 export function printTicket(id: string, ticket: TicketState): XmlElement {
@@ -80,18 +82,10 @@ function printTransientAttributes(id: string, attributes: Values): XmlElement[] 
 }
 
 function printHistory(node: NodeName, { resource, agent, shutdownLock, operations }: ResourceHistory): XmlElement {
-  const attributes = {
-    id: resource,
-    class: agent.class,
-    ...defined({ provider: agent.provider }),
-    type: agent.type,
-    ...defined({ "shutdown-lock": shutdownLock?.toString() }),
-  };
-  return element(
-    "lrm_resource",
-    attributes,
-    operations.map((record) => printOperation(node, record)),
-  );
+  const { class: agentClass, provider, type } = agent;
+  const attributes = { id: resource, class: agentClass, provider, type, "shutdown-lock": shutdownLock };
+  const records = operations.map((record) => printOperation(node, record));
+  return element("lrm_resource", attributes, records);
 }
 
 /** A transition key is valid only with an owner (the DC's UUID), so it gets a placeholder. */
@@ -112,19 +106,17 @@ function printOperation(node: NodeName, record: OperationHistory): XmlElement {
     ...(exitReason === "" ? {} : { "exit-reason": exitReason }),
     ...(record.isAddressConflict && { "address-conflict": "true" }),
     on_node: node,
-    "call-id": String(record.callId),
-    "rc-code": String(rc),
-    "op-status": String(status),
-    interval: String(interval),
-    "last-rc-change": String(record.changedAt),
-    "exec-time": String(record.execMs),
-    "queue-time": String(record.queueMs),
-    ...defined({
-      migrate_source: record.migrateSource,
-      migrate_target: record.migrateTarget,
-      ...digest,
-      "op-restart-digest": record.restartDigest,
-      "op-force-restart": restartNames && ` ${restartNames.join(" ")} `,
-    }),
+    "call-id": record.callId,
+    "rc-code": rc,
+    "op-status": status,
+    interval: interval,
+    "last-rc-change": record.changedAt,
+    "exec-time": record.execMs,
+    "queue-time": record.queueMs,
+    migrate_source: record.migrateSource,
+    migrate_target: record.migrateTarget,
+    ...digest,
+    "op-restart-digest": record.restartDigest,
+    "op-force-restart": restartNames && ` ${restartNames.join(" ")} `,
   });
 }

@@ -4,16 +4,16 @@
  * Objects that came from a CIB keep their original elements, attributes, ids and order (see xml-notes.ts). Other
  * objects get crmsh-style ids, and their default values are omitted.
  */
+
 import type { Configuration, FencingLevel, NodeConfig, Tag } from "../../core/cib/configuration.js";
 import { DEFAULT_SET_IDS, isPlain } from "../../core/cib/options/attribute-sets.js";
 import type { RevisionVersion } from "../../core/cib/revision.js";
 import type { NodeName } from "../../core/model/names.js";
-import { defined } from "../common/defined.js";
-import { element, type XmlElement } from "../xml/element.js";
+import { element, optionalElement, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";
 import { printAccess } from "./access.js";
 import { printAlert } from "./alerts.js";
-import { makeXmlId } from "./ids.js";
+import { idElements, makeXmlId } from "./ids.js";
 import { printSets } from "./print-attribute-sets.js";
 import { printConstraint } from "./print-constraints.js";
 import { printPrimitive, printResource } from "./print-resources.js";
@@ -48,20 +48,19 @@ export function printCib(configuration: Configuration, context: PrintContext = {
 /** The `<configuration>` element in canonical form, without XML notes applied. */
 export function configurationElement(configuration: Configuration, context: PrintContext): XmlElement {
   const { properties, rscDefaults, opDefaults, templates = [], tags = [], alerts = [] } = configuration;
-  const wrapInSection = (sets: XmlElement["children"], tag: string) => element(tag, {}, sets);
   // The default id takes precedence over all other sets, so only plain properties may get it.
   const propertySetId = isPlain(properties) ? DEFAULT_SET_IDS.properties : "cluster-options";
   return element("configuration", {}, [
-    wrapInSection(printSets("cluster_property_set", propertySetId, properties), "crm_config"),
+    element("crm_config", {}, printSets("cluster_property_set", propertySetId, properties)),
     element("nodes", {}, printNodes(configuration, context)),
     element("resources", {}, [...templates.map(printPrimitive), ...configuration.resources.map(printResource)]),
     element("constraints", {}, configuration.constraints.map(printConstraint)),
     element("tags", {}, tags.map(printTag)),
     element("fencing-topology", {}, configuration.fencingTopology.map(printFencingLevel)),
-    wrapInSection(printSets("meta_attributes", DEFAULT_SET_IDS.rscDefaults, rscDefaults), "rsc_defaults"),
-    wrapInSection(printSets("meta_attributes", DEFAULT_SET_IDS.opDefaults, opDefaults), "op_defaults"),
+    element("rsc_defaults", {}, printSets("meta_attributes", DEFAULT_SET_IDS.rscDefaults, rscDefaults)),
+    element("op_defaults", {}, printSets("meta_attributes", DEFAULT_SET_IDS.opDefaults, opDefaults)),
     ...printAccess(configuration),
-    ...(alerts.length > 0 ? [element("alerts", {}, alerts.map(printAlert))] : []),
+    ...optionalElement("alerts", alerts.map(printAlert)),
   ]);
 }
 
@@ -77,18 +76,14 @@ function printNodes({ nodes }: Configuration, { nodeIds = {} }: PrintContext): r
 function printNode(name: NodeName, node: NodeConfig, nodeId: number | string | undefined): XmlElement {
   const id = nodeId === undefined ? name : String(nodeId);
   const setId = makeXmlId("nodes", name);
-  return element("node", defined({ id, uname: name, type: node.type }), [
+  return element("node", { id, uname: name, type: node.type }, [
     ...printSets("instance_attributes", setId, node.attributes),
     ...printSets("utilization", makeXmlId(setId, "utilization"), node.utilization),
   ]);
 }
 
 function printTag({ id, members }: Tag): XmlElement {
-  return element(
-    "tag",
-    { id },
-    members.map((member) => element("obj_ref", { id: member })),
-  );
+  return element("tag", { id }, idElements("obj_ref", members));
 }
 
 function printFencingLevel(level: FencingLevel): XmlElement {
@@ -103,5 +98,5 @@ function printFencingLevel(level: FencingLevel): XmlElement {
     index: String(index),
     devices: level.devices.join(","),
   };
-  return element("fencing-level", defined(attributes));
+  return element("fencing-level", attributes);
 }

@@ -14,13 +14,13 @@ import { parseBoolean } from "../../core/model/boolean.js";
 import { parseTime } from "../../core/model/iso8601.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { ScheduleInput } from "../../core/scheduler/input.js";
+import { defined } from "../common/defined.js";
 import type { Problem, ReportProblem } from "../common/problem.js";
 import type { SourceMap } from "../common/source-map.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import { readXml } from "../xml/reader.js";
-import { AttributeSetReader, resolveIdRef } from "./attribute-sets.js";
-import { AttributeReader } from "./attribute-values.js";
-import { ConfigurationReader, readNodeName } from "./configuration.js";
+import { ElementReader, resolveIdRef } from "./attribute-values.js";
+import { readConfiguration, readNodeName } from "./configuration.js";
 import { warnOfIgnoredContent } from "./ignored-content.js";
 import { configurationElement } from "./printer.js";
 import { CibProblems } from "./problems.js";
@@ -84,7 +84,8 @@ export function readCib(
 
 /** `now` is the time at which rules are evaluated, in milliseconds since the Unix epoch. */
 export function toSchedulerInput({ configuration, status, quorate, dc }: CibDocument, now: number): ScheduleInput {
-  return { configuration, status, nodeIds: {}, quorate, ...(dc === undefined ? {} : { dc }), now };
+  const twoNode = status.imported.twoNode && { twoNode: true };
+  return { configuration, status, nodeIds: {}, quorate, ...(dc === undefined ? {} : { dc }), ...twoNode, now };
 }
 
 export const EMPTY_DOCUMENT: CibDocument = {
@@ -113,13 +114,8 @@ export function readConfigurationElement(section: XmlElement): Configuration {
 }
 
 function readSection(section: XmlElement | undefined, problems: CibProblems) {
-  const attributeReader = new AttributeReader(problems);
-  const byId = section ? checkStructure(section, problems) : new Map<string, XmlElement>();
-  const setReader = new AttributeSetReader(problems, attributeReader, byId);
-  return {
-    byId,
-    configuration: new ConfigurationReader(problems, attributeReader, setReader, byId).readConfiguration(section),
-  };
+  const reader = new ElementReader(problems, section && checkStructure(section, problems));
+  return { byId: reader.byId, configuration: readConfiguration(reader, section) };
 }
 
 function readDocument(
@@ -160,11 +156,11 @@ function readDocument(
         nodes: clusterNodes,
         haveWatchdog: parseBoolean(effectiveValues(configuration.properties)["have-watchdog"] ?? "") ?? false,
         hadQuorum: parseBoolean(cib.attributes["no-quorum-panic"] ?? "") ?? false,
+        ...(status?.attributes["two-node"] === "true" && { twoNode: true }),
       },
     },
     quorate: parseBoolean(cib.attributes["have-quorum"] ?? "") ?? false,
-    ...(dc === undefined ? {} : { dc }),
-    ...(executionDate === undefined ? {} : { executionDate }),
+    ...defined({ dc, executionDate }),
   };
 }
 

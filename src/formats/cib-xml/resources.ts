@@ -16,160 +16,119 @@ import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
 import { withSpelling } from "../common/spelling.js";
 import { childrenOf, type XmlElement } from "../xml/element.js";
-import type { AttributeSetReader } from "./attribute-sets.js";
-import { type AttributeReader, writtenIn } from "./attribute-values.js";
+import { readOptions, readSets } from "./attribute-sets.js";
+import { type ElementReader, writtenIn } from "./attribute-values.js";
 import { makeXmlId } from "./ids.js";
-import type { CibProblems } from "./problems.js";
 
 const AGENT_CLASSES: readonly AgentClass[] = ["ocf", "stonith", "systemd", "lsb", "service"];
 
-export interface ResourcesSection {
-  readonly resources: readonly Resource[];
-  readonly templates: readonly Template[];
+export function readResource(reader: ElementReader, element: XmlElement): Resource[] {
+  if (element.tag === "primitive") return [readPrimitive(reader, element)];
+  if (element.tag === "group") return [readGroup(reader, element)];
+  return element.tag === "clone" ? readClone(reader, element) : [];
 }
 
-export class ResourceReader {
-  constructor(
-    private readonly problems: CibProblems,
-    private readonly attributeReader: AttributeReader,
-    private readonly setReader: AttributeSetReader,
-    private readonly byId: ReadonlyMap<string, XmlElement>,
-  ) {}
+function readPrimitive(reader: ElementReader, element: XmlElement): Primitive {
+  const utilization = readOptions(reader, element, "utilization");
+  return {
+    kind: "primitive",
+    ...readCommonFields(reader, element),
+    agent: readAgent(reader, element),
+    operations: childrenOf(element, "operations").flatMap((operations) => readOperations(reader, operations)),
+    ...defined({ template: element.attributes.template, utilization: unlessEmpty(utilization) }),
+  };
+}
 
-  readSection(section: XmlElement | undefined): ResourcesSection {
-    const resources: Resource[] = [];
-    const templates: Template[] = [];
-    for (const child of section?.children ?? []) {
-      if (child.tag === "template") templates.push(this.readTemplate(child));
-      else resources.push(...this.readResource(child, ["primitive", "group", "clone"]));
-    }
-    return { resources, templates };
-  }
+export function readTemplate(reader: ElementReader, element: XmlElement): Template {
+  const { template: _, ...body } = readPrimitive(reader, element);
+  return { ...body, kind: "template" };
+}
 
-  private readResource(element: XmlElement, allowedKinds: readonly Resource["kind"][]): Resource[] {
-    const kind = allowedKinds.find((candidate) => candidate === element.tag);
-    switch (kind) {
-      case "primitive":
-        return [this.readPrimitive(element)];
-      case "group":
-        return [this.readGroup(element)];
-      case "clone":
-        return this.readClone(element);
-      case undefined:
-        return [];
-    }
-  }
+/** The fields that all resource types share. */
+function readCommonFields(reader: ElementReader, element: XmlElement) {
+  const params = readOptions(reader, element, "instance_attributes");
+  const meta = readOptions(reader, element, "meta_attributes");
+  return {
+    id: reader.required(element, "id"),
+    params,
+    meta,
+    ...defined({ description: element.attributes.description }),
+  };
+}
 
-  private readPrimitive(element: XmlElement): Primitive {
-    const utilization = this.setReader.readOptions(element, "utilization");
-    return {
-      kind: "primitive",
-      ...this.readOptions(element),
-      agent: this.readAgent(element),
-      operations: childrenOf(element, "operations").flatMap((operations) => this.readOperations(operations)),
-      ...defined({
-        template: element.attributes.template,
-        utilization: unlessEmpty(utilization),
-      }),
-    };
+function readAgent(reader: ElementReader, element: XmlElement): AgentName {
+  const templateId = element.attributes.template;
+  const template = templateId === undefined ? undefined : reader.byId.get(templateId);
+  if (templateId !== undefined && template?.tag !== "template") {
+    reader.problems.error(element, `no template has the id ${quoted(templateId)}`, "template");
+    return { class: "ocf", type: "" };
   }
+  return readOwnAgent(reader, template ?? element);
+}
 
-  private readTemplate(element: XmlElement): Template {
-    const { template: _, ...body } = this.readPrimitive(element);
-    return { ...body, kind: "template" };
-  }
+function readOwnAgent(reader: ElementReader, element: XmlElement): AgentName {
+  const { class: agentClass = "", provider } = element.attributes;
+  const supportedClass = AGENT_CLASSES.find((candidate) => candidate === agentClass);
+  if (!supportedClass) reader.problems.error(element, `unsupported agent class ${quoted(agentClass)}`, "class");
+  return {
+    class: supportedClass ?? "ocf",
+    ...defined({ provider }),
+    type: reader.required(element, "type"),
+  };
+}
 
-  /** The fields that all resource types share. */
-  private readOptions(element: XmlElement) {
-    const params = this.setReader.readOptions(element, "instance_attributes");
-    const meta = this.setReader.readOptions(element, "meta_attributes");
-    return {
-      id: this.attributeReader.required(element, "id"),
-      params,
-      meta,
-      ...defined({ description: element.attributes.description }),
-    };
-  }
+function readOperations(reader: ElementReader, original: XmlElement): OperationConfig[] {
+  const operations = reader.resolve(original);
+  return childrenOf(operations, "op").map((child) =>
+    readOperation(reader, operations === original ? child : withoutIds(child)),
+  );
+}
 
-  private readAgent(element: XmlElement): AgentName {
-    const templateId = element.attributes.template;
-    const template = templateId === undefined ? undefined : this.byId.get(templateId);
-    if (templateId !== undefined && template?.tag !== "template") {
-      this.problems.error(element, `no template has the id ${quoted(templateId)}`, "template");
-      return { class: "ocf", type: "" };
-    }
-    return this.readOwnAgent(template ?? element);
-  }
+/** `OCF_CHECK_LEVEL` alone, or a set as the printer writes it, is stored with the operation's options. */
+function readOperation(reader: ElementReader, element: XmlElement): OperationConfig {
+  const { id, name: _name, interval: _interval, ...attributes } = element.attributes;
+  const params = readSets(reader, element, "instance_attributes");
+  const meta = readSets(reader, element, "meta_attributes");
+  const [firstSet] = params;
+  const names = Object.keys(firstSet?.values ?? {});
+  const isPrinted =
+    firstSet?.id === makeXmlId(id ?? "", "instance_attributes") &&
+    names.length > 0 &&
+    !names.some((name) => OPERATION_ATTRIBUTES.has(name));
+  const isOptions =
+    firstSet &&
+    params.length === 1 &&
+    !firstSet.rule &&
+    (names.join() === "OCF_CHECK_LEVEL" || (isPrinted && firstSet.score === 0));
+  const operation = {
+    name: reader.required(element, "name"),
+    interval: reader.interval(element) ?? 0,
+    options: isOptions ? { ...attributes, ...firstSet.values } : attributes,
+    ...defined({ paramSets: isOptions ? undefined : unlessEmpty(params), metaSets: unlessEmpty(meta), id }),
+  };
+  return withSpelling(operation, writtenIn(element));
+}
 
-  private readOwnAgent(element: XmlElement): AgentName {
-    const { class: agentClass = "", provider } = element.attributes;
-    const supportedClass = AGENT_CLASSES.find((candidate) => candidate === agentClass);
-    if (!supportedClass) this.problems.error(element, `unsupported agent class ${quoted(agentClass)}`, "class");
-    return {
-      class: supportedClass ?? "ocf",
-      ...defined({ provider }),
-      type: this.attributeReader.required(element, "type"),
-    };
-  }
+function readGroup(reader: ElementReader, element: XmlElement): Group {
+  const members = childrenOf(element, "primitive").map((child) => readPrimitive(reader, child));
+  if (members.length === 0) reader.problems.error(element, "a group must contain at least one primitive");
+  return { kind: "group", ...readGroupOrCloneOptions(reader, element), members };
+}
 
-  private readOperations(original: XmlElement): OperationConfig[] {
-    const operations = this.setReader.resolve(original);
-    return childrenOf(operations, "op").map((child) =>
-      this.readOperation(operations === original ? child : withoutIds(child)),
-    );
-  }
+function readClone(reader: ElementReader, element: XmlElement): Clone[] {
+  const [cloned, extraResource] = element.children
+    .filter(({ tag }) => tag !== "clone")
+    .flatMap((child) => readResource(reader, child));
+  if (extraResource) reader.problems.error(element, "a clone must contain only one resource");
+  if (!cloned) reader.problems.error(element, "a clone must contain a primitive or a group");
+  if (cloned?.kind !== "primitive" && cloned?.kind !== "group") return [];
+  return [{ kind: "clone", ...readGroupOrCloneOptions(reader, element), child: cloned }];
+}
 
-  /** `OCF_CHECK_LEVEL` alone, or a set as the printer writes it, is stored with the operation's options. */
-  private readOperation(element: XmlElement): OperationConfig {
-    const { id, name: _name, interval: _interval, ...attributes } = element.attributes;
-    const params = this.setReader.readSets(element, "instance_attributes");
-    const meta = this.setReader.readSets(element, "meta_attributes");
-    const [firstSet] = params;
-    const names = Object.keys(firstSet?.values ?? {});
-    const isPrinted =
-      firstSet?.id === makeXmlId(id ?? "", "instance_attributes") &&
-      names.length > 0 &&
-      !names.some((name) => OPERATION_ATTRIBUTES.has(name));
-    const isOptions =
-      firstSet &&
-      params.length === 1 &&
-      !firstSet.rule &&
-      (names.join() === "OCF_CHECK_LEVEL" || (isPrinted && firstSet.score === 0));
-    const operation = {
-      name: this.attributeReader.required(element, "name"),
-      interval: this.attributeReader.interval(element) ?? 0,
-      options: isOptions ? { ...attributes, ...firstSet.values } : attributes,
-      ...defined({
-        paramSets: params.length > 0 && !isOptions ? params : undefined,
-        metaSets: meta.length > 0 ? meta : undefined,
-        id,
-      }),
-    };
-    return withSpelling(operation, writtenIn(element));
-  }
-
-  private readGroup(element: XmlElement): Group {
-    const members = childrenOf(element, "primitive").map((child) => this.readPrimitive(child));
-    if (members.length === 0) this.problems.error(element, "a group must contain at least one primitive");
-    return { kind: "group", ...this.readGroupOrCloneOptions(element), members };
-  }
-
-  private readClone(element: XmlElement): Clone[] {
-    const resourceElements = element.children.filter((child) => child.tag === "primitive" || child.tag === "group");
-    const [cloned, extraResource] = resourceElements.flatMap((child) =>
-      this.readResource(child, ["primitive", "group"]),
-    );
-    if (extraResource) this.problems.error(element, "a clone must contain only one resource");
-    if (!cloned) this.problems.error(element, "a clone must contain a primitive or a group");
-    if (cloned?.kind !== "primitive" && cloned?.kind !== "group") return [];
-    return [{ kind: "clone", ...this.readGroupOrCloneOptions(element), child: cloned }];
-  }
-
-  /** The fields of a group or clone. `params` is set only if there are any. */
-  private readGroupOrCloneOptions(element: XmlElement) {
-    const { params, ...options } = this.readOptions(element);
-    return { ...options, ...defined({ params: unlessEmpty(params) }) };
-  }
+/** The fields of a group or clone. `params` is set only if there are any. */
+function readGroupOrCloneOptions(reader: ElementReader, element: XmlElement) {
+  const { params, ...options } = readCommonFields(reader, element);
+  return { ...options, ...defined({ params: unlessEmpty(params) }) };
 }
 
 /** A copy must not repeat the ids of its original. */

@@ -6,8 +6,13 @@
 import { primitiveId } from "../../core/model/names.js";
 import { quoted } from "../common/problem.js";
 import type { XmlElement } from "../xml/element.js";
+import { childOf, childrenOf } from "../xml/element.js";
 import type { CibProblems } from "./problems.js";
 
+export const CONFIGURATION_SECTIONS = [
+  ...["crm_config", "nodes", "resources", "constraints", "fencing-topology", "rsc_defaults", "op_defaults"],
+  ...["acls", "tags", "alerts"],
+];
 const OPTION_SETS = ["instance_attributes", "meta_attributes"];
 const SET_CHILDREN = ["nvpair", "rule"];
 const PRIMITIVE_CHILDREN = [...OPTION_SETS, "operations", "utilization"];
@@ -15,10 +20,7 @@ const RULE_CHILDREN = ["rule", "expression", "date_expression", "rsc_expression"
 const CONSTRAINT_CHILDREN = ["resource_set", "rule", "lifetime"];
 
 const ALLOWED_CHILDREN: Readonly<Record<string, readonly string[]>> = {
-  configuration: [
-    ...["crm_config", "nodes", "resources", "constraints", "fencing-topology", "rsc_defaults", "op_defaults"],
-    ...["acls", "tags", "alerts"],
-  ],
+  configuration: CONFIGURATION_SECTIONS,
   crm_config: ["cluster_property_set"],
   cluster_property_set: SET_CHILDREN,
   instance_attributes: SET_CHILDREN,
@@ -85,27 +87,14 @@ function checkElement(element: XmlElement, byId: Map<string, XmlElement>, proble
 const RESOURCE_ATTRIBUTES = ["rsc", "with-rsc", "first", "then"] as const;
 
 function checkReferences(element: XmlElement, byId: ReadonlyMap<string, XmlElement>, problems: CibProblems): void {
-  const constraints = element.children.find((child) => child.tag === "constraints");
-  for (const constraint of constraints?.children ?? []) {
-    for (const attribute of RESOURCE_ATTRIBUTES) {
-      const name = constraint.attributes[attribute];
-      if (name !== undefined) checkReference(constraint, attribute, name, byId, problems);
-    }
-    for (const member of constraint.children.flatMap((set) => set.children)) {
-      const { id } = member.attributes;
-      if (member.tag === "resource_ref" && id !== undefined) checkReference(member, "id", id, byId, problems);
-    }
+  const check = (referrer: XmlElement, attribute: string) => {
+    const name = referrer.attributes[attribute];
+    // A constraint may name a clone instance, such as `web:0`.
+    if (name === undefined || byId.has(name) || byId.has(primitiveId(name))) return;
+    problems.warning(referrer, `unknown resource ${quoted(name)}; the reference is ignored`, attribute);
+  };
+  for (const constraint of childOf(element, "constraints")?.children ?? []) {
+    for (const attribute of RESOURCE_ATTRIBUTES) check(constraint, attribute);
+    for (const member of constraint.children.flatMap((set) => childrenOf(set, "resource_ref"))) check(member, "id");
   }
-}
-
-/** A constraint may name a clone instance, such as `web:0`. */
-function checkReference(
-  referrer: XmlElement,
-  attribute: string,
-  name: string,
-  byId: ReadonlyMap<string, XmlElement>,
-  problems: CibProblems,
-): void {
-  if (byId.has(name) || byId.has(primitiveId(name))) return;
-  problems.warning(referrer, `unknown resource ${quoted(name)}; the reference is ignored`, attribute);
 }

@@ -57,8 +57,7 @@ class PositionRecorder {
 
   /** Records the position of the attribute if it exists, and otherwise of the element. */
   private record(path: Path, element: XmlElement, attribute?: string): void {
-    const elementPosition = this.problems.position(element);
-    this.sourceMap.record(path, attribute === undefined ? elementPosition : this.problems.position(element, attribute));
+    this.sourceMap.record(path, this.problems.position(element, attribute));
   }
 
   /** Plain values are recorded directly under `path`, and multiple sets under their index. */
@@ -98,13 +97,11 @@ class PositionRecorder {
   }
 
   private recordOperations(parentPath: Path, operations: readonly XmlElement[]): void {
-    const counts = new Map<string, number>();
     for (const operation of operations) {
       const { name = "" } = operation.attributes;
-      const isNameRepeated = operations.filter((other) => other.attributes.name === name).length > 1;
-      const occurrence = counts.get(name) ?? 0;
-      counts.set(name, occurrence + 1);
-      const path = [...parentPath, "op", name, ...(isNameRepeated ? [String(occurrence)] : [])];
+      const sameName = operations.filter((other) => (other.attributes.name ?? "") === name);
+      const isRepeated = sameName.filter((other) => other.attributes.name === name).length > 1;
+      const path = [...parentPath, "op", name, ...(isRepeated ? [String(sameName.indexOf(operation))] : [])];
       this.record(path, operation);
       for (const attribute of Object.keys(operation.attributes))
         this.record([...path, attribute], operation, attribute);

@@ -5,6 +5,8 @@
  * Schemas before pacemaker-3.0 had resource and operation defaults among the cluster properties, property names with
  * `_`, scores on order constraints, `requires` on operations, and operation options among instance attributes. Schemas
  * before 4.0 had `<master>` for promotable clones.
+ *
+ * Quorate prints the schema and the feature set of Pacemaker 2.1, so the defaults of later versions are made explicit.
  */
 import type { Values } from "../../core/cib/configuration.js";
 import { type Destination, translateOption } from "../../core/cib/legacy/options.js";
@@ -18,7 +20,7 @@ export function upgradeCib(cib: XmlElement, keepProperties = false): XmlElement 
     upgradeMaster(isOld ? upgradeToVersion3(xmlElement) : xmlElement);
   return mapChildren(cib, (child) => {
     if (child.tag !== "configuration") return child;
-    const upgraded = mapTree(child, upgrade);
+    const upgraded = mapTree(isPacemaker3(cib.attributes) ? withUniqueClones(child) : child, upgrade);
     return isOld && !keepProperties ? upgradeProperties(upgraded) : upgraded;
   });
 }
@@ -37,6 +39,27 @@ function mapChildren(parent: XmlElement, transform: (child: XmlElement) => XmlEl
 function mapTree(xmlElement: XmlElement, transform: (element: XmlElement) => XmlElement): XmlElement {
   if (xmlElement.children.length === 0) return transform(xmlElement);
   return transform(mapChildren(xmlElement, (child) => mapTree(child, transform)));
+}
+
+// ---- Pacemaker 3 ----
+
+function isPacemaker3({ crm_feature_set: featureSet = "", "validate-with": schema = "" }: Values): boolean {
+  return featureSet.localeCompare("3.20", "en", { numeric: true }) >= 0 || /^pacemaker-[4-9]/.test(schema);
+}
+
+/** `globally-unique` defaults to true if `clone-node-max` is above 1 (Pacemaker Explained 3.0, "Clone Options"). */
+function withUniqueClones(configuration: XmlElement): XmlElement {
+  return mapTree(configuration, (clone) => {
+    if (clone.tag !== "clone") return clone;
+    const pairs = [clone, childOf(configuration, "rsc_defaults")]
+      .flatMap((owner) => childrenOf(owner, "meta_attributes"))
+      .flatMap(({ children }) => children);
+    const option = (name: string) => pairs.find(({ attributes }) => attributes.name === name)?.attributes.value;
+    if (option("globally-unique") !== undefined || !(Number(option("clone-node-max")) > 1)) return clone;
+    const setId = `${clone.attributes.id}-meta_attributes`;
+    const pair = nvpairElement(`${setId}-globally-unique`, "globally-unique", "true");
+    return { ...clone, children: addPairs(clone.children, "meta_attributes", setId, [pair]) };
+  });
 }
 
 // ---- before 4.0 ----

@@ -106,10 +106,6 @@ export function byId<T extends object>(schema: z.ZodMiniType<T>) {
 
 export const VALUES = orEmpty(z.record(z.string(), z.string()));
 
-export function nonEmpty<T>(list: readonly T[]): readonly T[] | undefined {
-  return list.length > 0 ? list : undefined;
-}
-
 export function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -12,9 +12,11 @@
  * This folder checks the syntax, and core/cib/validation checks the meaning. Both kinds are reported in
  * one run. Validation sees the document without the parts that have syntax errors.
  */
+
 import * as z from "zod/mini";
 import type { Alert, AlertRecipient, Configuration } from "../../core/cib/configuration.js";
 import { ALERT_SUBJECTS, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
+import { unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import type { Path } from "../../core/cib/path.js";
 import { operationPaths } from "../../core/cib/validation/resource-paths.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
@@ -26,7 +28,7 @@ import { SourceMap } from "../common/source-map.js";
 import { withTemplateAgents } from "../common/template-agents.js";
 import { readYaml, type YamlItem } from "../common/yaml-item.js";
 import { CONSTRAINT } from "./constraints.js";
-import { byId, choice, convert, entries, isMapping, nonEmpty, object, present, TEXT, TEXTS, VALUES } from "./fields.js";
+import { byId, choice, convert, entries, isMapping, object, present, TEXT, TEXTS, VALUES } from "./fields.js";
 import { OPTIONS } from "./options.js";
 import { printClusterYaml } from "./printer.js";
 import { RESOURCE, TEMPLATE } from "./resources.js";
@@ -34,7 +36,7 @@ import { RESOURCE, TEMPLATE } from "./resources.js";
 export { printClusterYaml };
 
 const NODE = object(
-  { attributes: OPTIONS, utilization: convert(OPTIONS, nonEmpty), type: z.optional(choice(["member", "remote"])) },
+  { attributes: OPTIONS, utilization: convert(OPTIONS, unlessEmpty), type: z.optional(choice(["member", "remote"])) },
   (fields) => present(fields),
 );
 
@@ -89,14 +91,14 @@ const CONFIGURATION = object(
       rscDefaults: sections.rsc_defaults,
       opDefaults: sections.op_defaults,
       nodes: Object.fromEntries(sections.nodes),
-      resources: sections.resources.map((resource) => withTemplateAgents(resource, sections.templates)),
+      resources: sections.resources,
       constraints: sections.constraints,
       fencingTopology: sections.fencing_topology.flat(),
-      templates: nonEmpty(sections.templates),
-      tags: nonEmpty(sections.tags),
-      aclRoles: nonEmpty(sections.acl_roles),
-      aclTargets: nonEmpty(sections.acl_targets),
-      alerts: nonEmpty(sections.alerts),
+      templates: unlessEmpty(sections.templates),
+      tags: unlessEmpty(sections.tags),
+      aclRoles: unlessEmpty(sections.acl_roles),
+      aclTargets: unlessEmpty(sections.acl_targets),
+      alerts: unlessEmpty(sections.alerts),
     }),
 );
 
@@ -138,7 +140,7 @@ export function readConfigurationItem(root: YamlItem, report: ReportProblem) {
   const configuration = document.validate(CONFIGURATION) ?? document.salvage(CONFIGURATION);
   const sourceMap = new SourceMap();
   recordPositions(sourceMap, root, [], false);
-  return configuration && { configuration, sourceMap };
+  return configuration && { configuration: withTemplateAgents(configuration), sourceMap };
 }
 
 /** The keys that a configuration path omits. */

@@ -67,14 +67,8 @@ export function constraintTree(constraint: Constraint): YamlTree {
 }
 
 function subjectTree(subject: LocationSubject): YamlTree {
-  switch (subject.kind) {
-    case "resource":
-      return subject.id;
-    case "pattern":
-      return mappingTree({ pattern: subject.pattern });
-    case "sets":
-      return setsTree(subject.sets);
-  }
+  if (subject.kind === "resource") return subject.id;
+  return subject.kind === "pattern" ? mappingTree({ pattern: subject.pattern }) : setsTree(subject.sets);
 }
 
 function orderTree(order: OrderConstraint): YamlTree {

@@ -17,6 +17,7 @@ import type {
   Values,
 } from "../../core/cib/configuration.js";
 import { formatAgent, formatLevelTarget } from "../../core/cib/configuration.js";
+import { groupBy } from "../../core/model/collections.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { spell } from "../common/spelling.js";
@@ -96,8 +97,7 @@ function primitiveTree(primitive: Primitive | Template): YamlTree {
 
 /** Groups operations by name, or prints a flat list if grouping would reorder them. */
 function operationsTree(operations: readonly OperationConfig[]): YamlTree {
-  const byName = new Map<string, OperationConfig[]>();
-  for (const operation of operations) byName.set(operation.name, [...(byName.get(operation.name) ?? []), operation]);
+  const byName = groupBy(operations, ({ name }) => name);
   const keepsOrder = [...byName.values()].flat().every((operation, index) => operation === operations[index]);
   if (!keepsOrder)
     return operations.map(
@@ -125,14 +125,9 @@ function operationTree(operation: OperationConfig): ReadonlyMap<string, YamlTree
 
 /** Groups levels by target. A level is a plain list of devices unless it has an id or a non-consecutive index. */
 function topologyTree(levels: readonly FencingLevel[]): YamlTree {
-  const byTarget = new Map<string, YamlTree[]>();
-  for (const level of [...levels].sort((a, b) => a.index - b.index)) {
-    const name = formatLevelTarget(level);
-    const targetLevels = byTarget.get(name) ?? [];
-    byTarget.set(name, [...targetLevels, levelTree(level, targetLevels.length + 1)]);
-  }
-  const targets = [...new Set(levels.map(formatLevelTarget))];
-  return new Map(targets.map((target) => [target, byTarget.get(target) ?? []]));
+  const targetTree = (own: readonly FencingLevel[]) =>
+    own.toSorted((a, b) => a.index - b.index).map((level, position) => levelTree(level, position + 1));
+  return new Map([...groupBy(levels, formatLevelTarget)].map(([target, own]) => [target, targetTree(own)]));
 }
 
 function levelTree({ id, index, devices }: FencingLevel, defaultIndex: number): YamlTree {

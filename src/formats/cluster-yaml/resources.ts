@@ -4,9 +4,11 @@
  *     db: { template: t-db, params: { port: 5432 }, utilization: { memory: 4096 } }
  *     cl-api: { clone: { api: { agent: ocf:heartbeat:nginx } }, meta: { interleave: true } }
  */
+
 import * as z from "zod/mini";
 import type { Clone, Group, OperationConfig, Primitive } from "../../core/cib/configuration.js";
 import { parseAgent } from "../../core/cib/configuration.js";
+import { unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { INVALID_AGENT, invalidAgentMessage } from "../common/invalid-agent.js";
 import { selected } from "../common/settings-schema.js";
@@ -17,7 +19,6 @@ import {
   hasKey,
   INTERVAL,
   isMapping,
-  nonEmpty,
   object,
   orEmpty,
   present,
@@ -72,7 +73,7 @@ const COMMON_FIELDS = { params: OPTIONS, meta: OPTIONS, description: TEXT };
 const DEFINITION_FIELDS = {
   agent: z._default(AGENT, INVALID_AGENT),
   ...COMMON_FIELDS,
-  utilization: convert(OPTIONS, nonEmpty),
+  utilization: convert(OPTIONS, unlessEmpty),
   op: z._default(OPERATIONS, []),
 };
 
@@ -88,7 +89,7 @@ const PRIMITIVE = object(
 const GROUP = object(
   { group: byId(PRIMITIVE), ...COMMON_FIELDS },
   ({ group, params, ...fields }): Omit<Group, "id"> =>
-    present({ kind: "group", members: group, params: nonEmpty(params), ...fields }),
+    present({ kind: "group", members: group, params: unlessEmpty(params), ...fields }),
 );
 
 function primitiveOrGroup(value: unknown) {
@@ -105,7 +106,7 @@ const CHILD = selected((value) =>
 const CLONE = object(
   { clone: CHILD, ...COMMON_FIELDS },
   ({ clone, params, ...fields }): Omit<Clone, "id"> =>
-    present({ kind: "clone", child: clone, params: nonEmpty(params), ...fields }),
+    present({ kind: "clone", child: clone, params: unlessEmpty(params), ...fields }),
 );
 
 export const RESOURCE = selected<Omit<Primitive, "id"> | Omit<Group, "id"> | Omit<Clone, "id">>((value) => {

@@ -10,11 +10,29 @@ interface EntryPosition {
   readonly value: Position;
 }
 
+/** The source position of a part of an object. `path` is relative to the object. */
+export interface RelativePosition {
+  readonly path: Path;
+  readonly at: Position;
+}
+
 export class SourceMap {
   private readonly byPath = new Map<string, EntryPosition>();
 
   record(path: Path, key: Position, value: Position = key): void {
     this.byPath.set(pathKey(path), { key, value });
+  }
+
+  /** Records an object and its parts. */
+  recordObject(objectPath: Path, position: Position, parts: readonly RelativePosition[]): void {
+    this.record(objectPath, position);
+    for (const { path, at } of parts) this.record([...objectPath, ...path], at);
+  }
+
+  /** Records a list and its items. */
+  recordList(path: Path, position: Position, items: readonly Position[]): void {
+    this.record(path, position);
+    for (const [index, at] of items.entries()) this.record([...path, String(index)], at);
   }
 
   /**

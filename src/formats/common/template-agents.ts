@@ -1,27 +1,13 @@
-import type { Clone, Primitive, Resource, Template } from "../../core/cib/configuration.js";
+import type { AgentName, Configuration } from "../../core/cib/configuration.js";
+import { mapResources } from "../../core/cib/editing/map-resources.js";
+
+const UNKNOWN_AGENT: AgentName = { class: "ocf", provider: "heartbeat", type: "unknown" };
 
 /** Gives each primitive the agent of its template. An unknown template is reported later, by validation. */
-export function withTemplateAgents(resource: Resource, templates: readonly Template[]): Resource {
-  const resolvePrimitive = (original: Primitive): Primitive => {
-    if (original.template === undefined) return original;
-    return {
-      ...original,
-      agent: templates.find(({ id }) => id === original.template)?.agent ?? {
-        class: "ocf",
-        provider: "heartbeat",
-        type: "unknown",
-      },
-    };
-  };
-  const resolvePrimitiveOrGroup = (original: Clone["child"]): Clone["child"] =>
-    original.kind === "primitive"
-      ? resolvePrimitive(original)
-      : { ...original, members: original.members.map(resolvePrimitive) };
-  switch (resource.kind) {
-    case "primitive":
-    case "group":
-      return resolvePrimitiveOrGroup(resource);
-    case "clone":
-      return { ...resource, child: resolvePrimitiveOrGroup(resource.child) };
-  }
+export function withTemplateAgents(configuration: Configuration): Configuration {
+  return mapResources(configuration, (resource) => {
+    if (resource.kind !== "primitive" || resource.template === undefined) return resource;
+    const template = configuration.templates?.find(({ id }) => id === resource.template);
+    return { ...resource, agent: template?.agent ?? UNKNOWN_AGENT };
+  });
 }

@@ -131,19 +131,9 @@ class CorosyncTranslator {
     const tokenMs = Math.min(MAX_TOKEN_MS, Math.max(MIN_TOKEN_MS, effectiveMs));
     const waits = `corosync waits ${effectiveMs} ms with ${nodeCount} nodes`;
     if (tokenMs !== effectiveMs)
-      this.addNote({
-        kind: "unsupported",
-        at,
-        subject: "token",
-        message: `${waits}, but Quorate's limit is ${tokenMs} ms`,
-      });
+      this.note("unsupported", at, "token", `${waits}, but Quorate's limit is ${tokenMs} ms`);
     else if (tokenMs !== configuredMs)
-      this.addNote({
-        kind: "unneeded",
-        at,
-        subject: "token",
-        message: `${waits}, and so will Quorate; \`crm cluster timing\` changes that`,
-      });
+      this.note("unneeded", at, "token", `${waits}, and so will Quorate; \`crm cluster timing\` changes that`);
     return tokenMs;
   }
 
@@ -151,12 +141,7 @@ class CorosyncTranslator {
     const mode = this.importValue(["link_mode"], entry);
     if (!entry || mode === "passive" || mode === "none") return "passive";
     if (mode === "rr")
-      this.addNote({
-        kind: "unsupported",
-        at: entry.at,
-        subject: entry.key,
-        message: "Quorate does not alternate between links: using active",
-      });
+      this.note("unsupported", entry.at, entry.key, "Quorate does not alternate between links: using active");
     else if (mode !== "active")
       this.report(entry.at, `${entry.key} is ${quoted(entry.value)}, but must be passive, active or rr`);
     return "active";
@@ -183,7 +168,7 @@ class CorosyncTranslator {
     const entry = ordered.map(entryOf).find(Boolean);
     if (entry && ordered.join() !== links.join()) {
       const message = `links are renumbered in order of priority: the addresses are those of links ${ordered.join(", ")}`;
-      this.addNote({ kind: "unneeded", at: entry.at, subject: entry.key, message });
+      this.note("unneeded", entry.at, entry.key, message);
     }
     return ordered;
   }
@@ -193,9 +178,9 @@ class CorosyncTranslator {
     this.importValue(["port"], first);
     const port = this.readNumber(first) ?? DEFAULT_PORT;
     for (const { at, key } of others.filter(({ value }) => value !== first?.value))
-      this.addNote({ kind: "unsupported", at, subject: key, message: `all links use one port: ${port}` });
+      this.note("unsupported", at, key, `all links use one port: ${port}`);
     const message = `the firewall must allow port ${port} on every link, for TCP as well as UDP`;
-    this.addNote({ kind: "unneeded", at: first?.at ?? totemAt, subject: "port", message });
+    this.note("unneeded", first?.at ?? totemAt, "port", message);
     return port;
   }
 
@@ -227,7 +212,7 @@ class CorosyncTranslator {
     links: readonly number[],
   ): readonly [string, MembershipConfig["nodes"][string]] {
     const entries = entriesOf([section]);
-    const assume = (message: string) => this.addNote({ kind: "assumed", at: section.at, subject: "node", message });
+    const assume = (message: string) => this.note("assumed", section.at, "node", message);
     const addresses = (links.length > 0 ? links : [0]).flatMap((link) => {
       const entry = entries.get(`ring${link}_addr`);
       if (!entry) this.report(section.at, `the node has no address on link ${link}: ring${link}_addr is missing`);
@@ -265,7 +250,7 @@ class CorosyncTranslator {
     const entries = entriesOf(sections);
     if (!entries.has("provider")) {
       const message = "no provider is set, so corosync does not compute quorum, but Quorate always does";
-      this.addNote({ kind: "unsupported", at: (sections[0] ?? root).at, subject: "quorum", message });
+      this.note("unsupported", (sections[0] ?? root).at, "quorum", message);
     }
     const written = new Map([
       ...[...entries].filter(([key]) => key !== "provider" && isTranslated("quorum", key)),
@@ -281,12 +266,7 @@ class CorosyncTranslator {
     const votes = entriesOf(findSections(root, "quorum", "device")).get("votes");
     const witnessVotes = maxWitnessVotes({ nodes, quorum });
     if (votes && quorum.witness && this.readNumber(votes) !== witnessVotes)
-      this.addNote({
-        kind: "unsupported",
-        at: votes.at,
-        subject: "votes",
-        message: `the algorithm determines the witness's votes: ${witnessVotes}`,
-      });
+      this.note("unsupported", votes.at, "votes", `the algorithm determines the witness's votes: ${witnessVotes}`);
     return quorum;
   }
 
@@ -300,7 +280,7 @@ class CorosyncTranslator {
     if (!host) return new Map();
     const lease = tokenMs > TIMING_PROFILES.relaxed ? `, with a longest_lease of at least ${3 * tokenMs}ms` : "";
     const message = `Quorate cannot use corosync-qnetd: run quorate-witness on this host instead${lease}`;
-    this.addNote({ kind: "unsupported", at: host.at, subject: `host: ${host.value}`, message });
+    this.note("unsupported", host.at, `host: ${host.value}`, message);
     const forced = net.get("force_ip_version")?.value ?? "0";
     const value = this.resolveAddress(host, forced === "0" ? "6-4" : forced);
     if (value === undefined) return new Map();
@@ -322,6 +302,10 @@ class CorosyncTranslator {
     if (/^\d{1,10}$/.test(entry.value)) return Number(entry.value);
     this.report(entry.at, `${entry.key} is ${quoted(entry.value)}, but must be a whole number`);
     return undefined;
+  }
+
+  private note(kind: KeyNote["kind"], at: Position, subject: string, message: string): void {
+    this.addNote({ kind, at, subject, message });
   }
 
   private addNote({ at, ...note }: KeyNote): void {

@@ -4,8 +4,10 @@
  *
  * Corosync's other settings, such as logging, are not included.
  */
+
 import { type MembershipConfig, nodesById } from "../../core/cib/membership-config.js";
 import { QUORUM_OPTIONS, quorumValues } from "../../core/cib/options/quorum-options.js";
+import { groupBy } from "../../core/model/collections.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import { maxWitnessVotes } from "../../core/quorum/quorum.js";
@@ -70,44 +72,17 @@ function toCorosyncValue(name: string, value: string, membership: MembershipConf
 
 /** Prints the keys in corosync.conf syntax, one line per array element. */
 export function printCorosyncConf(cluster: string, membership: MembershipConfig, tokenMs?: number): readonly string[] {
-  const lines: string[] = [];
-  let openSections: readonly string[] = [];
-  for (const [path, value] of corosyncValues(cluster, membership, tokenMs)) {
-    const components = path.split(".");
-    const sections = components.slice(0, -1);
-    const key = components.at(-1) ?? "";
-    const firstDifference = sections.findIndex((component, index) => openSections[index] !== component);
-    const commonDepth = firstDifference < 0 ? sections.length : firstDifference;
-    // The two components `node.0` form one section, named `node`.
-    for (let depth = openSections.length; depth > commonDepth; depth -= 1)
-      if (opensSection(openSections, depth - 1)) lines.push(closingBrace(openSections, depth));
-    for (let depth = commonDepth; depth < sections.length; depth += 1)
-      if (opensSection(sections, depth)) lines.push(`${indent(sections, depth)}${sectionName(sections, depth)} {`);
-    lines.push(`${indent(sections, sections.length)}${key}: ${value}`);
-    openSections = sections;
-  }
-  for (let depth = openSections.length; depth > 0; depth -= 1)
-    if (opensSection(openSections, depth - 1)) lines.push(closingBrace(openSections, depth));
-  return lines;
+  return printSections([...corosyncValues(cluster, membership, tokenMs)]);
 }
 
-/** False for a component that is followed by an index: in `node.0`, the index opens the section. */
-function opensSection(sections: readonly string[], depth: number): boolean {
-  return !/^\d+$/.test(sections[depth + 1] ?? "");
-}
-
-function sectionName(sections: readonly string[], depth: number): string {
-  const component = sections[depth] ?? "";
-  return /^\d+$/.test(component) ? (sections[depth - 1] ?? "") : component;
-}
-
-function closingBrace(sections: readonly string[], depth: number): string {
-  return `${indent(sections, depth - 1)}}`;
-}
-
-function indent(sections: readonly string[], depth: number): string {
-  const levels = sections.slice(0, depth).filter((_, index) => opensSection(sections, index)).length;
-  return "    ".repeat(levels);
+/** The first component of a path names its section. An index belongs to it: `node.0` is a section named `node`. */
+function printSections(entries: readonly (readonly [path: string, value: string])[]): string[] {
+  const byPrefix = groupBy(entries, ([path]) => /^[^.]+(\.\d+)?\./.exec(path)?.[0] ?? "");
+  return [...byPrefix].flatMap(([prefix, members]) => {
+    if (prefix === "") return members.map(([key, value]) => `${key}: ${value}`);
+    const body = printSections(members.map(([path, value]) => [path.slice(prefix.length), value]));
+    return [`${prefix.split(".")[0]} {`, ...body.map((line) => `    ${line}`), "}"];
+  });
 }
 
 export type CorosyncChange =

@@ -7,12 +7,13 @@
  *
  * The keyword `attributes` normally starts a section, but after `select` it is an event type, unless a pair follows.
  */
+
 import { ALERT_SUBJECTS, type Alert, type AlertRecipient, type AlertSubject } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
-import type { RelativePosition } from "./builder.js";
+import type { RelativePosition } from "../common/source-map.js";
 import type { Word } from "./lexer.js";
 import { pairPositions } from "./options.js";
 import type { Pair, Reporter } from "./pairs.js";
@@ -44,7 +45,7 @@ export function readAlert(alertKeyword: Word, words: readonly Word[], report: Re
     ...selection.parts,
     recipients: recipients.flatMap((clause) => clause?.recipient ?? []),
   };
-  const positions = [{ path: ["path"], key: program.at, value: program.at }, ...options.positions];
+  const positions = [{ path: ["path"], at: program.at }, ...options.positions];
   return { alert, positions: [...positions, ...recipients.flatMap((clause) => clause?.positions ?? [])] };
 }
 
@@ -71,7 +72,7 @@ function readRecipient(alertKeyword: Word, words: readonly Word[], path: Path, r
   if (hasOpeningBrace && !hasClosingBrace) report(value.at, `missing } after recipient ${quoted(value.text)}`);
   const { parts: fields, positions } = readAlertOptions(rest, path, report);
   const recipient: AlertRecipient = { value: value.text, ...fields };
-  return { recipient, positions: [{ path, key: value.at, value: value.at }, ...positions] };
+  return { recipient, positions: [{ path, at: value.at }, ...positions] };
 }
 
 function readSelection(words: readonly Word[], report: Reporter) {

@@ -5,22 +5,17 @@
  * text, or in the base configuration. If a redefined group omits a former member, that member becomes a top-level
  * resource, so no definition is lost.
  */
+
 import type { Clone, Configuration, Constraint, Group, Primitive, Resource } from "../../core/cib/configuration.js";
+import { childResources } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { type Position, quoted, type ReportProblem, START_OF_FILE } from "../common/problem.js";
-import type { SourceMap } from "../common/source-map.js";
+import type { RelativePosition, SourceMap } from "../common/source-map.js";
 
 export interface MemberReference {
   readonly id: string;
   readonly at: Position;
-}
-
-/** The source position of a part of an object. `path` is relative to the object. */
-export interface RelativePosition {
-  readonly path: Path;
-  readonly key: Position;
-  readonly value: Position;
 }
 
 export type UnresolvedResource =
@@ -55,19 +50,11 @@ export class CrmBuilder {
     const define = (unresolved: UnresolvedResource) =>
       this.definitions.set(unresolved.id, { resource: unresolved, at: position, positions: [] });
     if (at && !this.reserveId(resource.id, at)) return;
-    switch (resource.kind) {
-      case "primitive":
-        define(resource);
-        break;
-      case "group":
-        define({ ...resource, members: resource.members.map(({ id }) => ({ id, at: position })) });
-        for (const member of resource.members) this.addTree(member, at);
-        break;
-      case "clone":
-        define({ ...resource, child: { id: resource.child.id, at: position } });
-        this.addTree(resource.child, at);
-        break;
-    }
+    const reference = ({ id }: Resource) => ({ id, at: position });
+    if (resource.kind === "primitive") define(resource);
+    else if (resource.kind === "group") define({ ...resource, members: resource.members.map(reference) });
+    else define({ ...resource, child: reference(resource.child) });
+    for (const child of childResources(resource)) this.addTree(child, at);
   }
 
   /** Returns false if there is no primitive with this id. */
@@ -138,9 +125,7 @@ export class CrmBuilder {
   private assemble(definition: ResourceDefinition, parentPath: Path, parents: ReadonlyMap<string, string>): Resource {
     const { resource: unresolved } = definition;
     const path = [...parentPath, unresolved.id];
-    this.sourceMap.record(path, definition.at);
-    for (const position of definition.positions)
-      this.sourceMap.record([...path, ...position.path], position.key, position.value);
+    this.sourceMap.recordObject(path, definition.at, definition.positions);
     const assembleMembers = (references: readonly MemberReference[]) =>
       references.flatMap(({ id }) => {
         const child = parents.get(id) === unresolved.id ? this.definitions.get(id) : undefined;
@@ -170,12 +155,6 @@ export class CrmBuilder {
 }
 
 function memberReferences(unresolved: UnresolvedResource): readonly MemberReference[] {
-  switch (unresolved.kind) {
-    case "primitive":
-      return [];
-    case "group":
-      return unresolved.members;
-    case "clone":
-      return [unresolved.child];
-  }
+  if (unresolved.kind === "primitive") return [];
+  return unresolved.kind === "group" ? unresolved.members : [unresolved.child];
 }

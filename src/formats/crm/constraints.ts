@@ -3,7 +3,6 @@
 import type {
   ColocationSetConstraint,
   Constraint,
-  LocationRuleConstraint,
   LocationSubject,
   OrderAction,
   OrderConstraint,
@@ -57,21 +56,14 @@ export class ConstraintReader {
     if (!target) return;
     this.recordPositions(path, id.at, subject.kind === "resource" ? { location: resource.at } : {});
     const { node, score, rules, lifetime } = target;
-    const constraint: LocationRuleConstraint = {
-      kind: "location-rule",
-      id: id.text,
-      of: subject,
-      rules,
-      ...defined({ node, score, lifetime }),
-      ...options,
-    };
     const isPlainLocation =
       subject.kind === "resource" && node !== undefined && score !== undefined && rules.length === 0 && !lifetime;
     const written = { ...writtenIn(optionWords), score: writtenScore(targetWords[0]) };
     if (isPlainLocation)
       this.add({ kind: "location", id: id.text, resource: subject.id, node, score, ...options }, id, written);
     else {
-      const spelled = withSpelling(constraint, written);
+      const fields = { ...defined({ node, score, lifetime }), ...options };
+      const spelled = withSpelling({ kind: "location-rule", id: id.text, of: subject, rules, ...fields }, written);
       this.builder.addConstraint(toExpiringLocation(spelled) ?? spelled, id.at);
     }
   }
@@ -272,9 +264,7 @@ export class ConstraintReader {
   private readResourceSets(words: readonly Word[], suffix: "role" | "action", path: Path): readonly ResourceSet[] {
     const { sets, positions } = readSets(words, suffix, this.report);
     for (const [index, members] of positions.entries()) {
-      const setPath = [...path, "sets", String(index)];
-      if (members[0]) this.sourceMap.record(setPath, members[0]);
-      for (const [memberIndex, at] of members.entries()) this.sourceMap.record([...setPath, String(memberIndex)], at);
+      if (members[0]) this.sourceMap.recordList([...path, "sets", String(index)], members[0], members);
     }
     return sets;
   }

@@ -12,8 +12,8 @@ import { formatDuration, type Millis, parseDuration } from "../../core/model/dur
 import { makeXmlId } from "../cib-xml/ids.js";
 import { defined } from "../common/defined.js";
 import { type Position, quoted } from "../common/problem.js";
+import type { RelativePosition } from "../common/source-map.js";
 import { withSpelling } from "../common/spelling.js";
-import type { RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
 import { type ParsedAttributes, pairPositions, readOptions } from "./options.js";
 import { findSections, isPairNamed, type Reporter, readPairs, readValues, type Section } from "./pairs.js";
@@ -104,7 +104,7 @@ function readOperation({ name, words, sections }: OperationClause, path: Path, r
     ...defined({ paramSets, metaSets, id }),
   };
   const config = withSpelling(parsed, { interval });
-  const ownPosition = { path, key: name.at, value: name.at };
+  const ownPosition = { path, at: name.at };
   return { config, positions: [ownPosition, ...pairPositions(path, pairs), ...params.positions, ...meta.positions] };
 }
 

@@ -17,8 +17,8 @@ import { changeUnconditionalSets } from "../../core/cib/options/changes.js";
 import { type Path, setPath } from "../../core/cib/path.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { defined } from "../common/defined.js";
+import type { RelativePosition } from "../common/source-map.js";
 import { withSpelling } from "../common/spelling.js";
-import type { RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
 import type { Pair, Reporter, Section } from "./pairs.js";
 import { isWord, parseScoreWord, readAttribute, readValues, writtenScore } from "./pairs.js";
@@ -48,7 +48,7 @@ export function readOptions(sections: readonly Section[], path: Path, report: Re
   const positions = parsedSets.flatMap(({ pairs }, index): readonly RelativePosition[] => {
     const itemPath = setPath(path, options, index);
     const at = sections[index]?.at;
-    return [...(at ? [{ path: itemPath, key: at, value: at }] : []), ...pairPositions(itemPath, pairs)];
+    return [...(at ? [{ path: itemPath, at }] : []), ...pairPositions(itemPath, pairs)];
   });
   return { options, positions };
 }
@@ -95,7 +95,7 @@ export function toAttributeSet(
 }
 
 export function pairPositions(path: Path, pairs: readonly Pair[]): readonly RelativePosition[] {
-  return pairs.map(({ name, at }) => ({ path: [...path, name], key: at, value: at }));
+  return pairs.map(({ name, at }) => ({ path: [...path, name], at }));
 }
 
 /** Collects `property`, `rsc_defaults` or `op_defaults` statements. Each statement is one attribute set. */

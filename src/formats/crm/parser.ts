@@ -21,12 +21,13 @@ import type {
   FencingLevel,
   NodeConfig,
   Tag,
+  Values,
 } from "../../core/cib/configuration.js";
 import { EMPTY_CONFIGURATION, formatLevelTarget } from "../../core/cib/configuration.js";
 import { DEFAULT_SET_IDS, unlessEmpty } from "../../core/cib/options/attribute-sets.js";
-import type { Path } from "../../core/cib/path.js";
 import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { nearestName } from "../../core/model/nearest-name.js";
+import { getOwn } from "../../core/model/records.js";
 import { parseScore } from "../../core/model/score.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
 import { defined } from "../common/defined.js";
@@ -34,9 +35,10 @@ import { parseFencingTarget } from "../common/fencing-target.js";
 import type { Position, Problem } from "../common/problem.js";
 import { createProblemList, quoted, START_OF_FILE, sortedProblems } from "../common/problem.js";
 import { SourceMap } from "../common/source-map.js";
+import { withTemplateAgents } from "../common/template-agents.js";
 import { type ParsedRole, readRole, readTarget, readUser } from "./access.js";
 import { readAlert } from "./alerts.js";
-import { CrmBuilder, type RelativePosition } from "./builder.js";
+import { CrmBuilder } from "./builder.js";
 import { ConstraintReader } from "./constraints.js";
 import { type Statement, splitStatements, type Word } from "./lexer.js";
 import { OptionStatements, readOptions, readSet, toAttributeSet } from "./options.js";
@@ -53,10 +55,7 @@ export function parseCrmText(text: string, file: string, context: ConfigurationC
   const { problems, warnings, report } = createReporter(file);
   const mergeBase = context.merge && context.base ? context.base : EMPTY_CONFIGURATION;
   const reader = new CrmReader(mergeBase, context, report);
-  const configuration = keepBaseOrder(
-    context.base ?? EMPTY_CONFIGURATION,
-    readStatements(text, reader, mergeBase, problems, report),
-  );
+  const configuration = keepBaseOrder(context.base ?? EMPTY_CONFIGURATION, reader.read(text, problems));
   const { merge: _alreadyMerged, ...validationContext } = context;
   const source = { file, sourceMap: reader.sourceMap, problems, report };
   const result = validateParsed(configuration, validationContext, source);
@@ -76,14 +75,7 @@ export function readCrmText(
   nodeIds: ConfigurationContext["nodeIds"] = {},
 ): { readonly configuration: Configuration; readonly problems: readonly Problem[] } {
   const { problems, report } = createReporter(file);
-  const configuration = readStatements(
-    text,
-    new CrmReader(EMPTY_CONFIGURATION, { nodeIds }, report),
-    EMPTY_CONFIGURATION,
-    problems,
-    report,
-  );
-  return { configuration, problems };
+  return { configuration: new CrmReader(EMPTY_CONFIGURATION, { nodeIds }, report).read(text, problems), problems };
 }
 
 const XML_OBJECT_ID = /<(?:primitive|template|group|clone|master|rsc_\w+|tag|alert|acl_\w+)\b[^>]*?\sid=["']([^"']*)/g;
@@ -96,20 +88,6 @@ export function definedIds(text: string): readonly string[] {
     const [id] = isWord(keyword, "node") && isNodeId(words[0]) ? words.slice(1) : words;
     return id && !isWord(keyword, "monitor") ? [id.text.replace(/:.*$/, "")] : [];
   });
-}
-
-function readStatements(
-  text: string,
-  reader: CrmReader,
-  mergeBase: Configuration,
-  problems: readonly Problem[],
-  report: Reporter,
-): Configuration {
-  const statements = splitStatements(text, report);
-  // A truncated file must not be taken for an empty configuration, which would stop every resource.
-  if (statements.length === 0 && problems.length === 0) report(START_OF_FILE, "the file is empty");
-  for (const statement of expandReferences(statements, mergeBase, report)) reader.readStatement(statement);
-  return reader.finish();
 }
 
 /** Sorts resources and constraints as in `base`, with new ones last. */
@@ -126,37 +104,7 @@ function sortedLike<T extends { readonly id: string }>(reference: readonly T[], 
   return [...list].sort((a, b) => (rank.get(a.id) ?? reference.length) - (rank.get(b.id) ?? reference.length));
 }
 
-const STATEMENTS = [
-  "node",
-  "rsc_template",
-  "primitive",
-  "bundle",
-  "group",
-  "clone",
-  "ms",
-  "tag",
-  "location",
-  "colocation",
-  "order",
-  "rsc_ticket",
-  "property",
-  "rsc_defaults",
-  "op_defaults",
-  "fencing_topology",
-  "role",
-  "acl_target",
-  "user",
-  "alert",
-  "monitor",
-  "xml",
-] as const;
-type StatementKind = (typeof STATEMENTS)[number];
-
-const STATEMENT_ALIASES: ReadonlyMap<string, StatementKind> = new Map([
-  ["resource", "primitive"],
-  ["master", "ms"],
-  ["collocation", "colocation"],
-]);
+const STATEMENT_ALIASES: Values = { resource: "primitive", master: "ms", collocation: "colocation" };
 
 /** Commands that are common in scripts, but define nothing. */
 const SHELL_COMMANDS = ["configure", "cib", "commit", "verify", "delete", "modgroup", "erase", "end", "quit", "exit"];
@@ -166,6 +114,8 @@ const OPTION_STATEMENTS = {
   rsc_defaults: ["rsc_defaults", DEFAULT_SET_IDS.rscDefaults],
   op_defaults: ["op_defaults", DEFAULT_SET_IDS.opDefaults],
 } as const;
+
+const positionOf = ({ at }: Word) => at;
 
 class CrmReader {
   readonly sourceMap = new SourceMap();
@@ -180,8 +130,39 @@ class CrmReader {
   private readonly aclTargets: Map<string, AclTarget>;
   private fencingTopology: readonly FencingLevel[];
 
+  /** By the keyword of the statement. */
+  private readonly readers: Readonly<Record<string, (keyword: Word, words: readonly Word[]) => void>> = {
+    node: (keyword, words) => this.readNode(keyword, words),
+    rsc_template: (keyword, words) => this.resources.readTemplate(keyword, words),
+    primitive: (keyword, words) => this.resources.readPrimitive(keyword, words),
+    bundle: (keyword, words) => this.report(keyword.at, bundleRefusal(words[0]?.text ?? "")),
+    group: (keyword, words) => this.resources.readGroup(keyword, words),
+    clone: (keyword, words) => this.resources.readClone(keyword, words, {}),
+    ms: (keyword, words) => this.resources.readClone(keyword, words, { promotable: "true" }),
+    tag: (keyword, words) => this.readTag(keyword, words),
+    location: (keyword, words) => this.constraints.readLocation(keyword, words),
+    colocation: (keyword, words) => this.constraints.readColocation(keyword, words),
+    order: (keyword, words) => this.constraints.readOrder(keyword, words),
+    rsc_ticket: (keyword, words) => this.constraints.readTicket(keyword, words),
+    property: (_, words) => this.readOptions("property", words),
+    rsc_defaults: (_, words) => this.readOptions("rsc_defaults", words),
+    op_defaults: (_, words) => this.readOptions("op_defaults", words),
+    fencing_topology: (keyword, words) => this.readTopology(keyword, words),
+    role: (keyword, words) => this.addAclRole(readRole(keyword, words, this.report), keyword.at),
+    acl_target: (keyword, words) =>
+      this.addAclTarget(readTarget(keyword, words, this.report), keyword.at, words.slice(1)),
+    user: (keyword, words) => {
+      const user = readUser(keyword, words, this.report);
+      this.addAclRole(user?.ownRole, keyword.at);
+      this.addAclTarget(user?.target, keyword.at, words.slice(1));
+    },
+    alert: (keyword, words) => this.readAlert(keyword, words),
+    monitor: (keyword, words) => this.resources.readMonitor(keyword, words),
+    xml: (keyword, words) => this.addObjects(readXmlStatement(keyword, words, this.report), keyword.at),
+  };
+
   constructor(
-    base: Configuration,
+    private readonly base: Configuration,
     private readonly context: ConfigurationContext,
     private readonly report: Reporter,
   ) {
@@ -203,105 +184,44 @@ class CrmReader {
     this.fencingTopology = base.fencingTopology;
   }
 
-  finish(): Configuration {
+  /** `problems` is the list that the reporter appends to. */
+  read(text: string, problems: readonly Problem[]): Configuration {
+    const statements = splitStatements(text, this.report);
+    // A truncated file must not be taken for an empty configuration, which would stop every resource.
+    if (statements.length === 0 && problems.length === 0) this.report(START_OF_FILE, "the file is empty");
+    for (const statement of expandReferences(statements, this.base, this.report)) this.readStatement(statement);
+
     const { resources, constraints } = this.builder.finish();
-    return {
+    return withTemplateAgents({
       properties: this.optionStatements.property.finish(),
       rscDefaults: this.optionStatements.rsc_defaults.finish(),
       opDefaults: this.optionStatements.op_defaults.finish(),
       nodes: Object.fromEntries(this.nodes),
       fencingTopology: this.fencingTopology,
-      resources: resources.map((resource) => this.resources.withTemplateAgents(resource)),
+      resources,
       constraints,
       ...defined({
-        templates: this.resources.templates,
-        tags: this.tags.size > 0 ? [...this.tags.values()] : undefined,
-        alerts: this.alerts.size > 0 ? [...this.alerts.values()] : undefined,
-        aclRoles: this.aclRoles.size > 0 ? [...this.aclRoles.values()] : undefined,
-        aclTargets: this.aclTargets.size > 0 ? [...this.aclTargets.values()] : undefined,
+        templates: unlessEmpty([...this.resources.templatesById.values()]),
+        tags: unlessEmpty([...this.tags.values()]),
+        alerts: unlessEmpty([...this.alerts.values()]),
+        aclRoles: unlessEmpty([...this.aclRoles.values()]),
+        aclTargets: unlessEmpty([...this.aclTargets.values()]),
       }),
-    };
+    });
   }
 
-  readStatement([keyword, ...words]: Statement): void {
+  private readStatement([keyword, ...words]: Statement): void {
     const name = keyword.text.toLowerCase();
-    const kind = STATEMENT_ALIASES.get(name) ?? STATEMENTS.find((each) => each === name);
-    if (kind) this.dispatch(kind, keyword, words);
+    const read = getOwn(this.readers, getOwn(STATEMENT_ALIASES, name) ?? name);
+    if (read) read(keyword, words);
     else if (SHELL_COMMANDS.includes(name))
       this.report(keyword.at, `${name} is a command, not a definition; run a script with \`crm -f FILE\``);
-    else this.report(keyword.at, `unknown command ${quoted(keyword.text)}`, nearestName(keyword.text, STATEMENTS));
-  }
-
-  private dispatch(kind: StatementKind, keyword: Word, words: readonly Word[]): void {
-    switch (kind) {
-      case "node":
-        this.readNode(keyword, words);
-        break;
-      case "rsc_template":
-        this.resources.readTemplate(keyword, words);
-        break;
-      case "primitive":
-        this.resources.readPrimitive(keyword, words);
-        break;
-      case "bundle":
-        this.report(keyword.at, bundleRefusal(words[0]?.text ?? ""));
-        break;
-      case "tag":
-        this.readTag(keyword, words);
-        break;
-      case "group":
-        this.resources.readGroup(keyword, words);
-        break;
-      case "clone":
-      case "ms":
-        this.resources.readClone(keyword, words, kind === "ms" ? { promotable: "true" } : {});
-        break;
-      case "location":
-        this.constraints.readLocation(keyword, words);
-        break;
-      case "colocation":
-        this.constraints.readColocation(keyword, words);
-        break;
-      case "order":
-        this.constraints.readOrder(keyword, words);
-        break;
-      case "rsc_ticket":
-        this.constraints.readTicket(keyword, words);
-        break;
-      case "property":
-      case "rsc_defaults":
-      case "op_defaults":
-        this.readOptions(kind, words);
-        break;
-      case "fencing_topology":
-        this.readTopology(keyword, words);
-        break;
-      case "role":
-        this.addAclRole(readRole(keyword, words, this.report), keyword.at);
-        break;
-      case "acl_target":
-        this.addAclTarget(readTarget(keyword, words, this.report), keyword.at, words.slice(1));
-        break;
-      case "user": {
-        const user = readUser(keyword, words, this.report);
-        this.addAclRole(user?.ownRole, keyword.at);
-        this.addAclTarget(user?.target, keyword.at, words.slice(1));
-        break;
-      }
-      case "monitor":
-        this.resources.readMonitor(keyword, words);
-        break;
-      case "xml":
-        this.addObjects(readXmlStatement(keyword, words, this.report), keyword.at);
-        break;
-      case "alert":
-        this.readAlert(keyword, words);
-        break;
-    }
-  }
-
-  private recordPositions(parentPath: Path, positions: readonly RelativePosition[]): void {
-    for (const { path, key, value } of positions) this.sourceMap.record([...parentPath, ...path], key, value);
+    else
+      this.report(
+        keyword.at,
+        `unknown command ${quoted(keyword.text)}`,
+        nearestName(keyword.text, Object.keys(this.readers)),
+      );
   }
 
   /** Adds the objects of an `xml` statement. */
@@ -345,9 +265,7 @@ class CrmReader {
     const sections = readSections(skipDescription(rest, this.report), "attributes", ["attributes", "utilization"]);
     const attributes = readOptions(findSections(sections, "attributes"), ["attributes"], this.report);
     const utilization = readOptions(findSections(sections, "utilization"), ["utilization"], this.report);
-    const path = ["nodes", name];
-    this.sourceMap.record(path, nameWord.at);
-    this.recordPositions(path, [...attributes.positions, ...utilization.positions]);
+    this.sourceMap.recordObject(["nodes", name], nameWord.at, [...attributes.positions, ...utilization.positions]);
     const optionalFields = defined({
       utilization: unlessEmpty(utilization.options),
       type: type === "remote" ? ("remote" as const) : undefined,
@@ -380,33 +298,27 @@ class CrmReader {
     if (!expectWord(idWord, keyword, "an id", this.report)) return;
     const id = idWord.text.replace(/:$/, "");
     if (!this.builder.reserveId(id, idWord.at)) return;
-    this.sourceMap.record(["tags", id], idWord.at);
-    for (const [index, { at }] of members.entries()) this.sourceMap.record(["tags", id, String(index)], at);
+    this.sourceMap.recordList(["tags", id], idWord.at, members.map(positionOf));
     this.tags.set(id, { id, members: members.map(({ text }) => text) });
   }
 
   private readAlert(keyword: Word, words: readonly Word[]): void {
     const parsed = readAlert(keyword, words, this.report);
     if (!parsed || !this.builder.reserveId(parsed.alert.id, keyword.at)) return;
-    this.sourceMap.record(["alerts", parsed.alert.id], keyword.at);
-    this.recordPositions(["alerts", parsed.alert.id], parsed.positions);
+    this.sourceMap.recordObject(["alerts", parsed.alert.id], keyword.at, parsed.positions);
     this.alerts.set(parsed.alert.id, parsed.alert);
   }
 
   private addAclRole(parsed: ParsedRole | undefined, position: Position): void {
     if (!parsed || !this.builder.reserveId(parsed.role.id, position)) return;
-    const path = ["acl_roles", parsed.role.id];
-    this.sourceMap.record(path, position);
-    for (const [index, at] of parsed.positions.entries()) this.sourceMap.record([...path, String(index)], at);
+    this.sourceMap.recordList(["acl_roles", parsed.role.id], position, parsed.positions);
     this.aclRoles.set(parsed.role.id, parsed.role);
   }
 
   /** The id is a user name, so it may equal the id of another object. */
   private addAclTarget(target: AclTarget | undefined, position: Position, roleWords: readonly Word[]): void {
     if (!target) return;
-    const path = ["acl_targets", target.id];
-    this.sourceMap.record(path, position);
-    for (const [index, { at }] of roleWords.entries()) this.sourceMap.record([...path, String(index)], at);
+    this.sourceMap.recordList(["acl_targets", target.id], position, roleWords.map(positionOf));
     this.aclTargets.set(target.id, target);
   }
 
@@ -445,8 +357,7 @@ class CrmReader {
     this.sourceMap.record(path, at);
     const levels = words.map((word, index) => {
       const devices = word.text.split(",");
-      this.sourceMap.record([...path, String(index)], word.at);
-      for (const position of devices.keys()) this.sourceMap.record([...path, String(index), String(position)], word.at);
+      this.sourceMap.recordList([...path, String(index)], word.at, Array(devices.length).fill(word.at));
       return { ...parseFencingTarget(target), index: index + 1, devices };
     });
     this.replaceFencingLevels(levels);

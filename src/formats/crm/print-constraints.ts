@@ -7,8 +7,8 @@ import type {
   LocationConstraint,
   LocationRuleConstraint,
   LocationSubject,
-  OrderAction,
   OrderConstraint,
+  OrderSetConstraint,
   ResourceSet,
   Rule,
 } from "../../core/cib/configuration.js";
@@ -24,38 +24,18 @@ export function constraintLine(constraint: Constraint): Token[] {
     case "location-rule":
       return printRuleLocation(constraint);
     case "colocation": {
-      const { id, resource, lifetime } = constraint;
-      const resources = [
-        withSuffix(resource, spell(constraint, "role")),
-        withSuffix(constraint.with, spell(constraint, "withRole")),
-      ];
-      const options = [...colocationOptions(constraint), ...printLifetime(lifetime)];
-      return ["colocation", word(id), label(printScore(constraint)), ...resources, ...options];
+      const dependent = withSuffix(constraint.resource, spell(constraint, "role"));
+      const primary = withSuffix(constraint.with, spell(constraint, "withRole"));
+      return [...printColocation(constraint, [dependent, primary]), ...printLifetime(constraint.lifetime)];
     }
-    case "colocation-set": {
-      const { id, sets } = constraint;
-      return [
-        "colocation",
-        word(id),
-        label(printScore(constraint)),
-        ...printResourceSets(sets, "role"),
-        ...colocationOptions(constraint),
-      ];
-    }
+    case "colocation-set":
+      return printColocation(constraint, printResourceSets(constraint.sets, "role"));
     case "order":
       // `require-all` after two resources would make them a set, so crmsh prints this constraint as XML too.
       if (constraint.requireAll !== undefined) return ["xml", xmlToken(printConstraint(constraint))];
-      return printOrder(constraint);
-    case "order-set": {
-      const { id, orderKind, sets } = constraint;
-      return [
-        "order",
-        word(id),
-        label(orderKind),
-        ...printResourceSets(sets, "action"),
-        ...printPairs({ symmetrical: spellSymmetrical(constraint) }),
-      ];
-    }
+      return printOrder(constraint, printFirstAndThen(constraint));
+    case "order-set":
+      return printOrder(constraint, printResourceSets(constraint.sets, "action"));
     case "ticket": {
       const { id, ticket, resource, sets, lossPolicy } = constraint;
       const subject = sets ? printResourceSets(sets, "role") : [withSuffix(resource ?? "", spell(constraint, "role"))];
@@ -70,18 +50,8 @@ function printLocation(constraint: LocationConstraint): Token[] {
   const { id, resource, node, until } = constraint;
   const leadingWords: Token[] = ["location", word(id), word(resource), ...locationOptions(constraint)];
   if (until === undefined) return [...leadingWords, label(printScore(constraint)), word(node)];
-  return [
-    ...leadingWords,
-    "rule",
-    label(printScore(constraint)),
-    attributeName("#uname"),
-    "eq",
-    word(node),
-    "and",
-    "date",
-    "lt",
-    word(until),
-  ];
+  const conditions: Token[] = [attributeName("#uname"), "eq", word(node), "and", "date", "lt", word(until)];
+  return [...leadingWords, "rule", label(printScore(constraint)), ...conditions];
 }
 
 function printRuleLocation(constraint: LocationRuleConstraint): Token[] {
@@ -116,23 +86,19 @@ function printLifetime(rule: Rule | undefined): Token[] {
   return rule ? ["lifetime", ...printRule(rule)] : [];
 }
 
-function colocationOptions(constraint: ColocationConstraint | ColocationSetConstraint): Token[] {
-  return printPairs({ "node-attribute": constraint.nodeAttribute, influence: spell(constraint, "influence") });
+function printColocation(constraint: ColocationConstraint | ColocationSetConstraint, resources: Token[]): Token[] {
+  const options = printPairs({ "node-attribute": constraint.nodeAttribute, influence: spell(constraint, "influence") });
+  return ["colocation", word(constraint.id), label(printScore(constraint)), ...resources, ...options];
 }
 
-function printOrder(order: OrderConstraint): Token[] {
-  const { id, orderKind, first, firstAction, then, thenAction } = order;
-  const areDefaultActions = firstAction === "start" && thenAction === "start";
-  const formatResourceAction = (resource: string, action: OrderAction) =>
-    withSuffix(resource, areDefaultActions ? undefined : action);
-  return [
-    "order",
-    word(id),
-    label(orderKind),
-    formatResourceAction(first, firstAction),
-    formatResourceAction(then, thenAction),
-    ...printPairs({ symmetrical: spellSymmetrical(order) }),
-  ];
+function printOrder(order: OrderConstraint | OrderSetConstraint, resources: Token[]): Token[] {
+  const options = printPairs({ symmetrical: spellSymmetrical(order) });
+  return ["order", word(order.id), label(order.orderKind), ...resources, ...options];
+}
+
+function printFirstAndThen({ first, firstAction, then, thenAction }: OrderConstraint): Token[] {
+  if (firstAction === "start" && thenAction === "start") return [word(first), word(then)];
+  return [withSuffix(first, firstAction), withSuffix(then, thenAction)];
 }
 
 function withSuffix(id: string, suffix: string | undefined): Token {

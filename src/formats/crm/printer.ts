@@ -4,20 +4,19 @@
  */
 
 import type {
-  Clone,
   Configuration,
   Constraint,
-  Group,
   OperationConfig,
   Options,
   Primitive,
   Resource,
   Template,
 } from "../../core/cib/configuration.js";
-import { allResources, formatLevelTarget } from "../../core/cib/configuration.js";
+import { allResources, childResources, formatLevelTarget } from "../../core/cib/configuration.js";
 import { DEFAULT_SET_IDS, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import { obscureSecrets } from "../../core/cib/passwords.js";
+import { groupBy } from "../../core/model/collections.js";
 import { compareNames, type NodeName, sortedNames } from "../../core/model/names.js";
 import { getOwn, pick } from "../../core/model/records.js";
 import { withUniqueIds } from "../cib-xml/ids.js";
@@ -95,29 +94,23 @@ export function crmStatements(
 function statements(configuration: Configuration, nodeIds: Readonly<Record<NodeName, number>>): Statement[] {
   const { properties, rscDefaults, opDefaults } = configuration;
   const nodes = sortedNames(new Set([...Object.keys(nodeIds), ...Object.keys(configuration.nodes)]));
-  const resources = sortedById(allResources(configuration));
-  const constraints = sortedById(configuration.constraints);
+  const resources = allResources(configuration);
   const resourceStatements = (kind: Resource["kind"]) =>
-    resources.flatMap((object) => (object.kind === kind ? [{ id: object.id, lines: resourceLines(object) }] : []));
-  const constraintStatements = (...kinds: readonly Constraint["kind"][]) =>
-    constraints.flatMap((object) =>
-      kinds.includes(object.kind) ? [{ id: object.id, lines: [constraintLine(object)] }] : [],
+    objectStatements(
+      resourceLines,
+      resources.filter((each) => each.kind === kind),
     );
+  const constraintStatements = (...kinds: readonly Constraint["kind"][]) => {
+    const constraints = configuration.constraints.filter(({ kind }) => kinds.includes(kind));
+    return objectStatements((constraint) => [constraintLine(constraint)], constraints);
+  };
   return [
     ...nodes.map((name) => ({ id: name, lines: nodeLines(name, nodeIds, configuration) })),
-    ...sortedById(configuration.templates ?? []).map((object) => ({
-      id: object.id,
-      lines: primitiveLines("rsc_template", object),
-    })),
+    ...objectStatements((template) => primitiveLines("rsc_template", template), configuration.templates),
     ...resourceStatements("primitive"),
     ...resourceStatements("group"),
     ...resourceStatements("clone"),
-    ...sortedById(configuration.tags ?? []).map(
-      ({ id, members }): Statement => ({
-        id,
-        lines: [["tag", word(id), ...members.map(word)]],
-      }),
-    ),
+    ...objectStatements(({ id, members }) => [["tag", word(id), ...members.map(word)]], configuration.tags),
     ...constraintStatements("colocation", "colocation-set"),
     ...constraintStatements("location", "location-rule"),
     ...constraintStatements("order", "order-set"),
@@ -126,14 +119,15 @@ function statements(configuration: Configuration, nodeIds: Readonly<Record<NodeN
     ...optionStatements("property", DEFAULT_SET_IDS.properties, properties),
     ...optionStatements("rsc_defaults", DEFAULT_SET_IDS.rscDefaults, rscDefaults),
     ...optionStatements("op_defaults", DEFAULT_SET_IDS.opDefaults, opDefaults),
-    ...sortedById(configuration.aclRoles ?? []).map((role) => ({ id: role.id, lines: roleLines(role) })),
-    ...sortedById(configuration.aclTargets ?? []).map((target) => ({ id: target.id, lines: targetLines(target) })),
-    ...sortedById(configuration.alerts ?? []).map((alert) => ({ id: alert.id, lines: alertLines(alert) })),
+    ...objectStatements(roleLines, configuration.aclRoles),
+    ...objectStatements(targetLines, configuration.aclTargets),
+    ...objectStatements(alertLines, configuration.alerts),
   ];
 }
 
-function sortedById<T extends { readonly id: string }>(list: readonly T[]): T[] {
-  return [...list].sort((a, b) => compareNames(a.id, b.id));
+/** One statement for each object, sorted by id. */
+function objectStatements<T extends { id: string }>(print: (object: T) => readonly Line[], objects: readonly T[] = []) {
+  return objects.toSorted((a, b) => compareNames(a.id, b.id)).map((each) => ({ id: each.id, lines: print(each) }));
 }
 
 function nodeLines(
@@ -153,28 +147,17 @@ function nodeLines(
 // ---- resources ----
 
 function resourceLines(resource: Resource): readonly Line[] {
-  switch (resource.kind) {
-    case "primitive":
-      return primitiveLines("primitive", resource);
-    case "group":
-      return [
-        ["group", word(resource.id), ...resource.members.map(({ id }) => word(id)), ...printDescription(resource)],
-        ...groupOrCloneOptionLines(resource),
-      ];
-    case "clone":
-      return [
-        ["clone", word(resource.id), word(resource.child.id), ...printDescription(resource)],
-        ...groupOrCloneOptionLines(resource),
-      ];
-  }
+  if (resource.kind === "primitive") return primitiveLines("primitive", resource);
+  const children = childResources(resource).map(({ id }) => word(id));
+  return [
+    [resource.kind, word(resource.id), ...children, ...printDescription(resource)],
+    ...optionSections("params", resource.params),
+    ...optionSections("meta", resource.meta),
+  ];
 }
 
 function printDescription({ description }: { readonly description?: string }): Line {
   return printPairs({ description });
-}
-
-function groupOrCloneOptionLines({ params, meta }: Group | Clone): Line[] {
-  return [...optionSections("params", params), ...optionSections("meta", meta)];
 }
 
 function primitiveLines(keyword: Token, primitive: Primitive | Template): readonly Line[] {
@@ -207,11 +190,8 @@ export function operationLine(operation: OperationConfig): Line {
 
 function topologyStatements({ fencingTopology }: Configuration): Statement[] {
   if (fencingTopology.length === 0) return [];
-  const targets = [...new Set(fencingTopology.map(formatLevelTarget))];
-  const lines = targets.map((target) => {
-    const levels = fencingTopology
-      .filter((level) => formatLevelTarget(level) === target)
-      .sort((a, b) => a.index - b.index);
+  const lines = [...groupBy(fencingTopology, formatLevelTarget)].map(([target, own]) => {
+    const levels = own.toSorted((a, b) => a.index - b.index);
     // A pattern or attribute target needs a trailing colon only if its text ends in one.
     const name = /^(attr|pattern):.*[^:]$/s.test(target) ? compound(target) : label(target);
     return [name, ...levels.map(({ devices }) => compound(devices.join(",")))];

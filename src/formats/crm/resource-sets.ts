@@ -11,6 +11,7 @@
 import type { ResourceSet } from "../../core/cib/configuration.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { nearestName } from "../../core/model/nearest-name.js";
+import { getOwn } from "../../core/model/records.js";
 import { parseRole } from "../../core/model/role.js";
 import { parseScore } from "../../core/model/score.js";
 import { ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
@@ -21,7 +22,6 @@ import type { Word } from "./lexer.js";
 import { isPair, isPairNamed, isWord, type Pair, readPair } from "./pairs.js";
 
 const CLOSING_BRACKETS: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
-const SET_OPTION_NAMES = ["sequential", "require-all", "ordering", "action", "role", "score", "kind"];
 
 /** crmsh prints this word before a set that could be mistaken for a pair of resources. */
 export const SET_MARKER = "_rsc_set_";
@@ -178,25 +178,19 @@ function readOption({ name, value, at }: Pair, options: SetOptions, report: Repo
       `one of ${choices.join(", ")}`,
     );
   const readBoolean = () => checkParsed(parseBoolean(value), "true or false");
-  const option: SetOptions = {};
-  if (name === "$id") option.id = value;
-  else if (name === "sequential") assignIfDefined(option, "sequential", readBoolean());
-  else if (name === "require-all") assignIfDefined(option, "requireAll", readBoolean());
-  else if (name === "ordering") assignIfDefined(option, "ordering", readChoice(["group", "listed"]));
-  else if (name === "action") assignIfDefined(option, "action", readChoice(ORDER_ACTIONS));
-  else if (name === "role") assignIfDefined(option, "role", checkParsed(parseRole(value), "a role"));
-  else if (name === "score") assignIfDefined(option, "score", checkParsed(parseScore(value), "a score"));
-  else if (name === "kind") assignIfDefined(option, "kind", readChoice(ORDER_KINDS));
-  else report(at, `unknown option ${quoted(name)} of a set`, nearestName(name, SET_OPTION_NAMES));
-  Object.assign(options, option);
-}
-
-function assignIfDefined<K extends keyof SetOptions>(
-  options: SetOptions,
-  key: K,
-  value: SetOptions[K] | undefined,
-): void {
-  if (value !== undefined) options[key] = value;
+  const readers: Readonly<Record<string, () => SetOptions>> = {
+    sequential: () => ({ sequential: readBoolean() }),
+    "require-all": () => ({ requireAll: readBoolean() }),
+    ordering: () => ({ ordering: readChoice(["group", "listed"]) }),
+    action: () => ({ action: readChoice(ORDER_ACTIONS) }),
+    role: () => ({ role: checkParsed(parseRole(value), "a role") }),
+    score: () => ({ score: checkParsed(parseScore(value), "a score") }),
+    kind: () => ({ kind: readChoice(ORDER_KINDS) }),
+  };
+  const read = getOwn(readers, name);
+  if (name === "$id") options.id = value;
+  else if (read) Object.assign(options, defined(read()));
+  else report(at, `unknown option ${quoted(name)} of a set`, nearestName(name, Object.keys(readers)));
 }
 
 function readMember(member: Word, kind: SuffixKind, report: ReportProblem): { id: string } & PartialSet["suffix"] {

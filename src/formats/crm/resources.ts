@@ -1,16 +1,14 @@
 /** Parses resources in crm syntax: primitive, rsc_template, group, clone and ms. */
 
-import type { Options, Resource, Template, Values } from "../../core/cib/configuration.js";
+import type { Options, Template, Values } from "../../core/cib/configuration.js";
 import { mapSets, optionsOf, unlessEmpty } from "../../core/cib/options/attribute-sets.js";
-import type { Path } from "../../core/cib/path.js";
 import { defined } from "../common/defined.js";
 import { INVALID_AGENT, invalidAgentMessage } from "../common/invalid-agent.js";
 import { type Position, quoted } from "../common/problem.js";
 import type { SourceMap } from "../common/source-map.js";
 import { withSpelling } from "../common/spelling.js";
-import { withTemplateAgents } from "../common/template-agents.js";
 import { readAgent } from "./agent-names.js";
-import type { CrmBuilder, MemberReference, RelativePosition } from "./builder.js";
+import type { CrmBuilder, MemberReference } from "./builder.js";
 import type { Word } from "./lexer.js";
 import { readInterval, readOperations } from "./operations.js";
 import { readOptions } from "./options.js";
@@ -19,7 +17,7 @@ import { expectWord, findSections, keywordOf, type Reporter, readDescription, re
 const SECTION_KEYWORDS = ["params", "meta", "utilization", "operations", "op", "op_params", "op_meta"];
 
 export class CrmResourceReader {
-  private readonly templatesById: Map<string, Template>;
+  readonly templatesById: Map<string, Template>;
 
   constructor(
     private readonly builder: CrmBuilder,
@@ -30,33 +28,20 @@ export class CrmResourceReader {
     this.templatesById = new Map(templates.map((template) => [template.id, template]));
   }
 
-  /** Undefined if there are no templates. */
-  get templates(): readonly Template[] | undefined {
-    return this.templatesById.size > 0 ? [...this.templatesById.values()] : undefined;
-  }
-
-  withTemplateAgents(resource: Resource): Resource {
-    return withTemplateAgents(resource, this.templates ?? []);
-  }
-
-  private recordPositions(parentPath: Path, positions: readonly RelativePosition[]): void {
-    for (const { path, key, value } of positions) this.sourceMap.record([...parentPath, ...path], key, value);
-  }
-
   readPrimitive(keyword: Word, words: readonly Word[]): void {
     const parsed = this.readPrimitiveFields(keyword, words);
     if (!parsed) return;
-    const { id, positions, parts: fields, template } = parsed;
+    const { id, positions, fields, template } = parsed;
     this.builder.addResource({ kind: "primitive", ...fields, ...defined({ template }) }, id.at, positions);
   }
 
   readTemplate(keyword: Word, words: readonly Word[]): void {
     const parsed = this.readPrimitiveFields(keyword, words);
     if (!parsed) return;
-    const { id, positions, parts: fields, template } = parsed;
+    const { id, positions, fields, template } = parsed;
     if (template !== undefined) this.report(id.at, "a template cannot be based on another template");
     this.addTemplate({ kind: "template", ...fields }, id.at);
-    this.recordPositions(["templates", id.text], positions);
+    for (const { path, at } of positions) this.sourceMap.record(["templates", id.text, ...path], at);
   }
 
   addTemplate(template: Template, at: Position): void {
@@ -99,7 +84,7 @@ export class CrmResourceReader {
     const meta = readOptions(findSections(sections, "meta"), ["meta"], this.report);
     const utilization = readOptions(findSections(sections, "utilization"), ["utilization"], this.report);
     const positions = [
-      { path: [template === undefined ? "agent" : "template"], key: agentWord.at, value: agentWord.at },
+      { path: [template === undefined ? "agent" : "template"], at: agentWord.at },
       ...[params, meta, utilization].flatMap((options) => options.positions),
       ...operations.flatMap((operation) => operation.positions),
     ];
@@ -111,7 +96,7 @@ export class CrmResourceReader {
       operations: operations.map(({ config }) => config),
       ...defined({ utilization: unlessEmpty(utilization.options), description }),
     };
-    return { id, positions, parts: fields, template };
+    return { id, positions, fields, template };
   }
 
   readGroup(keyword: Word, words: readonly Word[]): void {
@@ -120,9 +105,9 @@ export class CrmResourceReader {
     const end = rest.findIndex((word) => word.equals > 0 || /^(meta|params)$/.test(keywordOf(word)));
     const members = end < 0 ? rest : rest.slice(0, end);
     if (members.length === 0) this.report(id.at, `group ${id.text} has no members`);
-    const { parts: fields, positions } = this.readGroupOrCloneOptions(end < 0 ? [] : rest.slice(end));
+    const { fields, positions } = this.readGroupOrCloneOptions(end < 0 ? [] : rest.slice(end));
     this.builder.addResource(
-      { kind: "group", id: id.text, members: members.map(toMemberReference), ...fields },
+      { kind: "group", id: id.text, members: members.map(toReference), ...fields },
       id.at,
       positions,
     );
@@ -135,10 +120,10 @@ export class CrmResourceReader {
       !expectWord(child, keyword, "the resource to clone", this.report)
     )
       return;
-    const { parts: fields, positions } = this.readGroupOrCloneOptions(rest);
+    const { fields, positions } = this.readGroupOrCloneOptions(rest);
     const meta = withDefaultMeta(fields.meta, defaultMeta);
     this.builder.addResource(
-      { kind: "clone", id: id.text, child: toMemberReference(child), ...fields, meta },
+      { kind: "clone", id: id.text, child: toReference(child), ...fields, meta },
       id.at,
       positions,
     );
@@ -151,7 +136,7 @@ export class CrmResourceReader {
     const params = readOptions(findSections(sections, "params"), ["params"], this.report);
     const meta = readOptions(findSections(sections, "meta"), ["meta"], this.report);
     const fields = { meta: meta.options, ...defined({ params: unlessEmpty(params.options), description }) };
-    return { parts: fields, positions: [...params.positions, ...meta.positions] };
+    return { fields, positions: [...params.positions, ...meta.positions] };
   }
 }
 
@@ -162,6 +147,6 @@ function withDefaultMeta(meta: Options, defaults: Values): Options {
   return mapSets(meta, (values, index) => (index === target ? { ...defaults, ...values } : values));
 }
 
-function toMemberReference(word: Word): MemberReference {
+function toReference(word: Word): MemberReference {
   return { id: word.text, at: word.at };
 }

@@ -20,7 +20,7 @@ const ROUTE_PARAMS: Readonly<Record<string, string>> = {
   ...{ to: "destination", src: "source", via: "gateway", gw: "gateway", dev: "device", table: "table" },
 };
 
-/** `owners` maps each address that has been imported to its instance, and is updated. */
+/** `owners` maps each `ADDRESS%INTERFACE` that has been imported to its instance, and is updated. */
 export function addressMembers(
   router: VirtualRouter,
   owners: Map<string, string>,
@@ -30,15 +30,19 @@ export function addressMembers(
   noteUnequalAddresses(router, builder);
   const sets = new Map<string, { first: Address; ips: string[]; byNode: readonly (readonly [NodeName, Values])[] }>();
   for (const address of addresses) {
-    const owner = owners.get(address.canonical);
+    const owner = owners.get(`${address.canonical}%${address.nic}`);
     if (owner !== undefined) {
       builder.addDifference(address.from, "adds this address a second time", `adds it only once, for ${owner}`);
       continue;
     }
-    owners.set(address.canonical, name);
+    owners.set(`${address.canonical}%${address.nic}`, name);
+    const isSame = ({ canonical }: Address) => canonical === address.canonical;
+    // An address may be on several interfaces, whose names may differ between the nodes.
+    const position = addresses.filter(isSame).indexOf(address);
     const byNode = router.map(({ settings, instance }) => {
-      const own = instance.addresses.find(({ canonical }) => canonical === address.canonical) ?? address;
-      return [settings.node, addressParams(own, builder)] as const;
+      const own = instance.addresses.filter(isSame)[position] ?? address;
+      const params = { ...addressParams(own, builder), ...defined({ announce_interval: instance.garpRefresh }) };
+      return [settings.node, params] as const;
     });
     const key = JSON.stringify([address.ip.includes(":"), byNode]);
     const set = sets.get(key) ?? { first: address, ips: [], byNode };

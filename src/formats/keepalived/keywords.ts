@@ -35,7 +35,7 @@ const TIMEOUTS = unsupported(
 );
 const LINK_POLLING = unneeded("not needed: the kernel reports the loss of a carrier");
 const ANNOUNCEMENT_RATE = unsupported(
-  "keepalived repeats or paces its announcements by this; Quorate announces at once, after 1, 5 and 30 s, and when the network recovers",
+  "keepalived repeats or paces its announcements by this; Quorate announces at once, after 1, 5 and 30 s, periodically, and when the network recovers",
 );
 const STRICT_MODE = unsupported(
   "keepalived enforces the VRRP RFCs, so it drops packets to the address and overrides preempt_delay and `state MASTER`; Quorate does neither",
@@ -108,7 +108,7 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
   },
   global: {
     ...keywordTable("notification_email notification_email_from smtp_server smtp_alert smtp_alert_vrrp", IMPORTED),
-    ...keywordTable("script_user enable_script_security default_interface", IMPORTED),
+    ...keywordTable("script_user enable_script_security default_interface vrrp_garp_master_refresh", IMPORTED),
     ...keywordTable(
       "smtp_helo_name smtp_connect_timeout no_email_faults",
       unneeded("not needed, unless smtp_alert is on, for which the differences are reported"),
@@ -131,10 +131,7 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
         "vrrp_garp_master_refresh_repeat vrrp_min_garp",
       GRATUITOUS_ARP,
     ),
-    ...keywordTable(
-      "vrrp_garp_master_refresh vrrp_garp_interval vrrp_gna_interval vrrp_garp_extra_if",
-      ANNOUNCEMENT_RATE,
-    ),
+    ...keywordTable("vrrp_garp_interval vrrp_gna_interval vrrp_garp_extra_if", ANNOUNCEMENT_RATE),
     ...keywordTable(LVS_GLOBALS.join(" "), IMPORTED),
     ...keywordTable(
       "snmp_socket enable_snmp_vrrp enable_snmp_checker enable_snmp_rfc enable_snmp_rfcv2 enable_snmp_rfcv3 enable_traps enable_dbus " +
@@ -191,7 +188,8 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
       "track_src_ip unicast_fault_no_peer",
       unsupported("keepalived releases the address if it lacks its source address or peers; Quorate does not check"),
     ),
-    ...keywordTable("garp_master_refresh garp_extra_if", ANNOUNCEMENT_RATE),
+    ...keywordTable("garp_master_refresh", IMPORTED),
+    ...keywordTable("garp_extra_if", ANNOUNCEMENT_RATE),
     ...keywordTable(
       "garp_master_delay garp_master_repeat garp_lower_prio_delay garp_lower_prio_repeat garp_master_refresh_repeat",
       GRATUITOUS_ARP,

@@ -13,6 +13,8 @@ import type { Statement } from "./statements.js";
 
 /** The default of the agent's parameter `conf`. */
 export const LVS_FILE = "/etc/keepalived/lvs.conf";
+/** After a takeover, keepalived's own files must still work, and they may include `lvs.conf` or `*.conf`. */
+export const TAKEOVER_LVS_FILE = "/etc/keepalived/quorate-lvs.cfg";
 
 /** A file that must be on the nodes before its resource starts. */
 export interface ImportedFile {
@@ -41,6 +43,7 @@ export function addLvs(
   all: readonly NodeStatements[],
   units: readonly ResourceId[],
   builder: ImportBuilder,
+  path: string,
 ): ImportedFile[] {
   const directors = all.filter(({ statements }) => find(statements, "virtual_server"));
   for (const { statements } of all.filter((each) => !directors.includes(each)))
@@ -54,26 +57,27 @@ export function addLvs(
       kind: "primitive",
       id: resource,
       agent: AGENT,
-      params: [],
+      params: path === LVS_FILE ? [] : optionsOf({ conf: path }),
       meta: optionsOf({ requires: "quorum", "failure-timeout": "30s" }),
       operations: [monitorOperation("5")],
     },
     {},
     from,
   );
-  const nodes = all.length > 1 ? directors.map(({ node }) => node) : undefined;
+  // A single file of an import stands for all nodes, whereas a takeover knows where keepalived runs.
+  const nodes = all.length > 1 || path === TAKEOVER_LVS_FILE ? directors.map(({ node }) => node) : undefined;
   if (nodes) builder.restrictToNodes(clone, nodes, from);
   if (directors.length === all.length) for (const unit of units) requireLvs(unit, clone, from, builder);
   const parts = directors.map(({ node, statements }) => ({ node, statements: lvsPart(statements) }));
   const text = `${mergeNodes(parts).join("\n")}\n`;
-  builder.addNote("unneeded", from, `LVS is kept in the managed file ${LVS_FILE}, which the resource ${resource} runs`);
+  builder.addNote("unneeded", from, `LVS is kept in the managed file ${path}, which the resource ${resource} runs`);
   if (!text.includes("lvs_sync_daemon"))
     builder.addNote(
       "unneeded",
       from,
-      `as in keepalived, a failover breaks established connections; to keep them, add lvs_sync_daemon to ${LVS_FILE}`,
+      `as in keepalived, a failover breaks established connections; to keep them, add lvs_sync_daemon to ${path}`,
     );
-  return [{ path: LVS_FILE, text, secret: /^(@\S+)?\s*password /m.test(text), resource, agent: AGENT, nodes }];
+  return [{ path, text, secret: /^(@\S+)?\s*password /m.test(text), resource, agent: AGENT, nodes }];
 }
 
 /** All addresses leave a node whose keepalived dies. With NAT, one of them is the gateway of the real servers. */

@@ -29,12 +29,11 @@ export class RunningProxy {
     return { ...settings, instances: settings.instances.map(remove), groups: settings.groups.map(remove) };
   }
 
-  /** The units that tracked the proxy, or all if none did. Call `removeChecks` first. */
-  servedUnits(units: readonly FailoverUnit[]): readonly FailoverUnit[] {
-    const tracking = units.filter(({ routers }) =>
+  /** The units that tracked the proxy. Call `removeChecks` first. */
+  trackingUnits(units: readonly FailoverUnit[]): readonly FailoverUnit[] {
+    return units.filter(({ routers }) =>
       routers.flat().some(({ instance, group }) => this.trackers.has(instance) || (group && this.trackers.has(group))),
     );
-    return tracking.length > 0 ? tracking : units;
   }
 
   /** A notify script that starts, stops or reloads the proxy, so that the cluster cannot manage it. */
@@ -45,7 +44,8 @@ export class RunningProxy {
     )?.from;
   }
 
-  private isReplaced({ check }: TrackedCheck): boolean {
+  private isReplaced({ check, reverse }: TrackedCheck): boolean {
+    if (reverse) return false;
     const { program, builder } = this;
     const { kind, target, from } = check.probe;
     if (watchedProgram(check) === program) {

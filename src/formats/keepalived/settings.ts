@@ -38,6 +38,8 @@ export interface Instance extends Notifications {
   /** The delay before the node takes the address back. */
   readonly preemptDelay?: { readonly seconds: number; readonly from: Statement };
   readonly addresses: readonly Address[];
+  /** The seconds between periodic announcements. Absent for 0, keepalived's default, so that Quorate's applies. */
+  readonly garpRefresh?: string;
   readonly routes: readonly Statement[];
   readonly tracked: readonly TrackedCheck[];
 }
@@ -179,6 +181,9 @@ class SettingsReader {
     const nicFrom = lastStatement(block, "interface");
     const dontTrackPrimary = lastStatement(block, "dont_track_primary");
     const routerId = lastStatement(block, "virtual_router_id")?.values[0];
+    const refresh =
+      lastStatement(block, "garp_master_refresh") ?? lastStatement(this.globalDefs, "vrrp_garp_master_refresh");
+    const refreshSeconds = this.readNumber(refresh, 0, 0, 2 ** 32);
     if (routerId === undefined)
       this.addNote("assumed", from, "keepalived does not start without virtual_router_id; Quorate runs the instance");
     return {
@@ -193,6 +198,7 @@ class SettingsReader {
       ),
       ...defined({ routerId, dontTrackPrimary, trackedInterface: dontTrackPrimary ? undefined : nicFrom }),
       addresses: this.readAddresses(block, nicFrom),
+      ...(refreshSeconds > 0 && { garpRefresh: String(refreshSeconds) }),
       routes: listItems(block, "virtual_routes"),
       tracked: this.readTrackedChecks(from),
       ...this.readNotifications(block),

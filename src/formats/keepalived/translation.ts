@@ -20,7 +20,7 @@ import { type GroupMember, ImportBuilder } from "./builder.js";
 import { CheckResources } from "./checks.js";
 import { type FailoverUnit, findFailoverUnits } from "./failover-units.js";
 import { checkKeywords } from "./keywords.js";
-import { addLvs, type ImportedFile, type NodeStatements } from "./lvs.js";
+import { addLvs, type ImportedFile, LVS_FILE, type NodeStatements, TAKEOVER_LVS_FILE } from "./lvs.js";
 import { addMailAlert, addNotifiers } from "./notifications.js";
 import { Placement, type PlacementContext } from "./placement.js";
 import { addManagedProxy } from "./programs.js";
@@ -32,6 +32,8 @@ import { type ReadingContext, readStatements, type Statement, type TextFile } fr
 
 export interface NodeFile extends TextFile {
   readonly node: NodeName;
+  /** keepalived runs with `--vrrp`, and so ignores the virtual servers. */
+  readonly isVrrpOnly?: boolean;
 }
 
 export interface ImportContext {
@@ -46,6 +48,8 @@ export interface ImportContext {
    * absent, the import adds HAProxy where that is safe.
    */
   readonly proxy?: string;
+  /** The user has named `proxy`. If no unit tracks it, all of them then use it. */
+  readonly isProxyChosen?: boolean;
 }
 
 export interface ImportedCluster {
@@ -84,7 +88,7 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
       reportAssumption: (at, subject, message) => builder.notes.push({ kind: "assumed", at, subject, message }),
       reportError: (at, message, hint) => problems.push({ ...at, message, ...defined({ hint }) }),
     });
-    parsed.push({ node: file.node, statements });
+    if (!file.isVrrpOnly) parsed.push({ node: file.node, statements });
     builder.notes.push(...checkKeywords(statements));
     const settings = readSettings(statements, file.node, (note) => builder.notes.push(note));
     return proxy?.removeChecks(settings) ?? settings;
@@ -92,7 +96,8 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
   const { readScript, alertAgents, needsMajority } = context;
   const units = findFailoverUnits(nodes, builder);
   const addressOwners = new Map<string, string>();
-  const served = proxy?.servedUnits(units) ?? [];
+  const tracking = proxy?.trackingUnits(units) ?? [];
+  const served = proxy && context.isProxyChosen && tracking.length === 0 ? units : tracking;
   // A takeover gives the resources the ids that `crm setup` uses. The checks of several units may be shared.
   const isOneAddressSetup = context.proxy === "none" && units.length === 1;
   const named = (unit: FailoverUnit) => {
@@ -109,7 +114,7 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
   );
   if (nodes.length > 1) checks.restrictToTrackingNodes();
   if (context.proxy === undefined) addManagedProxy(nodes, unitsById, builder, readScript);
-  const managedFiles = addLvs(parsed, [...unitsById.keys()], builder);
+  const managedFiles = addLvs(parsed, [...unitsById.keys()], builder, context.proxy ? TAKEOVER_LVS_FILE : LVS_FILE);
   if (units[0]) noteQuorum(units[0], needsMajority || nodes.length > 2, builder);
   const configuration = builder.build(nodes.length);
   return {

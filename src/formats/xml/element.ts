@@ -27,6 +27,11 @@ export function element(
   return { tag, attributes: values, children, offset };
 }
 
+/** An element without attributes that is left out if it has no children. */
+export function optionalElement(tag: string, children: readonly XmlElement[]): XmlElement[] {
+  return children.length > 0 ? [element(tag, {}, children)] : [];
+}
+
 export function textElement(tag: string, text: string, attributes: Values = {}): XmlElement {
   return { ...element(tag, attributes), text };
 }

@@ -11,7 +11,9 @@ const HEADER_BYTES = 16;
 const IFLA_ADDRESS = 1;
 const IFLA_BROADCAST = 2;
 const IFLA_IFNAME = 3;
+const IFLA_LINK = 5;
 const IFLA_EXT_MASK = 29;
+const IFLA_CARRIER_CHANGES = 35;
 const RTEXT_FILTER_SKIP_STATS = 8;
 
 const IFF_UP = 0x1;
@@ -27,6 +29,10 @@ export interface Link {
   readonly index: number;
   readonly name: string;
   readonly state: "down" | "no-carrier" | "up";
+  /** The index of the interface that this one is stacked on, such as the parent of a macvlan. */
+  readonly parent?: number | undefined;
+  /** How often the interface has lost or gained its carrier. */
+  readonly carrierChanges?: number | undefined;
   /** Absent if the interface does not resolve addresses, as with the loopback interface and most tunnels. */
   readonly hardware?: LinkHardware;
 }
@@ -59,6 +65,8 @@ function decodeLink(payload: Buffer): Link | undefined {
     index: payload.readUInt32LE(4),
     name: decodeString(attributes.require(IFLA_IFNAME)),
     state: (flags & IFF_UP) === 0 ? "down" : hasCarrier ? "up" : "no-carrier",
+    parent: attributes.get(IFLA_LINK)?.readUInt32LE(),
+    carrierChanges: attributes.get(IFLA_CARRIER_CHANGES)?.readUInt32LE(),
   };
   if (!address || !broadcast || (flags & (IFF_LOOPBACK | IFF_NOARP)) !== 0) return link;
   const type = payload.readUInt16LE(2);

@@ -20,6 +20,8 @@ export interface NetworkChange {
   readonly removed: readonly InterfaceAddress[];
   /** Each change of an interface between `up` and another state, in order. A deleted interface is `down`. */
   readonly carriers: readonly Link[];
+  /** The interfaces whose MAC address has changed. */
+  readonly readdressed: readonly Link[];
 }
 
 export interface NetworkListener {
@@ -137,9 +139,12 @@ export class NetworkMonitor {
 
   private report({ links, addresses, carriers, hasChanged }: Snapshot): void {
     const removed = [...this.addressesByKey].flatMap(([key, address]) => (addresses.has(key) ? [] : [address]));
+    const readdressed = [...links.values()].filter(
+      ({ index, hardware }) => hardware && this.links.get(index)?.hardware?.address.equals(hardware.address) === false,
+    );
     this.links = links;
     this.addressesByKey = addresses;
-    if (hasChanged) this.listener.changed({ removed, carriers });
+    if (hasChanged) this.listener.changed({ removed, carriers, readdressed });
   }
 }
 

@@ -9,8 +9,11 @@ export type Rule = readonly Buffer[];
 
 /** Every value passes through this register. */
 const REGISTER = bigEndian(1);
+/** Follows the 16 bytes of the first, and so holds the second part of a key. */
+const NEXT_REGISTER = bigEndian(2);
 const NETWORK_HEADER = 1;
 const TRANSPORT_HEADER = 2;
+const META_INTERFACE_NAME = { in: 6, out: 7 };
 const META_NFPROTO = 15;
 const META_L4PROTO = 16;
 
@@ -32,10 +35,12 @@ export function ipField(family: Family, direction: Direction): AddressField {
   return { family, offset: direction === "source" ? source : source + length, length };
 }
 
-/** `FIELD @INCLUDED FIELD != @EXCLUDED drop` */
-export function dropDifference({ family, offset, length }: AddressField, included: string, excluded: string): Rule {
+/** `KEY @INCLUDED KEY != @EXCLUDED drop`. The key is the field, or with `side`, `iifname . FIELD` or `oifname . FIELD`. */
+export function dropDifference(field: AddressField, included: string, excluded: string, side?: "in" | "out"): Rule {
+  const { family, offset, length } = field;
   const lookUp = (set: string, isInverted: boolean) => [
-    load(NETWORK_HEADER, offset, length),
+    ...(side ? [expression("meta", { 1: REGISTER, 2: bigEndian(META_INTERFACE_NAME[side]) })] : []),
+    load(NETWORK_HEADER, offset, length, side ? NEXT_REGISTER : REGISTER),
     expression("lookup", { 1: cString(set), 2: REGISTER, 5: bigEndian(Number(isInverted)) }),
   ];
   // Register 0 is the verdict, and code 0 is "drop".
@@ -84,8 +89,8 @@ function meta(key: number, value: number): Rule {
   return [expression("meta", { 1: REGISTER, 2: bigEndian(key) }), equals(Buffer.from([value]))];
 }
 
-function load(header: number, offset: number, length: number): Buffer {
-  return expression("payload", { 1: REGISTER, 2: bigEndian(header), 3: bigEndian(offset), 4: bigEndian(length) });
+function load(header: number, offset: number, length: number, register = REGISTER): Buffer {
+  return expression("payload", { 1: register, 2: bigEndian(header), 3: bigEndian(offset), 4: bigEndian(length) });
 }
 
 function equals(value: Buffer): Buffer {

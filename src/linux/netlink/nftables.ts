@@ -59,7 +59,7 @@ const NFT_SET_TIMEOUT = 0x10;
 const NFT_OBJECT_COUNTER = 1;
 
 /** The kernel uses only the length. nft(8) prints keys by the type number. */
-const KEY_TYPES = { ipv4_addr: [7, 4], ipv6_addr: [8, 16], mark: [19, 4] } as const;
+const KEY_TYPES = { ipv4_addr: [7, 4], ipv6_addr: [8, 16], mark: [19, 4], ifname: [41, 16] } as const;
 const HOOKS = { prerouting: 0, input: 1, output: 3, postrouting: 4, "arp output": 1 } as const;
 /** The list of elements is one attribute, which holds at most 64 KiB. */
 const ELEMENTS_PER_MESSAGE = 1000;
@@ -94,8 +94,10 @@ export function deleteTable(table: Table): Message[] {
   return [addTable(table), command("deleteTable", 0, table)];
 }
 
-export function addTimeoutSet(table: Table, set: string, type: keyof typeof KEY_TYPES): Message {
-  const [typeNumber, length] = KEY_TYPES[type];
+/** The key is the concatenation of `types`. Its type number has six bits for each. */
+export function addTimeoutSet(table: Table, set: string, types: readonly (keyof typeof KEY_TYPES)[]): Message {
+  const typeNumber = types.reduce((sum, type) => (sum << 6) + KEY_TYPES[type][0], 0);
+  const length = types.reduce((sum, type) => sum + KEY_TYPES[type][1], 0);
   const key = [number(SET.keyType, typeNumber), number(SET.keyLength, length)];
   // The id is mandatory, but only anonymous sets are looked up by it.
   const options = [number(SET.flags, NFT_SET_TIMEOUT), number(SET.id, 0)];

@@ -1,19 +1,17 @@
 /** The "Proxy Backends" section: how many servers of each backend are up, by node, and the exceptions. */
+
 import type { Backend } from "../../core/cib/backend-attributes.js";
 import { type BackendServer, backendServers, describeServerState, nodeBackends, serverName } from "../backends.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes } from "../filter.js";
 import type { StatusModel } from "../model.js";
-import { heading, item, type Line, type Style, styled } from "./lines.js";
+import { item, type Line, nodeItem, pluralize, type Style, section, styled } from "./lines.js";
 
 export function backendLines(model: StatusModel, options: DisplayOptions): Line[] {
-  if (!options.sections.has("backends")) return [];
-  const nodeItems = filterNodes(model, options).flatMap(({ name }) => {
-    const lines = nodeBackends(name, model).map(backendLine);
-    return lines.length > 0 ? [item(1, `Node: ${name}:`), ...lines] : [];
-  });
-  const items = [...nodeItems, ...backendServers(model).filter(isNoteworthy).map(serverLine)];
-  return items.length > 0 ? [heading("Proxy Backends:"), ...items] : [];
+  const nodes = filterNodes(model, options).flatMap(({ name }) =>
+    nodeItem(name, nodeBackends(name, model).map(backendLine)),
+  );
+  return section("Proxy Backends:", [...nodes, ...backendServers(model).filter(isNoteworthy).map(serverLine)]);
 }
 
 function isNoteworthy({ state, health, override }: BackendServer): boolean {
@@ -28,7 +26,7 @@ function serverLine(server: BackendServer): Line {
     health === "down" && "down",
     health === "partial" && "down on some nodes",
     override.weight !== undefined && `weight ${override.weight}`,
-    sessions !== undefined && `${sessions} ${sessions === 1 ? "session" : "sessions"}`,
+    sessions !== undefined && pluralize(sessions, "session"),
   ];
   return item(
     1,
@@ -38,9 +36,7 @@ function serverLine(server: BackendServer): Line {
 }
 
 function backendLine({ backend, up, down }: Backend): Line {
-  const total = up + down;
-  const servers = total === 1 ? "server" : "servers";
-  return item(2, `${backend}: `, styled(`${up} of ${total} ${servers} up`, backendStyle(up, down)));
+  return item(2, `${backend}: `, styled(`${up} of ${pluralize(up + down, "server")} up`, backendStyle(up, down)));
 }
 
 function backendStyle(up: number, down: number): Style {

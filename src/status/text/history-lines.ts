@@ -10,19 +10,18 @@ import type { FailedAction, FailureBan, ResourceHistory } from "../history.js";
 import { failedActions, failureBans, nodeHistory, OUTCOME_LABELS, operationName } from "../history.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
-import { heading, item, type Line, type Style, styled } from "./lines.js";
+import { heading, item, type Line, nodeItem, type Style, section, styled } from "./lines.js";
 
 /** Renders "Operations" if that section is enabled, or else "Migration Summary", which has only fail counts. */
 export function historyLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
   const showsOperations = options.sections.has("operations");
   const showsFailCounts = options.sections.has("failcounts");
   if (!showsOperations && !showsFailCounts) return [];
-  const nodeItems = filterNodes(model, options).flatMap(({ name, online }) => {
-    const lines = online
-      ? nodeHistory(name, model, options).flatMap((history) => resourceHistoryLines(history, options))
-      : [];
-    return lines.length > 0 ? [item(1, `Node: ${name}:`), ...lines] : [];
-  });
+  const linesOn = (node: string) =>
+    nodeHistory(node, model, options).flatMap((history) => resourceHistoryLines(history, options));
+  const nodeItems = filterNodes(model, options).flatMap(({ name, online }) =>
+    online ? nodeItem(name, linesOn(name)) : [],
+  );
   return [heading(showsOperations ? "Operations:" : "Migration Summary:"), ...nodeItems];
 }
 
@@ -55,15 +54,9 @@ function timingText(record: OperationRecord): string {
 }
 
 export function failureLines(model: StatusModel, options: DisplayOptions): Line[] {
-  if (!options.sections.has("failures")) return [];
-  const actions = failedActions(model, options);
-  const formatFailure = options.detail ? failureDetail : failureSentence;
-  return actions.length > 0
-    ? [
-        heading("Failed Resource Actions:"),
-        ...actions.map((action) => item(1, styled(formatFailure(action), failureStyle(action)))),
-      ]
-    : [];
+  const format = options.detail ? failureDetail : failureSentence;
+  const items = failedActions(model, options).map((action) => item(1, styled(format(action), failureStyle(action))));
+  return section("Failed Resource Actions:", items);
 }
 
 function failureStyle({ record }: FailedAction): Style {
@@ -98,12 +91,11 @@ function failureDetail({ node, record }: FailedAction): string {
 }
 
 export function failureBanLines(model: StatusModel, options: DisplayOptions): Line[] {
-  if (!options.sections.has("failures")) return [];
   const bans = failureBans(model).filter(
     ({ node, resource }) => isNodeShown(node, model, options) && isHistoryShown(resource, model, options),
   );
-  if (bans.length === 0) return [];
-  return [heading("Bans Caused by Failures:"), ...bans.map((ban) => item(1, styled(failureBanText(ban), "bad")))];
+  const items = bans.map((ban) => item(1, styled(failureBanText(ban), "bad")));
+  return section("Bans Caused by Failures:", items);
 }
 
 function failureBanText({ resource, node, why: reason, until, retryAt }: FailureBan): string {

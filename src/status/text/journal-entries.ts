@@ -25,72 +25,68 @@ export interface EntryDescription {
 export type FindEntry = (id: EntryId) => JournalEntry | undefined;
 
 export function describeEntry(entry: JournalEntry, findEntry: FindEntry): EntryDescription {
+  const [text, style] = summarize(entry, findEntry);
+  return { text, details: detailsOf(entry, findEntry), ...(style && { style }) };
+}
+
+function detailsOf(entry: JournalEntry, findEntry: FindEntry): string[] {
+  const { event } = entry;
+  if (event.kind === "decided")
+    return [...triggerDetails(entry, event, findEntry), ...event.summary.flatMap(reasonDetails)];
+  return event.kind === "check" && event.output ? [`output: ${event.output}`] : [];
+}
+
+function summarize(entry: JournalEntry, findEntry: FindEntry): [text: string, style?: Style] {
   const { event, node, id } = entry;
   switch (event.kind) {
     case "view":
-      return withoutDetails(
-        viewText(event, formatViewId(id.view), id.view.node),
-        event.lost.length > 0 ? "bad" : undefined,
-      );
+      return [viewText(event, formatViewId(id.view), id.view.node), event.lost.length > 0 ? "bad" : undefined];
     case "quorum":
-      return withoutDetails(
-        `quorum ${event.quorate ? "gained" : "LOST"}: ${event.note}`,
-        event.quorate ? "good" : "bad",
-      );
+      return [`quorum ${event.quorate ? "gained" : "LOST"}: ${event.note}`, event.quorate ? "good" : "bad"];
     case "decided":
-      return {
-        text: transitionText(event, transitionName(entry, event.transition)),
-        details: [...triggerDetails(entry, event, findEntry), ...event.summary.flatMap(reasonDetails)],
-      };
+      return [transitionText(event, transitionName(entry, event.transition))];
     case "ordered":
-      return withoutDetails(`dispatched ${event.actions.map(actionText).join(", ")}`);
+      return [`dispatched ${event.actions.map(actionText).join(", ")}`];
     case "operation":
-      return withoutDetails(operationText(event), isFailure(event) ? "bad" : undefined);
+      return [operationText(event), isFailure(event) ? "bad" : undefined];
     case "transition-ended":
-      return withoutDetails(
+      return [
         transitionEndText(event, transitionName(entry, event.transition), elapsedSinceCause(entry, findEntry)),
         event.how === "failed" ? "bad" : undefined,
-      );
+      ];
     case "revision":
-      return withoutDetails(revisionText(event), event.orphaned ? "warning" : undefined);
+      return [revisionText(event), event.orphaned ? "warning" : undefined];
     case "fencing":
-      return withoutDetails(
+      return [
         fencingText(event.record, elapsedSinceCause(entry, findEntry)),
         event.record.state === "failed" ? "bad" : "warning",
-      );
+      ];
     case "command":
-      return withoutDetails(commandText(event), event.refused ? "warning" : undefined);
+      return [commandText(event), event.refused ? "warning" : undefined];
     case "stall":
-      return withoutDetails(describeStall({ ...event, node }), "warning");
+      return [describeStall({ ...event, node }), "warning"];
     case "disk":
-      return withoutDetails(diskText(event), event.condition === "works" ? undefined : "bad");
+      return [diskText(event), event.condition === "works" ? undefined : "bad"];
     case "link":
-      return withoutDetails(
-        `link ${event.link} from ${node} to ${event.peer} is ${event.up ? "up again" : "down"}`,
-        "warning",
-      );
+      return [`link ${event.link} from ${node} to ${event.peer} is ${event.up ? "up again" : "down"}`, "warning"];
     case "fault":
-      return withoutDetails(event.message, "bad");
+      return [event.message, "bad"];
     case "scheduler":
-      return withoutDetails(describeSchedulerError(event.error), event.error === undefined ? "good" : "bad");
+      return [describeSchedulerError(event.error), event.error === undefined ? "good" : "bad"];
     case "retry":
-      return withoutDetails(retryText(event), "warning");
+      return [retryText(event), "warning"];
     case "rollout":
-      return withoutDetails(describeRolloutEvent(event), event.reason ? "bad" : undefined);
+      return [describeRolloutEvent(event), event.reason ? "bad" : undefined];
     case "awaited":
-      return withoutDetails(restartGraceText(event), "warning");
+      return [restartGraceText(event), "warning"];
     case "repair":
-      return withoutDetails(repairText(event), event.how === "failed" ? "bad" : "warning");
+      return [repairText(event), event.how === "failed" ? "bad" : "warning"];
     case "check":
-      return {
-        text: describeCheckEvent(event),
-        style: event.isPassing ? "good" : "bad",
-        details: event.output ? [`output: ${event.output}`] : [],
-      };
+      return [describeCheckEvent(event), event.isPassing ? "good" : "bad"];
     case "stopping":
-      return withoutDetails(`${node} requested shutdown`);
+      return [`${node} requested shutdown`];
     case "serving":
-      return withoutDetails(servingText(node, event));
+      return [servingText(node, event)];
   }
 }
 
@@ -106,10 +102,6 @@ export function formatChange(line: SummaryLine): string {
   if (change === "stop" && from !== undefined) return `stop ${subject} on ${from}`;
   if (from !== undefined && from === to) return `${change} ${subject} on ${from}`;
   return `${change} ${subject}${from === undefined ? "" : ` from ${from}`}${to === undefined ? "" : ` to ${to}`}`;
-}
-
-function withoutDetails(text: string, style?: Style): EntryDescription {
-  return { text, details: [], ...(style ? { style } : {}) };
 }
 
 function viewText({ members, joined, lost, left }: EventOf<"view">, view: string, dc: string): string {
@@ -245,19 +237,13 @@ export function describeServingEnd({ reason, resource }: Pick<ServingEnd, "reaso
   return texts[reason];
 }
 
-function repairText({
-  resource,
-  what: subject,
-  how: result,
-  why: reason,
-  tookMs: durationMs,
-}: EventOf<"repair">): string {
+function repairText({ resource, what, how, why, tookMs }: EventOf<"repair">): string {
   const outcome = {
-    repaired: `restored after ${formatElapsed(durationMs)}`,
+    repaired: `restored after ${formatElapsed(tookMs)}`,
     failed: "could not be restored",
     left: "not restored",
   };
-  return `${resource}: ${subject}, ${outcome[result]}${reason && `: ${reason}`}`;
+  return `${resource}: ${what}, ${outcome[how]}${why && `: ${why}`}`;
 }
 
 /** Formats the time since the entry's cause. The same DC wrote both entries, so their times are comparable. */

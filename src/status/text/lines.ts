@@ -34,6 +34,16 @@ export function heading(text: string): Line {
   return line(styled(text, "heading"));
 }
 
+/** A heading with its items, or nothing if there are none. */
+export function section(title: string, items: readonly Line[]): Line[] {
+  return items.length > 0 ? [heading(title), ...items] : [];
+}
+
+/** Puts lines under the name of their node, if there are any. */
+export function nodeItem(name: string, lines: readonly Line[]): Line[] {
+  return lines.length > 0 ? [item(1, `Node: ${name}:`), ...lines] : [];
+}
+
 export function styled(text: string, style: Style): Span {
   return { text, style };
 }
@@ -61,8 +71,8 @@ const SGR: Readonly<Record<Style, string>> = {
 
 /** Joins the non-empty sections with blank lines. */
 export function joinSections(sections: readonly (readonly Line[])[]): readonly Line[] {
-  const nonEmpty = sections.filter((section) => section.length > 0);
-  return nonEmpty.flatMap((section, index) => (index === 0 ? section : [BLANK, ...section]));
+  const nonEmpty = sections.filter((lines) => lines.length > 0);
+  return nonEmpty.flatMap((lines, index) => (index === 0 ? lines : [BLANK, ...lines]));
 }
 
 /** Formats a count with a regular noun: `1 node`, `2 nodes`. */

@@ -8,14 +8,12 @@ import { isNodeShown } from "../filter.js";
 import { failedLinks } from "../membership.js";
 import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
-import { heading, item, type Line, line, styled } from "./lines.js";
+import { item, type Line, line, section, styled } from "./lines.js";
 
 export function failedLinkLines(model: StatusModel, options: DisplayOptions): Line[] {
-  const { state } = model;
-  const failed = options.sections.has("links") ? failedLinks(state) : [];
-  const shown = failed.filter(({ peer }) => isNodeShown(peer, model, options));
-  if (shown.length === 0) return [];
-  return [heading("Failed Links:"), ...shown.map((link) => item(1, ...failedLinkLine(link, state)))];
+  const shown = failedLinks(model.state).filter(({ peer }) => isNodeShown(peer, model, options));
+  const items = shown.map((link) => item(1, ...failedLinkLine(link, model.state)));
+  return section("Failed Links:", items);
 }
 
 function failedLinkLine({ peer, link, address, since }: LinkStatus, { self, links }: ClusterState): Line {

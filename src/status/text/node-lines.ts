@@ -15,7 +15,7 @@ import { hasArmedWatchdog } from "../membership.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { describeFencing } from "./fencing-lines.js";
-import { heading, item, type Line, type Span, type Style, styled } from "./lines.js";
+import { heading, item, type Line, nodeItem, type Span, type Style, section, styled } from "./lines.js";
 
 export function nodeLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
   const nodes = filterNodes(model, options);
@@ -26,13 +26,7 @@ export function nodeLines(model: BaseStatusModel, options: DisplayOptions): Line
   return [
     heading("Node List:"),
     ...listedSeparately.flatMap((node) => [
-      item(
-        1,
-        ...nodeNameSpans(node, model, options),
-        ": ",
-        nodeStateSpan(node),
-        ...watchdogSpans(node, model, options),
-      ),
+      item(1, nodeLabel(node, model, options), ": ", nodeStateSpan(node), ...watchdogSpans(node, model, options)),
       ...uncleanNodeLines(node, model, 2),
     ]),
     ...nodeList("Online", "good", online),
@@ -65,18 +59,18 @@ function fencedNodeLines({ name }: NodeView, { state }: BaseStatusModel, depth: 
 
 function nodeList(label: string, style: Style, nodes: readonly NodeView[]): Line[] {
   return nodes.length > 0
-    ? [item(1, styled(label, style), ": ", ...bracketedNodeList(nodes.map((node) => node.name)))]
+    ? [item(1, styled(label, style), ": ", bracketedNodeList(nodes.map((node) => node.name)))]
     : [];
 }
 
 /** Formats node names as `[ lb1 lb2 ]`. */
-export function bracketedNodeList(names: readonly NodeName[]): Span[] {
-  return [{ text: `[ ${names.map((name) => `${name} `).join("")}]` }];
+export function bracketedNodeList(names: readonly NodeName[]): string {
+  return `[ ${names.map((name) => `${name} `).join("")}]`;
 }
 
-export function nodeNameSpans(node: NodeView, model: BaseStatusModel, options: DisplayOptions): Span[] {
+export function nodeLabel(node: NodeView, model: BaseStatusModel, options: DisplayOptions): string {
   const id = options.detail ? ` (${model.view.settings.nodesByName.get(node.name)?.id ?? "?"})` : "";
-  return [{ text: `Node ${node.name}${id}` }];
+  return `Node ${node.name}${id}`;
 }
 
 export function nodeStateSpan(node: NodeView): Span {
@@ -150,13 +144,12 @@ function byTime(a: FencingRecord, b: FencingRecord): number {
 
 /** The "Node Attributes" section. */
 export function attributeLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
-  if (!options.sections.has("attributes")) return [];
   const nodeItems = filterNodes(model, options).flatMap(({ name, online }) => {
     const attributes = online ? userAttributes(name, model) : {};
     const lines = sortedKeys(attributes).map((key) =>
       item(2, `${key.padEnd(32)}\t: ${(attributes[key] ?? "").padEnd(10)}`),
     );
-    return lines.length > 0 ? [item(1, `Node: ${name}:`), ...lines] : [];
+    return nodeItem(name, lines);
   });
-  return nodeItems.length > 0 ? [heading("Node Attributes:"), ...nodeItems] : [];
+  return section("Node Attributes:", nodeItems);
 }

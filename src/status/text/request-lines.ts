@@ -1,17 +1,12 @@
 /** The section for pending move, restart and fencing requests. */
 
 import type { OneShotRequest } from "../../core/cib/status.js";
-import type { DisplayOptions } from "../display-options.js";
 import type { StatusModel } from "../model.js";
-import { heading, item, type Line, styled } from "./lines.js";
+import { item, type Line, section, styled } from "./lines.js";
 
-export function requestLines({ state }: StatusModel, options: DisplayOptions): Line[] {
-  const { oneShotRequests: requests } = state.status;
-  if (!options.sections.has("resources") || requests.length === 0) return [];
-  return [
-    heading("Pending Requests:"),
-    ...requests.map((request) => item(1, styled(describeRequest(request), "warning"))),
-  ];
+export function requestLines({ state }: StatusModel): Line[] {
+  const items = state.status.oneShotRequests.map((request) => item(1, styled(describeRequest(request), "warning")));
+  return section("Pending Requests:", items);
 }
 
 export function describeRequest(request: OneShotRequest): string {

@@ -66,16 +66,11 @@ function briefLines(instances: readonly InstanceView[], depth: number, inactive:
     .sort(([a], [b]) => compareNames(a, b))
     .flatMap(([agent, agentInstances]) => {
       const formatCount = (count: number) => `${count}/${agentInstances.length}\t(${agent}):\tActive`;
-      const byNode = countByNode(agentInstances);
+      const locations = agentInstances.flatMap(({ on }) => on);
+      const byNode = groupBy(locations, ({ node }) => node);
       if (byNode.size === 0) return inactive ? [item(depth, formatCount(0))] : [];
-      return [...byNode].map(([node, count]) => item(depth, `${formatCount(count)} ${node}`));
+      return [...byNode].map(([node, { length }]) => item(depth, `${formatCount(length)} ${node}`));
     });
-}
-
-function countByNode(instances: readonly InstanceView[]): Map<NodeName, number> {
-  const counts = new Map<NodeName, number>();
-  for (const { on } of instances) for (const { node } of on) counts.set(node, (counts.get(node) ?? 0) + 1);
-  return counts;
 }
 
 function resourceItem(resource: ResourceView, depth: number, model: BaseStatusModel, options: DisplayOptions): Line[] {
@@ -182,7 +177,7 @@ function roleLines(summarized: readonly (InstanceView | GroupView)[], clone: Clo
     });
   return (["Promoted", "Started", "Unpromoted"] as const).flatMap((role) => {
     const nodes = nodesInRole(role);
-    return nodes.length > 0 ? [item(depth, styled(role, "good"), ": ", ...bracketedNodeList(nodes))] : [];
+    return nodes.length > 0 ? [item(depth, styled(role, "good"), ": ", bracketedNodeList(nodes))] : [];
   });
 }
 
@@ -204,7 +199,7 @@ function stoppedLines(
   return Object.entries(lists)
     .filter(([, list]) => list.length > 0)
     .map(([title, list]) =>
-      item(depth, styled(title, "warning"), ": ", ...bracketedNodeList(list.map(({ name }) => name))),
+      item(depth, styled(title, "warning"), ": ", bracketedNodeList(list.map(({ name }) => name))),
     );
 }
 
@@ -224,15 +219,8 @@ function instanceLine(instance: InstanceView, depth: number, lineOptions: Instan
   const prefix = [name, `\t(${formatAgent(instance.agent)}):\t `, ...orphan];
   const state = instanceState(instance, locations, promotable);
   if (activeOn === undefined || underNode !== undefined) return item(depth, ...prefix, state, ...flags);
-  if (otherLocations.length > 0)
-    return item(
-      depth,
-      ...prefix,
-      state,
-      ...flags,
-      " ",
-      ...bracketedNodeList(locations.map((location) => location.node)),
-    );
+  const nodes = locations.map(({ node }) => node);
+  if (otherLocations.length > 0) return item(depth, ...prefix, state, ...flags, " ", bracketedNodeList(nodes));
   return item(depth, ...prefix, state, ` ${activeOn.node}`, ...flags);
 }
 

@@ -7,7 +7,7 @@ import { groupBy } from "../../core/model/collections.js";
 import { summarizeProtection } from "../../core/scheduler/protection-summary.js";
 import { checkRows, describeResult } from "../checks.js";
 import { activeCliConstraints, filterBans } from "../constraints.js";
-import type { DisplayOptions } from "../display-options.js";
+import type { DisplayOptions, Section } from "../display-options.js";
 import { describeDrain, listDrains } from "../drains.js";
 import { describeRolloutStep, fileProblems } from "../files.js";
 import { filterNodes, isHistoryShown, isNodeShown } from "../filter.js";
@@ -19,34 +19,36 @@ import { backendLines } from "./backend-lines.js";
 import { formatDate } from "./date.js";
 import { failedFencingLines, fencingLines } from "./fencing-lines.js";
 import { failureBanLines, failureLines, historyLines } from "./history-lines.js";
-import { heading, item, joinSections, type Line, styled } from "./lines.js";
+import { heading, item, joinSections, type Line, section, styled } from "./lines.js";
 import { failedLinkLines } from "./link-lines.js";
-import { attributeLines, nodeLines, nodeNameSpans, nodeStateSpan, uncleanNodeLines } from "./node-lines.js";
+import { attributeLines, nodeLabel, nodeLines, nodeStateSpan, uncleanNodeLines } from "./node-lines.js";
 import { requestLines } from "./request-lines.js";
 import { inactiveLines, nodeResourceLines, resourceLines } from "./resource-lines.js";
 import { maintenanceLines, summaryLines } from "./summary-lines.js";
 
 export function statusText(model: StatusModel, options: DisplayOptions): readonly Line[] {
+  const ifShown = (name: Section, render: (model: StatusModel, options: DisplayOptions) => Line[]) =>
+    options.sections.has(name) ? render(model, options) : [];
   return joinSections([
     summaryLines(model, options),
     maintenanceLines(model, options),
     ...nodeAndResourceSections(model, options),
-    protectionLines(model, options),
-    checkLines(model, options),
-    backendLines(model, options),
-    failedLinkLines(model, options),
-    requestLines(model, options),
-    drainLines(model, options),
-    cliConstraintLines(model, options),
-    attributeLines(model, options),
+    ifShown("protection", protectionLines),
+    ifShown("resources", checkLines),
+    ifShown("backends", backendLines),
+    ifShown("links", failedLinkLines),
+    ifShown("resources", requestLines),
+    ifShown("resources", drainLines),
+    ifShown("resources", cliConstraintLines),
+    ifShown("attributes", attributeLines),
     historyLines(model, options),
-    failureLines(model, options),
-    failureBanLines(model, options),
-    readinessLines(model, options),
-    fileLines(model, options),
+    ifShown("failures", failureLines),
+    ifShown("failures", failureBanLines),
+    ifShown("failures", readinessLines),
+    ifShown("failures", fileLines),
     failedFencingLines(model, options),
     ticketLines(model, options),
-    banLines(model, options),
+    ifShown("bans", banLines),
     fencingLines(model, options),
   ]);
 }
@@ -62,7 +64,7 @@ function nodeAndResourceSections(model: StatusModel, options: DisplayOptions): L
 
 function nodesWithResources(model: StatusModel, options: DisplayOptions): Line[] {
   const nodeItems = filterNodes(model, options).flatMap((node) => [
-    item(1, ...nodeNameSpans(node, model, options), ": ", nodeStateSpan(node), ":"),
+    item(1, nodeLabel(node, model, options), ": ", nodeStateSpan(node), ":"),
     ...uncleanNodeLines(node, model, 2),
     item(2, "Resources:"),
     ...nodeResourceLines(node.name, model, options),
@@ -71,7 +73,6 @@ function nodesWithResources(model: StatusModel, options: DisplayOptions): Line[]
 }
 
 function checkLines(model: StatusModel, options: DisplayOptions): Line[] {
-  if (!options.sections.has("resources")) return [];
   const rows = checkRows(model).filter(
     ({ id, node }) => isNodeShown(node, model, options) && isHistoryShown(id, model, options),
   );
@@ -86,24 +87,22 @@ function checkLines(model: StatusModel, options: DisplayOptions): Line[] {
       ),
     ),
   ]);
-  return items.length > 0 ? [heading("Health Checks:"), ...items] : [];
+  return section("Health Checks:", items);
 }
 
 /** The section for the connections that continue on an address's previous node. */
 function drainLines(model: StatusModel, options: DisplayOptions): Line[] {
   const drains = listDrains(model.state).filter(({ node }) => isNodeShown(node, model, options));
-  if (!options.sections.has("resources") || drains.length === 0) return [];
-  return [heading("Draining Connections:"), ...drains.map((drain) => item(1, describeDrain(drain)))];
+  const items = drains.map((drain) => item(1, describeDrain(drain)));
+  return section("Draining Connections:", items);
 }
 
 /** The "Managed Files" section of the text status. It appears only during a rollout or if there is a problem. */
 function fileLines(model: StatusModel, options: DisplayOptions): Line[] {
-  if (!options.sections.has("failures")) return [];
   const problems = fileProblems(model.state, model.now)
     .filter(({ node }) => node === undefined || isNodeShown(node, model, options))
     .map(({ kind, text }) => item(1, styled(text, kind === "expired" ? "bad" : "warning")));
-  const items = [...rolloutLines(model), ...problems];
-  return items.length === 0 ? [] : [heading("Managed Files:"), ...items];
+  return section("Managed Files:", [...rolloutLines(model), ...problems]);
 }
 
 function rolloutLines({ state }: StatusModel): Line[] {
@@ -120,7 +119,6 @@ function rolloutLines({ state }: StatusModel): Line[] {
  */
 function protectionLines(model: StatusModel, options: DisplayOptions): Line[] {
   const { view } = model;
-  if (!options.sections.has("protection")) return [];
   const summaries = view.settings.primitives
     .filter(({ id, isFenceDevice }) => !isFenceDevice && isHistoryShown(id, model, options))
     .map((resource) => ({ id: resource.id, ...summarizeProtection(view, resource) }));
@@ -128,30 +126,26 @@ function protectionLines(model: StatusModel, options: DisplayOptions): Line[] {
     const style = group.some(({ hasGap }) => hasGap) ? "warning" : "good";
     return item(1, `${group.map(({ id }) => id).join(" ")}: `, styled(text, style));
   });
-  return items.length > 0 ? [heading("Protection:"), ...items] : [];
+  return section("Protection:", items);
 }
 
 /** The "Readiness Problems" section of the text status. */
 function readinessLines(model: StatusModel, options: DisplayOptions): Line[] {
-  if (!options.sections.has("failures")) return [];
   const problems = takeoverProblems(model.view).filter(
     ({ node, resource }) =>
       isNodeShown(node, model, options) && (!resource || isHistoryShown(resource, model, options)),
   );
-  if (problems.length === 0) return [];
   const items = problems.map((problem) => {
     const text = styled(describeTakeoverProblem(problem), problem.state === "warning" ? "warning" : "bad");
     return item(1, text, `, since ${formatDate(problem.since * 1000)}`);
   });
-  return [heading("Readiness Problems:"), ...items];
+  return section("Readiness Problems:", items);
 }
 
 /** The sections for negative location constraints and for constraints created by `move` and `ban`. */
 function banLines(model: StatusModel, options: DisplayOptions): Line[] {
-  const bans = options.sections.has("bans") ? filterBans(model, options) : [];
-  return bans.length > 0
-    ? [heading("Negative Location Constraints:"), ...bans.map((ban) => item(1, banText(ban)))]
-    : [];
+  const items = filterBans(model, options).map((ban) => item(1, banText(ban)));
+  return section("Negative Location Constraints:", items);
 }
 
 function banText({ id, resource, node, role }: LocationConstraint): string {
@@ -159,14 +153,9 @@ function banText({ id, resource, node, role }: LocationConstraint): string {
 }
 
 /** Shown by default, because a forgotten `move` or `ban` looks like a cluster that does not fail over. */
-function cliConstraintLines(model: StatusModel, options: DisplayOptions): Line[] {
-  if (!options.sections.has("resources")) return [];
-  const constraints = activeCliConstraints(model);
-  if (constraints.length === 0) return [];
-  return [
-    heading("Move and Ban Constraints:"),
-    ...constraints.map((constraint) => item(1, styled(cliConstraintText(constraint), "warning"))),
-  ];
+function cliConstraintLines(model: StatusModel): Line[] {
+  const items = activeCliConstraints(model).map((each) => item(1, styled(cliConstraintText(each), "warning")));
+  return section("Move and Ban Constraints:", items);
 }
 
 function cliConstraintText(constraint: LocationConstraint): string {

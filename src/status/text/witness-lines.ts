@@ -43,23 +43,14 @@ export function qdeviceLines(state: ClusterState): string[] {
     fieldLine("QNetd host", witnessAddress(witness)),
     fieldLine("Algorithm", witness.algorithm === "ffsplit" ? "Fifty-Fifty split" : "Last man standing"),
     fieldLine("Tie-breaker", describeTieBreaker(membership.quorum.witness.tieBreaker)),
-    fieldLine("State", connectionState(witness)),
+    fieldLine("State", CONNECTION_STATES[witness.contact]),
     fieldLine("Votes", `${witness.grantedVotes} of ${witness.maxVotes}`),
     ...(witness.leaseLeftMs > 0 ? [fieldLine("Lease", `${(witness.leaseLeftMs / 1000).toFixed(1)} s left`)] : []),
     ...(witness.reason === "" ? [] : [fieldLine("Reason", witness.reason)]),
   ];
 }
 
-function connectionState({ contact }: WitnessStatus): string {
-  switch (contact) {
-    case "none":
-      return "Not connected yet";
-    case "answers":
-      return "Connected";
-    case "silent":
-      return "Connect failed";
-  }
-}
+const CONNECTION_STATES = { none: "Not connected yet", answers: "Connected", silent: "Connect failed" };
 
 function describeTieBreaker(tieBreaker: TieBreaker): string {
   if (tieBreaker.kind === "nodes") return `Node ${tieBreaker.nodes.join(" ")}`;

@@ -36,23 +36,17 @@ export function legacyStatusXml(model: StatusModel, options: DisplayOptions): st
 function statusElements(model: StatusModel, options: DisplayOptions): XmlElement[] {
   const ifShown = (section: Section, build: () => XmlElement) => (options.sections.has(section) ? [build()] : []);
   const nodes = filterNodes(model, options);
+  const perNode = (tag: string, build: (node: NodeView, model: StatusModel) => XmlElement | XmlElement[]) =>
+    element(
+      tag,
+      {},
+      nodes.flatMap((node) => build(node, model)),
+    );
   const elements = [
     ...summaryXml(model, options),
-    ...ifShown("nodes", () =>
-      element(
-        "nodes",
-        {},
-        nodes.map((node) => nodeXml(node, model)),
-      ),
-    ),
+    ...ifShown("nodes", () => perNode("nodes", nodeXml)),
     ...ifShown("resources", () => resourcesXml(filterResources(model, options), model)),
-    ...ifShown("attributes", () =>
-      element(
-        "node_attributes",
-        {},
-        nodes.flatMap((node) => attributesXml(node, model)),
-      ),
-    ),
+    ...ifShown("attributes", () => perNode("node_attributes", attributesXml)),
     ...ifShown("operations", () => historyXml(model, options)),
     ...ifShown("failures", () => failuresXml(model, options)),
     ...ifShown("fencing-succeeded", () => fencingXml(model, options)),

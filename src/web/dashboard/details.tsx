@@ -9,7 +9,7 @@ import { describeConsequences } from "./consequences.js";
 import { capitalize, describeNodes, formatTime } from "./format.js";
 import { NodeFacts } from "./nodes.js";
 import { type Selection, serverId } from "./selection.js";
-import { Command, Status } from "./widgets.js";
+import { Command, Facts, Status } from "./widgets.js";
 
 interface DetailsProps {
   readonly overview: Overview;
@@ -178,14 +178,6 @@ function FileDetails({ row: { path, version, resources, time, certificate } }: {
       <Facts facts={facts} />
       <Actions actions={actions} />
     </>
-  );
-}
-
-function Facts({ facts }: { facts: Readonly<Record<string, string | undefined>> }) {
-  return (
-    <dl>
-      {Object.entries(facts).map(([name, value]) => value && [<dt key="n">{name}</dt>, <dd key="v">{value}</dd>])}
-    </dl>
   );
 }
 

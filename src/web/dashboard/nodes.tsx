@@ -5,7 +5,7 @@ import type { NodeRow, Overview } from "../../status/overview/schema.js";
 import { describeTraffic } from "../../status/traffic.js";
 import { formatShortTime } from "./format.js";
 import type { SectionProps } from "./selection.js";
-import { Cell, Section, Status, Table } from "./widgets.js";
+import { Cell, DetailsButton, Facts, Section, Status, Table } from "./widgets.js";
 
 const MAX_NAMED_RESOURCES = 4;
 
@@ -30,14 +30,10 @@ export function Nodes({ overview, select, isStale, traffic }: SectionProps & { t
               <Status {...node.state} />
             </div>
             <NodeFacts node={node} traffic={describeTraffic(traffic.filter((each) => each.node === node.name))} />
-            <button
-              type="button"
-              class="link"
-              aria-haspopup="dialog"
+            <DetailsButton
+              text={node.online ? `What if ${node.name} fails?` : `Commands for ${node.name}`}
               onClick={() => select({ kind: "node", id: node.name })}
-            >
-              {node.online ? `What if ${node.name} fails?` : `Commands for ${node.name}`}
-            </button>
+            />
           </li>
         ))}
       </ul>
@@ -45,37 +41,19 @@ export function Nodes({ overview, select, isStale, traffic }: SectionProps & { t
   );
 }
 
-export function NodeFacts({
-  node: { addresses, holds, drains, resources, fencing, unreachable },
-  traffic,
-}: {
-  node: NodeRow;
-  traffic?: string | undefined;
-}) {
-  return (
-    <dl>
-      <dt>Address</dt>
-      <dd>{addresses.join(", ")}</dd>
-      {holds.length > 0 && <dt>Holds</dt>}
-      {holds.length > 0 && (
-        <dd>{holds.length > MAX_NAMED_RESOURCES ? `${holds.length} addresses` : holds.join(", ")}</dd>
-      )}
-      {drains.length > 0 && <dt>Draining</dt>}
-      {drains.length > 0 && <dd>{drains.join("; ")}</dd>}
-      {traffic && <dt>Traffic</dt>}
-      {traffic && <dd>{traffic}</dd>}
-      <dt>Runs</dt>
-      <dd>
-        {resources.length > MAX_NAMED_RESOURCES
-          ? `${resources.length} resources`
-          : resources.join(", ") || (unreachable ? "unknown" : "nothing")}
-      </dd>
-      {fencing && <dt>Fencing</dt>}
-      {fencing && (
-        <dd>{fencing.tone === "good" || fencing.tone === "quiet" ? fencing.text : <Status {...fencing} />}</dd>
-      )}
-    </dl>
-  );
+export function NodeFacts({ node, traffic }: { node: NodeRow; traffic?: string | undefined }) {
+  const { addresses, holds, drains, resources, fencing, unreachable } = node;
+  const list = (names: readonly string[], noun: string) =>
+    names.length > MAX_NAMED_RESOURCES ? `${names.length} ${noun}` : names.join(", ");
+  const facts = {
+    Address: addresses.join(", "),
+    Holds: list(holds, "addresses"),
+    Draining: drains.join("; "),
+    Traffic: traffic,
+    Runs: list(resources, "resources") || (unreachable ? "unknown" : "nothing"),
+    Fencing: fencing && (fencing.tone === "good" || fencing.tone === "quiet" ? fencing.text : <Status {...fencing} />),
+  };
+  return <Facts facts={facts} />;
 }
 
 export function Links({ overview: { links }, isStale }: { overview: Overview; isStale: boolean }) {

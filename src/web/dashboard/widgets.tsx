@@ -73,6 +73,15 @@ export function Cell({ column, children }: { column: string; children: Component
   return <td data-column={column}>{children}</td>;
 }
 
+/** Omits the facts that have no value. */
+export function Facts({ facts }: { facts: Readonly<Record<string, ComponentChildren>> }) {
+  return (
+    <dl>
+      {Object.entries(facts).map(([name, value]) => value && [<dt key="n">{name}</dt>, <dd key="v">{value}</dd>])}
+    </dl>
+  );
+}
+
 export function DetailsButton({ text, onClick }: { text: string; onClick: () => void }) {
   return (
     <button type="button" class="link" aria-haspopup="dialog" onClick={onClick}>

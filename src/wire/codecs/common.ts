@@ -4,6 +4,7 @@ import * as enums from "#enums";
 import type { Values } from "../../core/cib/configuration.js";
 import type { RevisionVersion } from "../../core/cib/revision.js";
 import type { Member, View } from "../../core/membership/view.js";
+import { REFUSAL_CODES } from "../../core/model/refusal.js";
 import type { Timing } from "../../core/model/timing.js";
 import type { ViewId } from "../../core/model/view-id.js";
 import { type Codec, count, dictionary, enumeration, list, name, number, record, text } from "../codec.js";
@@ -26,18 +27,6 @@ export const revisionVersion = record<RevisionVersion>({ epoch: count, number: c
 
 export const role = enumeration(enums.Role, ["Stopped", "Started", "Unpromoted", "Promoted"]);
 
-export const refusalCode = enumeration(enums.RefusalCode, [
-  "no-such-object",
-  "no-quorum",
-  "unsafe",
-  "already-exists",
-  "conflict",
-  "invalid",
-  "not-connected",
-  "outcome-unknown",
-  "failed",
-  "not-permitted",
-  "try-again",
-]);
+export const refusalCode = enumeration(enums.RefusalCode, REFUSAL_CODES);
 
 export const timing = record<Timing>({ minMs: number, tokenMs: number, maxMs: number });

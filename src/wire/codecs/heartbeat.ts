@@ -1,6 +1,8 @@
 /** Codecs for heartbeats (proto/heartbeat.proto). */
+
 import * as enums from "#enums";
 import type { NodeFault } from "../../core/membership/faults.js";
+import { FAULT_KINDS } from "../../core/membership/faults.js";
 import type {
   Absence,
   DownLinks,
@@ -29,7 +31,7 @@ import { member, revisionVersion, timing, viewId } from "./common.js";
 const stall = record<Stall>({ lateMs: number, time: number });
 
 const nodeFault = record<NodeFault>({
-  kind: enumeration(enums.FaultKind, ["connection", "unresponsive", "disk", "executor", "lease", "storage", "slow"]),
+  kind: enumeration(enums.FaultKind, FAULT_KINDS),
   subject: text,
 });
 

@@ -2,16 +2,17 @@
 
 import * as enums from "#enums";
 import type { EntryId, JournalEntry, JournalNote } from "../../core/journal/entry.js";
-import type {
-  CommandSummary,
-  DispatchedAction,
-  JournalEvent,
-  ServingEnd,
-  ServingPeriod,
+import {
+  type CommandSummary,
+  type DispatchedAction,
+  END_REASONS,
+  type JournalEvent,
+  type ServingEnd,
+  type ServingPeriod,
 } from "../../core/journal/event.js";
 import type { JournalSpan } from "../../core/journal/span.js";
 import type { Refusal } from "../../core/model/refusal.js";
-import type { ServiceFault, SummaryLine } from "../../core/scheduler/graph.js";
+import { CHANGE_KINDS, type ServiceFault, type SummaryLine } from "../../core/scheduler/graph.js";
 import {
   count,
   enumeration,
@@ -28,23 +29,8 @@ import {
 import { refusalCode, revisionVersion, viewId } from "./common.js";
 import { fencingRecord, operationOutcome } from "./status.js";
 
-const change = enumeration(enums.Change, [
-  "fence",
-  "start",
-  "stop",
-  "move",
-  "restart",
-  "recover",
-  "promote",
-  "demote",
-  "leave",
-  "migrate",
-  "reload",
-  "unfence",
-]);
-
 const summaryLine = record<SummaryLine>({
-  change,
+  change: enumeration(enums.Change, CHANGE_KINDS),
   subject: text,
   from: optional(text),
   to: optional(text),
@@ -68,14 +54,7 @@ const commandSummary = record<CommandSummary>({
 const servingEnd = record<ServingEnd>({
   time: number,
   errorMs: optional(number),
-  reason: enumeration(enums.ServingEndReason, [
-    "stopped",
-    "failed",
-    "lease-ended",
-    "no-server",
-    "disabled",
-    "check-failed",
-  ]),
+  reason: enumeration(enums.ServingEndReason, END_REASONS),
   resource: text,
 });
 

@@ -73,6 +73,7 @@ export const addressFindings = dictionary(
   record<AddressFindings>({
     use: optional(enumeration(enums.AddressUse, ["free", "in-use", "yielding"])),
     gateway: optional(enumeration(enums.GatewayState, ["reachable", "unreachable"])),
+    isReconnected: optional(flag),
   }),
 );
 

@@ -23,6 +23,7 @@ import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";
 import type { NodeInput } from "../../../src/core/protocol/host-io.js";
 import { IpcServer } from "../../../src/daemon/ipc/ipc-server.js";
+import { socketPath } from "../../../src/daemon/ipc/ipc-sockets.js";
 import { newToken } from "../../../src/daemon/links/join-server.js";
 import { SchedulerInputArchive } from "../../../src/daemon/scheduler/scheduler-input-archive.js";
 
@@ -41,6 +42,8 @@ interface Client {
 }
 
 interface ClusterOptions {
+  /** Machines that are not members yet, and stay powered off. */
+  readonly later?: readonly string[];
   readonly mapConfiguration?: (initial: Configuration) => Configuration;
   /** Changes what the simulated hosts report to the core. */
   readonly mapInput?: (input: NodeInput) => NodeInput;
@@ -66,13 +69,14 @@ export class SimulatedCluster {
     this.scenario.createWorld(
       {
         seed: 1,
-        nodes: NODES,
+        nodes: [...NODES, ...(options.later ?? [])],
+        initialNodes: NODES,
         tokenMs: 1000,
         quorum: DEFAULT_QUORUM,
         bootMs: Number.POSITIVE_INFINITY,
         watchdogMs: 5000,
       },
-      [],
+      options.later ?? [],
     );
     const nodeIds = Object.fromEntries(NODES.map((name, index) => [name, index + 1]));
     const initial = readConfiguration(configuration.split("\n"), nodeIds);
@@ -98,7 +102,7 @@ export class SimulatedCluster {
   }
 
   get socket(): string {
-    return IpcServer.socketPath(this.directory);
+    return socketPath(this.directory);
   }
 
   get state(): ClusterState {

@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { run } from "../../../lab/common/command.js";
+import { programArgv } from "../../../lab/common/project.js";
 import { savedCluster } from "../../../src/cli/crm/configure/import-placement.js";
 import { nodeIdsByName } from "../../../src/core/cib/membership-config.js";
 import { forecastTakeover, keepPlacement } from "../../../src/core/impact/imported-placement.js";
@@ -50,8 +51,8 @@ test("the import announces every interruption in a settled cluster, and can prev
   for (let seed = 1; seed <= CLUSTERS; seed++) {
     const cib = await settle(generateCib(seed));
     const configuration = cib === undefined ? undefined : readCib(cib, "").configuration;
-    const saved = cib && configuration && savedCluster(cib, configuration);
-    if (!saved) continue;
+    if (!cib || !configuration) continue;
+    const saved = savedCluster(cib, configuration);
     counts.settled++;
     const announced = forecastTakeover(saved, configuration, 0).interruptions.map(
       ({ operation, resource, node }) => `${operation} ${resource} ${node}`,
@@ -69,4 +70,33 @@ test("the import announces every interruption in a settled cluster, and can prev
   }
   context.diagnostic(`${counts.settled} clusters settled, and ${counts.disturbed} of them needed further settings`);
   assert.ok(counts.settled > CLUSTERS / 2 && counts.disturbed > 0);
+});
+
+test("the preview lists where Pacemaker's scheduler would react differently to a failure", { skip }, async () => {
+  const nodes = [1, 2];
+  const states = nodes.map((id) => {
+    const attributes = id === 2 ? '<nvpair id="f" name="fail-count-app#start_0" value="INFINITY"/>' : "";
+    return `<node_state id="${id}" uname="n${id}" in_ccm="true" crmd="online" join="member" expected="member">
+      <transient_attributes id="${id}"><instance_attributes id="s${id}">${attributes}</instance_attributes></transient_attributes>
+    </node_state>`;
+  });
+  const cib =
+    await settle(`<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.7" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1">
+    <configuration>
+      <crm_config><cluster_property_set id="o"><nvpair id="p" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
+      <nodes>${nodes.map((id) => `<node id="${id}" uname="n${id}"/>`).join("")}</nodes>
+      <resources><primitive id="app" class="ocf" provider="quorate" type="Dummy"/></resources><constraints/>
+    </configuration><status>${states.join("")}</status></cib>`);
+  const { stderr } = await run(programArgv("crm", "configure", "import", "-"), {
+    input: cib ?? "",
+    env: { QUORATE_NODE_ROOT: "" },
+  });
+  assert.deepEqual(
+    stderr.match(/^WARNING: if .*/gm),
+    [
+      "WARNING: if n1 is lost, app is on n2 under Quorate, but stopped under Pacemaker",
+      "WARNING: if n1 is in standby, app is on n2 under Quorate, but stopped under Pacemaker",
+    ],
+    stderr,
+  );
 });

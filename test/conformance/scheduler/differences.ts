@@ -11,8 +11,6 @@ export type DifferenceClass = "tie" | "better" | "safer";
 export const OUTCOME_DIFFERENCES: Readonly<Record<string, readonly [DifferenceClass, reason: string]>> = {
   "bug-5059": ["tie", "The replicas have equal promotion scores."],
   on_fail_demote2: ["tie", "The replicas have equal promotion scores."],
-  "promoted-demote": ["tie", "The replicas have equal promotion scores."],
-  "promoted-demote-2": ["tie", "The replicas have equal promotion scores."],
   "promoted-role": ["tie", "The replicas have equal promotion scores."],
   "bug-lf-2619": ["tie", "The two spare nodes have equal scores and load."],
   "load-stopped-loop": ["tie", "Pacemaker moves a resource for load alone; we move nothing without a gain in score."],

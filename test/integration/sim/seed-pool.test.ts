@@ -4,6 +4,7 @@ import { describe, it } from "node:test";
 import { fuzz } from "../../../sim/fuzz/fuzz.js";
 import type { FuzzOptions } from "../../../sim/fuzz/options.js";
 import { runSeeds } from "../../../sim/fuzz/seed-pool.js";
+import { hasStep } from "../../../sim/fuzz/selectors.js";
 import { productionCore } from "../../../sim/node-core.js";
 
 const SIMULATION = { nodes: 3 };
@@ -28,7 +29,7 @@ describe("many seeds", () => {
   });
 
   it("report the lowest failing seed, regardless of which worker finishes first", async () => {
-    const range = { from: 1, count: 12, match: /\nwrite / };
+    const range = { from: 1, count: 12, select: hasStep("write") };
     const singleThreaded = await runSeeds(range, SIMULATION, { workers: 1, core: "acknowledge-alone" });
     const multiThreaded = await runSeeds(range, SIMULATION, { workers: 3, core: "acknowledge-alone" });
     assert.deepEqual(multiThreaded, singleThreaded);

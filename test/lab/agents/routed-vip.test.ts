@@ -117,6 +117,13 @@ await inLab(import.meta.url, () => {
     });
   }
 
+  test("a copy on another interface is left alone", { skip }, async () => {
+    const copy = (change: string) => node.runOrFail(["ip", "addr", change, `${ADDRESSES[0]}/32`, "dev", "eth0"]);
+    await copy("add");
+    assert.deepEqual([(await agent("monitor")).code, (await agent("stop")).code], [7, 0]);
+    await copy("del");
+  });
+
   test("bad parameters are named", { skip }, async () => {
     await assertFails("start", 6, /omit the prefix length/, { ip: "198.19.0.100/32" });
     await assertFails("start", 6, /globally-unique=false/, { CRM_meta_globally_unique: "true" });

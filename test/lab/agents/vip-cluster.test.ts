@@ -130,6 +130,12 @@ await inLab(import.meta.url, () => {
     });
   });
 
+  test("addresses are announced when the MAC address changes", async () => {
+    await expectAnnouncements("the MAC address has changed", async () => {
+      await holder.runOrFail(["ip", "link", "set", "eth1", "address", "02:00:00:00:18:01"]);
+    });
+  });
+
   test("addresses are announced after a partition without carrier loss heals", async () => {
     await lab().network.isolate(holder.port(1));
     await eventually("the link is down", async () => {

@@ -162,19 +162,38 @@ await inLab(import.meta.url, () => {
       assert.equal((await vip("start", { ip, conflict_wait: "1s" })).code, 0);
     });
 
-    test(`${name}: stop removes the address from any interface`, async () => {
-      await node.runOrFail(["ip", "addr", "add", `${ip}/${hostPrefix}`, "dev", "spare"]);
-      assert.equal((await vip("stop", { ip, nic: "eth0" })).code, 0);
-      assert.equal(await usesAddress(ip, "spare"), false);
+    test(`${name}: a copy on lo or on another interface is left alone`, async () => {
+      const copies = (change: string) =>
+        Promise.all(
+          ["lo", "spare"].map((nic) => node.runOrFail(["ip", "addr", change, `${ip}/${hostPrefix}`, "dev", nic])),
+        );
+      await copies("add");
+      for (const params of [{ ip }, { ip, nic: "eth0" }] as Params[])
+        assert.deepEqual(await exitCodes(["monitor", "start", "monitor", "stop", "monitor"], params), [7, 0, 0, 0, 7]);
+      await vip("start", { ip });
+      assert.match((await vip("migrate_to", { ip })).reason, /is also on lo/);
+      assert.deepEqual(await Promise.all(["lo", "spare", "eth0"].map((nic) => usesAddress(ip, nic))), [
+        true,
+        true,
+        false,
+      ]);
+      await copies("del");
     });
 
-    test(`${name}: an address on the wrong interface fails the monitor, and start moves it`, async () => {
-      await node.runOrFail(["ip", "addr", "add", `${ip}/${hostPrefix}`, "dev", "spare"]);
-      const { code, reason } = await vip("monitor", { ip, nic: "eth0" });
-      assert.equal(code, 1);
-      assert.match(reason, /on the wrong interface, spare/);
-      assert.deepEqual(await exitCodes(["start", "monitor"], { ip, nic: "eth0" }), [0, 0]);
-      assert.deepEqual([await usesAddress(ip, "spare"), await usesAddress(ip, "eth0")], [false, true]);
+    test(`${name}: without nic, stop removes the address from each interface that a start may have chosen`, async () => {
+      await node.runOrFail(["ip", "addr", "add", `${ip}/${hostPrefix}`, "dev", "eth0"]);
+      await node.runOrFail(["ip", "addr", "add", `${ip}/${networkPrefix}`, "dev", "spare"]);
+      assert.equal((await vip("stop", { ip })).code, 0);
+      assert.deepEqual([await usesAddress(ip, "spare"), await usesAddress(ip, "eth0")], [false, false]);
+    });
+
+    test(`${name}: start takes the address from the virtual interface that keepalived has left`, async (context) => {
+      const add = "link add link eth0 name vrrp.7 address 00:00:5e:00:01:07 up type macvlan";
+      if ((await node.run(["ip", ...add.split(" ")])).code !== 0) return context.skip("the kernel has no macvlan");
+      await node.runOrFail(["ip", "addr", "add", `${ip}/${hostPrefix}`, "dev", "vrrp.7"]);
+      assert.deepEqual(await exitCodes(["monitor", "start", "monitor"], { ip, nic: "eth0" }), [1, 0, 0]);
+      assert.equal(await usesAddress(ip, "vrrp.7"), false);
+      await node.runOrFail(["ip", "link", "delete", "vrrp.7"]);
     });
 
     test(`${name}: the monitor fails while the interface has no carrier`, async () => {

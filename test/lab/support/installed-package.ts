@@ -22,9 +22,8 @@ echo "$*" >>/run/systemctl.log
 const CHECK_PROGRAMS = `
 for program in $(find /usr/sbin/ -lname '../lib/quorate/*' -printf '%f '); do
   "$program" --help >/dev/null
-  ls "/usr/share/man/man8/$program.8.gz" "/usr/share/bash-completion/completions/$program"
-done
-/usr/lib/pacemaker/pacemaker-fenced metadata`;
+  ls "/usr/share/man/man8/$program".8*.gz "/usr/share/bash-completion/completions/$program"
+done`;
 /** Prints the bash completions of the command line in $0. $1 and $2 are the last two words as bash splits them. */
 const COMPLETE = `
 program=\${0%% *} COMP_LINE=$0 COMP_POINT=\${#0}

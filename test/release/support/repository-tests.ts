@@ -15,13 +15,14 @@ import { inSystemdLab } from "../../lab/support/in-systemd-lab.js";
 import { testInstalledPrograms, watchFiles } from "../../lab/support/installed-package.js";
 import { preparedReleases } from "./releases.js";
 
-const MAX_FURTHER_PACKAGES = 10;
+/** By component of the repository. Debian splits Node.js into many packages. */
+const MAX_FURTHER_PACKAGES = { bundled: 10, main: 35 };
 /** Generous, for a loaded machine. */
 const REQUEST_TIMEOUT_MS = 8000;
 
 /** Serves the directory in its argument on port 80. */
 const FILE_SERVER = `require("node:http").createServer(({ url }, response) => {
-  require("node:fs").readFile(process.argv[1] + url, (error, data) => {
+  require("node:fs").readFile(process.argv[1] + decodeURIComponent(url), (error, data) => {
     response.statusCode = error ? 404 : 200;
     response.end(data);
   });
@@ -43,10 +44,11 @@ const UPDATE = `${APT} update --error-on=any --no-list-cleanup -o Dir::Etc::Sour
 
 export async function testRepository(url: string, image: DebianImage): Promise<void> {
   const { first } = preparedReleases();
-  await inSystemdLab(url, defineTests, { image, packageFile: join(first.files, `quorate_${first.version}_amd64.deb`) });
+  const packageFile = join(first.files, `quorate_${first.version}_amd64.deb`);
+  await inSystemdLab(url, () => defineTests(image === "minimal-12" ? "bundled" : "main"), { image, packageFile });
 }
 
-function defineTests(): void {
+function defineTests(component: keyof typeof MAX_FURTHER_PACKAGES): void {
   const { first, second } = preparedReleases();
   const lab = openLabForFile();
   let cluster: SystemdCluster;
@@ -73,7 +75,7 @@ function defineTests(): void {
     await eventually("the repository is served", () => isServed(`${url}/quorate.gpg`));
     await onAllNodes(`
       cp /usr/share/keyrings/debian-archive-keyring.gpg /etc/apt/keyrings/quorate.gpg
-      echo "deb [signed-by=/etc/apt/keyrings/quorate.gpg] ${url} stable main" >/etc/apt/sources.list.d/quorate.list`);
+      echo "deb [signed-by=/etc/apt/keyrings/quorate.gpg] ${url} stable ${component}" >/etc/apt/sources.list.d/quorate.list`);
     await assert.rejects(cluster.node("lb1").sh(UPDATE), /not signed/);
     await onAllNodes(`
       rm /etc/apt/keyrings/quorate.gpg
@@ -81,12 +83,12 @@ function defineTests(): void {
       ${UPDATE}`);
   });
 
-  test(`Quorate and HAProxy need at most ${MAX_FURTHER_PACKAGES} other packages, and nothing is started`, async (context) => {
+  test(`Quorate and HAProxy need at most ${MAX_FURTHER_PACKAGES[component]} other packages, and nothing is started`, async (context) => {
     const node = cluster.node("lb1");
     const plan = await node.sh(`! command -v node; ${APT} install --simulate quorate haproxy`);
     const others = plan.match(/(?<=^Inst )(?!quorate |haproxy )\S+/gm) ?? [];
     context.diagnostic(others.join(" "));
-    assert.ok(others.length <= MAX_FURTHER_PACKAGES, others.join(" "));
+    assert.ok(others.length <= MAX_FURTHER_PACKAGES[component], others.join(" "));
     // The lab masks this unit, but a user's machine does not.
     await onAllNodes("systemctl unmask haproxy");
     // Disabling HAProxy renames its links in /etc/rc*.d, which must not count as Quorate's files.
@@ -140,7 +142,8 @@ function defineTests(): void {
   test("every program works", async () => {
     await cluster.configure("primitive site ocf:quorate:Dummy meta requires=quorum");
     await testInstalledPrograms(cluster.node("lb1").machine);
-    assert.match((await cluster.node("lb1").command("crm", "cluster", "health")).stdout, /^ok +runtime: /m);
+    const { stdout } = await cluster.node("lb1").command("crm", "cluster", "health");
+    assert.equal(/^(\w+) +runtime: /m.exec(stdout)?.[1], component === "bundled" ? "ok" : undefined, stdout);
   });
 
   test("a purge of one node after the other leaves no process, address, rule or file", async () => {

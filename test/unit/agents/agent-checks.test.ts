@@ -141,6 +141,13 @@ describe("checkAgainstAgents", () => {
     ]);
   });
 
+  it("accepts one address on different interfaces, if both resources name theirs", async () => {
+    const pair = (nic: string) =>
+      `primitive a ocf:quorate:vip ip=fe80::1 nic=eth0\nprimitive b ocf:quorate:vip ip=fe80::1 ${nic}`;
+    assert.deepEqual(await check(pair("nic=eth1")), []);
+    for (const nic of ["nic=eth0", ""]) assert.match((await check(pair(nic))).join(), /a and b use the same address/);
+  });
+
   it("reports an agent that is not installed", async () => {
     assert.deepEqual(await check("primitive a ocf:test:goood"), [
       'error: f:1:13: unknown agent (not installed on this node) "ocf:test:goood" (did you mean "ocf:test:good"?)',

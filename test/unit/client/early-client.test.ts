@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { ClusterClient } from "../../../src/client/cluster-client.js";
 import { IpcServer } from "../../../src/daemon/ipc/ipc-server.js";
+import { socketPath } from "../../../src/daemon/ipc/ipc-sockets.js";
 import { temporaryDirectory } from "../daemon/temporary-directory.js";
 import { stateWithActivity } from "./cluster-state.js";
 
@@ -25,7 +26,7 @@ test("a client that connects while the daemon creates its sockets gets a respons
   });
   context.after(() => opening.then(() => server?.close()));
 
-  const socket = IpcServer.socketPath(run);
+  const socket = socketPath(run);
   while (!existsSync(socket)) await delay(1);
   const client = await ClusterClient.open({ socket });
   context.after(() => client.close());

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
 import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
-import type { DiskRecord } from "../../../src/core/protocol/host-io.js";
-import { type EffectHost, Loop } from "../../../src/daemon/loop.js";
+import type { DiskRecord, NodeEffect } from "../../../src/core/protocol/host-io.js";
+import { type EffectHandlers, Loop } from "../../../src/daemon/loop.js";
 import { eventually } from "../../lab/support/eventually.js";
 import { Inbox } from "./inbox.js";
 
@@ -22,48 +22,57 @@ interface Write {
   readonly done: (error?: string) => void;
 }
 
-function setUp(change: Partial<EffectHost> = {}) {
+function setUp(change: Partial<EffectHandlers> = {}) {
   const writes = new Inbox<Write>();
   const traces = new Inbox<string>();
   const exits = new Inbox<string>();
   const noop = () => undefined;
-  const host: EffectHost = {
-    sendHeartbeat: noop,
+  const unexpected = ({ kind }: NodeEffect) => Promise.reject(new Error(`unexpected effect ${kind}`));
+  const effects: EffectHandlers = {
+    heartbeat: noop,
     send: noop,
-    persist: (record) => new Promise((done) => writes.put({ record, done })),
-    runOperation: () => Promise.reject(new Error("unexpected operation")),
-    probeNetwork: () => new Promise(() => undefined),
-    runHostTask: async () => ({ kind: "done", message: "" }),
-    readTraffic: async () => undefined,
-    checkReadiness: () => new Promise(() => undefined),
-    runFileTask: async () => ({}),
-    runFenceAgent: () => Promise.reject(new Error("unexpected fence agent run")),
-    runScheduler: (job) => Promise.resolve(runSchedulerJob(job)),
+    persist: ({ correlationId, record }) =>
+      new Promise((resolve) =>
+        writes.put({ record, done: (error) => resolve({ kind: "persisted", correlationId, error }) }),
+      ),
+    "run-operation": unexpected,
+    "probe-network": noop,
+    "run-host-task": unexpected,
+    "read-traffic": unexpected,
+    "check-readiness": noop,
+    "run-file-task": async ({ correlationId }) => ({ kind: "file-task-finished", correlationId, result: {} }),
+    "run-fence-agent": unexpected,
+    "run-scheduler": async ({ correlationId, job }) => ({
+      kind: "scheduler-finished",
+      correlationId,
+      result: runSchedulerJob(job),
+    }),
     reply: noop,
-    setKeyring: () => undefined,
-    askEtcd: async () => ({ kind: "failed", cause: "unreachable", reason: "no etcd" }),
-    updateWitnessKey: async () => false,
-    askWitness: () => Promise.reject(new Error("unexpected witness request")),
-    setKeepaliveInterval: () => undefined,
-    setMembership: () => undefined,
-    runPreflight: async () => undefined,
-    setRoute: noop,
-    runAlert: () => undefined,
-    announceAddresses: noop,
-    probeMachine: () => undefined,
-    setLease: noop,
-    setCheck: noop,
-    recordActive: noop,
-    useLeaseGate: noop,
-    storeHandoverData: noop,
-    controlWatchdog: noop,
+    keyring: noop,
+    "generate-key": unexpected,
+    "etcd-request": unexpected,
+    "update-witness-key": unexpected,
+    "query-witness": unexpected,
+    "keepalive-interval": noop,
+    "membership-config": noop,
+    "run-preflight": unexpected,
+    route: noop,
+    alert: noop,
+    "network-healed": noop,
+    "probe-machine": noop,
+    lease: noop,
+    "set-check": noop,
+    "record-active": noop,
+    "use-lease-gate": noop,
+    "handover-data": noop,
+    watchdog: noop,
     reboot: noop,
-    notifyChanged: noop,
-    trace: (event) => traces.put(event.text),
-    exit: (reason) => exits.put(`exit: ${reason}`),
-    fatal: (error) => exits.put(`fatal: ${(error as Error).message}`),
+    changed: noop,
+    trace: ({ event }) => traces.put(event.text),
+    exit: ({ reason }) => exits.put(`exit: ${reason}`),
     ...change,
   };
+  const host = { effects, fatal: (error: unknown) => exits.put(`fatal: ${(error as Error).message}`) };
   const loop = new Loop(SETTINGS, { epoch: 0, revisions: [] });
   return { loop, host, writes, traces, exits };
 }
@@ -117,9 +126,15 @@ test("an exception during a step is reported once and stops the loop", async () 
   assert.equal(exits.size, 0);
 });
 
+test("an effect whose promise rejects is fatal", async () => {
+  const { loop, host, exits } = setUp({ persist: () => Promise.reject(new Error("rejected on purpose")) });
+  loop.run(host);
+  assert.equal(await exits.take(), "fatal: rejected on purpose");
+});
+
 test("a backlog of inputs is handled in order over several event-loop turns", async (context) => {
   const replies = new Inbox<number>();
-  const reply = (id: number) => {
+  const reply = ({ id }: { readonly id: number }) => {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
     replies.put(id);
   };

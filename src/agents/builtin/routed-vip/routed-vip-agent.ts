@@ -164,8 +164,9 @@ function shouldLinger(call: AgentCall): boolean {
   return call.parameter("CRM_meta_clone_max") !== "" || call.loadState("migrated") !== undefined;
 }
 
+/** A copy on another interface belongs to someone else. */
 function holders({ addresses }: Settings): PresentAddress[] {
-  return new Network({ includesExpiring: true }).holders(addresses);
+  return new Network({ includesExpiring: true }).holders(addresses).filter(({ index }) => index === LOOPBACK_INDEX);
 }
 
 /** The node would answer ARP for such an address, and could no longer reach a neighbour that has it, such as its router. */

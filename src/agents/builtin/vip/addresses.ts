@@ -57,7 +57,7 @@ export function requireUsable(addresses: readonly string[], present: readonly As
 function addressProblem(address: string, present: readonly Assignment[], nic: string | undefined): string | undefined {
   const holders = present.filter((each) => each.address === address);
   const [first] = holders;
-  if (!first) return `${address} is not on any interface`;
+  if (!first) return `${address} is not on ${nic ?? "any interface"}`;
   const wrong = holders.find(({ link }) => link.name !== (nic ?? first.link.name));
   if (!wrong) return linkProblem(first);
   return (

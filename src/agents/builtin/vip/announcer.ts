@@ -1,17 +1,19 @@
 /**
  * Announces a resource's addresses to the neighbours, which would otherwise use the previous holder for minutes.
  *
- * The announcement is repeated, because switches drop packets while they learn addresses or negotiate ports. It waits
- * for a server that has not started yet, while the old holder queues new connections (docs/internals/handover.md).
+ * The announcement is repeated, because switches drop packets while they learn addresses or negotiate ports, and
+ * then periodically, because a router that was cut off meanwhile may keep its entry for hours. It waits for a server
+ * that has not started yet, while the old holder queues new connections (docs/internals/handover.md).
  *
  * Never: an address is announced after it was removed, or after its lease has ended. Gratuitous ARP bypasses the lease
  * gate, so the gate is read before each announcement.
  */
+import { deepEqual } from "../../../core/model/deep-equal.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { announceAddresses } from "../../../linux/neighbour.js";
 import { listTcpSockets } from "../../../linux/netlink/tcp-sockets.js";
-import { silencedAddresses } from "./gate.js";
+import { isSilenced } from "./gate.js";
 import { type Assignment, Network } from "./network.js";
 import type { VipSettings } from "./settings.js";
 
@@ -20,9 +22,12 @@ const PAUSES_MS: readonly Millis[] = [1000, 4000, 25_000];
 const POLL_MS: Millis = 10;
 /** After a second the old holder has sent its next ARP request, which empties its queue. */
 const MAX_WAIT_MS: Millis = 1000;
+/** The period is kept within these bounds. Node.js runs a timer of more than 24 days at once. */
+const [MIN_PERIOD_MS, MAX_PERIOD_MS] = [1000, 86_400_000];
 
 export class Announcer {
   private timer: NodeJS.Timeout | undefined;
+  private periodic: { readonly settings: VipSettings; readonly timer: NodeJS.Timeout } | undefined;
 
   /**
    * Announces the addresses now, or as soon as the gate is open and the TCP ports have listeners. Replaces any earlier
@@ -30,11 +35,25 @@ export class Announcer {
    */
   begin(present: readonly Assignment[], settings: VipSettings, ports: readonly number[] = []): string | undefined {
     this.cancel();
+    this.refresh(settings);
     return this.sendFirst(() => present, settings, ports, performance.now() + MAX_WAIT_MS);
+  }
+
+  /** Starts the periodic announcements, unless they already run with these settings. They keep no process alive. */
+  refresh(settings: VipSettings): void {
+    if (deepEqual(settings, this.periodic?.settings)) return;
+    clearInterval(this.periodic?.timer);
+    this.periodic = undefined;
+    if (settings.announceIntervalMs === 0) return;
+    const periodMs = Math.min(Math.max(settings.announceIntervalMs, MIN_PERIOD_MS), MAX_PERIOD_MS);
+    const timer = setInterval(() => attempt(() => send(findPresent(settings), settings)), periodMs).unref();
+    this.periodic = { settings, timer };
   }
 
   cancel(): void {
     clearTimeout(this.timer);
+    clearInterval(this.periodic?.timer);
+    this.periodic = undefined;
   }
 
   private sendFirst(find: () => readonly Assignment[], settings: VipSettings, ports: readonly number[], until: Millis) {
@@ -63,8 +82,8 @@ function attempt(announce: () => boolean): { readonly isComplete: boolean; reado
   }
 }
 
-function findPresent({ addresses }: VipSettings): readonly Assignment[] {
-  return new Network().holders(addresses);
+function findPresent(settings: VipSettings): readonly Assignment[] {
+  return new Network().ownCopies(settings.addresses, settings);
 }
 
 function haveListeners(ports: readonly number[]): boolean {
@@ -73,9 +92,8 @@ function haveListeners(ports: readonly number[]): boolean {
 }
 
 /** Returns false, and sends nothing, if the gate is closed. It opens and closes for all addresses of a resource. */
-function send(present: readonly Assignment[], { addresses, isLeased }: VipSettings): boolean {
-  const silenced = isLeased ? silencedAddresses(addresses) : undefined;
-  if (present.some(({ address }) => silenced?.has(address))) return false;
+function send(present: readonly Assignment[], { isLeased }: VipSettings): boolean {
+  if (isLeased && isSilenced(present.map(({ address, link }) => ({ address, nic: link.name })))) return false;
   const links = new Map(present.map(({ index, link }) => [index, link]));
   const errors = [...links.values()].flatMap((link) => {
     const onLink = present.filter(({ index }) => index === link.index).map(({ address }) => address);

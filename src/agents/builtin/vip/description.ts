@@ -6,8 +6,9 @@ export const VIP_DESCRIPTION: AgentDescription = {
   summary: "Virtual IP addresses",
   description: `Adds IPv4 and IPv6 addresses to an existing interface of any type (including VLANs, bonds and bridges). Start
 fails if another host already uses an address. Addresses are announced with gratuitous ARP or unsolicited neighbour
-advertisements: at once, after 1, 5 and 30 seconds, and whenever the interface or the cluster network recovers. If an
-address is removed while the resource is managed and monitored, it is restored immediately.
+advertisements: at once, after 1, 5 and 30 seconds, periodically, when the MAC address changes, and when the interface
+or the cluster network recovers. If an address is removed while the resource is managed and monitored, it is restored
+immediately. A copy of an address on another interface is left alone.
 
 A planned move preserves connections. The new node accepts new connections, while existing ones continue on the old
 node until they close or drain_timeout expires. Both nodes need nftables and their own address in the same network;
@@ -38,6 +39,11 @@ timeout.`,
       ["conflict_wait", "time", "10ms", "reloadable"],
       "Conflict detection time",
       "How long to wait for another host to answer for an address before adding it. If one answers, start fails. 0 disables the check, which a network with proxy ARP needs.",
+    ),
+    parameter(
+      ["announce_interval", "time", "60", "reloadable"],
+      "Announcement interval",
+      "Seconds between periodic announcements, for neighbours that missed a move. 0 disables them.",
     ),
     parameter(
       ["drain_timeout", "time", String(DEFAULT_DRAIN_TIMEOUT_MS / 1000), "reloadable"],

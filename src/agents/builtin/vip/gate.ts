@@ -1,5 +1,5 @@
 /** Reads the lease gate, which the daemon maintains (docs/internals/lease-gate.md). */
-import { AF_INET, addressText, type Family, familyOf } from "../../../linux/inet.js";
+import { AF_INET, AF_INET6, addressBytes, type Family } from "../../../linux/inet.js";
 import { SystemError } from "../../../linux/libc.js";
 import { setKeys, tableNames } from "../../../linux/netlink/nftables.js";
 import { type Dump, NETLINK_NETFILTER, sharedSocket } from "../../../linux/netlink/socket.js";
@@ -7,26 +7,44 @@ import { type Dump, NETLINK_NETFILTER, sharedSocket } from "../../../linux/netli
 /** The names of all the gate's tables begin with this. */
 export const GATE_TABLE = "quorate-lease";
 
-/** An address is silent while it is in the set `guarded` and not in the set `open`. */
-export function gateSet(set: "guarded" | "open", family: Family): string {
-  return `${set}${family === AF_INET ? 4 : 6}`;
+/** A kind of element. One with an interface silences the address only there. */
+export interface GateScope {
+  readonly family: Family;
+  readonly hasNic: boolean;
 }
 
-/** Returns the addresses whose lease has ended, so that another node may have them. */
-export function silencedAddresses(addresses: readonly string[]): ReadonlySet<string> {
+export const GATE_SCOPES: readonly GateScope[] = [false, true].flatMap((hasNic) =>
+  ([AF_INET, AF_INET6] as const).map((family) => ({ family, hasNic })),
+);
+
+/** An address is silent while it is in the set `guarded` and not in the set `open`. */
+export function gateSet(set: "guarded" | "open", { family, hasNic }: GateScope): string {
+  return `${set}${family === AF_INET ? 4 : 6}${hasNic ? "_nic" : ""}`;
+}
+
+/** The key of an element: the name of the interface, if any, padded to IFNAMSIZ bytes, and then the address. */
+export function gateKey(address: string, nic?: string): Buffer {
+  if (nic === undefined) return addressBytes(address);
+  const name = Buffer.alloc(16);
+  name.write(nic);
+  return Buffer.concat([name, addressBytes(address)]);
+}
+
+/** Whether the lease of one of the addresses has ended, so that another node may have it. */
+export function isSilenced(places: readonly { readonly address: string; readonly nic: string }[]): boolean {
+  const hex = (keys: readonly Buffer[]) => keys.map((key) => key.toString("hex"));
+  const own = new Set(hex(places.flatMap(({ address, nic }) => [gateKey(address), gateKey(address, nic)])));
   const tables = list(tableNames("inet")).filter((name) => name.startsWith(GATE_TABLE));
-  const silenced = tables.flatMap((name) =>
-    [...new Set(addresses.map(familyOf))].flatMap((family) => {
+  return tables.some((name) =>
+    GATE_SCOPES.some((scope) => {
       const members = (set: "guarded" | "open") =>
-        list(setKeys({ family: "inet", name }, gateSet(set, family)))
-          .flat()
-          .map(addressText);
+        hex(list(setKeys({ family: "inet", name }, gateSet(set, scope))).flat());
       // `open` is read last, because it is the one that changes by itself.
-      const [guarded, open] = [members("guarded"), new Set(members("open"))];
-      return guarded.filter((address) => !open.has(address));
+      const guarded = members("guarded").filter((key) => own.has(key));
+      const open = new Set(guarded.length > 0 ? members("open") : []);
+      return guarded.some((key) => !open.has(key));
     }),
   );
-  return new Set(silenced);
 }
 
 /** These errors mean that a table has just been removed, or that this kernel has no gate. */

@@ -4,6 +4,7 @@ import { ADDRESSES, type ListedAddress } from "../../../linux/netlink/addresses.
 import { LINKS, type Link, LOOPBACK_INDEX } from "../../../linux/netlink/links.js";
 import { MAIN_TABLE, type Route, routes } from "../../../linux/netlink/routes.js";
 import { NETLINK_ROUTE, sharedSocket } from "../../../linux/netlink/socket.js";
+import type { VipSettings } from "./settings.js";
 
 /** An address, with the interface that has it or should have it. */
 export interface Assignment {
@@ -47,10 +48,29 @@ export class Network {
     return [...this.links.values()].find((link) => link.name === name);
   }
 
+  /** The interface's name, or its parent's if it has the MAC address of a virtual router (RFC 5798, section 7.3). */
+  baseName({ name, parent = 0, hardware }: Link): string {
+    const isVirtualRouter = /^00005e000[12]/.test(hardware?.address.toString("hex") ?? "");
+    return (isVirtualRouter && this.links.get(parent)?.name) || name;
+  }
+
   /** Every place where one of the addresses is. */
   holders(addresses: readonly string[]): PresentAddress[] {
     const wanted = new Set(addresses);
     return this.addresses.filter(({ address }) => wanted.has(address));
+  }
+
+  /**
+   * The places where a `vip` resource has the addresses. Other copies belong to someone else, such as a real server on
+   * `lo` or a gateway on another network. Without `nic`, every interface counts that a start may have chosen; one that
+   * is down has no routes, so the prefix length must tell.
+   */
+  ownCopies(addresses: readonly string[], { nic, prefix }: Pick<VipSettings, "nic" | "prefix">): PresentAddress[] {
+    return this.holders(addresses).filter(({ address, link, prefix: actual }) => {
+      if (nic !== undefined) return link.name === nic || this.baseName(link) === nic;
+      if (link.index === LOOPBACK_INDEX) return false;
+      return actual < hostPrefix(address) || (actual === prefix && link.hardware) || this.localNetwork(address, link);
+    });
   }
 
   /**

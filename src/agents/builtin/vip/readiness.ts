@@ -32,7 +32,8 @@ function without(capability: string): string {
 async function checkProposal(call: AgentCall, settings: VipSettings, network: Network): Promise<void> {
   const proposed = parseAddresses(call.parameter("CRM_meta_new_addresses"));
   const advice = "choose an unused address, or stop the program that added it, such as keepalived";
-  failOnFirst(network.holders(proposed).map(({ address, link }) => `${address} is already on ${link.name}: ${advice}`));
+  const present = network.ownCopies(proposed, settings);
+  failOnFirst(present.map(({ address, link }) => `${address} is already on ${link.name}: ${advice}`));
   const wanted = assign(network, settings, proposed);
   failOnFirst(wanted.map(reservedAddressProblem));
   await requireNoConflict(wanted, settings.conflictWaitMs > 0 ? PROPOSAL_WAIT_MS : 0, call.signal);

@@ -14,6 +14,8 @@ export interface VipSettings {
   readonly label: string | undefined;
   readonly conflictWaitMs: Millis;
   readonly drainTimeoutMs: Millis;
+  /** 0 means no periodic announcements. */
+  readonly announceIntervalMs: Millis;
   /** The resource has `requires=lease`. */
   readonly isLeased: boolean;
 }
@@ -36,6 +38,7 @@ export function readSettings(call: AgentCall): VipSettings {
     // In availability mode, the address of a peer whose daemon is dead is taken over before it expires there.
     conflictWaitMs: call.parameter("CRM_meta_abandoned") === "true" ? 0 : timeToMs(wait),
     drainTimeoutMs: timeToMs(drain),
+    announceIntervalMs: timeToMs(values.announce_interval ?? ""),
     isLeased: call.parameter("CRM_meta_requires") === "lease",
   };
 }

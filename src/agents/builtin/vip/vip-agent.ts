@@ -3,8 +3,8 @@
  *
  * `monitor` succeeds if all addresses are on their interfaces and those are up with a carrier, reports "not running" if
  * none is present, and fails otherwise. An address on a dead interface is a failure: it would return with the
- * interface, so it must be removed before another node adds it. `stop` removes the addresses from every interface, even
- * if the agent did not add them.
+ * interface, so it must be removed before another node adds it. `stop` removes the addresses even if the agent did
+ * not add them. No action touches a copy on another interface (`Network.ownCopies`).
  *
  * Active addresses are listed in the watch file. quorated runs `start` when one disappears, and `announce` when the
  * network recovers. For planned moves and the reset of a failed node's connections, see docs/internals/handover.md.
@@ -60,14 +60,15 @@ export class VipAgent implements BuiltInAgent {
       case "migrate_from":
         return this.withoutDrainProcess(call, () => this.migrateFrom(call, settings));
       case "announce":
-        return this.announce(call, settings, new Network().holders(settings.addresses));
+        return this.announce(call, settings, new Network().ownCopies(settings.addresses, settings));
       case "ready":
         // No monitor runs on the old holder, so only this action can replace a drain process that has died there.
         if (call.parameter("CRM_meta_proposed") !== "true") this.drain.resume(call);
         return checkReadiness(call, settings);
-      // Reloadable parameters are read each time they are used.
+      // The other reloadable parameters are read each time they are used.
       case "reload":
       case "reload-agent":
+        return this.announcer.refresh(settings);
       case "validate-all":
         return;
       default:
@@ -134,8 +135,9 @@ export class VipAgent implements BuiltInAgent {
     // After a partition both nodes may hold the address. The one that keeps it needs this time to announce it.
     const delayMs = Number(call.parameter("CRM_meta_stop_delay"));
     if (delayMs > 0) await delay(delayMs, undefined, { signal: call.signal });
-    silenceLoopback(call, settings.addresses);
-    const present = new Network().holders(settings.addresses);
+    const network = new Network();
+    silenceLoopback(call, settings.addresses, network);
+    const present = network.ownCopies(settings.addresses, settings);
     remove(call, present);
     // After a migration the addresses have gone already, and their connections continue.
     if (present.length > 0) this.connections.recordAll(call, settings.addresses);
@@ -154,23 +156,25 @@ export class VipAgent implements BuiltInAgent {
 
   private async monitor(call: AgentCall, settings: VipSettings): Promise<void> {
     const network = new Network();
-    const present = network.holders(settings.addresses);
+    const present = network.ownCopies(settings.addresses, settings);
     this.drain.resume(call);
     if (present.length === 0) throw new AgentFailure(OcfRc.notRunning);
     requireUsable(settings.addresses, present, settings.nic);
     call.writeWatchFile(watchLines(present));
+    // After a restart of the daemon, no start has begun the announcements.
+    this.announcer.refresh(settings);
     if (!call.isProbe) await yieldPrimaryAddresses(call, settings, network, present);
     this.connections.recordLasting(call, settings.addresses);
     checkConntrackTable();
   }
 }
 
-/** Also removes the addresses from wrong interfaces. */
+/** Without `nic`, also removes the addresses from an interface that an earlier start has chosen. */
 function planStart(call: AgentCall, settings: VipSettings): StartPlan {
   const network = new Network();
   const wanted = assign(network, settings);
   const indexes = new Map(wanted.map(({ address, index }) => [address, index]));
-  const present = network.holders(settings.addresses);
+  const present = network.ownCopies(settings.addresses, settings);
   const kept = present.filter(({ address, index }) => indexes.get(address) === index);
   remove(
     call,

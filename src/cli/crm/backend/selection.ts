@@ -1,5 +1,6 @@
 /** Resolves the resources, backends and servers that a `crm backend` command names. */
-import { allResources, formatAgent, primitivesOf } from "../../../core/cib/configuration.js";
+
+import { formatAgent } from "../../../core/cib/configuration.js";
 import { isServerName, reportingProxies } from "../../../core/cib/server-states.js";
 import type { ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -7,7 +8,7 @@ import { type BackendServer, backendServers, serverName } from "../../../status/
 import { buildStatusModel } from "../../../status/model.js";
 import { mayRunResources } from "../../../status/two-node.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
-import { requireResource } from "../../operations/object-names.js";
+import { primitivesIn, requireResource } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
 
 export const NO_REPORT_HINT = "it must be running and have a monitor";
@@ -38,9 +39,7 @@ export function readProxies(state: ClusterState, options: Invocation["options"],
 function selectResources(state: ClusterState, name: unknown): readonly ResourceId[] {
   const { configuration } = state.revision;
   const id = name === undefined ? undefined : requireResource(state, String(name));
-  const primitives = allResources(configuration)
-    .filter((resource) => resource.id === id)
-    .flatMap(primitivesOf);
+  const primitives = primitivesIn(state, id);
   const proxies = reportingProxies(configuration).filter((proxy) => id === undefined || primitives.includes(proxy));
   if (proxies.length > 0) return proxies.map((proxy) => proxy.id);
   const agents = distinct(primitives.map(({ agent }) => formatAgent(agent)));

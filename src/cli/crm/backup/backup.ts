@@ -10,7 +10,7 @@ import { referencedSecrets } from "../../../core/cib/secret-values.js";
 import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
 import { clusterName } from "../../../status/cluster-name.js";
 import { formatDate } from "../../../status/text/date.js";
-import { CommandError, usageError } from "../../common/command-error.js";
+import { CommandError, ignoring, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { exactValue } from "../../common/output.js";
 import { readText } from "../../operations/configuration-text.js";
@@ -82,17 +82,13 @@ async function collectFiles(session: Session, files: ManagedFiles | undefined) {
   const contents: Record<string, string> = {};
   const save = async (file: ManagedFile) => {
     contents[file.hash] = (await session.contents.read(file)).toString("base64");
+    return true;
   };
   for (const file of files?.current ?? []) await save(file);
   const previous: ManagedFile[] = [];
   for (const file of files?.previous ?? []) {
-    try {
-      await save(file);
-      previous.push(file);
-    } catch (error) {
-      if (!(error instanceof CommandError) || error.exitCode !== ExitCode.temporary) throw error;
-      session.warn(`the backup lacks the previous version of ${file.path}, which this node does not have`);
-    }
+    if (await save(file).catch(ignoring(ExitCode.temporary))) previous.push(file);
+    else session.warn(`the backup lacks the previous version of ${file.path}, which this node does not have`);
   }
   return { files: files && { current: files.current, previous, results: [] }, contents };
 }

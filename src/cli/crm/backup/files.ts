@@ -5,7 +5,7 @@ import { replaceFile } from "../../../agents/safe-path.js";
 import { type Backup, InvalidBackup, type PassphraseSource, parseBackup } from "../../../client/backup-file.js";
 import { keyId } from "../../../client/join-client.js";
 import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
-import { CommandError, usageError } from "../../common/command-error.js";
+import { CommandError, failingAs, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { readText } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
@@ -70,9 +70,5 @@ export async function writeBackupFile(file: string, text: string): Promise<void>
   const existing = await lstat(file).catch(() => undefined);
   if (existing && !existing.isFile())
     throw new CommandError(ExitCode.cannotCreate, `${file} is not a regular file; for standard output, specify -`);
-  try {
-    replaceFile(file, text, { flush: true });
-  } catch (error) {
-    throw new CommandError(ExitCode.cannotCreate, `cannot write ${file}: ${(error as Error).message}`);
-  }
+  failingAs(ExitCode.cannotCreate, `cannot write ${file}`, () => replaceFile(file, text, { flush: true }));
 }

@@ -23,7 +23,13 @@ import type { QuorateConfig } from "../../../formats/node-config/quorate-config.
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
 import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
 import { clusterName } from "../../../status/cluster-name.js";
-import { alreadyExists, CommandError, commandFailed, unsafe } from "../../common/command-error.js";
+import {
+  alreadyExists,
+  CommandError,
+  commandFailed,
+  invalidConfiguration,
+  unsafe,
+} from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { findAgentIssues, formatIssue } from "../../operations/configuration-issues.js";
 import { waitForState } from "../../operations/fence.js";
@@ -137,7 +143,7 @@ async function requireRestorable({ revision: { configuration, secrets, membershi
   const errors = [...issues.filter(isError).map(formatIssue), ...(missing ? [`the secret ${missing} is missing`] : [])];
   if (errors.length === 0) return;
   const message = ["the backup cannot be restored on this machine; nothing was changed:", ...errors].join("\n");
-  throw new CommandError(ExitCode.invalidConfiguration, message);
+  throw invalidConfiguration(message);
 }
 
 /** What `crm cluster init` writes does not count as a configuration. */

@@ -44,7 +44,6 @@ const TIMING: Command = {
 
 /** `crm cluster rotate-key`. The DC performs the rotation (core/node/config/key-rotation.ts); the command waits. */
 const ROTATE_KEY: Command = {
-  arguments: "",
   summary: "Replace the cluster key on all nodes and the witness without downtime, and revoke all join tokens.",
   options: [
     {

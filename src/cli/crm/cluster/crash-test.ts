@@ -4,12 +4,13 @@
  * The test may fence the node that it runs on, so the prompt says beforehand where to find the outcome. The options are
  * crmsh's; --kill-corosync and --kill-pacemakerd both kill quorated.
  */
+
 import { setTimeout as delay } from "node:timers/promises";
 import { findHostProcesses } from "../../../agents/host-programs.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { asCommandError, CommandError, commandFailed, unsafe, usageError } from "../../common/command-error.js";
+import { CommandError, commandFailed, ignoring, unsafe, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { waitForState } from "../../operations/fence.js";
 import type { Session } from "../../operations/session.js";
@@ -26,7 +27,6 @@ const TIMEOUT_MS: Millis = 120_000;
 const POLL_MS: Millis = 50;
 
 export const CRASH_TEST: Command = {
-  arguments: "",
   summary: "Inject a real failure on this node and report how the cluster reacts. Asks for confirmation.",
   options: [
     { flags: "--kill-corosync", summary: "Kill quorated. Either it is restarted or this node is fenced." },
@@ -78,12 +78,7 @@ async function killDaemon({ session, options }: Invocation, { self }: ClusterSta
  * False while the daemon is unreachable. A killed daemon still accepts connections until the kernel closes its socket.
  */
 async function isMember(session: Session): Promise<boolean> {
-  try {
-    return (await waitUntilMember(session, TIMEOUT_MS)) !== undefined;
-  } catch (error) {
-    if (asCommandError(error).exitCode === ExitCode.disconnected) return false;
-    throw error;
-  }
+  return (await waitUntilMember(session, TIMEOUT_MS).catch(ignoring(ExitCode.disconnected))) !== undefined;
 }
 
 async function killSbdDaemon({ session }: Invocation, { self }: ClusterState): Promise<number> {

@@ -15,6 +15,7 @@ import { clusterName } from "../../../status/cluster-name.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { bundledRuntime } from "../../common/installation.js";
+import { splitLines } from "../../common/output.js";
 import { followShutdown } from "../../operations/drain-progress.js";
 import { stateWithFreshReadiness } from "../../operations/readiness.js";
 import type { Command, Commands, Invocation } from "../command.js";
@@ -23,7 +24,7 @@ import { machineName } from "./local-identity.js";
 import { readNodeConfig } from "./node-files.js";
 import { requireSafeRestart, waitUntilRejoined } from "./restart-check.js";
 import { exitDaemonForRestart, isDaemonReachable, localService, type Service, waitForDaemon } from "./service.js";
-import { forEachNode, resolveTargetNodes, runOnNode, splitLines } from "./ssh.js";
+import { forEachNode, resolveTargetNodes, runOnNode } from "./ssh.js";
 import { waitUntilMember } from "./startup.js";
 
 const STARTUP_TIMEOUT_MS: Millis = 30_000;
@@ -43,7 +44,6 @@ export const DAEMON_COMMANDS: Commands = {
   enable: serviceCommand("enable", "Start quorated at boot.", (_call, service) => service.enable(true)),
   disable: serviceCommand("disable", "Do not start quorated at boot.", (_call, service) => service.enable(false)),
   status: {
-    arguments: "",
     summary: "Show whether quorated is running, and this node's membership, DC and quorum.",
     run: async ({ session }) => {
       const state = await session.state();
@@ -56,7 +56,6 @@ export const DAEMON_COMMANDS: Commands = {
     },
   },
   health: {
-    arguments: "",
     summary:
       "Check for common misconfigurations: clocks, links, versions, fencing, standby readiness, key file and disk space.",
     run: async ({ session }) => {
@@ -103,7 +102,7 @@ function serviceCommand(verb: string, summary: string, action: ServiceAction): C
       const { includesSelf, others } = await resolveTargetNodes(session, call.options.all === true ? [] : args);
       if (includesSelf) await action(call, localService());
       return forEachNode(session, others, async (remoteNode) => {
-        const result = await runOnNode(remoteNode, `crm ${isStopping ? "--force " : ""}cluster ${verb}`);
+        const result = await runOnNode(remoteNode, `quorate ${isStopping ? "--force " : ""}cluster ${verb}`);
         for (const line of splitLines(result.stderr)) session.terminal.printError(`${remoteNode.node}: ${line}`);
         return result.code === 0;
       });

@@ -1,14 +1,15 @@
 /** `crm cluster etcd`: the connection to the etcd that serves as the quorum device or arbitrates tickets. */
+
 import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
 import { DEFAULT_ETCD_PREFIX, type EtcdOptions } from "../../../core/cib/membership-config.js";
 import { etcdProblems } from "../../../status/etcd.js";
-import { noSuchObject, usageError } from "../../common/command-error.js";
+import { CommandEnded, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { reportDeclined } from "../../operations/session.js";
 import { formatTable } from "../columns.js";
 import type { Command, Invocation } from "../command.js";
-import { membershipChangeRequest } from "./membership-requests.js";
+import { changeMembership } from "./membership-requests.js";
 
 const SET_OPTIONS = ["endpoints", "prefix", "cacert", "cert", "key", "user", "passwordFile"];
 
@@ -61,7 +62,7 @@ async function show(call: Invocation): Promise<number> {
 }
 
 /** Options that are not given keep their values. An empty value unsets one. */
-async function set(call: Invocation): Promise<number> {
+async function set(call: Invocation): Promise<void> {
   const { options, session } = call;
   const before = (await session.state()).membership.etcd;
   const given = (name: string) => (options[name] === undefined ? undefined : String(options[name]));
@@ -87,29 +88,23 @@ async function set(call: Invocation): Promise<number> {
   return change(call, etcd, "saved the connection to etcd; to see its state, run: crm cluster etcd show");
 }
 
-async function remove(call: Invocation): Promise<number> {
+async function remove(call: Invocation): Promise<void> {
   await configured(call);
   return change(call, undefined, "the cluster no longer uses etcd");
 }
 
-async function takeOver(call: Invocation): Promise<number> {
+async function takeOver(call: Invocation): Promise<void> {
   const { state, etcd } = await configured(call);
   const replacesOwner = state.etcd?.otherOwner;
   if (replacesOwner === undefined)
     throw noSuchObject(`no other cluster is known to have the name ${state.cluster}; see: crm cluster etcd show`);
   const warning =
     "If it is still running, it loses its votes and tickets, and both clusters may briefly run the same resources.";
-  if (
-    !(await call.session.confirm(`Do you confirm that the other cluster named ${state.cluster} no longer exists`, [
-      warning,
-    ]))
-  )
-    return reportDeclined(call.session);
+  const question = `Do you confirm that the other cluster named ${state.cluster} no longer exists`;
+  if (!(await call.session.confirm(question, [warning]))) throw new CommandEnded(reportDeclined(call.session));
   return change(call, { ...etcd, replacesOwner }, `this cluster takes over the name ${state.cluster} in etcd`);
 }
 
-async function change({ session, line }: Invocation, options: EtcdOptions | undefined, done: string): Promise<number> {
-  const edit = { kind: "etcd", ...(options && { options }) } as const;
-  session.info((await session.request(membershipChangeRequest(edit, line, session.options.force))) || done);
-  return ExitCode.ok;
+function change(call: Invocation, options: EtcdOptions | undefined, done: string): Promise<void> {
+  return changeMembership(call, { kind: "etcd", ...(options && { options }) }, done);
 }

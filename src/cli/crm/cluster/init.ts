@@ -5,10 +5,12 @@
  * itself.
  */
 
+import { readFileSync } from "node:fs";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../../core/cib/membership-config.js";
 import { effectiveValues, optionsOf } from "../../../core/cib/options/attribute-sets.js";
 import { clusterProperty } from "../../../core/cib/options/registry.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
+import { unlessThrown } from "../../../core/model/invariant.js";
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
 import { DEFAULT_PORT, DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
@@ -37,6 +39,8 @@ import { addWitness } from "./witness.js";
 
 /** The first token admits enough machines for a three-node cluster. */
 const TOKEN_USES = 2;
+/** Corosync uses one port per link, from 5405 to 5412. */
+const SPARE_PORT = 5415;
 const DEFAULT_NAME = "hacluster";
 export const STAGE_ADVICE = "run the command without a stage: it performs all steps and resumes after an interruption";
 const ADD_WITNESS_COMMAND = "crm cluster init qdevice --qnetd-hostname HOST";
@@ -76,6 +80,10 @@ export const INIT: Command = {
     { flags: "-n, --name <name>", summary: `Cluster name (default: ${DEFAULT_NAME}).` },
     ...FIRST_NODE_OPTIONS,
     { flags: "-A, --admin-ip <address>", summary: "Create a virtual IP resource with this address." },
+    {
+      flags: "--port <port>",
+      summary: `UDP and TCP port of all nodes (default: ${DEFAULT_PORT}, or ${SPARE_PORT} if corosync has that).`,
+    },
     { flags: "--timing <profile>", summary: "Failure detection: fast, default, relaxed, or a duration." },
     { flags: "-u, --unicast", summary: "Ignored: unicast is always used." },
     { flags: "-q, --quiet", summary: "Print only the join command." },
@@ -107,6 +115,8 @@ async function init(call: Invocation): Promise<number> {
   refuseOtherWatchdog(existingConfig, options.watchdog);
   if (existingConfig) refuseWithoutKey(existingConfig);
   const config = existingConfig ?? (await newConfig(options));
+  if (options.port !== undefined && choosePort(options.port) !== config.port)
+    throw alreadyExists(`the cluster already uses port ${config.port}; to change it, set \`port\` in quorate.yaml`);
   const [node, member] = Object.entries(config.membership.nodes)[0] ?? [];
   const question = `Do you want to create the cluster ${config.cluster} with this machine as node ${node} (${member?.addresses.join(", ")})`;
   if (!existingConfig && !(await session.confirm(question))) return reportDeclined(session);
@@ -120,6 +130,7 @@ async function init(call: Invocation): Promise<number> {
   ];
   const log: ProgressLog = options.quiet === true ? () => undefined : (text) => session.info(text);
   await runSteps(session, log, steps);
+  if (config.port !== DEFAULT_PORT) log(`the cluster uses UDP and TCP port ${config.port}; allow it in the firewalls`);
   log(
     `this join token admits ${TOKEN_USES} machines and expires in one hour; to create another, run: crm cluster token`,
   );
@@ -166,11 +177,24 @@ export async function newConfig(
   return {
     cluster,
     tokenMs: DEFAULT_TOKEN_MS,
-    port: DEFAULT_PORT,
+    port: choosePort(options.port),
     linkMode: "passive",
     membership,
     ...watchdog,
   };
+}
+
+function choosePort(option: unknown): number {
+  if (option === undefined) return isBoundByRoot(DEFAULT_PORT) ? SPARE_PORT : DEFAULT_PORT;
+  if (/^[1-9]\d*$/.test(String(option)) && Number(option) <= 65535) return Number(option);
+  throw usageError(`'${option}' is not a valid port; specify a number from 1 to 65535`);
+}
+
+/** Looks at the UDP sockets in proc_net(5). Other users do not count, because the daemon takes its port from them. */
+function isBoundByRoot(port: number): boolean {
+  const tables = ["udp", "udp6"].map((name) => unlessThrown(() => readFileSync(`/proc/net/${name}`, "utf8")) ?? "");
+  const hexPort = port.toString(16).toUpperCase().padStart(4, "0");
+  return new RegExp(`^ *\\d+: \\w+:${hexPort}(?: +\\S+){5} +0 `, "m").test(tables.join(""));
 }
 
 type InitialConfigKey = "cluster" | "tokenMs" | "port" | "linkMode" | "membership" | "watchdog";

@@ -151,7 +151,7 @@ async function waitUntilJoined(session: Session, port: number): Promise<ClusterS
 /** Creates a token on `host`, which is an ssh destination such as `root@lb1`. */
 async function fetchToken(host: string): Promise<string> {
   if (host.startsWith("-")) throw usageError(`'${host}' is not a valid host name; specify HOST or USER@HOST`);
-  const { code, stdout, stderr } = await runOverSsh([host], "crm cluster token");
+  const { code, stdout, stderr } = await runOverSsh([host], "quorate cluster token");
   const token = code === 0 ? stdout.toString().trim().split(" ").at(-1) : undefined;
   if (token) return token;
   throw commandFailed(`cannot get a join token from ${host}: ${stderr.trim() || `exit code ${code}`}`);
@@ -177,7 +177,7 @@ async function readTokenText({
 
 /** Accepts the token alone, or the whole line that `crm cluster token` prints. */
 function parseToken(text: string): JoinToken {
-  const encodedToken = text.trim().replace(/^crm cluster join\s+/, "");
+  const encodedToken = text.trim().replace(/^(crm|quorate) cluster join\s+/, "");
   if (encodedToken === "") throw usageError(`no join token was given: ${NEW_TOKEN_HINT}`);
   const token = parseJoinToken(encodedToken);
   if (!token) throw usageError(`the join token is invalid or incomplete: copy all of it, or ${NEW_TOKEN_HINT}`);

@@ -9,7 +9,7 @@ import { suggestName } from "../../../core/model/nearest-name.js";
 import type { Request } from "../../../core/protocol/client-api.js";
 import type { MembershipEdit } from "../../../core/quorum/membership-edits.js";
 import { notSupported, usageError } from "../../common/command-error.js";
-import type { Invocation } from "../command.js";
+import type { CommandContext } from "../../operations/session.js";
 
 export function membershipChangeRequest(edit: MembershipEdit, comment: string, force = false): Request {
   return { kind: "change-membership", edits: [edit], force, comment };
@@ -17,11 +17,13 @@ export function membershipChangeRequest(edit: MembershipEdit, comment: string, f
 
 /** Requests the change, and prints the cluster's reply, or else `summary`. */
 export async function changeMembership(
-  { session, line }: Invocation,
-  edit: MembershipEdit,
+  { session, line }: CommandContext,
+  edits: MembershipEdit | readonly MembershipEdit[],
   summary = "",
 ): Promise<void> {
-  const message = (await session.request(membershipChangeRequest(edit, line, session.options.force))) || summary;
+  const { force } = session.options;
+  const message =
+    (await session.request({ kind: "change-membership", edits: [edits].flat(), force, comment: line })) || summary;
   if (message) session.info(message);
 }
 

@@ -4,6 +4,7 @@
  * Never: an existing file is overwritten (except an outdated key), or a partly written file is visible. If an existing
  * file conflicts with the request, the command fails before it changes anything.
  */
+
 import { randomBytes } from "node:crypto";
 import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
@@ -13,7 +14,7 @@ import { mapValues } from "../../../core/model/records.js";
 import { formatProblem } from "../../../formats/common/problem.js";
 import { DEFAULT_PATHS, lastValidPath, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
-import { alreadyExists, CommandError, commandFailed } from "../../common/command-error.js";
+import { alreadyExists, CommandError, commandFailed, invalidConfiguration } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { isDaemonReachable } from "./service.js";
 import type { SetupStep } from "./steps.js";
@@ -31,8 +32,7 @@ export function readNodeConfig(): QuorateConfig | undefined {
   if (parsed.kind === "ok") return parsed.config;
   const problems = parsed.problems.map(formatProblem).join("\n");
   const copy = unlessThrown(() => parseQuorateYaml(readFileSync(lastValidPath(configFile), "utf8"), configFile));
-  if (copy?.kind !== "ok" || !hasState(copy.config.stateDir))
-    throw new CommandError(ExitCode.invalidConfiguration, problems);
+  if (copy?.kind !== "ok" || !hasState(copy.config.stateDir)) throw invalidConfiguration(problems);
   process.stderr.write(`WARNING: ${problems}\nWARNING: using the last valid version of ${configFile}\n`);
   return copy.config;
 }

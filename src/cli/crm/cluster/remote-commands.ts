@@ -9,15 +9,21 @@ import type { NodeName } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { contentHash } from "../../../formats/managed-files/content.js";
-import { CommandError, commandFailed, unsafe } from "../../common/command-error.js";
+import {
+  type CommandError,
+  commandFailed,
+  failingAs,
+  invalidConfiguration,
+  unsafe,
+} from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { exactValue } from "../../common/output.js";
+import { exactValue, splitLines } from "../../common/output.js";
 import { type NodeCopy, printDifferences } from "../../operations/changes/files.js";
 import type { Session } from "../../operations/session.js";
 import type { Commands, Invocation } from "../command.js";
 import { validateWithAgent } from "../ra.js";
 import type { ProcessResult, RemoteNode } from "./ssh.js";
-import { forEachNode, resolveTargetNodes, runOnNode, runProcess, splitLines } from "./ssh.js";
+import { forEachNode, resolveTargetNodes, runOnNode, runProcess } from "./ssh.js";
 
 export const REMOTE_COMMANDS: Commands = {
   run: {
@@ -113,7 +119,7 @@ async function checkCopy(file: string, { revision }: ClusterState, session: Sess
     const { params } = primitiveValues(resource, revision.configuration);
     if (!Object.values(params).includes(file)) continue;
     await validateWithAgent(resource.agent, params, session).catch((error: Error) => {
-      throw new CommandError(ExitCode.invalidConfiguration, `${file} was not copied: ${resource.id}: ${error.message}`);
+      throw invalidConfiguration(`${file} was not copied: ${resource.id}: ${error.message}`);
     });
   }
 }
@@ -148,9 +154,5 @@ function remoteError({ node, address }: RemoteNode, { code, stderr }: ProcessRes
 }
 
 function readLocalFile(file: string): Buffer {
-  try {
-    return readFileSync(file);
-  } catch (error) {
-    throw new CommandError(ExitCode.noInput, `cannot read ${file}: ${(error as Error).message}`);
-  }
+  return failingAs(ExitCode.noInput, `cannot read ${file}`, () => readFileSync(file));
 }

@@ -5,7 +5,10 @@
  * ssh looks up settings and the host key by node name, but connects to the node's cluster address. It runs in batch
  * mode and never prompts for a password.
  */
+
 import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { buffer } from "node:stream/consumers";
 import type { NodeName } from "../../../core/model/names.js";
 import { CommandError, errorLines, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -88,30 +91,19 @@ export async function runOverSsh(
 }
 
 /** Runs a local program and collects its output. Rejects with CommandError only if the program cannot be started. */
-export function runProcess(program: string, args: readonly string[], input?: Buffer): Promise<ProcessResult> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(program, args, { stdio: ["pipe", "pipe", "pipe"] });
-    const stdoutChunks: Buffer[] = [];
-    const stderrChunks: Buffer[] = [];
-    child.stdout.on("data", (chunk: Buffer) => stdoutChunks.push(chunk));
-    child.stderr.on("data", (chunk: Buffer) => stderrChunks.push(chunk));
-    child.stdin.on("error", () => undefined);
-    child.stdin.end(input);
-    child.once("error", (error: NodeJS.ErrnoException) => {
-      const remedy =
-        error.code === "ENOENT"
-          ? `; to install it, run: apt-get install ${program === "ssh" ? "openssh-client" : program}`
-          : `: ${error.message}`;
-      reject(new CommandError(ExitCode.noInput, `cannot run ${program}${remedy}`));
-    });
-    child.once("close", (code, signal) => {
-      resolve({
-        code: code ?? (signal ? 1 : 0),
-        stdout: Buffer.concat(stdoutChunks),
-        stderr: Buffer.concat(stderrChunks).toString(),
-      });
-    });
+export async function runProcess(program: string, args: readonly string[], input?: Buffer): Promise<ProcessResult> {
+  const child = spawn(program, args);
+  child.stdin.on("error", () => undefined).end(input);
+  const closed = once(child, "close").catch((error: NodeJS.ErrnoException) => {
+    const advice = `; to install it, run: apt-get install ${program === "ssh" ? "openssh-client" : program}`;
+    throw new CommandError(
+      ExitCode.noInput,
+      `cannot run ${program}${error.code === "ENOENT" ? advice : `: ${error.message}`}`,
+    );
   });
+  const [[code], stdout, stderr] = await Promise.all([closed, buffer(child.stdout), buffer(child.stderr)]);
+  // A program that a signal has ended has no exit code.
+  return { code: code ?? 1, stdout, stderr: stderr.toString() };
 }
 
 /** Runs `action` for each node in turn, reporting failures without stopping. Returns the exit code. */
@@ -130,8 +122,4 @@ export async function forEachNode(
       })) && succeeded;
   }
   return succeeded ? ExitCode.ok : ExitCode.error;
-}
-
-export function splitLines(text: string): readonly string[] {
-  return text === "" ? [] : text.replace(/\n$/, "").split("\n");
 }

@@ -4,6 +4,7 @@ import { DEFAULT_TOKEN_TTL_MS } from "../../../core/joining/admission.js";
 import { formatDuration, parseDuration } from "../../../core/model/duration.js";
 import { formatDate } from "../../../status/text/date.js";
 import { commandFailed, usageError } from "../../common/command-error.js";
+import { withProgramName } from "../../common/terminal.js";
 import type { Session } from "../../operations/session.js";
 import { formatTable } from "../columns.js";
 import type { Command, Invocation } from "../command.js";
@@ -44,7 +45,7 @@ export async function createToken(session: Session, maxUses: number, ttlMs = DEF
     change: { kind: "create-token", id, secret: Buffer.from(secret).toString("hex"), ttlMs, maxUses },
     comment: `create join token ${id} (uses: ${maxUses}, lifetime: ${formatDuration(ttlMs)})`,
   });
-  session.print([`crm cluster join ${encodedToken}`]);
+  session.print([withProgramName(`crm cluster join ${encodedToken}`)]);
 }
 
 async function listTokens(session: Session): Promise<void> {

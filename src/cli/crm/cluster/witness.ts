@@ -15,7 +15,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { QUORATED } from "../../common/installation.js";
 import { withPairQuorum } from "../../operations/pair-quorum.js";
 import type { Invocation } from "../command.js";
-import { membershipChangeRequest } from "./membership-requests.js";
+import { changeMembership } from "./membership-requests.js";
 
 /** Maps crmsh's options to quorum options. */
 const QUORUM_OPTION_NAMES = {
@@ -47,22 +47,20 @@ export async function addWitness(call: Invocation): Promise<number> {
   return setWitness(call, address, `added the witness on ${host}`);
 }
 
-async function setWitness({ options, session, line }: Invocation, address: string, summary: string): Promise<number> {
+async function setWitness(call: Invocation, address: string, summary: string): Promise<number> {
+  const { options } = call;
   const givenOptions = Object.entries(QUORUM_OPTION_NAMES).filter(([option]) => options[option] !== undefined);
   const settings = Object.fromEntries(givenOptions.map(([option, name]) => [name, String(options[option])]));
   // two_node applies only to two nodes without a third vote.
   const quorumSettings = { two_node: "false", wait_for_all: "false", witness: address, ...settings };
-  const message = await session.request(
-    membershipChangeRequest({ kind: "quorum", set: quorumSettings, remove: [] }, line, session.options.force),
-  );
-  session.info(message || `${summary}; to see its votes, run: crm corosync status qdevice`);
+  const edit = { kind: "quorum", set: quorumSettings, remove: [] } as const;
+  await changeMembership(call, edit, `${summary}; to see its votes, run: crm corosync status qdevice`);
   return ExitCode.ok;
 }
 
 export async function removeWitness({ session, line }: Invocation): Promise<number> {
   const { edits, note } = withPairQuorum(await session.state(), [{ kind: "quorum", set: {}, remove: ["witness"] }]);
-  const request = { kind: "change-membership", edits, force: session.options.force, comment: line } as const;
-  session.info((await session.request(request)) || "removed the witness");
+  await changeMembership({ session, line }, edits, "removed the witness");
   if (note) session.info(note);
   return ExitCode.ok;
 }
@@ -82,10 +80,8 @@ function witnessSetupCommands(cluster: string, key: string): readonly string[] {
 /** Asks quorated for the witness key, so that only the daemon knows how it is derived. */
 async function fetchWitnessKey(): Promise<string> {
   const query = promisify(execFile)(process.execPath, [QUORATED, "--witness-key"]);
-  return query.then(
-    ({ stdout }) => stdout.trim(),
-    ({ stderr }: { readonly stderr: string }) => {
-      throw commandFailed(stderr.trim());
-    },
-  );
+  const { stdout } = await query.catch(({ stderr }: { readonly stderr: string }) => {
+    throw commandFailed(stderr.trim());
+  });
+  return stdout.trim();
 }

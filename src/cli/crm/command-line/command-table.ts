@@ -60,7 +60,9 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
     remove: ["delete"],
     ...withoutAliases("crash_test geo_init geo_join geo_init_arbitrator"),
   },
-  setup: withoutAliases("load-balancer address service remove from-keepalived to-keepalived"),
+  setup: withoutAliases(
+    "load-balancer address service remove from-keepalived to-keepalived from-pacemaker to-pacemaker",
+  ),
   corosync: withoutAliases("status show get set link edit diff log push pull reload add-node del-node"),
   cib: withoutAliases("new use commit diff delete reset list import"),
   cibstatus: withoutAliases("load save origin show node op quorum ticket run simulate"),

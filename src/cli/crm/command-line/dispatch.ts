@@ -115,7 +115,7 @@ async function runCommand(
 export async function waitIfRequested(session: Session): Promise<void> {
   if (!session.options.wait || !session.hasChanged) return;
   await (await import("../../operations/wait-idle.js")).waitUntilIdle(session);
-  await (await import("../../operations/changes/result.js")).reportResult(session, session.impact);
+  await (await import("../../operations/changes/result.js")).requireResult(session);
 }
 
 /** Discards the changes on failure, because outside the `configure` level they cannot be corrected. */

@@ -56,7 +56,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "configure import": [
     "crm configure import lb1=lb1/keepalived.conf lb2=lb2/keepalived.conf > web.yaml",
     "crm configure import corosync.conf > /etc/quorate/quorate.yaml",
-    "crm configure import cib.xml --apply",
+    "crm configure import cib.xml > web.yaml",
   ],
   "configure plan": ["crm configure plan web.yaml"],
   "configure apply": ["crm configure apply web.yaml", "crm configure apply web.yaml --base 7.3"],

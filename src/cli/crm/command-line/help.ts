@@ -86,7 +86,7 @@ async function formatOverview(): Promise<readonly string[]> {
 async function formatLevelHelp(level: string | undefined): Promise<readonly string[]> {
   const commands = Object.entries(await loadLevel(level));
   if (commands.length === 0) return [unsupportedCommandError(level, "").message];
-  return commands.map(([name, command]) => formatRow(`${name} ${command.arguments}`.trimEnd(), command.summary));
+  return commands.map(([name, command]) => formatRow(`${name} ${command.arguments ?? ""}`.trimEnd(), command.summary));
 }
 
 const INDENT = " ".repeat(32);

@@ -8,6 +8,7 @@
 import type { Command as Parser } from "commander";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { isPrintable } from "../../../core/model/printable.js";
+import { defined } from "../../../formats/common/defined.js";
 import { refuseUnsupportedEnvironment } from "../../common/cib-environment.js";
 import { notSupported, usageError } from "../../common/command-error.js";
 import { createParser, runParser } from "../../common/command-line.js";
@@ -98,12 +99,8 @@ export function parseTopLevelArguments(argv: readonly string[]): TopLevelArgumen
   overridePreferences(parsed.opt ?? []);
   // Pacemaker's tools also honour CIB_shadow.
   const cib = parsed.cib ?? process.env.CIB_shadow;
-  const options = {
-    ...readCommonOptions(parsed),
-    ...(typeof cib === "string" && cib !== "" ? { cib } : {}),
-    ...(typeof parsed.history === "string" ? { history: parsed.history } : {}),
-  };
-  const base = { options, words: parser.args, ...(typeof parsed.file === "string" ? { file: parsed.file } : {}) };
+  const options = { ...readCommonOptions(parsed), ...defined({ cib: cib || undefined, history: parsed.history }) };
+  const base = { options, words: parser.args, ...defined({ file: parsed.file }) };
   if (parsed.version) return { ...base, show: "version" };
   return parsed.help ? { ...base, show: "help" } : base;
 }
@@ -154,14 +151,10 @@ export type HelpTopic =
 
 export function findHelpTopic(words: readonly string[]): HelpTopic {
   const target = findTarget(words);
-  switch (target.kind) {
-    case "command":
-      return target;
-    case "go":
-      return target.level === undefined ? { kind: "everything" } : { kind: "level", level: target.level };
-    default:
-      return { kind: "everything" };
-  }
+  if (target.kind === "command") return target;
+  return target.kind === "go" && target.level !== undefined
+    ? { kind: "level", level: target.level }
+    : { kind: "everything" };
 }
 
 function findInLevel(level: string, commands: AliasTable, input: readonly string[]): LineTarget {
@@ -270,12 +263,10 @@ function commandParser(name: string, command: Command): Parser {
   if (command.arguments) parser.arguments(command.arguments);
   const commandOptions = command.options ?? [];
   const options = [...commandOptions, ...commonOptionsFor(commandOptions)];
-  addOptions(parser, options.filter(isSupported), command.arguments !== "");
-  addOptions(
-    parser.optionsGroup("Options that do not apply to Quorate:"),
-    options.filter((each) => !isSupported(each)),
-    command.arguments !== "",
-  );
+  const unsupported = options.filter((each) => !isSupported(each));
+  const hasArguments = Boolean(command.arguments);
+  addOptions(parser, options.filter(isSupported), hasArguments);
+  addOptions(parser.optionsGroup("Options that do not apply to Quorate:"), unsupported, hasArguments);
   return parser;
 }
 

@@ -3,10 +3,11 @@
  * (cli/operations/pending-changes.ts), which are committed when the command returns or, at this level of the shell, by
  * `commit`.
  */
+
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { OptionKeyword } from "../../operations/cluster-options.js";
-import { findAgentIssues, findIssues, formatIssue } from "../../operations/configuration-issues.js";
+import { reportIssues } from "../../operations/configuration-issues.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { edit } from "./edit.js";
 import { modifyGroup } from "./group-members.js";
@@ -175,17 +176,7 @@ export const CONFIGURE: Commands = {
     summary:
       "Convert keepalived.conf (NODE=FILE for each node), corosync.conf, CIB XML or crm syntax to YAML. " +
       "With --force, unsupported parts are skipped.",
-    options: [
-      { flags: "--apply", summary: "Apply the result instead of printing it." },
-      {
-        flags: "--keep-placement",
-        summary: "For a CIB with a status: add settings that keep running resources where they are.",
-      },
-      {
-        flags: "--allow-moves",
-        summary: "For a CIB with a status: let Quorate move resources to the placement that it prefers.",
-      },
-    ],
+    options: [{ flags: "--apply", summary: "Apply the result instead of printing it." }],
     run: async (call) => (await import("./import.js")).importFiles(call),
   },
   verify: {
@@ -205,7 +196,7 @@ export const CONFIGURE: Commands = {
     run: schema,
   },
   commit: { arguments: "[keywords...]", summary: "Commit the pending changes.", run: commit },
-  refresh: { arguments: "", summary: "Discard the pending changes and reload the configuration.", run: refresh },
+  refresh: { summary: "Discard the pending changes and reload the configuration.", run: refresh },
   plan: {
     arguments: "[file]",
     summary: "Preview FILE or the pending changes: the differences, the resulting actions and the expected downtime.",
@@ -227,7 +218,6 @@ export const CONFIGURE: Commands = {
   diff: { arguments: "[from] [to]", summary: "Compare two revisions (default: the last two).", run: diff },
   rollback: { arguments: "<version>", summary: "Restore an earlier revision.", run: rollback },
   history: {
-    arguments: "",
     summary: "List the revisions with time, author and comment, including those orphaned by a network partition.",
     options: [{ flags: "--output-as <format>", summary: "Output format: text or json." }],
     run: history,
@@ -244,25 +234,17 @@ function optionsCommand(keyword: OptionKeyword, subject: string): Command {
 
 async function verify({ args: [file], session }: Invocation): Promise<number> {
   if (file !== undefined) return (await import("./offline.js")).verifyFile(session, file);
-  const state = await session.pendingChanges.state();
-  const { configuration } = state.revision;
-  const issues = [
-    ...findIssues(configuration, state),
-    ...(session.options.force ? [] : await findAgentIssues(configuration)),
-  ];
-  for (const issue of issues)
-    session.terminal.printError(`${issue.severity === "error" ? "ERROR" : "WARNING"}: ${formatIssue(issue)}`);
+  const issues = await reportIssues(session, await session.pendingChanges.state());
   return issues.some(({ severity }) => severity === "error") ? ExitCode.invalidConfiguration : ExitCode.ok;
 }
 
 /** `force` and `replace` are accepted for crmsh compatibility and ignored: a concurrent change is never overwritten. */
-async function commit({ args, session }: Invocation): Promise<number> {
+async function commit({ args, session }: Invocation): Promise<void> {
   const unexpected = args.find((word) => word !== "force" && word !== "replace");
   if (unexpected !== undefined) throw usageError(`expected: commit [force] [replace], not '${unexpected}'`);
   const { hasChanges } = session.pendingChanges;
   await session.pendingChanges.commit();
   if (!hasChanges) session.info("there is nothing to commit");
-  return ExitCode.ok;
 }
 
 async function refresh({ session }: Invocation): Promise<number> {
@@ -273,10 +255,9 @@ async function refresh({ session }: Invocation): Promise<number> {
 }
 
 /** Only one schema is supported. Older ones are upgraded when they are read. */
-async function schema({ args, session }: Invocation): Promise<number> {
+async function schema({ args, session }: Invocation): Promise<void> {
   const { CIB_SCHEMA: SCHEMA } = await import("../../../formats/cib-xml/printer.js");
   const [name = SCHEMA] = args.filter((word) => word !== "force");
   if (name !== SCHEMA) throw usageError(`cannot switch to schema ${name}: the configuration always uses ${SCHEMA}`);
   session.print([SCHEMA]);
-  return ExitCode.ok;
 }

@@ -1,6 +1,8 @@
 /** `crm configure modgroup`: adds, removes and reorders the members of a group. */
+
 import { allResources, type Configuration, type Group, type Primitive } from "../../../core/cib/configuration.js";
 import { mapResources } from "../../../core/cib/editing/map-resources.js";
+import { at } from "../../../core/model/collections.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
@@ -34,22 +36,13 @@ function modifiedGroup(state: ClusterState, args: readonly string[]): Configurat
   const memberPosition =
     neighbour === undefined ? members.length : memberIndex(group, members, neighbour) + (position === "after" ? 1 : 0);
   const withoutResource = { ...configuration, resources: configuration.resources.filter((each) => each !== resource) };
-  return withMembers(withoutResource, id, [
-    ...members.slice(0, memberPosition),
-    resource,
-    ...members.slice(memberPosition),
-  ]);
+  return withMembers(withoutResource, id, members.toSpliced(memberPosition, 0, resource));
 }
 
 function memberIndex(group: Group, members: readonly Primitive[], neighbour: string): number {
-  const memberPosition = members.findIndex(({ id }) => id === neighbour);
-  if (memberPosition >= 0) return memberPosition;
-  throw noSuchObject(
-    `${neighbour} is not in ${group.id}${suggestName(
-      neighbour,
-      members.map(({ id }) => id),
-    )}`,
-  );
+  const ids = members.map(({ id }) => id);
+  if (ids.includes(neighbour)) return ids.indexOf(neighbour);
+  throw noSuchObject(`${neighbour} is not in ${group.id}${suggestName(neighbour, ids)}`);
 }
 
 /** The removed member becomes a top-level resource. */
@@ -57,15 +50,8 @@ function withoutMember(configuration: Configuration, group: Group, id: string): 
   const memberPosition = memberIndex(group, group.members, id);
   if (group.members.length === 1)
     throw usageError(`${id} is the only member of ${group.id}; run \`crm configure delete ${group.id}\` instead`);
-  const remaining = withMembers(
-    configuration,
-    group.id,
-    group.members.filter((_, index) => index !== memberPosition),
-  );
-  return {
-    ...remaining,
-    resources: [...remaining.resources, ...group.members.slice(memberPosition, memberPosition + 1)],
-  };
+  const remaining = withMembers(configuration, group.id, group.members.toSpliced(memberPosition, 1));
+  return { ...remaining, resources: [...remaining.resources, at(group.members, memberPosition)] };
 }
 
 function withMembers(configuration: Configuration, id: string, members: readonly Primitive[]): Configuration {

@@ -27,8 +27,6 @@ export async function importFiles(call: Invocation): Promise<number> {
   const files = await Promise.all(call.args.map(readInputFile));
   const [first] = files;
   const text = first?.text ?? "";
-  if ((call.options.keepPlacement || call.options.allowMoves) && detectFormat(text) !== "xml")
-    throw usageError("--keep-placement and --allow-moves apply only to a CIB: save one with `cibadmin --query`");
   if (/^\s*(totem|nodelist)\s*\{/m.test(text)) return importMembership(call, files);
   if (
     /^\s*(global_defs|vrrp_\w+|virtual_server\w*|static_\w+|include\w?)\b/m.test(text) &&
@@ -152,11 +150,7 @@ const COROSYNC_APPLIED_MESSAGE =
 async function importMembership(call: Invocation, files: readonly InputFile[]): Promise<number> {
   const { session } = call;
   const { file, text } = singleFile(files);
-  const { importCorosync } = await import("../../../formats/corosync/corosync-conf.js");
-  const addresses = await resolveAddresses(
-    [...text.matchAll(/^\s*(?:ring\d+_addr|host)\s*:\s*(\S+)/gm)].map(([, name = ""]) => name),
-  );
-  const imported = importCorosync(text, file, (name) => addresses.get(name) ?? []);
+  const imported = await readCorosyncConf(text, file);
   checkProblems(session, imported.problems);
   printNotes(session, imported.notes);
   if (call.options.apply) {
@@ -171,17 +165,24 @@ async function importMembership(call: Invocation, files: readonly InputFile[]): 
   return ExitCode.ok;
 }
 
-async function resolveAddresses(names: readonly string[]): Promise<ReadonlyMap<string, readonly string[]>> {
-  const addressEntries = await Promise.all(
-    names.map(async (name) => {
-      const addresses = await lookup(name, { all: true }).catch(() => []);
-      return [name, addresses.map(({ address }) => address)] as const;
-    }),
-  );
-  return new Map(addressEntries);
+/** Resolves the host names in it on this machine. */
+export async function readCorosyncConf(text: string, file: string) {
+  const { importCorosync } = await import("../../../formats/corosync/corosync-conf.js");
+  const addresses = new Map<string, string[]>();
+  for (const [, name = ""] of text.matchAll(/^\s*(?:ring\d+_addr|host)\s*:\s*(\S+)/gm)) {
+    const found = await lookup(name, { all: true }).catch(() => []);
+    addresses.set(
+      name,
+      found.map(({ address }) => address),
+    );
+  }
+  return importCorosync(text, file, (name) => addresses.get(name) ?? []);
 }
 
 // ---- crm syntax and CIB XML ----
+
+const STATUS_NOT_LOADED =
+  "promotion scores, tickets and the rest of the status are not loaded: to take over running resources, use `crm setup from-pacemaker`";
 
 /** Fails with all problems or, with --force, skips the objects that have problems. */
 async function importConfiguration(call: Invocation, files: readonly InputFile[]): Promise<number> {
@@ -189,10 +190,15 @@ async function importConfiguration(call: Invocation, files: readonly InputFile[]
   const { text, file } = singleFile(files);
   const { force } = session.options;
   const readOptions = { file, method: "replace", checkAgents: !force, dropInvalid: force } as const;
-  const placement = detectFormat(text) === "xml" ? await import("./import-placement.js") : undefined;
-  if (call.options.apply) return (placement?.applyCib ?? loadText)(call, text, readOptions);
-  const { configuration: read, locate } = await readForPreview(session, text, readOptions);
-  const configuration = placement ? await placement.previewCib(call, text, read) : read;
+  if (call.options.apply) {
+    if (/<lrm_rsc_op\b/.test(text)) session.warn(STATUS_NOT_LOADED);
+    return loadText(call, text, readOptions);
+  }
+  const { configuration, locate } = await readForPreview(session, text, readOptions);
+  if (detectFormat(text) === "xml") {
+    const { previewTakeover, savedCluster } = await import("./import-placement.js");
+    previewTakeover(session, text, savedCluster(text, configuration));
+  }
   const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
   const name = file.replace(/^.*\//, "");
   const printed = printWithSources(configuration, (path) =>

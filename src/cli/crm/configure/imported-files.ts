@@ -2,6 +2,7 @@
  * Installs the managed files of an import. A resource needs its file before it starts, but a file can only be registered
  * for a resource that exists. So one step precedes the commit of the configuration, and the other follows it.
  */
+import type { Values } from "../../../core/cib/configuration.js";
 import { type FileUpdate, findFile } from "../../../core/cib/managed-files.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
@@ -16,9 +17,9 @@ const CHECK_TIMEOUT_MS = 60_000;
 
 /**
  * Puts the files that are not in use yet on all nodes, and has the online ones check them. Throws CommandError if that
- * fails; `--force` skips the check.
+ * fails; `--force` skips the check. `params` are the agent's parameters for it.
  */
-export async function distributeImportedFiles(call: Invocation, files: readonly ImportedFile[]): Promise<void> {
+export async function distributeImportedFiles(call: Invocation, files: readonly ImportedFile[], params: Values = {}) {
   if (files.length === 0) return;
   const state = await clusterState(call.session);
   const unused = files.filter(({ path }) => !findFile(managedFiles(state), path)?.resources.length);
@@ -28,7 +29,7 @@ export async function distributeImportedFiles(call: Invocation, files: readonly 
   for (const file of unused) {
     const nodes = file.nodes ?? sortedKeys(state.membership.nodes);
     const online = nodes.filter((node) => state.status.nodes[node]?.state === "member");
-    await Promise.all(online.map((node) => checkFile(call, file, node)));
+    await Promise.all(online.map((node) => checkFile(call, file, node, params)));
   }
 }
 
@@ -53,8 +54,8 @@ async function install(call: Invocation, updates: readonly FileUpdate[], consequ
     throw new CommandError(exitCode, `cannot install ${updates.map(({ path }) => path).join(" ")}; ${consequence}`);
 }
 
-async function checkFile({ session }: Invocation, { resource, agent }: ImportedFile, node: string): Promise<void> {
-  const operation = { resource, agent, operation: "ready", interval: 0, timeoutMs: CHECK_TIMEOUT_MS, params: {} };
+async function checkFile({ session }: Invocation, { resource, agent }: ImportedFile, node: string, params: Values) {
+  const operation = { resource, agent, operation: "ready", interval: 0, timeoutMs: CHECK_TIMEOUT_MS, params };
   const { rc, reason } = await session.runForcedOperation({ kind: "check-resource", node, operation });
   if (rc === OcfRc.degraded) session.warn(`${node}: ${reason}`);
   else if (rc !== OcfRc.ok)

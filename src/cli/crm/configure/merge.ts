@@ -5,7 +5,6 @@
  * A resource that the update puts into a group or clone is removed from its old position, so ids stay unique.
  */
 import type {
-  Clone,
   Configuration,
   Group,
   NodeConfig,
@@ -30,12 +29,6 @@ export function mergeConfiguration(base: Configuration, update: Configuration): 
   const updatedFencingTargets = new Set(update.fencingTopology.map(formatLevelTarget));
   const mergeSection = (section: OptionSection) =>
     mergeOptions(base[section], update[section], DEFAULT_SET_IDS[section]);
-  const templates = replaceById(base.templates ?? [], update.templates ?? []);
-  const tags = replaceById(base.tags ?? [], update.tags ?? []);
-  const alerts = replaceById(base.alerts ?? [], update.alerts ?? []);
-  const aclRoles = replaceById(base.aclRoles ?? [], update.aclRoles ?? []);
-  const aclTargets = replaceById(base.aclTargets ?? [], update.aclTargets ?? []);
-  const xmlNotes = mergeNotes(base.xmlNotes ?? [], update.xmlNotes ?? []);
   return {
     properties: mergeSection("properties"),
     rscDefaults: mergeSection("rscDefaults"),
@@ -47,12 +40,14 @@ export function mergeConfiguration(base: Configuration, update: Configuration): 
       ...base.fencingTopology.filter((level) => !updatedFencingTargets.has(formatLevelTarget(level))),
       ...update.fencingTopology,
     ],
-    ...(templates.length > 0 ? { templates } : {}),
-    ...(tags.length > 0 ? { tags } : {}),
-    ...(alerts.length > 0 ? { alerts } : {}),
-    ...(aclRoles.length > 0 ? { aclRoles } : {}),
-    ...(aclTargets.length > 0 ? { aclTargets } : {}),
-    ...(xmlNotes.length > 0 ? { xmlNotes } : {}),
+    ...defined({
+      templates: unlessEmpty(replaceById(base.templates, update.templates)),
+      tags: unlessEmpty(replaceById(base.tags, update.tags)),
+      alerts: unlessEmpty(replaceById(base.alerts, update.alerts)),
+      aclRoles: unlessEmpty(replaceById(base.aclRoles, update.aclRoles)),
+      aclTargets: unlessEmpty(replaceById(base.aclTargets, update.aclTargets)),
+      xmlNotes: unlessEmpty(mergeNotes(base.xmlNotes, update.xmlNotes)),
+    }),
   };
 }
 
@@ -83,13 +78,13 @@ function mergeNode(base: NodeConfig | undefined, update: NodeConfig): NodeConfig
  * Merges the XML details that are kept for round trips (`XmlNote`). The update wins for individual elements, and the
  * base for whole sections.
  */
-function mergeNotes(base: readonly XmlNote[], update: readonly XmlNote[]): readonly XmlNote[] {
+function mergeNotes(base: readonly XmlNote[] = [], update: readonly XmlNote[] = []): readonly XmlNote[] {
   const notes = new Map(base.map((note) => [note.path, note]));
   for (const note of update) if (!notes.has(note.path) || note.path.split("/").length > 2) notes.set(note.path, note);
   return [...notes.values()];
 }
 
-function replaceById<T extends { readonly id: string }>(base: readonly T[], update: readonly T[]): T[] {
+function replaceById<T extends { readonly id: string }>(base: readonly T[] = [], update: readonly T[] = []): T[] {
   const updatesById = new Map(update.map((entry) => [entry.id, entry]));
   const baseIds = new Set(base.map((entry) => entry.id));
   return [
@@ -103,37 +98,18 @@ function withResource(resources: readonly Resource[], added: Resource): readonly
     const nested = resources.map((resource) => replaceInResource(resource, added));
     if (nested.some((resource, index) => resource !== resources[index])) return nested;
   }
-  const descendantIds = new Set(
-    descendantsOf(added)
-      .map(({ id }) => id)
-      .filter((id) => id !== added.id),
-  );
-  return replaceById(
-    resources.filter((resource) => !descendantIds.has(resource.id)),
-    [added],
-  );
+  const descendantIds = new Set(descendantsOf(added).map(({ id }) => id));
+  const others = resources.filter(({ id }) => id === added.id || !descendantIds.has(id));
+  return replaceById(others, [added]);
 }
 
 /** Replaces the member or child that has the id of `added`, if there is one and the nesting is valid. */
-function replaceInResource(resource: Resource, added: Primitive | Group): Resource {
-  switch (resource.kind) {
-    case "primitive":
-      return resource;
-    case "group":
-      return added.kind === "primitive" ? replaceInGroup(resource, added) : resource;
-    case "clone":
-      return replaceInClone(resource, added);
+function replaceInResource<R extends Resource>(resource: R, added: Primitive | Group): R {
+  if (resource.kind === "clone") {
+    const child = resource.child.id === added.id ? added : replaceInResource(resource.child, added);
+    return child === resource.child ? resource : { ...resource, child };
   }
-}
-
-function replaceInGroup(group: Group, added: Primitive): Group {
-  if (!group.members.some((member) => member.id === added.id)) return group;
-  return { ...group, members: group.members.map((member) => (member.id === added.id ? added : member)) };
-}
-
-function replaceInClone(clone: Clone, added: Primitive | Group): Clone {
-  if (clone.child.id === added.id) return { ...clone, child: added };
-  if (clone.child.kind === "primitive" || added.kind === "group") return clone;
-  const child = replaceInGroup(clone.child, added);
-  return child === clone.child ? clone : { ...clone, child };
+  if (resource.kind !== "group" || added.kind !== "primitive") return resource;
+  const isMember = resource.members.some(({ id }) => id === added.id);
+  return isMember ? { ...resource, members: replaceById(resource.members, [added]) } : resource;
 }

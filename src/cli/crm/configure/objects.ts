@@ -5,7 +5,7 @@
  * An existing id is rejected without --force, because a typo would otherwise replace a whole definition.
  */
 import { isDeepStrictEqual } from "node:util";
-import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
+import { EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { problemText } from "../../../formats/common/problem.js";
 import { alreadyExists, notSupported } from "../../common/command-error.js";
@@ -63,7 +63,7 @@ export async function addStatement(keyword: string, call: Invocation): Promise<n
 }
 
 /** Returns the configuration with the statement merged in, and any new warnings. */
-async function mergeStatement(keyword: string, call: Invocation, state: ClusterState): Promise<MergedStatement> {
+async function mergeStatement(keyword: string, call: Invocation, state: ClusterState) {
   const existingIssues = findIssues(state.revision.configuration, state).map(problemText);
   const { configuration, warnings } = await readConfiguration(statementText(keyword, call), state, {
     method: "update",
@@ -75,9 +75,4 @@ async function mergeStatement(keyword: string, call: Invocation, state: ClusterS
 
 function statementText(keyword: string, { args, written }: Invocation): string {
   return `${keyword} ${written?.join(" ") ?? joinAsCrmSyntax(args)}`;
-}
-
-interface MergedStatement {
-  readonly configuration: Configuration;
-  readonly warnings: readonly string[];
 }

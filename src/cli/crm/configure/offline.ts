@@ -1,9 +1,12 @@
 /** Lets `import`, `verify FILE` and `plan FILE` run without a daemon, so that users can try them before they migrate. */
 
+import type { Configuration } from "../../../core/cib/configuration.js";
 import { mentionedNodes } from "../../../core/cib/mentioned-nodes.js";
+import { clusterProperty } from "../../../core/cib/options/registry.js";
+import { secretParameters } from "../../../core/cib/secret-values.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { hasNodeStates } from "../../../formats/cib-xml/status.js";
-import { CommandError } from "../../common/command-error.js";
+import { CommandError, RequestError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { detectFormat, readText } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
@@ -30,7 +33,32 @@ export async function readForPreview(session: Session, text: string, options: Re
     ? { ...(await readConfiguration(text, state, { ...options, history: () => session.revisions() })), state }
     : await readOffline(session, text, options);
   for (const warning of preview.warnings) session.warn(warning);
+  if (state?.quorate && session.isLive) await validateWithCluster(session, preview.configuration);
+  else warnOfRequirements(session, preview.configuration);
   return preview;
+}
+
+/** The DC has further checks, which depend on its secrets, its nodes and their settings. */
+async function validateWithCluster(session: Session, configuration: Configuration): Promise<void> {
+  try {
+    await session.validate({ kind: "replace-configuration", configuration, comment: "" });
+  } catch (error) {
+    if (!(error instanceof RequestError)) throw error;
+    // A preview needs neither quorum nor the permission to write.
+    if (error.exitCode !== ExitCode.invalidConfiguration) warnOfRequirements(session, configuration);
+    else if (session.options.force) session.warn(error.message);
+    else throw error;
+  }
+}
+
+/** Names the settings that only a running cluster can validate. */
+function warnOfRequirements(session: Session, configuration: Configuration): void {
+  for (const { owner, name } of secretParameters(configuration))
+    session.warn(
+      `${name} of ${owner} refers to a secret: only a cluster that stores it, or \`crm setup from-pacemaker\`, can load this`,
+    );
+  if (clusterProperty(configuration, "fence-reaction") === "panic")
+    session.warn("fence-reaction=panic: only a cluster whose nodes have a reboot command can load this");
 }
 
 /** Throws CommandError if loading the file would fail. */

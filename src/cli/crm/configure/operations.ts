@@ -1,6 +1,6 @@
 /** `monitor`, `default-timeouts` and `validate-all`: commands for the operations of an existing primitive. */
 
-import { allResources, type OperationConfig, type Primitive } from "../../../core/cib/configuration.js";
+import type { OperationConfig, Primitive } from "../../../core/cib/configuration.js";
 import { withPrimitive } from "../../../core/cib/editing/map-resources.js";
 import { withOperation } from "../../../core/cib/editing/operation-edits.js";
 import { primitiveValues } from "../../../core/cib/options/attribute-sets.js";
@@ -8,7 +8,7 @@ import { parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { withSpelling } from "../../../formats/common/spelling.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
-import { requireResource } from "../../operations/object-names.js";
+import { definitionOf, requireResource } from "../../operations/object-names.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 
@@ -74,7 +74,7 @@ function withRecommendedTimeouts(primitive: Primitive, recommended: readonly Rec
 
 function requireConfiguredPrimitive(state: ClusterState, id: string): Primitive {
   requireResource(state, id);
-  const resource = allResources(state.revision.configuration).find((each) => each.id === id);
+  const resource = definitionOf(state, id);
   if (resource?.kind === "primitive") return resource;
   throw usageError(`${id} is a ${resource?.kind}; only a primitive has an agent`);
 }

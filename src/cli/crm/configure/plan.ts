@@ -6,12 +6,15 @@
 import { buildSchedulerInput } from "../../../client/scheduler-input.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { formatVersion } from "../../../core/cib/revision.js";
+import { describeImpact } from "../../../core/impact/consequence.js";
+import { deferredStops } from "../../../core/impact/services.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { observedView } from "../../../core/scheduler/current.js";
 import { outageLines } from "../../../core/scheduler/explain/outages.js";
 import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
-import { CommandError, usageError } from "../../common/command-error.js";
+import { CommandError, invalidConfiguration, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { withoutEmptyNodes } from "../../operations/backends/conversion.js";
 import { formatChanges } from "../../operations/change-lines.js";
@@ -33,14 +36,13 @@ const SIMULATE_FLAGS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** `[nograph] [v...] [scores] [actions] [utilization]` */
-export async function simulate({ args, session }: Invocation): Promise<number> {
+export async function simulate({ args, session }: Invocation): Promise<void> {
   const flags = args.flatMap((word) => {
     const simulateFlags = /^v+$/.test(word) ? [] : SIMULATE_FLAGS[word];
     if (simulateFlags) return simulateFlags;
     throw usageError(`unknown argument '${word}': use ${Object.keys(SIMULATE_FLAGS).join(", ")}`);
   });
   session.print(await runSimulation(session, ["--run", "--why", ...flags]));
-  return ExitCode.ok;
 }
 
 /** Runs crm_simulate with `flags` on the pending configuration and the events injected with `crm cibstatus`. */
@@ -61,7 +63,7 @@ export async function readStatusFile(path: string): Promise<ScheduleInput> {
 }
 
 /** Previews replacing the configuration with a file or, without a file, committing the pending changes. */
-export async function plan({ args, options, session }: Invocation): Promise<number> {
+export async function plan({ args, options, session }: Invocation): Promise<void> {
   const [file] = args;
   const resetsState = options.resetState === true;
   const { state, before, after } = await readPlan(session, file, resetsState);
@@ -72,14 +74,13 @@ export async function plan({ args, options, session }: Invocation): Promise<numb
     session.print([`Changes to the configuration (${version}):`, ...changes.map((line) => `  ${line}`), ""]);
   else if (!state.status.imported) {
     session.print([`The configuration (${version}) is already up to date; nothing would change.`]);
-    return ExitCode.ok;
+    return;
   }
   // Another cluster manager may have produced a file's status, so Quorate may act even without a change.
   session.print(formatImpact({ ...state, revision: { ...state.revision, configuration: after } }));
   const flags = `--base ${version}${resetsState ? " --reset-state" : ""}`;
   if (file !== undefined && file !== "-" && !state.status.imported)
     session.print(["", `To apply these changes, run: crm configure apply ${file} ${flags}`]);
-  return ExitCode.ok;
 }
 
 async function readPlan(session: Session, file: string | undefined, resetsState: boolean) {
@@ -95,17 +96,19 @@ async function readPlan(session: Session, file: string | undefined, resetsState:
 /** A change may keep existing errors, but no cluster has accepted a file's configuration yet. */
 function requireLoadable(configuration: Configuration, state: ClusterState): void {
   const errors = findIssues(configuration, state).filter(({ severity }) => severity === "error");
-  if (errors.length > 0) throw new CommandError(ExitCode.invalidConfiguration, errors.map(formatIssue).join("\n"));
+  if (errors.length > 0) throw invalidConfiguration(errors.map(formatIssue).join("\n"));
 }
 
 /** The actions that the cluster would take in this state, and the services that they would interrupt. */
 export function formatImpact(state: ClusterState): readonly string[] {
   const run = runScheduler(buildSchedulerInput(state, Date.now()));
   const summary = transitionSummary(run, { why: true });
-  if (summary.length === 0) return ["The cluster would take no action."];
+  const deferred = describeImpact(deferredStops(observedView(run)));
+  const later = deferred.length > 0 ? ["", "Later:", ...deferred.map((line) => `  * ${line}`)] : [];
+  if (summary.length === 0) return ["The cluster would take no action.", ...later];
   const downtime = outageLines(run);
   const impact = downtime.length > 0 ? downtime : ["", "No service would be interrupted."];
-  return ["Planned actions:", ...summary, ...impact];
+  return ["Planned actions:", ...summary, ...impact, ...later];
 }
 
 /** Like `load replace`. With `--base`, fails if the configuration is no longer at that version. */

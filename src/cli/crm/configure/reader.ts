@@ -1,12 +1,13 @@
 /** Parses and validates a configuration in any supported format, reporting all errors with their source positions. */
 
 import type { Configuration } from "../../../core/cib/configuration.js";
+import { EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import { describeOperatingState, keepOperatingState } from "../../../core/cib/operating-state.js";
 import type { Path } from "../../../core/cib/path.js";
 import { isSameVersion, type Revision } from "../../../core/cib/revision.js";
+import { pick } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import type { ConfigurationContext, ConfigurationResult } from "../../../formats/common/configuration-result.js";
 import { formatProblem, type Problem, problemText, sortedProblems } from "../../../formats/common/problem.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -58,7 +59,8 @@ export async function readConfiguration(
   const merge = method === "update" ? { merge: (loaded: Configuration) => mergeConfiguration(base, loaded) } : {};
   const context = { nodeIds: nodeIdsByName(state.membership), base, dropInvalid, ...merge };
   const formatter = file === undefined ? problemText : formatProblem;
-  const result = await parse(text, file === "-" ? "stdin" : (file ?? ""), format ?? detectFormat(text), context);
+  const parse = await loadParser(text, format ?? detectFormat(text));
+  const result = parse(text, file === "-" ? "stdin" : (file ?? ""), context);
   if (result.kind === "problems")
     throw problemsError(result.problems, formatter, result.wrongFormat ? ExitCode.data : undefined);
   const loaded = method === "push" ? applyPush(base, result.configuration) : result.configuration;
@@ -73,42 +75,18 @@ export async function readConfiguration(
 
 /** Keeps the options and node attributes of `base`, and takes all other objects from `loaded`. */
 function applyPush(base: Configuration, loaded: Configuration): Configuration {
-  const {
-    templates: _templates,
-    tags: _tags,
-    alerts: _alerts,
-    aclRoles: _roles,
-    aclTargets: _users,
-    ...options
-  } = base;
-  return mergeConfiguration({ ...options, resources: [], constraints: [], fencingTopology: [] }, loaded);
+  const kept = pick(base, "properties", "rscDefaults", "opDefaults", "nodes", "xmlNotes");
+  return mergeConfiguration({ ...EMPTY_CONFIGURATION, ...kept }, loaded);
 }
 
-async function parse(
-  text: string,
-  file: string,
-  format: TextFormat,
-  context: ConfigurationContext,
-): Promise<ConfigurationResult> {
-  switch (format) {
-    case "yaml": {
-      // Only quorate.yaml has this key.
-      if (/^cluster *:/m.test(text)) {
-        const { parseFileConfiguration } = await import("../../../formats/node-config/file-configuration.js");
-        return parseFileConfiguration(text, file, context);
-      }
-      const { parseClusterYaml } = await import("../../../formats/cluster-yaml/parser.js");
-      return parseClusterYaml(text, file, context);
-    }
-    case "xml": {
-      const { parseCibXml } = await import("../../../formats/cib-xml/parser.js");
-      return parseCibXml(text, file, context);
-    }
-    case "crm": {
-      const { parseCrmText } = await import("../../../formats/crm/parser.js");
-      return parseCrmText(text, file, context);
-    }
-  }
+/** Loads only the parser that is needed. */
+async function loadParser(text: string, format: TextFormat) {
+  if (format === "xml") return (await import("../../../formats/cib-xml/parser.js")).parseCibXml;
+  if (format === "crm") return (await import("../../../formats/crm/parser.js")).parseCrmText;
+  // Only quorate.yaml has this key.
+  if (/^cluster *:/m.test(text))
+    return (await import("../../../formats/node-config/file-configuration.js")).parseFileConfiguration;
+  return (await import("../../../formats/cluster-yaml/parser.js")).parseClusterYaml;
 }
 
 function problemsError(

@@ -72,12 +72,8 @@ function applyFilter(word: string, { statements, before, tags, objects }: Filter
     case "tag": {
       const tag = tags.find(({ id }) => id === value);
       if (tag) return [tag.id, ...tag.members];
-      throw noSuchObject(
-        `there is no tag ${value}${suggestName(
-          value,
-          tags.map(({ id }) => id),
-        )}`,
-      );
+      const tagIds = tags.map(({ id }) => id);
+      throw noSuchObject(`there is no tag ${value}${suggestName(value, tagIds)}`);
     }
     case "related":
       return idsWhere(({ id, lines }) => id === value || referencedNames(lines).includes(value));

@@ -1,8 +1,10 @@
 /** `crm configure set` for constraints. The names of the values are those of CIB XML, as in crmsh. */
+
 import type { Constraint, LocationRuleConstraint } from "../../../core/cib/configuration.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { parseRole } from "../../../core/model/role.js";
 import { parseScore } from "../../../core/model/score.js";
+import { DISCOVERY_MODES, ORDER_ACTIONS, ORDER_KINDS } from "../../../formats/common/choices.js";
 import { usageError } from "../../common/command-error.js";
 
 interface ValueType {
@@ -20,7 +22,7 @@ const NAME: ValueType = { parse: (text) => text || undefined, expected: "a name"
 const SCORE: ValueType = { parse: parseScore, expected: "a whole number, inf or -inf" };
 const ROLE: ValueType = { parse: parseRole, expected: "Started, Promoted or Unpromoted" };
 const BOOLEAN: ValueType = { parse: parseBoolean, expected: "true or false" };
-const ACTION = oneOf("start", "stop", "promote", "demote");
+const ACTION = oneOf(...ORDER_ACTIONS);
 
 /** The field of the model and the type of each value, by its name. */
 type Fields = Readonly<Record<string, readonly [field: string, type: ValueType]>>;
@@ -28,7 +30,7 @@ type Fields = Readonly<Record<string, readonly [field: string, type: ValueType]>
 const LOCATION: Fields = {
   score: ["score", SCORE],
   role: ["role", ROLE],
-  "resource-discovery": ["discovery", oneOf("always", "never", "exclusive")],
+  "resource-discovery": ["discovery", oneOf(...DISCOVERY_MODES)],
 };
 const COLOCATION: Fields = {
   score: ["score", SCORE],
@@ -36,7 +38,7 @@ const COLOCATION: Fields = {
   influence: ["influence", BOOLEAN],
 };
 const ORDER: Fields = {
-  kind: ["orderKind", oneOf("Mandatory", "Optional", "Serialize")],
+  kind: ["orderKind", oneOf(...ORDER_KINDS)],
   symmetrical: ["symmetrical", BOOLEAN],
 };
 

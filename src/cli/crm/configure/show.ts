@@ -11,21 +11,21 @@ import type { Revision } from "../../../core/cib/revision.js";
 import { SECRET_PLACEHOLDER } from "../../../core/cib/secret-values.js";
 import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { CommandError, usageError } from "../../common/command-error.js";
+import { failingAs, invalidConfiguration, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { splitLines } from "../../common/output.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { selectObjects } from "./selection.js";
 
-export async function show({ args, session }: Pick<Invocation, "args" | "session">): Promise<number> {
+export async function show({ args, session }: Pick<Invocation, "args" | "session">): Promise<void> {
   const { text, problem } = await configurationText(args, session, "masked");
   if (problem) session.warn(problem);
-  session.print(text === "" ? [] : text.replace(/\n$/, "").split("\n"));
-  return ExitCode.ok;
+  session.print(splitLines(text));
 }
 
 /** A saved file must be loadable again, so it includes passwords and is readable by its owner only. */
-export async function save({ args, session }: Invocation): Promise<number> {
+export async function save({ args, session }: Invocation): Promise<void> {
   const file = args.at(-1) ?? "";
   if (file === "-") await show({ args: args.slice(0, -1), session });
   else saveFile(file, await loadableText(args.slice(0, -1), session, "included"));
@@ -35,10 +35,9 @@ export async function save({ args, session }: Invocation): Promise<number> {
   const isComplete = args.slice(0, -1).every((word) => word === "yaml" || word === "xml");
   if (state.length > 0 && isComplete && file !== "-")
     session.warn(`${file} includes ${state.join(", ")}, which loading it will set again`);
-  return ExitCode.ok;
 }
 
-export async function exportCib({ args: [file = ""], session }: Invocation): Promise<number> {
+export async function exportCib({ args: [file = ""], session }: Invocation): Promise<void> {
   const { exportForPacemaker } = await import("../../../formats/cib-xml/pacemaker-export.js");
   const { revision, membership } = await session.pendingChanges.state();
   const configuration = file === "-" ? obscureSecrets(revision.configuration, isSecretName) : revision.configuration;
@@ -47,7 +46,6 @@ export async function exportCib({ args: [file = ""], session }: Invocation): Pro
   if (file === "-") session.print(text.trimEnd().split("\n"));
   else saveFile(file, text);
   warnAboutOmissions(session, revision, file);
-  return ExitCode.ok;
 }
 
 /** An exported configuration is easily mistaken for a backup. Passwords are masked only on standard output. */
@@ -64,11 +62,7 @@ function warnAboutOmissions(session: Session, { configuration, files }: Revision
 }
 
 function saveFile(file: string, text: string): void {
-  try {
-    writePrivateFile(file, text);
-  } catch (error) {
-    throw new CommandError(ExitCode.cannotCreate, `cannot write ${file}: ${(error as Error).message}`);
-  }
+  failingAs(ExitCode.cannotCreate, `cannot write ${file}`, () => writePrivateFile(file, text));
 }
 
 /** Like `configurationText`, for text that will be loaded again. Throws CommandError if that would change its meaning. */
@@ -78,7 +72,7 @@ export async function loadableText(
   secrets: "masked" | "included",
 ): Promise<string> {
   const { text, problem } = await configurationText(args, session, secrets);
-  if (problem) throw new CommandError(ExitCode.invalidConfiguration, problem);
+  if (problem) throw invalidConfiguration(problem);
   return text;
 }
 

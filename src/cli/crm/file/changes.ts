@@ -89,20 +89,10 @@ export async function pushFiles(call: Invocation): Promise<number> {
   return exitCode;
 }
 
-export async function rollBackFiles(call: Invocation): Promise<number> {
-  const files = selectFiles(await clusterState(call.session), call.args);
-  return rollOut(
-    call,
-    files.map(({ path }) => ({ path, previous: true })),
-  );
-}
-
-export async function restoreFiles(call: Invocation): Promise<number> {
-  const files = selectFiles(await clusterState(call.session), call.args);
-  return rollOut(
-    call,
-    files.map(({ path }) => ({ path })),
-  );
+/** Rolls out a version that the cluster already has. */
+export async function rollOutStored(call: Invocation, version: Pick<FileUpdate, "previous">): Promise<number> {
+  const updates = selectFiles(await clusterState(call.session), call.args).map(({ path }) => ({ path, ...version }));
+  return rollOut(call, updates);
 }
 
 export async function removeFiles({ args, line, session }: Invocation): Promise<void> {

@@ -1,6 +1,6 @@
 /** `crm file`: keeps proxy configurations, certificates and other files identical on all nodes. */
 import type { Commands } from "../command.js";
-import { addFiles, pushFiles, removeFiles, restoreFiles, rollBackFiles } from "./changes.js";
+import { addFiles, pushFiles, removeFiles, rollOutStored } from "./changes.js";
 import { diffFiles, listFiles, showFile, showHistory } from "./queries.js";
 
 const FROM_OPTION = {
@@ -42,7 +42,7 @@ export const FILE: Commands = {
     ],
     run: pushFiles,
   },
-  list: { arguments: "", summary: "List the managed files and their state on each node.", run: listFiles },
+  list: { summary: "List the managed files and their state on each node.", run: listFiles },
   show: {
     arguments: "<path>",
     summary: "Print the cluster's version of a file, unless it is secret.",
@@ -60,11 +60,15 @@ export const FILE: Commands = {
     run: diffFiles,
   },
   history: { arguments: "[path]", summary: "List the rollouts and their outcomes.", run: showHistory },
-  rollback: { arguments: "<path...>", summary: "Roll out the previous version of files.", run: rollBackFiles },
+  rollback: {
+    arguments: "<path...>",
+    summary: "Roll out the previous version of files.",
+    run: (call) => rollOutStored(call, { previous: true }),
+  },
   restore: {
     arguments: "<path...>",
     summary: "Undo local changes: install the cluster's version of files on all nodes again.",
-    run: restoreFiles,
+    run: (call) => rollOutStored(call, {}),
   },
   remove: { arguments: "<path...>", summary: "Stop managing files. They stay on the nodes.", run: removeFiles },
 };

@@ -11,7 +11,7 @@ import { type FileRow, fileProblems, fileRows, formatExpiry } from "../../../sta
 import { formatDate } from "../../../status/text/date.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { exactValue } from "../../common/output.js";
+import { exactValue, splitLines } from "../../common/output.js";
 import { compareVersions, type FileVersion } from "../../operations/file-differences.js";
 import { requireNode } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
@@ -136,8 +136,4 @@ async function localVersion(path: string, node: string): Promise<FileVersion> {
   if (!existsSync(path)) return { label: `missing on ${node}`, content: Buffer.alloc(0), secret: false };
   const content = await readContent(path, []);
   return { label: `on ${node}`, content, secret: false };
-}
-
-function splitLines(text: string): string[] {
-  return text === "" ? [] : text.replace(/\n$/, "").split("\n");
 }

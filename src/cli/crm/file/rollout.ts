@@ -77,12 +77,13 @@ function followRollout(session: Session, id: string): Promise<ClusterState> {
 
 function reportCommitted(session: Session, state: ClusterState, paths: readonly string[]): void {
   const rows = fileRows(state).filter(({ path }) => paths.includes(path));
+  const isBehind = ({ state }: { readonly state: string }) => state === "offline" || state === "outdated";
   for (const { path, version, nodes } of rows) {
-    const online = nodes.filter((each) => each.state !== "offline").map(({ node }) => node);
+    const online = nodes.filter((each) => !isBehind(each)).map(({ node }) => node);
     session.info(`${path}: version ${version} is active on ${online.join(" ")}`);
   }
-  for (const { node } of rows[0]?.nodes.filter((each) => each.state === "offline") ?? [])
-    session.warn(`${node} is offline: it will install the files before it may take over`);
+  for (const { node, state } of rows[0]?.nodes.filter(isBehind) ?? [])
+    session.warn(`${node} is ${state}: it will install the files before it may take over`);
   for (const { node, path, text } of fileProblems(state, Date.now()))
     if (node === undefined && paths.includes(path)) session.warn(text);
 }

@@ -1,5 +1,12 @@
 /** Per-node values in `crm file add` and `crm file push`. */
-import { type FileTemplate, findTemplateError, type ManagedFile, valuesOn } from "../../../core/cib/managed-files.js";
+import {
+  type FileTemplate,
+  findFile,
+  findTemplateError,
+  type ManagedFile,
+  missingValues,
+  valuesOn,
+} from "../../../core/cib/managed-files.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -38,7 +45,10 @@ export function applyTemplateOptions(
   return template;
 }
 
-/** Throws CommandError unless every node, online or not, has a value for every placeholder. Warns of unused values. */
+/**
+ * Throws CommandError unless every node, online or not, has a value for every placeholder. Only warns of a value that a
+ * node has lacked since it joined, and of unused values.
+ */
 export function checkValues(
   session: Session,
   state: ClusterState,
@@ -47,14 +57,15 @@ export function checkValues(
   template: FileTemplate,
 ): void {
   const [nodes, names] = [sortedKeys(state.membership.nodes), placeholdersIn(content)];
+  const current = findFile(state.revision.files?.current ?? [], path);
   for (const name of names) {
     const lacking = nodes.filter((node) => !Object.hasOwn(valuesOn(template, node), name));
     if (lacking.length === 0) continue;
     const remedy = `crm file add ${shellQuote(path)} ${lacking.map((node) => `--set ${node}:${name}=VALUE`).join(" ")}`;
-    throw new CommandError(
-      ExitCode.data,
-      `{{${name}}} in ${path} has no value for ${lacking.join(", ")}; use: ${remedy}`,
-    );
+    const problem = `{{${name}}} in ${path} has no value for ${lacking.join(", ")}; use: ${remedy}`;
+    if (!lacking.every((node) => current && missingValues(current, node).includes(name)))
+      throw new CommandError(ExitCode.data, problem);
+    session.warn(problem);
   }
   for (const key of Object.keys(template.values)) {
     const [name = "", node] = key.split(":").reverse();

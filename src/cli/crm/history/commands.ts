@@ -4,8 +4,10 @@
  * In the shell, `limit`, `detail`, `exclude` and `source` apply to later commands. They also print their result at
  * once, so that they are useful as single commands.
  */
+
 import type { JournalEvent } from "../../../core/journal/event.js";
 import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
+import { defined } from "../../../formats/common/defined.js";
 import { formatDate } from "../../../status/text/date.js";
 import { usageError } from "../../common/command-error.js";
 import { requireNode } from "../../operations/object-names.js";
@@ -29,13 +31,11 @@ const TIME_RANGE: readonly CommandOption[] = [
 
 export const HISTORY: Commands = {
   info: {
-    arguments: "",
     summary: "Show the period that the journal covers and the number of entries.",
     options: [OUTPUT_FORMAT],
     run: infoCommand,
   },
   latest: {
-    arguments: "",
     summary: "Show the latest transition with its trigger, actions and results.",
     options: [OUTPUT_FORMAT],
     run: showLatestTransition,
@@ -48,7 +48,6 @@ export const HISTORY: Commands = {
     run: limitCommand,
   },
   transitions: {
-    arguments: "",
     summary: "List the transitions, one per line.",
     options: TIME_RANGE,
     run: listTransitions,
@@ -87,7 +86,6 @@ export const HISTORY: Commands = {
       showEntries(call, (entry) => call.args.length === 0 || call.args.some((node) => concernsNode(entry, node))),
   },
   events: {
-    arguments: "",
     summary: "Show one line for each change: failures with their outcome, joins, and commands.",
     options: TIME_RANGE,
     run: (call) => (wantsJson(call.options) ? showEntries(call, isNotable) : showChanges(call)),
@@ -162,11 +160,7 @@ async function limitCommand(call: Invocation): Promise<void> {
   const { args, session } = call;
   const [from, to] = args;
   const { from: _from, to: _to, ...otherFilters } = session.historyFilter;
-  session.historyFilter = {
-    ...otherFilters,
-    ...(from === undefined ? {} : { from }),
-    ...(to === undefined ? {} : { to }),
-  };
+  session.historyFilter = { ...otherFilters, ...defined({ from, to }) };
   return from === undefined ? infoCommand(call) : showEntries(call, () => true);
 }
 

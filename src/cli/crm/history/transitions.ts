@@ -2,12 +2,13 @@
  * `transitions`, `transition`, `latest` and `peinputs`: list transitions and show their triggers, actions and results.
  */
 
-import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
+import { entryKey, type JournalEntry } from "../../../core/journal/entry.js";
 import { formatElapsed } from "../../../core/model/duration.js";
 import { getOwn } from "../../../core/model/records.js";
 import { formatChange, transitionName } from "../../../status/text/journal-entries.js";
 import { type Line, line } from "../../../status/text/lines.js";
 import { usageError } from "../../common/command-error.js";
+import type { Session } from "../../operations/session.js";
 import { type Invocation, wantsJson } from "../command.js";
 import { findTransition, isTransitionEntry, type TransitionEntry } from "./find-transition.js";
 import { entryJson, formatEntries, formatIsoTime, formatJson, formatTimestamp, printLines } from "./format.js";
@@ -19,10 +20,7 @@ export async function listTransitions({ session, options }: Invocation): Promise
   if (wantsJson(options))
     session.print([formatJson({ transitions: transitions.map((entry) => transitionJson(entry, journal)) })]);
   else {
-    printLines(
-      session,
-      transitions.map((entry) => formatTransition(entry, journal)),
-    );
+    printTransitionList(session, transitions, journal);
     reportIfEmpty(transitions, journal, session, options);
   }
 }
@@ -43,12 +41,13 @@ export async function listTransitionNames({ args, session, options }: Invocation
   });
   const listed = ranges.length > 0 ? inRanges : inTimeRange(transitions, options, session);
   const isVerbose = ranges.length < args.length;
-  if (isVerbose)
-    printLines(
-      session,
-      listed.map((entry) => formatTransition(entry, journal)),
-    );
+  if (isVerbose) printTransitionList(session, listed, journal);
   else session.print(listed.map(formatTransitionName));
+}
+
+function printTransitionList(session: Session, entries: readonly TransitionEntry[], journal: readonly JournalEntry[]) {
+  const lines = entries.map((entry) => formatTransition(entry, journal));
+  printLines(session, lines);
 }
 
 function formatTransitionName(entry: TransitionEntry): string {
@@ -68,11 +67,8 @@ function formatTransition(entry: TransitionEntry, journal: readonly JournalEntry
 }
 
 function findEndEntry(entry: JournalEntry, journal: readonly JournalEntry[]): JournalEntry | undefined {
-  return journal.find(({ event, cause }) => event.kind === "transition-ended" && isSameEntryId(cause, entry.id));
-}
-
-function isSameEntryId(a: EntryId | undefined, b: EntryId): boolean {
-  return a !== undefined && entryKey(a) === entryKey(b);
+  const key = entryKey(entry.id);
+  return journal.find(({ event, cause }) => event.kind === "transition-ended" && cause && entryKey(cause) === key);
 }
 
 const SUBCOMMANDS: Readonly<Record<string, (reference: string, call: Invocation) => Promise<void>>> = {
@@ -93,7 +89,8 @@ export async function transitionCommand(call: Invocation): Promise<void> {
   if (extraArgs[0] !== undefined && subcommand !== "save")
     throw usageError(`unexpected argument '${extraArgs[0]}' after ${reference}`);
   if (run) return run(reference, { ...call, args: extraArgs });
-  await showTransition(reference, call);
+  const journal = await readJournal(call.session);
+  printTransition(findTransition(reference, journal), [], journal, call);
   if (call.args.includes("scores")) await (await import("./replay.js")).showScores(reference, call);
 }
 
@@ -112,11 +109,6 @@ export async function showLatestTransition(call: Invocation): Promise<void> {
     journal,
     call,
   );
-}
-
-async function showTransition(reference: string, call: Invocation): Promise<void> {
-  const journal = await readJournal(call.session);
-  printTransition(findTransition(reference, journal), [], journal, call);
 }
 
 function printTransition(

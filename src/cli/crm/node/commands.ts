@@ -200,14 +200,8 @@ export function formatAttribute(state: ClusterState, node: NodeName, name: strin
 
 function attributesInScope({ revision, status }: ClusterState, node: NodeName, scope: AttributeScope): Values {
   const config = revision.configuration.nodes[node];
-  switch (scope) {
-    case "nodes":
-      return currentValues(config?.attributes);
-    case "status":
-      return status.nodes[node]?.attributes ?? {};
-    case "utilization":
-      return currentValues(config?.utilization);
-  }
+  if (scope === "status") return status.nodes[node]?.attributes ?? {};
+  return currentValues(scope === "nodes" ? config?.attributes : config?.utilization);
 }
 
 export function attributeRequest(

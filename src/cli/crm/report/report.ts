@@ -15,18 +15,20 @@ import type { Projection } from "../../../core/access/projection.js";
 import { PUBLIC_PROJECTION, projectJournal, projectResponse } from "../../../core/access/projection.js";
 import { reportProjection } from "../../../core/access/redaction.js";
 import { errorMessage } from "../../../core/model/invariant.js";
-import { asCommandError, CommandError, notSupported, usageError } from "../../common/command-error.js";
+import { asCommandError, failingAs, notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { packageVersion } from "../../common/installation.js";
 import { formatOutput, type Output } from "../../common/output.js";
 import { JOURNAL_FILE } from "../../operations/saved-journal.js";
 import { Session } from "../../operations/session.js";
+import { NO_OPTIONS } from "../../operations/session-services.js";
 import type { Commands, Invocation } from "../command.js";
 import { findTarget, parseCommandLine } from "../command-line/parser.js";
 import { CONFIGURE } from "../configure/commands.js";
 import { COROSYNC } from "../corosync.js";
 import { FENCE } from "../fence.js";
 import { HISTORY } from "../history/commands.js";
+import { formatTimestamp } from "../history/format.js";
 import { parseTimeArgument } from "../history/time.js";
 import { verify } from "../preview.js";
 import { STATUS } from "../status.js";
@@ -73,12 +75,9 @@ export async function report({ args, options, session }: Invocation): Promise<vo
     withPinnedPath(path, {}, (pinned) => mkdirSync(pinned, { mode: 0o700 }));
     for (const [name, text] of Object.entries(contents)) writePrivateFile(join(path, name), mask(text), "create");
   };
-  try {
-    if (options.directory === true) writeFolder(folder);
-    else writeArchive(archive, basename(folder), writeFolder);
-  } catch (error) {
-    throw new CommandError(ExitCode.cannotCreate, `cannot save the report: ${(error as Error).message}`);
-  }
+  const save = () =>
+    options.directory === true ? writeFolder(folder) : writeArchive(archive, basename(folder), writeFolder);
+  failingAs(ExitCode.cannotCreate, "cannot save the report", save);
   session.info(`saved the report to ${options.directory === true ? folder : archive}`);
 }
 
@@ -106,7 +105,7 @@ function parseTimeRange({ from = "12h", to = "now" }: Invocation["options"]): Ti
 
 /** Formats local time as `2026-11-21T09:28:33`. */
 function formatLocalTime(epochMs: number): string {
-  return new Date(epochMs - new Date(epochMs).getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
+  return formatTimestamp(epochMs).slice(0, 19).replace(" ", "T");
 }
 
 // ---- output of crm commands ----
@@ -142,7 +141,7 @@ async function captureOutput(line: string, projection: Projection): Promise<stri
   const lines: string[] = [];
   const write = (output: Output) => void lines.push(formatOutput(output));
   const terminal = { isTty: false, print: write, printError: write, prompt: async () => undefined };
-  const session = new Session(terminal, { force: false, yes: false, no: true, wait: false, colour: false });
+  const session = new Session(terminal, { ...NO_OPTIONS, no: true });
   session.filter = (response) => projectResponse(response, projection);
   try {
     await runCommand(line, session);
@@ -156,7 +155,7 @@ async function captureOutput(line: string, projection: Projection): Promise<stri
 
 /** The commands that a report uses, by level. The general dispatcher would form an import cycle with this file. */
 const LEVELS: Readonly<Record<string, Commands>> = {
-  "": { status: STATUS, verify: { arguments: "", summary: "", run: verify } },
+  "": { status: STATUS, verify: { summary: "", run: verify } },
   configure: CONFIGURE,
   corosync: COROSYNC,
   fence: FENCE,

@@ -1,13 +1,13 @@
 /** `crm resource check`: runs health checks now, and prints each node's result. */
+
 import type { CheckAttempt } from "../../../core/cib/check-results.js";
 import { listChecks } from "../../../core/cib/checks.js";
-import { allResources, primitivesOf } from "../../../core/cib/configuration.js";
 import { memberNames } from "../../../core/membership/view.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { getOwn } from "../../../core/model/records.js";
 import { noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { requireNode, requireResource } from "../../operations/object-names.js";
+import { primitivesIn, requireNode, requireResource } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
 
 export async function checkCommand({ args, session }: Invocation): Promise<number> {
@@ -15,9 +15,7 @@ export async function checkCommand({ args, session }: Invocation): Promise<numbe
   const state = await session.state();
   const { configuration } = state.revision;
   const id = name === undefined ? undefined : requireResource(state, name);
-  const ids = allResources(configuration).flatMap((each) =>
-    each.id === id ? primitivesOf(each).map(({ id }) => id) : [],
-  );
+  const ids = primitivesIn(state, id).map((each) => each.id);
   const checks = listChecks(configuration).filter(
     (check) =>
       !check.isTimer &&

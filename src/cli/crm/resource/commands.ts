@@ -1,11 +1,15 @@
 /** `crm resource`: starts, stops, moves and inspects resources. */
 
-import { allResources, descendantsOf } from "../../../core/cib/configuration.js";
+import { descendantsOf } from "../../../core/cib/configuration.js";
 import type { Edit } from "../../../core/cib/editing/edits.js";
 import { possibleValues } from "../../../core/cib/options/attribute-sets.js";
+import { applyChange } from "../../../core/impact/change.js";
+import { schedulerInput } from "../../../core/impact/forecast.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { INFINITY } from "../../../core/model/score.js";
 import type { ClusterState, Request, RequestOf } from "../../../core/protocol/client-api.js";
+import { resolve } from "../../../core/scheduler/resolve/resolve.js";
+import { defined } from "../../../formats/common/defined.js";
 import { DEFAULT_DISPLAY } from "../../../status/display-options.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { findResource } from "../../../status/resources.js";
@@ -16,10 +20,10 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { currentValues } from "../../operations/current-values.js";
 import { scheduleCurrentState } from "../../operations/explanation.js";
 import { cleanupRequest } from "../../operations/fail-counts.js";
-import { requireNode, requireResource } from "../../operations/object-names.js";
+import { definitionOf, requireNode, requireResource } from "../../operations/object-names.js";
 import { locationLines } from "../../operations/resource-location.js";
 import type { ValueKind } from "../../operations/resource-values.js";
-import type { Session } from "../../operations/session.js";
+import type { CommandContext, Session } from "../../operations/session.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { EXPLAIN, WHY } from "./explain.js";
 import { onlyActiveNode, parseExpiry, parsePlacement } from "./placement-arguments.js";
@@ -73,7 +77,7 @@ export const RESOURCE: Commands = {
   },
   manage: {
     arguments: "<rsc...>",
-    summary: "Let the cluster manage resources again (sets is-managed=true).",
+    summary: "Let the cluster manage resources again (removes is-managed=false).",
     run: (call) => setMetaAttribute(call, IS_MANAGED, "true"),
   },
   unmanage: {
@@ -158,7 +162,7 @@ export const RESOURCE: Commands = {
       session.print(listOperations(await session.state(), { resource, node, all: false }).lines);
     },
   },
-  scores: { arguments: "", summary: "Show the score of every resource on every node.", run: showScores },
+  scores: { summary: "Show the score of every resource on every node.", run: showScores },
   explain: EXPLAIN,
   why: WHY,
 };
@@ -212,6 +216,7 @@ function promotableClone({ revision }: ClusterState, id: string): string {
 async function setMetaAttribute({ args, session, line }: Invocation, option: string, value: string): Promise<void> {
   const state = await session.state();
   const ids = args.map((word) => requireResource(state, word));
+  const resumes = option === IS_MANAGED ? value === "true" : option === "maintenance" && value === "false";
   const requests: Request[] = [];
   for (const id of ids) {
     for (const child of conflictingChildren(state, id, option, value)) {
@@ -219,9 +224,30 @@ async function setMetaAttribute({ args, session, line }: Invocation, option: str
         requests.push(editRequest({ kind: "resource-meta", resource: child, set: {}, remove: [option] }, line));
       } else session.warn(`${child} keeps its own ${option} setting`);
     }
-    requests.push(metaAttributeRequest(id, option, value, line));
+    if (resumes) requests.push(resumeRequest({ session, line }, state, id, option, value));
+    else requests.push(metaAttributeRequest(id, option, value, line));
   }
   await session.requestAll(requests);
+}
+
+/**
+ * Removes the option, because an explicit `value` would exempt the resource from a later maintenance of its group or
+ * clone. Only rsc_defaults and templates are overridden.
+ */
+function resumeRequest(
+  { session, line }: CommandContext,
+  state: ClusterState,
+  id: string,
+  option: string,
+  value: string,
+) {
+  const removal = editRequest({ kind: "resource-meta", resource: id, set: {}, remove: [option] }, line);
+  const after = resolve(schedulerInput(applyChange(state, removal, Date.now()), Date.now())).resourcesById;
+  if (isSameValue(after.get(id)?.meta[option] ?? value, value)) return removal;
+  const origin = after.get(id)?.originOf(option) ?? id;
+  if (origin === id || !after.has(origin)) return metaAttributeRequest(id, option, value, line);
+  session.warn(`${id} stays unmanaged because of the ${option} setting of ${origin}`);
+  return removal;
 }
 
 export function maintenance(call: Invocation): Promise<void> {
@@ -241,8 +267,7 @@ function editRequest(edit: Edit, comment: string): Request {
 
 /** The descendants of a group or clone that override `option` with a different value. */
 export function conflictingChildren(state: ClusterState, id: string, option: string, value: string): string[] {
-  const configuration = state.revision.configuration;
-  const resource = allResources(configuration).find((candidate) => candidate.id === id);
+  const resource = definitionOf(state, id);
   if (!resource) return [];
   const conflicts = (childValue: string) => !isSameValue(childValue, value);
   return descendantsOf(resource)
@@ -302,11 +327,9 @@ export function parseMove(
   if (options.pin !== true && until === undefined && options.promoted !== true)
     return from === undefined ? { kind: "move", resource, to: node } : { kind: "move", resource, from };
   return locationEdit(
-    resource,
-    node ?? from ?? "",
+    { resource, node: node ?? from ?? "", until },
     from === undefined ? INFINITY : -INFINITY,
-    until,
-    options.promoted === true,
+    options,
   );
 }
 
@@ -326,26 +349,17 @@ export function parseBan(
 ): LocationEdit {
   const { resource, node, until: positionalExpiry } = parsePlacement(args, state, nowMs);
   const until = typeof options.for === "string" ? parseExpiry(options.for, nowMs) : positionalExpiry;
-  return locationEdit(
-    resource,
-    node ?? onlyActiveNode(resource, state, nowMs),
-    -INFINITY,
-    until,
-    options.promoted === true,
-  );
+  return locationEdit({ resource, node: node ?? onlyActiveNode(resource, state, nowMs), until }, -INFINITY, options);
 }
 
 type LocationEdit = Extract<Edit, { kind: "add-location" }>;
 
 function locationEdit(
-  resource: string,
-  node: string,
+  target: Pick<LocationEdit, "resource" | "node" | "until">,
   score: number,
-  until: string | undefined,
-  promoted: boolean,
+  options: Invocation["options"],
 ): LocationEdit {
-  const role = promoted ? { role: "Promoted" as const } : {};
-  return { kind: "add-location", resource, node, score, ...(until === undefined ? {} : { until }), ...role };
+  return { kind: "add-location", ...defined(target), score, ...(options.promoted === true && { role: "Promoted" }) };
 }
 
 function reportConstraint(message: string, { resource, until }: LocationEdit, session: Session): void {

@@ -10,32 +10,23 @@ import { formatScore, parseScore } from "../../../core/model/score.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import { failCountAttributes } from "../../../core/transition/clear-history.js";
 import { usageError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
 import { failCount, failureOperationKey, resolveFailCountResource } from "../../operations/fail-counts.js";
 import { requireNode } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
 
 /** `RSC show|delete NODE`, `RSC set NODE COUNT [OPERATION] [INTERVAL]`. */
-export async function failCountCommand({ args, session }: Invocation): Promise<number> {
+export async function failCountCommand({ args, session }: Invocation): Promise<void> {
   const [id = "", action = "", nodeName = "", ...extraArgs] = args;
   const state = await session.state();
   const resource = resolveFailCountResource(state, id);
   const node = requireNode(state, nodeName);
   if (action !== "set" && extraArgs.length > 0)
     throw usageError(`unexpected argument '${extraArgs[0]}' after ${action} ${node}`);
-  switch (action) {
-    case "show":
-      session.print([`scope=status  name=fail-count-${resource} value=${failCount(state, resource, node)}`]);
-      return ExitCode.ok;
-    case "delete":
-      session.info(await session.request({ kind: "cleanup", resource, node }));
-      return ExitCode.ok;
-    case "set":
-      await session.request(setFailCountRequest(state, resource, node, extraArgs));
-      return ExitCode.ok;
-    default:
-      throw usageError(`unknown action '${action}': use set, delete or show`);
-  }
+  if (action === "show")
+    session.print([`scope=status  name=fail-count-${resource} value=${failCount(state, resource, node)}`]);
+  else if (action === "delete") session.info(await session.request({ kind: "cleanup", resource, node }));
+  else if (action === "set") await session.request(setFailCountRequest(state, resource, node, extraArgs));
+  else throw usageError(`unknown action '${action}': use set, delete or show`);
 }
 
 function setFailCountRequest(state: ClusterState, resource: string, node: string, args: readonly string[]): Request {

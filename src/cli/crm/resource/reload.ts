@@ -1,7 +1,7 @@
 /** `crm resource reload`: makes a running resource read its files again, without a restart. */
-import { allResources, primitivesOf } from "../../../core/cib/configuration.js";
+
 import { fileProblems, fileRows } from "../../../status/files.js";
-import { requireNode, requireResource } from "../../operations/object-names.js";
+import { primitivesIn, requireNode, requireResource } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
 
 export async function reloadCommand({ args, session }: Invocation): Promise<void> {
@@ -9,8 +9,7 @@ export async function reloadCommand({ args, session }: Invocation): Promise<void
   const state = await session.state();
   const resource = requireResource(state, name);
   const node = nodeName === undefined ? {} : { node: requireNode(state, nodeName) };
-  const definition = allResources(state.revision.configuration).find(({ id }) => id === resource);
-  const ids = definition ? primitivesOf(definition).map(({ id }) => id) : [];
+  const ids = primitivesIn(state, resource).map(({ id }) => id);
   const paths = fileRows(state).flatMap(({ path, resources }) =>
     resources.some((id) => ids.includes(id)) ? path : [],
   );

@@ -1,9 +1,10 @@
 /** `crm resource restart`: requests a restart and reports its progress until it has finished. */
-import { allResources, primitivesOf } from "../../../core/cib/configuration.js";
+
 import type { OperationRecord } from "../../../core/cib/status.js";
 import { type NodeName, primitiveId, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { commandFailed } from "../../common/command-error.js";
+import { primitivesIn } from "../../operations/object-names.js";
 import { findActiveNodes } from "../../operations/resource-location.js";
 import type { Session } from "../../operations/session.js";
 import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
@@ -52,18 +53,14 @@ export class RestartProgress {
   private readonly reported = new Set<string>();
 
   constructor(id: string, before: ClusterState) {
-    const resource = allResources(before.revision.configuration).find((candidate) => candidate.id === id);
-    this.ids = new Set(resource ? primitivesOf(resource).map((primitive) => primitive.id) : []);
+    this.ids = new Set(primitivesIn(before, id).map((primitive) => primitive.id));
     this.newSteps(before);
   }
 
   newSteps(state: ClusterState): string[] {
-    return this.steps(state)
-      .filter(({ key }) => !this.reported.has(key))
-      .map(({ key, text }) => {
-        this.reported.add(key);
-        return text;
-      });
+    const steps = this.steps(state).filter(({ key }) => !this.reported.has(key));
+    for (const { key } of steps) this.reported.add(key);
+    return steps.map(({ text }) => text);
   }
 
   private steps(state: ClusterState): { readonly key: string; readonly text: string }[] {

@@ -7,7 +7,7 @@ import { OBSCURED } from "../../../core/cib/passwords.js";
 import { lookUpSecret, SECRET_CHANGES, secretNames } from "../../../core/cib/secret-values.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { type CommandError, commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
+import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import { exactValue } from "../../common/output.js";
 import { readText } from "../../operations/configuration-text.js";
 import { requireResource } from "../../operations/object-names.js";
@@ -28,16 +28,13 @@ export async function secretCommand({ args, session }: Invocation): Promise<void
     return;
   }
   const change = SECRET_CHANGES.find((each) => each === action);
-  if (!change) throw unknownAction(action);
+  const actions = [...SECRET_CHANGES, "show", "check"];
+  if (!change)
+    throw usageError(`unknown action '${action}'${suggestName(action, actions)}; known: ${actions.join(", ")}`);
   const value = argument === "-" ? ((await readText("-")).split("\n")[0] ?? "") : argument;
   const line = ["crm resource secret", resource, action, name, ...(argument === undefined ? [] : [OBSCURED])].join(" ");
   const request = { kind: "change-secret", resource, name, change, comment: session.options.comment ?? line } as const;
   await session.request(value === undefined ? request : { ...request, value });
-}
-
-function unknownAction(action: string): CommandError {
-  const actions = [...SECRET_CHANGES, "show", "check"];
-  return usageError(`unknown action '${action}'${suggestName(action, actions)}; known: ${actions.join(", ")}`);
 }
 
 function readSecret({ revision }: ClusterState, resource: string, name: string): string {

@@ -5,8 +5,9 @@
  * The setting is a meta-attribute, so it applies on every node until it is removed, and restarts nothing. For a group
  * or clone, it applies to all primitives inside.
  */
+
 import { withDefaultMonitor } from "../../../core/cib/agent-defaults.js";
-import { allResources, type Primitive, type Values } from "../../../core/cib/configuration.js";
+import type { Primitive, Values } from "../../../core/cib/configuration.js";
 import { primitiveValues } from "../../../core/cib/options/attribute-sets.js";
 import {
   ALL_RUNS,
@@ -20,7 +21,7 @@ import { formatDuration, type Millis, parseDuration } from "../../../core/model/
 import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { alreadyExists, type CommandError, noSuchObject, usageError } from "../../common/command-error.js";
-import { requireResource } from "../../operations/object-names.js";
+import { primitivesIn, requireResource } from "../../operations/object-names.js";
 import type { Commands, Invocation } from "../command.js";
 
 export const TRACING: Commands = {
@@ -43,7 +44,7 @@ async function trace(call: Invocation): Promise<void> {
   const args = [...call.args];
   const directory = args.at(-1)?.startsWith("/") ? args.pop() : undefined;
   const [id = "", operation, ...extraArgs] = args;
-  for (const primitive of containedPrimitives(state, id)) {
+  for (const primitive of primitivesIn(state, requireResource(state, id))) {
     const selector = parseSelector(primitive, state, operation, extraArgs);
     const activeSelectors = currentSelectors(primitive, state);
     const selectors =
@@ -62,7 +63,7 @@ async function trace(call: Invocation): Promise<void> {
 async function untrace(call: Invocation): Promise<void> {
   const state = await call.session.state();
   const [id = "", operation, ...extraArgs] = call.args;
-  for (const primitive of containedPrimitives(state, id)) {
+  for (const primitive of primitivesIn(state, requireResource(state, id))) {
     const selector = parseSelector(primitive, state, operation, extraArgs);
     const activeSelectors = currentSelectors(primitive, state);
     if (selector !== ALL_RUNS && !activeSelectors.includes(selector))
@@ -105,13 +106,6 @@ async function setSelectors(
   await session.request({ kind: "edit", edit: { kind: "resource-meta", resource, set, remove }, comment: line });
 }
 
-function containedPrimitives(state: ClusterState, id: string): readonly Primitive[] {
-  const { configuration } = state.revision;
-  const resourceId = requireResource(state, id);
-  const matches = allResources(configuration).filter((resource) => resource.id === resourceId);
-  return allResources({ ...configuration, resources: matches }).filter((resource) => resource.kind === "primitive");
-}
-
 /** Returns the trace selector for an operation, or ALL_RUNS if none is given. A monitor with interval 0 is a probe. */
 function parseSelector(
   primitive: Primitive,
@@ -120,7 +114,8 @@ function parseSelector(
   [intervalText, extraArg]: readonly string[],
 ): string {
   if (operation === undefined) return ALL_RUNS;
-  if (!TRACEABLE_OPERATIONS.includes(operation)) throw unknownOperation(operation);
+  if (!TRACEABLE_OPERATIONS.includes(operation))
+    throw usageError(`unknown operation '${operation}'${suggestName(operation, TRACEABLE_OPERATIONS)}`);
   const intervalMs = parseDuration(intervalText ?? "0");
   if (intervalMs === undefined || extraArg !== undefined)
     throw usageError(
@@ -130,10 +125,6 @@ function parseSelector(
   return operation === "monitor" && intervalText !== undefined && intervalMs === 0
     ? "probe"
     : formatTraceSelector(operation, intervalMs);
-}
-
-function unknownOperation(word: string): CommandError {
-  return usageError(`unknown operation '${word}'${suggestName(word, TRACEABLE_OPERATIONS)}`);
 }
 
 function checkInterval(primitive: Primitive, { revision }: ClusterState, operation: string, intervalMs: Millis): void {

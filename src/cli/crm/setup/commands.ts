@@ -20,6 +20,11 @@ function setupCommand(kind: SetupKind, summary: string, defaultName: string, opt
   };
 }
 
+const ALLOW_MOVES: CommandOption = {
+  flags: "--allow-moves",
+  summary: "Let the new manager move resources, instead of adding settings that keep them where they are.",
+};
+
 export const SETUP: Commands = {
   "load-balancer": setupCommand("load-balancer", "Run a proxy on each node, behind a virtual IP.", "lb", [
     { flags: "--proxy <program>", summary: "haproxy, nginx or lvs. Required." },
@@ -50,7 +55,8 @@ export const SETUP: Commands = {
     options: [
       {
         flags: "--proxy <program>",
-        summary: "The proxy that the cluster will manage: haproxy, nginx or none (default: the one that runs).",
+        summary:
+          "The proxy that the cluster will manage: haproxy, nginx or none (default: the one that keepalived tracks).",
       },
     ],
     run: (call) => runToCompletion(async () => (await import("./keepalived/take-over.js")).takeOver(call)),
@@ -59,5 +65,17 @@ export const SETUP: Commands = {
     arguments: "",
     summary: "Undo from-keepalived: start keepalived and the proxy as they ran before, and delete the resources.",
     run: (call) => runToCompletion(async () => (await import("./keepalived/give-back.js")).returnToKeepalived(call)),
+  },
+  "from-pacemaker": {
+    arguments: "",
+    summary: "Take over all resources from a running Pacemaker, without restarting any. Rolls back if a step fails.",
+    options: [ALLOW_MOVES],
+    run: (call) => runToCompletion(async () => (await import("./pacemaker/take-over.js")).takeOver(call)),
+  },
+  "to-pacemaker": {
+    arguments: "",
+    summary: "Undo from-pacemaker: start Pacemaker, and give it the running resources and the present configuration.",
+    options: [ALLOW_MOVES],
+    run: (call) => runToCompletion(async () => (await import("./pacemaker/give-back.js")).returnToPacemaker(call)),
   },
 };

@@ -11,7 +11,7 @@ import type { SetupPlan } from "../../../formats/setups/configuration.js";
 import { describePauseRisk } from "../../../status/fencing-readiness.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { refusal } from "./keepalived/hosts.js";
+import { refusal } from "./hosts.js";
 
 export interface Mode {
   readonly name: "leases" | "fencing" | "availability" | "single node";

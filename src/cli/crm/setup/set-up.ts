@@ -8,8 +8,10 @@ import {
 } from "../../../core/cib/configuration.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../../core/cib/options/changes.js";
+import { schedulerInput } from "../../../core/impact/forecast.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import { problemText } from "../../../formats/common/problem.js";
 import {
   addressesOf,
@@ -22,7 +24,7 @@ import {
 import { setupOf } from "../../../formats/setups/objects.js";
 import type { Setup, SetupKind } from "../../../formats/setups/options.js";
 import { parseSetup, SETUP_OPTIONS, SetupOptionError } from "../../../formats/setups/options.js";
-import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
+import { CommandError, noSuchObject, unsafe, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { formatChanges } from "../../operations/change-lines.js";
 import { requireValid } from "../../operations/configuration-issues.js";
@@ -32,7 +34,7 @@ import { describeActivity, waitUntilIdle, waitUntilQuiet } from "../../operation
 import type { Invocation } from "../command.js";
 import { formatImpact } from "../configure/plan.js";
 import { checkHosts } from "./host-checks.js";
-import { refuseMaintenance, requireLiveCluster } from "./keepalived/hosts.js";
+import { refuseMaintenance, requireLiveCluster } from "./hosts.js";
 import { describeSetupMode } from "./mode.js";
 import { describeUnitStart, findUnitFailure, reportResult } from "./result.js";
 import { idsIn, Steps, section } from "./steps.js";
@@ -117,6 +119,7 @@ export async function remove(call: Invocation): Promise<number> {
   }
   // The resources would keep running, with nothing left to stop them.
   refuseMaintenance(state);
+  refuseUnmanaged(state, ids);
   const configuration = removeSetup(current, name);
   await requireValid(state, configuration, false);
   session.print(formatPlan(call, state, configuration));
@@ -130,6 +133,17 @@ export async function remove(call: Invocation): Promise<number> {
   await waitUntilIdle(session);
   session.print([`Removed ${name}.`]);
   return ExitCode.ok;
+}
+
+/** A deleted resource loses its own `maintenance` and `is-managed`, so it would be stopped at once. */
+function refuseUnmanaged(state: ClusterState, ids: readonly string[]): void {
+  const { primitives } = resolve(schedulerInput(state, Date.now()));
+  const resource = primitives.find(({ id, managed }) => ids.includes(id) && !managed);
+  if (!resource) return;
+  const [problem, command] = resource.maintenance
+    ? ["in maintenance", `maintenance ${resource.originOf("maintenance")} off`]
+    : ["unmanaged", `manage ${resource.originOf("is-managed")}`];
+  throw unsafe(`${resource.id} is ${problem}: run \`crm resource ${command}\` first; nothing was changed`);
 }
 
 function readOptions(kind: SetupKind, options: Invocation["options"]): Setup {

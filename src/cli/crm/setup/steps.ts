@@ -1,4 +1,4 @@
-/** The steps from which a set-up, a takeover and the way back are made. See docs/internals/keepalived-takeover.md. */
+/** The steps from which a set-up, a takeover and the way back are made. See docs/internals/takeover.md. */
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { buildSchedulerInput } from "../../../client/scheduler-input.js";
@@ -50,9 +50,10 @@ export class Steps {
 
   /**
    * Runs `forward`, and `backward` if that fails or the user interrupts it. Throws CommandError in both cases. A
-   * hangup is ignored, because the administrator's connection may use one of the addresses.
+   * hangup is ignored, because the administrator's connection may use one of the addresses. `outcome` describes the
+   * result of `backward`, and `repair` is the command to run if that fails too.
    */
-  async runOrRollBack(forward: () => Promise<void>, backward: () => Promise<void>, outcome: string): Promise<void> {
+  async runOrRollBack(forward: () => Promise<void>, backward: () => Promise<void>, outcome: string, repair: string) {
     const ignore = () => undefined;
     const interrupt = () => {
       this.isInterrupted = true;
@@ -66,7 +67,7 @@ export class Steps {
       const reason = messageOf(error);
       this.session.warn(`${reason}; rolling back`);
       await backward().catch((second: unknown) => {
-        const advice = "check `crm status`, and then run: crm --force setup to-keepalived";
+        const advice = `check \`crm status\`, and then run: ${repair}`;
         throw new CommandError(ExitCode.error, `${reason}\nthe rollback failed too: ${messageOf(second)}\n${advice}`);
       });
       throw new CommandError(ExitCode.error, `${reason}; ${outcome}`);

@@ -1,4 +1,5 @@
 /** Looks up the names for completion: cluster objects (including pending changes), and local agents and files. */
+
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { AgentMetadata } from "../../../agents/metadata.js";
@@ -7,7 +8,7 @@ import { unlessThrown } from "../../../core/model/invariant.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { backendServers, serverName } from "../../../status/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
-import { CommandError } from "../../common/command-error.js";
+import { ignoring } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
 
 /** The source of the names that can be completed. */
@@ -28,10 +29,7 @@ export interface CompletionSource {
 /** If the cluster is unreachable, agents and files can still be completed. */
 export async function completionSource(session: Session): Promise<CompletionSource> {
   const { installedAgents } = await import("../../../agents/agent-files.js");
-  const state = await session.pendingChanges.state().catch((error: unknown) => {
-    if (error instanceof CommandError) return undefined;
-    throw error;
-  });
+  const state = await session.pendingChanges.state().catch(ignoring());
   return {
     nodes: state ? sortedKeys(state.membership.nodes) : [],
     configuration: state?.revision.configuration ?? EMPTY_CONFIGURATION,

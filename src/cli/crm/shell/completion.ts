@@ -112,8 +112,8 @@ async function argumentCandidates(
 }
 
 /** The name of the argument at a position. A variadic last argument covers all later positions. */
-function argumentAt(command: Command, position: number): string {
-  const argumentNames = [...command.arguments.matchAll(/[<[]([^>\]]+)[>\]]/g)].map((match) => match[1] ?? "");
+function argumentAt({ arguments: synopsis = "" }: Command, position: number): string {
+  const argumentNames = [...synopsis.matchAll(/[<[]([^>\]]+)[>\]]/g)].map((match) => match[1] ?? "");
   const last = argumentNames.at(-1) ?? "";
   return (argumentNames[position] ?? (last.endsWith("...") ? last : "")).replace("...", "");
 }

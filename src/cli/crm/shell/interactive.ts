@@ -30,12 +30,15 @@ export async function runInteractiveShell(shellOptions: ShellOptions): Promise<n
     stopsAtErrors: false,
     prompt: async (level?: string) => {
       currentLevel = level;
+      session.isInterrupted = false;
       return `crm(${await label.text()})${level ?? ""}# `;
     },
     uncommitted: () => askToCommit(session),
   };
   const interrupt = () => {
     session.info("interrupted; requests already sent to the cluster will still be carried out");
+    // A command with a handler of its own undoes its steps, for which it needs the daemon.
+    session.isInterrupted = process.listenerCount("SIGINT") === 1;
     session.close();
   };
   process.on("SIGINT", interrupt);

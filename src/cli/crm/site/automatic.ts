@@ -26,7 +26,6 @@ export const AUTOMATIC_TICKET_COMMANDS: Readonly<Record<string, TicketCommand>> 
     const state = await session.state();
     for (const warning of [...constraintWarnings(state, ticket, Date.now()), ...watchdogWarnings(state)])
       session.warn(warning);
-    return ExitCode.ok;
   },
   remove: async (ticket, call) => {
     const { session } = call;
@@ -69,7 +68,6 @@ export const SWITCHOVER: Command = {
       throw commandFailed(`ticket ${ticket} did not move to ${site}, and ${outcome}: ${cause}`);
     }
     session.print([`ticket ${ticket} is granted to ${site}`]);
-    return ExitCode.ok;
   },
 };
 

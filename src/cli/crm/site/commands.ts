@@ -22,7 +22,7 @@ export const SITE: Commands = {
   switchover: SWITCHOVER,
 };
 
-function runTicketCommand(call: Invocation): Promise<number> {
+function runTicketCommand(call: Invocation) {
   const [action = "", ticket = ""] = call.args;
   const command = TICKET_COMMANDS.get(action);
   if (!command) throw usageError(`unknown action '${action}': use ${[...TICKET_COMMANDS.keys()].join(", ")}`);

@@ -11,7 +11,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { changeTicket, describeTicketRisk, requireTicket } from "../../operations/tickets.js";
 import type { Invocation } from "../command.js";
 
-export type TicketCommand = (ticket: string, call: Invocation) => Promise<number>;
+export type TicketCommand = (ticket: string, call: Invocation) => Promise<number> | Promise<void>;
 
 export const MANUAL_TICKET_COMMANDS: Readonly<Record<string, TicketCommand>> = {
   grant: changeCommand("Grant", { set: { granted: "true" } }),
@@ -24,14 +24,12 @@ export const MANUAL_TICKET_COMMANDS: Readonly<Record<string, TicketCommand>> = {
     const { granted, standby } = ticket;
     session.print([`ticket ${name} is ${granted ? "granted" : "revoked"}${standby ? " [standby]" : ""}`]);
     session.print(arbitrationLines(state, ticket));
-    return ExitCode.ok;
   },
   time: async (name, { session }) => {
     const { lastGranted } = requireTicket(await session.state(), name);
     const text =
       lastGranted === undefined ? "has not been granted" : `last time granted on ${formatDate(lastGranted * 1000)}`;
     session.print([`ticket ${name} ${text}`]);
-    return ExitCode.ok;
   },
   delete: changeCommand("Delete", { cleanup: true }),
 };

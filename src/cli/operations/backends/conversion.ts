@@ -1,4 +1,5 @@
 /** Converts between CIB XML and the cluster state that commands work on. */
+
 import { isDeepStrictEqual } from "node:util";
 import { buildSchedulerInput } from "../../../client/scheduler-input.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
@@ -13,8 +14,7 @@ import { formatProblem, problemText } from "../../../formats/common/problem.js";
 import type { XmlElement } from "../../../formats/xml/element.js";
 import { printXml } from "../../../formats/xml/printer.js";
 import { formatDate } from "../../../status/text/date.js";
-import { CommandError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { invalidConfiguration } from "../../common/command-error.js";
 
 /** The whole CIB, with its status and passwords but without the values of secrets. */
 export function stateElement(state: ClusterState): XmlElement {
@@ -40,14 +40,14 @@ export function versionOf(attributes: XmlElement["attributes"]): RevisionVersion
 export function parseText(text: string, file: string, options?: ReadCibOptions): CibDocument {
   const document = readCib(text, file, options);
   if (document.problems.length === 0) return document;
-  throw new CommandError(ExitCode.invalidConfiguration, document.problems.map(formatProblem).join("\n"));
+  throw invalidConfiguration(document.problems.map(formatProblem).join("\n"));
 }
 
 /** Like `parseText`, for XML that the user has not seen as a whole, so that positions would not help. */
 export function parseElement(element: XmlElement, options?: ReadCibOptions): CibDocument {
   const document = readCib(printXml(element), "", options);
   if (document.problems.length === 0) return document;
-  throw new CommandError(ExitCode.invalidConfiguration, document.problems.map(problemText).join("\n"));
+  throw invalidConfiguration(document.problems.map(problemText).join("\n"));
 }
 
 /**
@@ -65,7 +65,7 @@ export function parseChange(before: XmlElement, after: XmlElement, options?: Rea
   });
   if (added.length === 0) return document;
   const summary = "nothing was changed, because these parts of the new CIB would have no effect:";
-  throw new CommandError(ExitCode.invalidConfiguration, [summary, ...added].join("\n"));
+  throw invalidConfiguration([summary, ...added].join("\n"));
 }
 
 /**

@@ -12,8 +12,7 @@ import { upgradeCib } from "../../../formats/cib-xml/upgrade.js";
 import { applyNotes } from "../../../formats/cib-xml/xml-notes.js";
 import { childOf, element, type XmlElement } from "../../../formats/xml/element.js";
 import { printXml } from "../../../formats/xml/printer.js";
-import { CommandError, noSuchObject } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { invalidConfiguration, noSuchObject } from "../../common/command-error.js";
 import { versionOf } from "./conversion.js";
 
 /** Replaces the `<configuration>` of `cib`, whose parsed form is `document`. */
@@ -81,7 +80,7 @@ export function withTransientAttributes(
 export function withTicket(cib: XmlElement, { status }: CibDocument, change: TicketChange, now: number): XmlElement {
   const { tickets = {} } = status;
   const error = ticketChangeError(tickets, change);
-  if (error) throw new CommandError(ExitCode.invalidConfiguration, error);
+  if (error) throw invalidConfiguration(error);
   const before = findTicket(tickets, change.ticket);
   const after = applyTicketChange(before, change);
   const time = after?.granted && !before?.granted ? { lastGranted: Math.floor(now / 1000) } : {};

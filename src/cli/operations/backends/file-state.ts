@@ -25,7 +25,7 @@ export function documentState(document: CibDocument): ClusterState {
       nodes: Object.fromEntries(
         nodes.map(({ name, id }, index) => [name, { id: Number(id) || index + 1, addresses: [], votes: 1 }]),
       ),
-      quorum: DEFAULT_QUORUM,
+      quorum: { ...DEFAULT_QUORUM, twoNode: status.imported.twoNode ?? false },
     },
     view: {
       id: { epoch: 0, node: dc ?? "", incarnation: 0 },

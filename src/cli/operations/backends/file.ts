@@ -19,7 +19,7 @@ import { withCommentsOf } from "../../../formats/xml/comments.js";
 import type { XmlElement } from "../../../formats/xml/element.js";
 import { printXml } from "../../../formats/xml/printer.js";
 import { readXml } from "../../../formats/xml/reader.js";
-import { CommandError, noSuchObject } from "../../common/command-error.js";
+import { CommandError, invalidConfiguration, noSuchObject } from "../../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../../common/exit-codes.js";
 import { decodeXml } from "../configuration-text.js";
 import { type CibBackend, type CibXml, needsLiveCluster } from "./backend.js";
@@ -97,7 +97,7 @@ export class CibFile implements CibBackend {
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       if (code === "ENOENT") throw await this.notFound();
-      throw new CommandError(ExitCode.invalidConfiguration, `cannot read ${this.path}: ${message}`);
+      throw invalidConfiguration(`cannot read ${this.path}: ${message}`);
     }
   }
 
@@ -149,20 +149,19 @@ function refuseNewWarnings(after: readonly string[], before: readonly string[]):
   const added = after.filter((warning) => warning.startsWith("unknown resource") && !before.includes(warning));
   if (added.length === 0) return;
   const reasons = added.map((warning) => `a constraint refers to the ${warning.replace(/;.*/, "")}`);
-  throw new CommandError(ExitCode.invalidConfiguration, reasons.join("\n"));
+  throw invalidConfiguration(reasons.join("\n"));
 }
 
 /** XML cannot represent most control characters, and the printer would replace them. */
 function refuseControlCharacters({ attributes, children }: XmlElement): void {
   const value = Object.values(attributes).find((each) => /[^\t\n\r -\uffff]/.test(each));
-  if (value !== undefined)
-    throw new CommandError(ExitCode.invalidConfiguration, `${JSON.stringify(value)} contains a control character`);
+  if (value !== undefined) throw invalidConfiguration(`${JSON.stringify(value)} contains a control character`);
   children.forEach(refuseControlCharacters);
 }
 
 function rootOf(text: string, comments = false): XmlElement {
   const result = readXml(text, { comments });
-  if (result.kind === "error") throw new CommandError(ExitCode.invalidConfiguration, result.message);
+  if (result.kind === "error") throw invalidConfiguration(result.message);
   return result.root;
 }
 

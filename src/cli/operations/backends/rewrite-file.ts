@@ -4,7 +4,8 @@ import * as fs from "node:fs";
 import { dirname, join } from "node:path";
 import { openForWriting, withPinnedPath } from "../../../agents/safe-path.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
-import { commandFailed } from "../../common/command-error.js";
+import { failingAs } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 
 /**
  * Writes atomically, follows safe symbolic links, and keeps the mode and the owner. Returns false, and writes nothing, if
@@ -14,11 +15,8 @@ import { commandFailed } from "../../common/command-error.js";
  * links, if its directory is read-only, or if it belongs to another user.
  */
 export function rewriteFile(path: string, text: string, expected: string): boolean {
-  try {
-    return withPinnedPath(path, { follow: true }, (target) => rewriteEntry(target, text, expected));
-  } catch (error) {
-    throw commandFailed(`cannot write ${path}: ${(error as Error).message}`);
-  }
+  const rewrite = () => withPinnedPath(path, { follow: true }, (target) => rewriteEntry(target, text, expected));
+  return failingAs(ExitCode.error, `cannot write ${path}`, rewrite);
 }
 
 function rewriteEntry(path: string, text: string, expected: string): boolean {

@@ -7,6 +7,7 @@
  * cannot overwrite later changes. And unless it was saved with a status, it shows the status of the live cluster.
  */
 
+import { lstatSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -17,8 +18,9 @@ import type { ClusterState, Request } from "../../../core/protocol/client-api.js
 import { hasNodeStates } from "../../../formats/cib-xml/status.js";
 import { element, type XmlElement } from "../../../formats/xml/element.js";
 import { printXml } from "../../../formats/xml/printer.js";
-import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
+import { CommandError, ignoring, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { isRunAsQuorate } from "../../common/terminal.js";
 import { rebasedConfiguration, stateElement } from "./conversion.js";
 import { CibFile } from "./file.js";
 
@@ -39,12 +41,8 @@ export class ShadowCib extends CibFile {
   override async state(): Promise<ClusterState> {
     const own = await super.state();
     if (hasStatus(own)) return own;
-    try {
-      return await this.overlay(await this.origin.liveState());
-    } catch (error) {
-      if (error instanceof CommandError && error.exitCode === ExitCode.disconnected) return own;
-      throw error;
-    }
+    const live = await this.origin.liveState().catch(ignoring(ExitCode.disconnected));
+    return live ? this.overlay(live) : own;
   }
 
   override async request(request: Request): Promise<string> {
@@ -104,7 +102,12 @@ function hasStatus({ status }: ClusterState): boolean {
 }
 
 function shadowDirectory(): string {
-  return process.env.CIB_shadow_dir || (process.geteuid?.() === 0 ? ROOT_DIRECTORY : join(homedir(), ".cib"));
+  const isRoot = process.geteuid?.() === 0;
+  if (process.env.CIB_shadow_dir) return process.env.CIB_shadow_dir;
+  // Our crm_shadow is a link. Pacemaker's keeps the standard directories for its own shadows.
+  if (isRunAsQuorate() && lstatSync("/usr/sbin/crm_shadow", { throwIfNoEntry: false })?.isFile())
+    return isRoot ? "/var/lib/quorate/shadows" : join(homedir(), ".cib/quorate");
+  return isRoot ? ROOT_DIRECTORY : join(homedir(), ".cib");
 }
 
 export async function shadowNames(): Promise<readonly string[]> {

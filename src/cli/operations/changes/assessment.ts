@@ -17,7 +17,7 @@ import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { type BackendServer, backendServers } from "../../../status/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
-import { CommandError } from "../../common/command-error.js";
+import { CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { stateWithFreshReadiness } from "../readiness.js";
 import type { SessionServices } from "../session-services.js";
@@ -31,8 +31,8 @@ export async function assess(session: SessionServices, changes: readonly Change[
   const state = await session.recentState().catch((error: unknown) => {
     // A daemon that does not answer can still be stopped, and a user who may not read the status may still write.
     const isStop = changes.some(({ kind }) => kind === "stop-nodes");
-    if (error instanceof CommandError && error.exitCode === ExitCode.disconnected && !isStop) throw error;
-    return ignoreCommandError(error);
+    if (error instanceof CommandError && (error.exitCode !== ExitCode.disconnected || isStop)) return undefined;
+    throw error;
   });
   if (!state) return [];
   const files: Impact[] = [];
@@ -60,7 +60,7 @@ async function predict(session: SessionServices, initial: ClusterState, changes:
   if (!force && !isTool && !isUrgent && (isUnplannedStop || startsSomething)) {
     // The previous command of a script may still be starting something that this change relies on.
     if (isUnplannedStop && describeActivity(state) !== undefined)
-      await waitUntilQuiet(session, describeActivity, SETTLE_TIMEOUT_MS).catch(ignoreCommandError);
+      await waitUntilQuiet(session, describeActivity, SETTLE_TIMEOUT_MS).catch(ignoring());
     state = await stateWithFreshReadiness(session);
     impact = predictImpact(state, changes, [], Date.now());
   }
@@ -77,9 +77,7 @@ async function runChecks(session: SessionServices, checks: readonly ProposedChec
   const checkNode = async (name: string) => {
     const failures: FailedCheck[] = [];
     for (const { node, operation } of checks.filter((check) => check.node === name)) {
-      const result = await session
-        .runForcedOperation({ kind: "check-resource", node, operation })
-        .catch(ignoreCommandError);
+      const result = await session.runForcedOperation({ kind: "check-resource", node, operation }).catch(ignoring());
       if (!result || result.timedOut || PASSING_CODES.includes(result.rc)) continue;
       failures.push({
         resource: primitiveId(operation.resource),
@@ -93,11 +91,6 @@ async function runChecks(session: SessionServices, checks: readonly ProposedChec
 }
 
 const PASSING_CODES: readonly number[] = [OcfRc.ok, OcfRc.degraded, OcfRc.unimplemented, OcfRc.notRunning];
-
-function ignoreCommandError(error: unknown): undefined {
-  if (error instanceof CommandError) return undefined;
-  throw error;
-}
 
 /** Finds the backends of HAProxy whose last usable server a change takes out of service. */
 function emptiedBackends(before: ClusterState, after: ClusterState): Impact {

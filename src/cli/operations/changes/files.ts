@@ -1,13 +1,14 @@
 /** Finds the copies of a file whose content a rollout would destroy, and prints how they differ. */
+
 import { fileState } from "../../../core/cib/file-status.js";
 import type { FileData, FileUpdate, ManagedFile } from "../../../core/cib/managed-files.js";
 import { findFile, NO_FILES, valuesOn } from "../../../core/cib/managed-files.js";
-import type { Impact } from "../../../core/impact/consequence.js";
+import type { Impact, Severity } from "../../../core/impact/consequence.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { contentHash } from "../../../formats/managed-files/content.js";
 import { placeholdersIn, renderTemplate } from "../../../formats/managed-files/template.js";
-import { CommandError } from "../../common/command-error.js";
+import { CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { compareVersions } from "../file-differences.js";
 import type { SessionServices } from "../session-services.js";
@@ -25,12 +26,8 @@ export function readCopies(session: SessionServices, { membership }: ClusterStat
     try {
       const file = await session.nodeFile(node, path);
       if (!file) return { node, kind: "missing" };
-      return {
-        node,
-        kind: "read",
-        hash: file.hash,
-        content: file.content === undefined ? undefined : Buffer.from(file.content, "base64"),
-      };
+      const content = file.content === undefined ? undefined : Buffer.from(file.content, "base64");
+      return { node, kind: "read", hash: file.hash, content };
     } catch (error) {
       if (!(error instanceof CommandError) || error.exitCode === ExitCode.notPermitted) throw error;
       return { node, kind: "unknown", reason: error.message };
@@ -79,17 +76,11 @@ async function contentOn(
   data: FileData,
   node: NodeName,
 ): Promise<Buffer | undefined> {
-  try {
-    const content = await session.contents.read({ path, ...data });
-    if (!data.template) return content;
-    const values = valuesOn(data.template, node);
-    return placeholdersIn(content).every((name) => Object.hasOwn(values, name))
-      ? renderTemplate(path, content, values)
-      : undefined;
-  } catch (error) {
-    if (error instanceof CommandError && error.exitCode === ExitCode.temporary) return undefined;
-    throw error;
-  }
+  const content = await session.contents.read({ path, ...data }).catch(ignoring(ExitCode.temporary));
+  if (!content || !data.template) return content;
+  const values = valuesOn(data.template, node);
+  const hasAllValues = placeholdersIn(content).every((name) => Object.hasOwn(values, name));
+  return hasAllValues ? renderTemplate(path, content, values) : undefined;
 }
 
 /**
@@ -136,18 +127,10 @@ export async function overwrittenFiles(
   }
   const severity = data || previous ? "dangerous" : "requested";
   const difference = `differs from ${managed ? "the cluster's version" : `the file on ${state.self}`}`;
+  const unknown = atRisk.filter((copy) => copy.kind === "unknown");
   return [
-    ...differing.map((node) => ({ kind: "overwrite-file", path, node, difference, severity }) as const),
-    ...atRisk.flatMap((copy) => {
-      if (copy.kind !== "unknown") return [];
-      return {
-        kind: "overwrite-file",
-        path,
-        node: copy.node,
-        difference: `cannot be compared: ${copy.reason}`,
-        severity: "harmful",
-      } as const;
-    }),
+    ...differing.map((node) => overwrite(path, node, difference, severity)),
+    ...unknown.map(({ node, reason }) => overwrite(path, node, `cannot be compared: ${reason}`, "harmful")),
   ];
 }
 
@@ -161,6 +144,9 @@ export async function restoredFile(session: SessionServices, state: ClusterState
     const hash = content ? contentHash(content) : file.hash;
     differing.push(...printDifferences(session, path, { label: "in the backup", hash, content, secret }, group));
   }
-  const difference = "differs from the backup";
-  return differing.map((node) => ({ kind: "overwrite-file", path, node, difference, severity: "requested" }) as const);
+  return differing.map((node) => overwrite(path, node, "differs from the backup", "requested"));
+}
+
+function overwrite(path: string, node: NodeName, difference: string, severity: Severity): Impact[number] {
+  return { kind: "overwrite-file", path, node, difference, severity };
 }

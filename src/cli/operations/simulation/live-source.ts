@@ -3,11 +3,11 @@
 import { buildSchedulerInput } from "../../../client/scheduler-input.js";
 import { processTerminal } from "../../common/terminal.js";
 import { Session } from "../session.js";
+import { NO_OPTIONS } from "../session-services.js";
 
 /** `now` is in milliseconds since the epoch. */
 export async function readLiveCluster(now: number, withAttributes: boolean) {
-  const nonInteractive = { force: false, yes: false, no: true, wait: false, colour: false };
-  const session = new Session(processTerminal(), nonInteractive);
+  const session = new Session(processTerminal(), { ...NO_OPTIONS, no: true });
   try {
     const input = buildSchedulerInput(await session.state(), now);
     return {

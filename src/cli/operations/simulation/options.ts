@@ -4,28 +4,7 @@ import { usageError } from "../../common/command-error.js";
 import type { ParsedOptions, ProgramSpec } from "../../common/command-line.js";
 import { parseOptions, refuseUnsupportedOptions, VERSION_OPTION } from "../../common/command-line.js";
 
-export interface SimulateOptions {
-  readonly show: "help" | "version" | undefined;
-  readonly run: boolean;
-  readonly simulate: boolean;
-  readonly inPlace: boolean;
-  readonly attributes: boolean;
-  readonly failCounts: boolean;
-  readonly scores: boolean;
-  readonly utilization: boolean;
-  readonly why: boolean;
-  readonly quiet: boolean;
-  readonly allActions: boolean;
-  readonly source: SimulationSource;
-  readonly modifications: Modifications;
-  /** The results that `--op-fail` gives to operations of the simulated transition. */
-  readonly failing: readonly InjectedResult[];
-  readonly time: string | undefined;
-  readonly saveInput: string | undefined;
-  readonly saveOutput: string | undefined;
-  readonly saveGraph: string | undefined;
-  readonly saveDot: string | undefined;
-}
+export type SimulateOptions = Readonly<ReturnType<typeof readSimulateOptions>>;
 
 export type SimulationSource =
   | { readonly kind: "live" }
@@ -36,18 +15,7 @@ export type SimulationSource =
  * The synthetic events to apply before scheduling. `up`, `down` and `fail` hold node names; `grant`, `revoke`,
  * `standby` and `activate` hold ticket IDs.
  */
-export interface Modifications {
-  readonly quorum: string | undefined;
-  readonly watchdog: string | undefined;
-  readonly up: readonly string[];
-  readonly down: readonly string[];
-  readonly fail: readonly string[];
-  readonly grant: readonly string[];
-  readonly revoke: readonly string[];
-  readonly standby: readonly string[];
-  readonly activate: readonly string[];
-  readonly inject: readonly InjectedResult[];
-}
+export type Modifications = Readonly<ReturnType<typeof readModifications>>;
 
 /** An operation result, parsed from text such as `vip_monitor_10000@lb1=7`. */
 export interface InjectedResult {
@@ -117,7 +85,7 @@ export const CRM_SIMULATE: ProgramSpec = {
 };
 
 /** Throws a usage error for an invalid command line. */
-export function readSimulateOptions(argv: readonly string[]): SimulateOptions {
+export function readSimulateOptions(argv: readonly string[]) {
   const options = parseOptions(CRM_SIMULATE, argv);
   refuseUnsupportedOptions(CRM_SIMULATE, options);
   const outputAs = options.get("output-as");
@@ -125,7 +93,7 @@ export function readSimulateOptions(argv: readonly string[]): SimulateOptions {
   const inPlace = options.has("in-place");
   const simulate = inPlace || options.has("simulate") || options.has("op-fail");
   return {
-    show: options.has("help") ? "help" : options.has("version") ? "version" : undefined,
+    show: (["help", "version"] as const).find((name) => options.has(name)),
     run: simulate || needsScheduler(options),
     simulate,
     inPlace,
@@ -138,6 +106,7 @@ export function readSimulateOptions(argv: readonly string[]): SimulateOptions {
     allActions: options.has("all-actions"),
     source: readSource(options),
     modifications: readModifications(options),
+    /** The results that `--op-fail` gives to operations of the simulated transition. */
     failing: options.all("op-fail").map(parseInjectedResult),
     time: options.get("set-datetime"),
     saveInput: options.get("save-input"),
@@ -160,7 +129,7 @@ function readSource(options: ParsedOptions): SimulationSource {
   return { kind: "live" };
 }
 
-function readModifications(options: ParsedOptions): Modifications {
+function readModifications(options: ParsedOptions) {
   return {
     quorum: options.get("quorum"),
     watchdog: options.get("watchdog"),

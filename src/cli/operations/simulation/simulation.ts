@@ -7,7 +7,6 @@ import { writePrivateFile } from "../../../agents/safe-path.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { changeUnconditionalSets } from "../../../core/cib/options/changes.js";
-import { errorMessage } from "../../../core/model/invariant.js";
 import { parseTime } from "../../../core/model/iso8601.js";
 import { type AppliedGraph, applyGraph } from "../../../core/planner/apply-graph.js";
 import { currentView, observedView } from "../../../core/scheduler/current.js";
@@ -17,10 +16,10 @@ import type { Action } from "../../../core/scheduler/graph.js";
 import { hasWatchdog, type ScheduleInput } from "../../../core/scheduler/input.js";
 import { runScheduler, type SchedulerRun } from "../../../core/scheduler/pipeline.js";
 import { formatUtcTimestamp } from "../../../status/text/date.js";
-import { commandFailed, usageError } from "../../common/command-error.js";
+import { failingAs, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { applyModifications, resolveInjectedResult } from "./modifications.js";
-import type { InjectedResult, SimulateOptions, SimulationSource } from "./options.js";
+import type { InjectedResult, SimulateOptions } from "./options.js";
 import { bullet, executionLines, placementSection, statusLines } from "./report.js";
 import { type LoadedCluster, readSource } from "./source.js";
 
@@ -41,7 +40,7 @@ export async function simulateCluster(options: SimulateOptions, loaded?: LoadedC
   const { now = source.input.now, notice } = chooseTime(options.time, source.document?.executionDate);
   const original = { ...source.input, now };
   const { input, lines: modifications } = applyModifications(original, options.modifications);
-  if (options.saveInput !== undefined) await saveInput(options.saveInput, source, input);
+  if (options.saveInput !== undefined) writeOutput(options.saveInput, await cibText(source, input));
   const run = options.run ? runScheduler(input) : undefined;
   const applied = run && options.simulate ? simulateTransition(run, options.failing) : undefined;
   if (run) await saveGraphs(options, run);
@@ -111,10 +110,6 @@ function checkInPlace({ inPlace, source }: SimulateOptions, { document }: Loaded
     throw usageError("--in-place cannot store a status in a YAML file: use -O FILE to save the result as XML");
 }
 
-async function saveInput(path: string, source: LoadedCluster, input: ScheduleInput): Promise<void> {
-  writeOutput(path, await cibText(source, input));
-}
-
 async function saveGraphs({ saveGraph, saveDot, allActions }: SimulateOptions, run: SchedulerRun): Promise<void> {
   if (saveGraph === undefined && saveDot === undefined) return;
   const { printDot, printGraphXml } = await import("./graph-formats.js");
@@ -130,12 +125,11 @@ function blockedSteps({ plan, observation: { instances, nodes } }: SchedulerRun)
 }
 
 async function saveResult(options: SimulateOptions, source: LoadedCluster, input: ScheduleInput): Promise<void> {
-  const paths = [options.saveOutput, options.inPlace ? sourcePath(options.source) : undefined];
+  const paths = [
+    options.saveOutput,
+    options.inPlace && options.source.kind === "file" ? options.source.path : undefined,
+  ];
   for (const path of paths) if (path !== undefined) writeOutput(path, await cibText(source, input));
-}
-
-function sourcePath(source: SimulationSource): string | undefined {
-  return source.kind === "file" ? source.path : undefined;
 }
 
 async function cibText({ document }: LoadedCluster, input: ScheduleInput): Promise<string> {
@@ -154,10 +148,6 @@ function withWatchdog(configuration: Configuration, haveWatchdog: boolean): Conf
 
 /** Writes to standard output for `-`. Files are private, because a CIB can contain passwords. */
 function writeOutput(path: string, text: string): void {
-  try {
-    if (path === "-") writeFileSync(1, text);
-    else writePrivateFile(path, text);
-  } catch (error) {
-    throw commandFailed(`cannot write ${path}: ${errorMessage(error)}`);
-  }
+  const write = () => (path === "-" ? writeFileSync(1, text) : writePrivateFile(path, text));
+  failingAs(ExitCode.error, `cannot write ${path}`, write);
 }

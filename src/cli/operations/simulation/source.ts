@@ -3,7 +3,7 @@ import { isAscii } from "node:buffer";
 import { readFileSync } from "node:fs";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import type { CibDocument } from "../../../formats/cib-xml/reader.js";
-import { formatProblem, type Problem } from "../../../formats/common/problem.js";
+import { formatProblem } from "../../../formats/common/problem.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { SimulationSource } from "./options.js";
@@ -20,7 +20,9 @@ export async function readSource(source: SimulationSource, keepXmlDetails: boole
   if (source.kind === "live") return (await import("./live-source.js")).readLiveCluster(Date.now(), keepXmlDetails);
   const name = source.kind === "stdin" ? "standard input" : source.path;
   const text = readText(source.kind === "stdin" ? 0 : source.path, name);
-  return isXml(text) ? readXmlSource(text, name, keepXmlDetails) : readYamlSource(text, name);
+  if (/^\uFEFF?\s*</.test(text)) return readXmlSource(text, name, keepXmlDetails);
+  const { readYamlCluster } = await import("./yaml-source.js");
+  return { input: readYamlCluster(text, name, Date.now()), document: undefined };
 }
 
 function readText(pathOrDescriptor: number | string, name: string): string {
@@ -34,30 +36,13 @@ function readText(pathOrDescriptor: number | string, name: string): string {
   }
 }
 
-function isXml(text: string): boolean {
-  return /^\uFEFF?\s*</.test(text);
-}
-
 async function readXmlSource(text: string, name: string, keepXmlDetails: boolean): Promise<LoadedCluster> {
   const { readCib, toSchedulerInput } = await import("../../../formats/cib-xml/reader.js");
   const document = readCib(text, name, { notes: keepXmlDetails });
   if (document.problems.length > 0) {
-    throw problemsError(
-      document.problems,
-      document.problemKind === "data" ? ExitCode.data : ExitCode.invalidConfiguration,
-    );
+    const exitCode = document.problemKind === "data" ? ExitCode.data : ExitCode.invalidConfiguration;
+    throw new CommandError(exitCode, document.problems.map(formatProblem).join("\n"));
   }
   const input = toSchedulerInput(document, document.executionDate ?? Date.now());
   return { input, document };
-}
-
-async function readYamlSource(text: string, name: string): Promise<LoadedCluster> {
-  const { readYamlCluster } = await import("./yaml-source.js");
-  const result = readYamlCluster(text, name, Date.now());
-  if (result.kind === "problems") throw problemsError(result.problems, ExitCode.invalidConfiguration);
-  return { input: result.input, document: undefined };
-}
-
-function problemsError(problems: readonly Problem[], exitCode: number): CommandError {
-  return new CommandError(exitCode, problems.map(formatProblem).join("\n"));
 }

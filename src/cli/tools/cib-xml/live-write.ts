@@ -2,11 +2,11 @@
  * Writes an edited CIB to a running cluster, which stores only the `<configuration>`. A change to another part is
  * refused or reported, so that it is never lost silently.
  */
+
 import { readNodeName } from "../../../formats/cib-xml/configuration.js";
 import { childOf, type XmlElement } from "../../../formats/xml/element.js";
 import { isSameXml } from "../../../formats/xml/tree.js";
-import { CommandError, notSupported } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { invalidConfiguration, notSupported } from "../../common/command-error.js";
 import type { CibXml } from "../../operations/backends/backend.js";
 import type { Session } from "../../operations/session.js";
 import { compareCibVersions } from "./versions.js";
@@ -74,6 +74,5 @@ function refuseUnknownParts(cib: XmlElement): void {
   const misplaced = cib.children.find(
     (child) => !["configuration", "status"].includes(child.tag) || childOf(cib, child.tag) !== child,
   );
-  if (misplaced)
-    throw new CommandError(ExitCode.invalidConfiguration, `<${misplaced.tag}> is not allowed in <cib>; add --scope`);
+  if (misplaced) throw invalidConfiguration(`<${misplaced.tag}> is not allowed in <cib>; add --scope`);
 }

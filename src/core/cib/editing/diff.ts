@@ -128,14 +128,7 @@ function resourcesById(configuration: Configuration): ReadonlyMap<string, Resour
 }
 
 function describeResource(resource: Resource | Template): string {
-  switch (resource.kind) {
-    case "primitive":
-    case "template":
-      return `${resource.kind} ${resource.id} (${formatAgent(resource.agent)})`;
-    case "group":
-    case "clone":
-      return `${resource.kind} ${resource.id} (${childIds(resource)})`;
-  }
+  return `${resource.kind} ${resource.id} (${"agent" in resource ? formatAgent(resource.agent) : childIds(resource)})`;
 }
 
 function childIds(resource: Exclude<Resource, Primitive>): string {
@@ -144,36 +137,20 @@ function childIds(resource: Exclude<Resource, Primitive>): string {
 
 function resourceEntries(resource: Resource | Template, formatters: DiffFormatters): LabelledValues {
   const { id, description } = resource;
-  const params = setEntries(formatters, `${id}: params`, resource.params);
-  return new Map([
+  const entries = new Map([
     ...(description === undefined ? [] : ([[`${id}: description`, description]] as const)),
     ...setEntries(formatters, `${id}: meta`, resource.meta),
-    ...params,
-    ...kindEntries(resource, formatters),
+    ...setEntries(formatters, `${id}: params`, resource.params),
   ]);
-}
-
-function kindEntries(
-  resource: Resource | Template,
-  formatters: DiffFormatters,
-): readonly (readonly [string, string])[] {
-  const { id, kind } = resource;
-  if (kind === "primitive" || kind === "template") return primitiveEntries(resource, formatters);
-  return [[`${id}: members`, childIds(resource)]];
-}
-
-function primitiveEntries(
-  definition: Primitive | Template,
-  formatters: DiffFormatters,
-): readonly (readonly [string, string])[] {
-  const { id, utilization } = definition;
-  const template = definition.kind === "primitive" ? definition.template : undefined;
-  return [
-    [`${id}: agent`, formatAgent(definition.agent)],
+  if (resource.kind === "group" || resource.kind === "clone") return entries.set(`${id}: members`, childIds(resource));
+  const template = resource.kind === "primitive" ? resource.template : undefined;
+  return new Map([
+    ...entries,
+    [`${id}: agent`, formatAgent(resource.agent)],
     ...(template === undefined ? [] : [[`${id}: template`, template] as const]),
-    ...setEntries(formatters, `${id}: utilization`, utilization),
-    ...definition.operations.map((operation) => operationEntry(id, operation)),
-  ];
+    ...setEntries(formatters, `${id}: utilization`, resource.utilization),
+    ...resource.operations.map((operation) => operationEntry(id, operation)),
+  ]);
 }
 
 function operationEntry(id: string, { name, interval, options, paramSets, metaSets }: OperationConfig) {

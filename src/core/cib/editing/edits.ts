@@ -12,7 +12,6 @@ import {
   type Primitive,
   type Resource,
   type Template,
-  type Values,
 } from "../configuration.js";
 import { hasExpired } from "../constraint-expiry.js";
 import { changeProperties } from "../options/agent-properties.js";
@@ -31,7 +30,7 @@ export function applyEdit(configuration: Configuration, edit: Edit, nodes: reado
     return dispatchEdit(configuration, edit, nodes);
   } catch (error) {
     if (!(error instanceof OverriddenOptionError)) throw error;
-    return { kind: "refused", code: "invalid", message: error.message };
+    return refuse("invalid", error.message);
   }
 }
 
@@ -67,21 +66,17 @@ function editSucceeded(configuration: Configuration, message: string): EditResul
   return { kind: "changed", configuration, message };
 }
 
-function refuseUnknown(text: string, name: string, knownNames: Iterable<string>): EditResult {
-  const message = text + suggestName(name, knownNames);
-  return { kind: "refused", code: "no-such-object", message };
+function refuse(code: RefusalCode, message: string): EditResult {
+  return { kind: "refused", code, message };
 }
 
 function refuseUnknownNode(node: NodeName, nodes: readonly NodeName[]): EditResult {
-  return refuseUnknown(`Node "${node}" is not a cluster node`, node, nodes);
+  return refuse("no-such-object", `Node "${node}" is not a cluster node${suggestName(node, nodes)}`);
 }
 
-function refuseUnknownResource(id: ResourceId, configuration: Configuration): EditResult {
-  return refuseUnknown(
-    `Resource '${id}' not found`,
-    id,
-    allResources(configuration).map((each) => each.id),
-  );
+function refuseIfUnknownResource(id: ResourceId, configuration: Configuration): EditResult | undefined {
+  const ids = allResources(configuration).map((each) => each.id);
+  return ids.includes(id) ? undefined : refuse("no-such-object", `Resource '${id}' not found${suggestName(id, ids)}`);
 }
 
 // ---- options and attributes ----
@@ -122,8 +117,8 @@ function withUtilization<Owner extends NodeConfig | Primitive>(
 // ---- resources ----
 
 function editResource(configuration: Configuration, id: ResourceId, change: ResourceChange): EditResult {
-  if (!allResources(configuration).some((resource) => resource.id === id))
-    return refuseUnknownResource(id, configuration);
+  const refusal = refuseIfUnknownResource(id, configuration);
+  if (refusal) return refusal;
   const after = mapResources(configuration, (each) => (each.id === id ? change(each) : each));
   const isUnchanged = JSON.stringify(after.resources) === JSON.stringify(configuration.resources);
   return editSucceeded(isUnchanged ? configuration : after, "");
@@ -137,10 +132,8 @@ function editPrimitive(
   change: (primitive: Primitive, edit: ValueChanges, template?: Template) => Primitive,
 ): EditResult {
   const resource = allResources(configuration).find(({ id }) => id === edit.resource);
-  if (resource && resource.kind !== "primitive") {
-    const message = `${edit.resource} is a ${resource.kind}: only a primitive ${capability}`;
-    return { kind: "refused", code: "invalid", message };
-  }
+  if (resource && resource.kind !== "primitive")
+    return refuse("invalid", `${edit.resource} is a ${resource.kind}: only a primitive ${capability}`);
   return editResource(configuration, edit.resource, (target) =>
     target.kind === "primitive" ? change(target, edit, templateOf(target, configuration)) : target,
   );
@@ -169,14 +162,14 @@ function addCliConstraint(
   nodes: readonly NodeName[],
 ): EditResult {
   const { resource, node } = edit;
-  if (!allResources(configuration).some(({ id }) => id === resource))
-    return refuseUnknownResource(resource, configuration);
+  const refusal = refuseIfUnknownResource(resource, configuration);
+  if (refusal) return refusal;
   if (!nodes.includes(node)) return refuseUnknownNode(node, nodes);
   const added = cliConstraint(resource, node, edit.score, edit.until, edit.role);
   const verb = edit.score > 0 ? "Move" : "Ban";
   if (configuration.constraints.some((each) => isCliConstraint(each) && isSameCliConstraint(each, added))) {
     const message = `${resource} is already ${edit.score > 0 ? "pinned to" : "banned from"} ${node} by constraint ${added.id}`;
-    return { kind: "refused", code: "already-exists", message };
+    return refuse("already-exists", message);
   }
   const kept = configuration.constraints.filter(
     (each) => each.id === added.id || !(isCliConstraint(each) && each.resource === resource && each.node === node),
@@ -198,8 +191,8 @@ function clearCliConstraints(
   edit: Extract<Edit, { kind: "clear-locations" }>,
 ): EditResult {
   const { resource, node, expiredBy } = edit;
-  if (!allResources(configuration).some(({ id }) => id === resource))
-    return refuseUnknownResource(resource, configuration);
+  const refusal = refuseIfUnknownResource(resource, configuration);
+  if (refusal) return refusal;
   const removedConstraints: readonly Constraint[] = configuration.constraints
     .filter(isCliConstraint)
     .filter((each) => each.resource === resource)
@@ -217,43 +210,13 @@ function clearCliConstraints(
 
 /** A single change to the configuration, as a client requests it. */
 export type Edit =
-  | {
-      readonly kind: "property";
-      readonly set: Values;
-      readonly remove: readonly string[];
-      /** The agent's own property set in which to store the values (options/agent-properties.ts). */
-      readonly propertySet?: string;
-    }
-  | {
-      readonly kind: "node-attribute";
-      readonly node: NodeName;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
-  | {
-      readonly kind: "resource-meta";
-      readonly resource: ResourceId;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
-  | {
-      readonly kind: "resource-params";
-      readonly resource: ResourceId;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
-  | {
-      readonly kind: "resource-utilization";
-      readonly resource: ResourceId;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
-  | {
-      readonly kind: "node-utilization";
-      readonly node: NodeName;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
+  /** `propertySet` is the agent's own property set in which to store the values (options/agent-properties.ts). */
+  | ({ readonly kind: "property"; readonly propertySet?: string } & ValueChanges)
+  | ({ readonly kind: "node-attribute"; readonly node: NodeName } & ValueChanges)
+  | ({ readonly kind: "node-utilization"; readonly node: NodeName } & ValueChanges)
+  | ({ readonly kind: "resource-meta"; readonly resource: ResourceId } & ValueChanges)
+  | ({ readonly kind: "resource-params"; readonly resource: ResourceId } & ValueChanges)
+  | ({ readonly kind: "resource-utilization"; readonly resource: ResourceId } & ValueChanges)
   /** Adds `cli-prefer-RSC` if `score` is INFINITY, or `cli-ban-RSC-on-NODE` if it is -INFINITY. */
   | {
       readonly kind: "add-location";

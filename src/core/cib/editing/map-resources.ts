@@ -18,16 +18,11 @@ export function withPrimitive(
 }
 
 function mapTree<R extends Resource>(resource: R, change: ResourceChange): R {
-  return change(mapChildren(resource, change)) as R;
+  return change(mapChildren(resource, (child) => mapTree(child, change))) as R;
 }
 
-function mapChildren(resource: Resource, change: ResourceChange): Resource {
-  switch (resource.kind) {
-    case "primitive":
-      return resource;
-    case "group":
-      return { ...resource, members: resource.members.map((member) => mapTree(member, change)) };
-    case "clone":
-      return { ...resource, child: mapTree(resource.child, change) };
-  }
+/** Transforms the members of a group, or the child of a clone, but not what they contain. */
+export function mapChildren<R extends Resource>(resource: R, change: ResourceChange): R {
+  if (resource.kind === "group") return { ...resource, members: resource.members.map((member) => change(member)) };
+  return resource.kind === "clone" ? { ...resource, child: change(resource.child) } : resource;
 }

@@ -2,6 +2,7 @@
  * Restores the ids that a text format omits (of rules, conditions, operations, fencing levels, resource sets and alert
  * recipients) from the current configuration. Printing a configuration and loading it again then changes nothing.
  */
+import { mapValues } from "../../model/records.js";
 import type {
   AttributeSet,
   Configuration,
@@ -14,6 +15,7 @@ import type {
 } from "../configuration.js";
 import { allResources, formatLevelTarget } from "../configuration.js";
 import { isPlain, OPTION_SECTIONS, type OptionSection } from "../options/attribute-sets.js";
+import { mapChildren } from "./map-resources.js";
 
 /** Returns `configuration` with each element that differs from `base` only in omitted ids replaced by the original. */
 export function restoreIds(configuration: Configuration, base: Configuration): Configuration {
@@ -23,12 +25,10 @@ export function restoreIds(configuration: Configuration, base: Configuration): C
   return {
     ...configuration,
     ...restoreSets(configuration, base, OPTION_SECTIONS),
-    nodes: Object.fromEntries(
-      Object.entries(configuration.nodes).map(([name, node]) => [
-        name,
-        { ...node, ...restoreSets(node, base.nodes[name] ?? {}, ["attributes", "utilization"]) },
-      ]),
-    ),
+    nodes: mapValues(configuration.nodes, (node, name) => ({
+      ...node,
+      ...restoreSets(node, base.nodes[name] ?? {}, ["attributes", "utilization"]),
+    })),
     ...(templates ? { templates: templates.map((each) => restoreDefinition(each, oldTemplates.get(each.id))) } : {}),
     resources: configuration.resources.map((resource) => restoreResource(resource, originals)),
     constraints: restoreList(configuration.constraints, base.constraints, ({ id }) => id),
@@ -71,22 +71,10 @@ function restoreSet(set: AttributeSet, base: readonly AttributeSet[], index: num
 
 function restoreResource(resource: Resource, originals: ReadonlyMap<string, Resource>): Resource {
   const original = originals.get(resource.id);
-  switch (resource.kind) {
-    case "primitive":
-      return restoreDefinition(resource, original?.kind === "primitive" ? original : undefined);
-    case "group":
-      return {
-        ...resource,
-        ...restoreSets(resource, original?.kind === "group" ? original : {}, ["params", "meta"]),
-        members: resource.members.map((member) => restoreResource(member, originals) as Primitive),
-      };
-    case "clone":
-      return {
-        ...resource,
-        ...restoreSets(resource, original?.kind === "clone" ? original : {}, ["params", "meta"]),
-        child: restoreResource(resource.child, originals) as typeof resource.child,
-      };
-  }
+  if (resource.kind === "primitive")
+    return restoreDefinition(resource, original?.kind === "primitive" ? original : undefined);
+  const sets = restoreSets(resource, original?.kind === resource.kind ? original : {}, ["params", "meta"]);
+  return mapChildren({ ...resource, ...sets }, (child) => restoreResource(child, originals));
 }
 
 function restoreDefinition<T extends Primitive | Template>(definition: T, original: T | undefined): T {

@@ -30,8 +30,8 @@ export function isPlain(options: Options): boolean {
 }
 
 /** An optional field of options is absent rather than empty. */
-export function unlessEmpty(options: Options): Options | undefined {
-  return options.length === 0 ? undefined : options;
+export function unlessEmpty<T>(list: readonly T[]): readonly T[] | undefined {
+  return list.length === 0 ? undefined : list;
 }
 
 /** Gives a plain set its default id, so that it can be found by id, and keeps its precedence beside other sets. */

@@ -476,7 +476,12 @@ export const CLONE_META = [
     "",
     "Maximum number of instances in the cluster. The default is the number of nodes.",
   ),
-  option("clone-node-max", COUNT, "1", "Maximum number of instances on one node."),
+  option(
+    "clone-node-max",
+    COUNT,
+    "1",
+    "Maximum number of instances on one node. More than 1 needs `globally-unique=true`.",
+  ),
   option(
     "clone-min",
     COUNT,

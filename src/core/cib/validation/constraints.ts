@@ -5,13 +5,13 @@ import { isNodeName, type NodeName, type ResourceId } from "../../model/names.js
 import { nearestName } from "../../model/nearest-name.js";
 import { patternError } from "../../model/pattern.js";
 import type {
-  ColocationConstraint,
   Configuration,
   Constraint,
   FencingLevel,
   LocationConstraint,
   LocationRuleConstraint,
   OrderConstraint,
+  OrderSetConstraint,
   Resource,
   ResourceSet,
   TicketConstraint,
@@ -51,7 +51,9 @@ export function checkConstraint(issues: Issues, constraint: Constraint, known: K
       checkLocation(issues, path, constraint, known);
       break;
     case "colocation":
-      checkColocation(issues, path, constraint, known);
+      checkReference(issues, [...path, "colocation"], constraint.resource, known);
+      checkReference(issues, [...path, "with"], constraint.with, known);
+      if (constraint.lifetime) checkRule(issues, [...path, "lifetime"], constraint.lifetime);
       break;
     case "order":
       checkOrder(issues, path, constraint, known);
@@ -83,12 +85,6 @@ function checkLocation(issues: Issues, path: Path, constraint: LocationConstrain
   }
 }
 
-function checkColocation(issues: Issues, path: Path, constraint: ColocationConstraint, known: KnownNames): void {
-  checkReference(issues, [...path, "colocation"], constraint.resource, known);
-  checkReference(issues, [...path, "with"], constraint.with, known);
-  if (constraint.lifetime) checkRule(issues, [...path, "lifetime"], constraint.lifetime);
-}
-
 function checkOrder(issues: Issues, path: Path, constraint: OrderConstraint, known: KnownNames): void {
   checkReference(issues, [...path, "order", "0"], constraint.first, known);
   checkReference(issues, [...path, "order", "1"], constraint.then, known);
@@ -97,12 +93,8 @@ function checkOrder(issues: Issues, path: Path, constraint: OrderConstraint, kno
     issues.error([...path, "order", "1"], `${constraint.first} cannot be ordered after itself`);
 }
 
-function checkSerialize(
-  issues: Issues,
-  path: Path,
-  { orderKind, symmetrical }: Pick<OrderConstraint, "orderKind" | "symmetrical">,
-) {
-  if (orderKind === "Serialize" && symmetrical)
+function checkSerialize(issues: Issues, path: Path, order: OrderConstraint | OrderSetConstraint): void {
+  if (order.orderKind === "Serialize" && order.symmetrical)
     issues.error([...path, "symmetrical"], "an ordering constraint of kind Serialize cannot be symmetrical");
 }
 

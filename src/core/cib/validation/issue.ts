@@ -36,7 +36,7 @@ export class Issues {
     this.list.push({ severity: "error", path, part, message, unsupported: true });
   }
 
-  private add(severity: Issue["severity"], part: Issue["part"], path: Path, message: string, hint?: string): void {
+  add(severity: Issue["severity"], part: Issue["part"], path: Path, message: string, hint?: string): void {
     this.list.push({ severity, path, part, message, ...(hint === undefined ? {} : { hint }) });
   }
 }
@@ -58,8 +58,7 @@ export function likelyName(issues: Issues, name: string, known: Iterable<string>
 export function warnOfUnknownNode(issues: Issues, path: Path, node: string, members: readonly string[]): void {
   if (members.includes(node)) return;
   const message = `unknown node ${quoteInput(node)}: this has no effect until a node of that name joins`;
-  const hint = likelyName(issues, node, members);
-  issues.list.push({ severity: "warning", path, part: "value", message, ...(hint === undefined ? {} : { hint }) });
+  issues.add("warning", "value", path, message, likelyName(issues, node, members));
 }
 
 /** Reports `unknown KIND "name"`, with the closest known name as a hint. */
@@ -71,8 +70,5 @@ export function reportUnknownName(
   name: string,
   known: Iterable<string>,
 ): void {
-  const message = `unknown ${kind} ${quoteInput(name)}`;
-  const hint = likelyName(issues, name, known);
-  if (part === "key") issues.keyError(path, message, hint);
-  else issues.error(path, message, hint);
+  issues.add("error", part, path, `unknown ${kind} ${quoteInput(name)}`, likelyName(issues, name, known));
 }

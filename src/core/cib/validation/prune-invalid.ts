@@ -147,34 +147,19 @@ function optionsWithout(options: Options | undefined, path: Path): Options {
 }
 
 function nodeWithout(node: NodeConfig, [field, ...rest]: Path): NodeConfig | undefined {
-  switch (field) {
-    case "attributes":
-      return { ...node, attributes: optionsWithout(node.attributes, rest) };
-    case "utilization":
-      return { ...node, utilization: optionsWithout(node.utilization, rest) };
-    default:
-      return undefined;
-  }
+  if (field !== "attributes" && field !== "utilization") return undefined;
+  return { ...node, [field]: optionsWithout(node[field], rest) };
 }
 
 function resourceWithout(resource: Resource, path: Path): Resource | undefined {
-  const [field = "", ...rest] = path;
-  if (field === "meta") return { ...resource, meta: optionsWithout(resource.meta, rest) };
+  const [field, ...rest] = path;
+  if (resource.kind === "primitive") return definitionWithout(resource, path);
+  if (field === "meta" || field === "params") return { ...resource, [field]: optionsWithout(resource[field], rest) };
   if (field === "description") return withoutDescription(resource);
-  switch (resource.kind) {
-    case "primitive":
-      return definitionWithout(resource, path);
-    case "group":
-      if (field === "params") return { ...resource, params: optionsWithout(resource.params, rest) };
-      return path.length === 0
-        ? undefined
-        : { ...resource, members: updateItem(resource.members, path, definitionWithout) };
-    case "clone": {
-      if (field === "params") return { ...resource, params: optionsWithout(resource.params, rest) };
-      const child = resource.child.id === field ? resourceWithout(resource.child, rest) : undefined;
-      return child?.kind === "primitive" || child?.kind === "group" ? { ...resource, child } : undefined;
-    }
-  }
+  if (field === undefined) return undefined;
+  if (resource.kind === "group") return { ...resource, members: updateItem(resource.members, path, definitionWithout) };
+  const child = resource.child.id === field ? resourceWithout(resource.child, rest) : undefined;
+  return child?.kind === "primitive" || child?.kind === "group" ? { ...resource, child } : undefined;
 }
 
 function withoutDescription<T extends Resource | Template>(resource: T): T {
@@ -185,11 +170,9 @@ function withoutDescription<T extends Resource | Template>(resource: T): T {
 function definitionWithout<T extends Primitive | Template>(definition: T, [field, ...rest]: Path): T | undefined {
   switch (field) {
     case "meta":
-      return { ...definition, meta: optionsWithout(definition.meta, rest) };
     case "params":
-      return { ...definition, params: optionsWithout(definition.params, rest) };
     case "utilization":
-      return { ...definition, utilization: optionsWithout(definition.utilization, rest) };
+      return { ...definition, [field]: optionsWithout(definition[field], rest) };
     case "op":
       return { ...definition, operations: operationsWithout(definition.operations, rest) };
     case "description":

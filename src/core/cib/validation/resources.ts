@@ -8,6 +8,7 @@ import { assertNever } from "../../model/invariant.js";
 import { LOOPBACK_PROBLEM } from "../address-agents.js";
 import type {
   AgentName,
+  Clone,
   Group,
   OperationConfig,
   Primitive,
@@ -17,6 +18,7 @@ import type {
   Values,
 } from "../configuration.js";
 import { formatAgent, isInitScriptPath } from "../configuration.js";
+import { effectiveValues } from "../options/attribute-sets.js";
 import { parseHosts } from "../options/host-map.js";
 import { FENCE_DEVICE_PARAMS, OPERATION_NAMES, OPERATION_OPTIONS } from "../options/registry.js";
 import { TRACE, TRACE_DIRECTORY, traceError } from "../options/tracing.js";
@@ -46,12 +48,22 @@ export function checkResource(issues: Issues, path: Path, resource: Resource, kn
       checkGroup(issues, path, resource, known);
       break;
     case "clone":
-      checkParams(issues, path, resource);
-      checkResource(issues, [...path, resource.child.id], resource.child, known);
+      checkClone(issues, path, resource, known);
       break;
     default:
       assertNever(resource);
   }
+}
+
+function checkClone(issues: Issues, path: Path, clone: Clone, known: KnownNames): void {
+  checkParams(issues, path, clone);
+  const { "clone-node-max": perNode, "globally-unique": unique } = effectiveValues(clone.meta);
+  if (Number(perNode) > 1 && unique === undefined)
+    issues.warning(
+      [...path, "meta"],
+      `clone-node-max=${perNode} of ${clone.id} needs globally-unique=true to have an effect`,
+    );
+  checkResource(issues, [...path, clone.child.id], clone.child, known);
 }
 
 function checkGroup(issues: Issues, path: Path, group: Group, known: KnownNames): void {

@@ -8,7 +8,7 @@
 
 import type { NodeName } from "../../model/names.js";
 import { type Permission, parsePermission } from "../acl/permission.js";
-import type { Alert, Configuration, Values } from "../configuration.js";
+import type { Alert, AlertRecipient, Configuration } from "../configuration.js";
 import { translateOption } from "../legacy/options.js";
 import { mentionedNodes } from "../mentioned-nodes.js";
 import { configurationObjects } from "../objects.js";
@@ -231,11 +231,7 @@ function checkAlert(issues: Issues, alert: Alert): void {
   }
 }
 
-function checkAlertOptions(
-  issues: Issues,
-  path: Path,
-  { attributes, meta }: { attributes: Values; meta: Values },
-): void {
+function checkAlertOptions(issues: Issues, path: Path, { attributes, meta }: Alert | AlertRecipient): void {
   checkUserDefinedValues(issues, [...path, "attributes"], attributes);
   for (const [name, value] of Object.entries(meta)) {
     const itemPath = [...path, "meta", name];

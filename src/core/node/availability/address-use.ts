@@ -35,6 +35,8 @@ export interface UseInput {
   readonly gateway: GatewayState | undefined;
   /** The node reached the gateway at some time since it last acquired or yielded the address. */
   readonly hadGateway: boolean;
+  /** See `AddressFindings.isReconnected`. */
+  readonly isReconnected: boolean;
   readonly hasLowerId: boolean;
 }
 
@@ -55,12 +57,13 @@ export function trackUse(previous: UseTracker, input: UseInput, now: number): Us
 }
 
 /**
- * A holder that has lost its gateway offers the address to the peer once. Of two holders, the one without a gateway
- * yields first, and then the one with the higher id.
+ * A holder that has lost its gateway offers the address to the peer once. Of two holders, one without a gateway, or
+ * that had lost its link, yields first, and then the one with the higher id.
  */
-function mustYield({ isPeerPresent, gateway, hadGateway, hasLowerId }: UseInput, answers: number): boolean {
+function mustYield(input: UseInput, answers: number): boolean {
+  const { isPeerPresent, gateway, hadGateway, isReconnected, hasLowerId } = input;
   if (!isPeerPresent) return false;
   if (gateway === "unreachable" && hadGateway) return true;
-  if (gateway === "unreachable") return answers > (hasLowerId ? 1 + ANSWERS_PER_RANK : 1);
+  if (gateway === "unreachable" || isReconnected) return answers > (hasLowerId ? 1 + ANSWERS_PER_RANK : 1);
   return !hasLowerId && answers > 1 + 2 * ANSWERS_PER_RANK;
 }

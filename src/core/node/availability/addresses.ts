@@ -131,8 +131,10 @@ export function withoutConflictCheck({ state, now }: StepContext, spec: Operatio
 export function handleProbeResult(context: StepContext, input: Extract<NodeInput, { kind: "network-probed" }>): void {
   const { correlationId, result } = input;
   for (const [resource, watch] of Object.entries(context.state.availability.twoNode?.addresses ?? {})) {
-    if (watch.gateway.running?.correlationId === correlationId)
+    if (watch.gateway.running?.correlationId === correlationId) {
       recordGateway(context, watch, result.responded, watch.gateway.running.since);
+      recordLink(context, watch, result.carrierChanges);
+    }
     if (watch.usage?.running?.correlationId === correlationId)
       recordUse(context, resource, result.responded ?? false, result.peerResponded ?? false);
   }
@@ -146,6 +148,22 @@ function recordGateway(context: StepContext, watch: AddressWatch, responded: boo
   updateWatch(context, resource, { gateway, hadGateway });
   if (gateway.state === "unreachable" && watch.gateway.state !== "unreachable")
     context.trace("warn", "operation.gateway-lost", { resource }, `${resource}: the gateway does not answer pings`);
+}
+
+/** A link works once the peer has been heard, or the gateway answers and no other holder does. */
+function recordLink(context: StepContext, watch: AddressWatch, carrierChanges: number | undefined): void {
+  const { state, now, self } = context;
+  const { target, gateway, usage, reconnectedAt } = watch;
+  if (carrierChanges !== watch.carrierChanges)
+    updateWatch(context, target.resource, { carrierChanges, reconnectedAt: now.mono });
+  else if (reconnectedAt !== undefined) {
+    const isHeard = (node: NodeName) =>
+      node !== self && silenceMs(state.membership, node, now.mono) < now.mono - reconnectedAt;
+    const isProven = usage
+      ? usage.use === "free" && answersReliably(gateway)
+      : !mayHoldDuplicate(state) && Object.keys(state.nodeIds).some(isHeard);
+    if (isProven) updateWatch(context, target.resource, { reconnectedAt: undefined });
+  }
 }
 
 function recordUse(context: StepContext, resource: ResourceId, isAnswered: boolean, isPeerPresent: boolean): void {
@@ -164,7 +182,11 @@ function recordUse(context: StepContext, resource: ResourceId, isAnswered: boole
   const input = { isHeld, isAnswered, isPeerPresent, isLossy, gateway: gateway.state, hadGateway, hasLowerId };
   const usage = trackUse(
     watch.usage,
-    { ...input, isAbandoned: isAbandoned({ ...watch, peerDeadSince }, state, now.mono) },
+    {
+      ...input,
+      isReconnected: watch.reconnectedAt !== undefined,
+      isAbandoned: isAbandoned({ ...watch, peerDeadSince }, state, now.mono),
+    },
     now.mono,
   );
   updateWatch(context, resource, {
@@ -237,12 +259,13 @@ function updateWatch(context: StepContext, resource: ResourceId, changes: Partia
 }
 
 function setTwoNode(context: StepContext, twoNode: TwoNodeState | undefined): void {
-  const entries = Object.entries(twoNode?.addresses ?? {}).flatMap(([resource, { gateway, usage }]) => {
+  const entries = Object.entries(twoNode?.addresses ?? {}).flatMap(([resource, { gateway, usage, reconnectedAt }]) => {
     const found: AddressFindings = {
       ...(gateway.state && { gateway: gateway.state }),
       ...(usage && usage.use !== "probing" && { use: usage.use }),
+      ...(reconnectedAt !== undefined && (usage || twoNode?.phase !== "single") && { isReconnected: true }),
     };
-    return found.gateway || found.use ? [[resource, found] as const] : [];
+    return Object.keys(found).length > 0 ? [[resource, found] as const] : [];
   });
   const findings = Object.fromEntries(entries);
   const isSame = deepEqual(findings, context.state.availability.findings);

@@ -44,6 +44,10 @@ export interface AddressWatch {
   readonly gateway: GatewayTracker;
   /** See `UseInput.hadGateway`. */
   readonly hadGateway: boolean;
+  /** The count in the latest result of a gateway probe. */
+  readonly carrierChanges?: number | undefined;
+  /** When that count last changed. Present until the link is known to work (`AddressFindings.isReconnected`). */
+  readonly reconnectedAt?: number | undefined;
   /** While this node is the only holder: the gateway's state, whose recovery is announced. */
   readonly announced?: GatewayState | "unknown" | undefined;
   /** See `UseInput.isPeerPresent`. Known only while this node holds the address without its peer. */

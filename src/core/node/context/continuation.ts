@@ -18,7 +18,8 @@ export type Continuation =
       readonly run: FenceAgentSpec;
     }
   | { readonly kind: "execute"; readonly calls: readonly { readonly action: number; readonly callId: number }[] }
-  | { readonly kind: "reply"; readonly to: RequestOrigin; readonly message: string }
+  /** `isOwnAttribute`: the client has changed an attribute of its own node, which is the authority on it. */
+  | { readonly kind: "reply"; readonly to: RequestOrigin; readonly message: string; readonly isOwnAttribute?: boolean }
   /** In this and the next four variants, `to` is absent if the DC made the change automatically. */
   | {
       readonly kind: "commit-revision";

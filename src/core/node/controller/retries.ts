@@ -3,12 +3,14 @@
 import { RETRY_AT_PREFIX, retryCountAttribute } from "../../cib/failure-attributes.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { formatDuration } from "../../model/duration.js";
+import type { TransitionPlan } from "../../planner/scheduler-job.js";
 import type { ClearAction } from "../../scheduler/graph.js";
-import type { ScheduledRetry } from "../../scheduler/schedule.js";
 import { appendEntry } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { clearBackoffOf } from "./backoff.js";
 import type { StepContext } from "./state.js";
+
+type ScheduledRetry = TransitionPlan["retries"][number];
 
 /** Brings the status up to date with a scheduler result, and journals each retry that is new in it. */
 export function publishRetries(context: StepContext, retries: readonly ScheduledRetry[]): void {

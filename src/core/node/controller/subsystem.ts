@@ -5,6 +5,7 @@ import { releaseCommittedMembers } from "../quorum/uncommitted-members.js";
 import { handleOperationResult } from "./action-results.js";
 import { applyDampenedChanges, dampeningDeadline } from "./attribute-dampening.js";
 import { sendOperations } from "./dispatch.js";
+import { needsOnlyQuorum, proceedWithoutLaggingMember } from "./lagging-member.js";
 import { initialControllerDcState, type NodeState } from "./state.js";
 import { advanceTransition, controllerDeadline, handleControllerTimers } from "./transition.js";
 
@@ -24,8 +25,10 @@ export const CONTROLLER = {
   act(context) {
     if (context.state.dc?.phase === "ready") releaseCommittedMembers(context);
     if (context.state.dc) advanceTransition(context);
+    if (context.state.dc) proceedWithoutLaggingMember(context);
   },
-  polls: ({ dc }) => dc?.controller.transition !== undefined,
+  polls: ({ dc }) =>
+    !!dc && (!!dc.controller.transition || Object.values(dc.replication.pendingBroadcasts).some(needsOnlyQuorum)),
   deadline: ({ dc, fencer }, now) =>
     dc ? Math.min(controllerDeadline(dc, fencer.coordinator, now), dampeningDeadline(dc)) : Infinity,
   hasVisibleChange: ({ dc: a }, { dc: b }) =>

@@ -10,6 +10,7 @@
  */
 
 import { type Configuration, primitivesOf } from "../../cib/configuration.js";
+import { forgettingChanges } from "../../cib/migrations.js";
 import { isProbe } from "../../cib/operation-result.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { describeSchedulerError } from "../../cib/status.js";
@@ -23,6 +24,8 @@ import { tryView } from "../../scheduler/checked-view.js";
 import { type ChangeKind, changeCode, describeAction, type SummaryLine } from "../../scheduler/graph.js";
 import type { ScheduleInput } from "../../scheduler/input.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
+import { resumedFailures } from "../../scheduler/suspended-failures.js";
+import { resourceFailureAttributes } from "../../transition/clear-history.js";
 import type { Transition } from "../../transition/transition.js";
 import { anyReady, beginTransition, isComplete, isFinished, runningActions } from "../../transition/transition.js";
 import { driveFencer } from "../fencer/dispatch.js";
@@ -138,13 +141,29 @@ export function handleTransitionPlan(context: StepContext, correlationId: number
   if (schedulerRun?.correlationId !== correlationId) return false;
   setControllerState(context, { schedulerRun: undefined, schedulerFailures: 0 });
   reportSchedulerError(context, plan.error);
-  if (rescheduleReason !== undefined) return false;
+  if (rescheduleReason !== undefined || reprobeResumedFailures(context, plan)) return false;
   const waitMs = lastSchedulerInput ? remainingDeadtimeMs(context, lastSchedulerInput) : 0;
   publishStartupWait(context, waitMs);
   if (waitMs <= 0) return startTransition(context, plan, schedulerRun);
   setControllerState(context, { recheckAt: context.now.mono + waitMs });
   executeProbes(context, plan, schedulerRun);
   return false;
+}
+
+/** Returns true if the plan is void, because it would recover from failures that maintenance has made obsolete. */
+function reprobeResumedFailures(context: StepContext, { suspendedFailures }: TransitionPlan): boolean {
+  const resumed = resumedFailures(context.dc.controller.suspendedFailures, suspendedFailures);
+  setControllerState(context, { suspendedFailures });
+  for (const { resource, node } of resumed) {
+    const { operations = {}, attributes = {} } = context.state.status.nodes[node] ?? {};
+    const keys = Object.entries(operations).flatMap(([key, record]) =>
+      record.resource === resource && record.outcome !== "pending" ? key : [],
+    );
+    const records = { attributes: resourceFailureAttributes(attributes, resource), operations: keys };
+    changeStatus(context, forgettingChanges(context.state.status.nodes, node, records), { kind: "nothing" });
+    abortTransition(context, cause("managed-again", [resource, node], `${resource} on ${node} is managed again`));
+  }
+  return resumed.length > 0;
 }
 
 function publishStartupWait(context: StepContext, waitMs: Millis): void {

@@ -60,6 +60,22 @@ function runningSpec({ executor }: NodeState, { id, owner }: ConfiguredCheck): O
   return start || isEnding ? undefined : active;
 }
 
+/**
+ * Call it before a monitor is armed, as when maintenance ends. A failing check of the resource starts anew, because the
+ * administrator may have repaired the service since its last attempts.
+ */
+export function restartFailingCheck(context: StepContext, { resource: instance, interval }: OperationSpec): void {
+  const { checks } = context.state.executor;
+  const resource = primitiveId(instance);
+  const running = getOwn(checks.runs, resource);
+  if (interval === 0 || !running || !checkFailure(checks, instance)) return;
+  const { [resource]: _result, ...results } = checks.results;
+  setExecutorState(context, { checks: { ...checks, results } });
+  // With the shortest start period, one pass or `fall` failures decide.
+  const fresh = { ...running, settings: { ...running.settings, startPeriodMs: 1 } };
+  for (const run of [undefined, fresh]) context.emit({ kind: "set-check", resource, run, resumes: false });
+}
+
 /** The check as it runs here, or else as it is configured. */
 export function findCheckRun(state: NodeState, id: ResourceId): CheckRun | undefined {
   const check = findCheck(withSecretValues(newestRevision(state)), id);

@@ -1,19 +1,20 @@
 /**
  * Finds resources that were deleted from the configuration while the status did not show them as active here, as after
- * a restart of the daemon. The DC probes only configured resources, so the node probes these itself. The scheduler then
+ * a restart of the daemon or a cleanup. The DC probes only configured resources, so the node probes these itself. The scheduler then
  * stops them like any other deleted resource.
  */
 
 import { primitivesOf } from "../../cib/configuration.js";
+import { clusterProperty } from "../../cib/options/registry.js";
 import type { Revision } from "../../cib/revision.js";
 import type { StatusChange } from "../../cib/status-changes.js";
-import { primitiveId, type ResourceId } from "../../model/names.js";
+import { type NodeName, primitiveId, type ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import { memoize } from "../../model/records.js";
-import { currentQuorum, newestRevision } from "../context/queries.js";
+import { currentQuorum, isInMaintenance, newestRevision } from "../context/queries.js";
 import { setActive } from "./active-resources.js";
 import { startCall } from "./operations.js";
-import type { StepContext } from "./state.js";
+import type { NodeState, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 const primitiveIds = memoize(
@@ -38,18 +39,22 @@ export function probeDeletedResources(context: StepContext): void {
   }
 }
 
-/**
- * Call it after applying the changes. An administrator who clears the history of a deleted resource wants it to keep
- * running outside the cluster.
- */
+/** Whether the cluster leaves deleted resources running on the node. Only then does a refresh release them. */
+export function keepsDeletedResources(state: NodeState, node: NodeName): boolean {
+  return isInMaintenance(state, node) || !clusterProperty(newestRevision(state).configuration, "stop-orphan-resources");
+}
+
+/** Call it after applying the changes. A deleted resource whose history is cleared is released, or probed again. */
 export function handleClearedHistory(context: StepContext, changes: readonly StatusChange[]): void {
   if (!changes.some((change) => change.kind === "clear-operations" && change.node === context.self)) return;
   const reported = reportedResources(context);
   const cleared = Object.entries(context.state.executor.execution.active).filter(([id]) => !reported.has(id));
   const { unreported } = context.state.executor;
+  if (cleared.length === 0) return;
   setExecutorState(context, {
-    unreported: { ...unreported, specs: { ...unreported.specs, ...Object.fromEntries(cleared) } },
+    unreported: { specs: { ...unreported.specs, ...Object.fromEntries(cleared) } },
   });
+  if (!keepsDeletedResources(context.state, context.self)) return;
   for (const [resource] of cleared)
     if (!isConfigured(newestRevision(context.state), resource)) setActive(context, resource, undefined);
 }

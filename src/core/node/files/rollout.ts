@@ -3,11 +3,11 @@
  * DC continues where the last one stopped, and a node that joins is included.
  *
  * Never: a node installs before every member has validated; two nodes are told to install at once; a rollout is
- * committed while a member lacks its files.
+ * committed while one of the `rolloutMembers` lacks its files.
  */
 
 import { endRollout } from "../../cib/file-changes.js";
-import { rolloutProgress } from "../../cib/file-status.js";
+import { rolloutMembers, rolloutProgress } from "../../cib/file-status.js";
 import { type ManagedFiles, type Rollout, type RolloutResult, resourcesOf } from "../../cib/managed-files.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
@@ -43,7 +43,7 @@ export function advanceRollout(context: StepContext): void {
   journalResults(context, files.results);
   const { rollout } = files;
   if (rollout && context.dc.files.rolloutWait?.id !== rollout.id) adoptRollout(context, rollout);
-  const ending = rollout && (findFailure(context, rollout) ?? advanceMembers(context, files, rollout));
+  const ending = rollout && (findFailure(context, files, rollout) ?? advanceMembers(context, files, rollout));
   // The members roll back at once, even if no revision can be written now.
   if (!rollout || (ending && ending.outcome !== "committed")) withdrawInstructions(context);
   if (rollout && ending) proposeEnding(context, files, rollout, ending);
@@ -56,11 +56,10 @@ function adoptRollout(context: StepContext, { id, files }: Rollout): void {
     journalStep(context, { id, step: "started", paths: files.map(({ path }) => path), reason: "" });
 }
 
-function findFailure(context: StepContext, { id }: Rollout): Ending | undefined {
+function findFailure(context: StepContext, files: ManagedFiles, { id }: Rollout): Ending | undefined {
   const { rolloutWait: wait } = context.dc.files;
-  const { view } = context.dc;
   if (wait?.id === id && wait.failure) return wait.failure;
-  for (const node of memberNames(view)) {
+  for (const node of rolloutMembers(files, context.state.status)) {
     const verdict = context.state.status.nodes[node]?.conditions?.files?.rollout;
     if (verdict?.id !== id || verdict.state === "valid") continue;
     const step = verdict.state === "invalid" ? "validation failed: " : "";
@@ -96,9 +95,7 @@ function advanceMembers(context: StepContext, files: ManagedFiles, rollout: Roll
   if (measureWait(context, id, `settling after ${done.length}`) < SETTLE_TIMEOUT_MS && !isSettled(context))
     return undefined;
   // A node that has shut down stays in the view for a moment. It catches up when it returns.
-  const remaining = memberNames(context.dc.view).filter(
-    (node) => context.state.status.nodes[node]?.state === "member" && !done.includes(node),
-  );
+  const remaining = rolloutMembers(files, context.state.status).filter((node) => !done.includes(node));
   if (remaining.length === 0) return { outcome: "committed", reason: "" };
   const [next] = standbysFirst(currentSchedulerInput(context), resourcesOf(rollout.files), remaining);
   if (next) instructNode(context, rollout, next.node);

@@ -4,25 +4,23 @@
  *
  * Never: the DC stores a revision of the other side before the merge, which would hide its own from the next join.
  */
-import { primitivesOf, type Values } from "../../cib/configuration.js";
+import type { Values } from "../../cib/configuration.js";
 import { findRevision, isEmptyVersion } from "../../cib/history.js";
 import { changeUnconditionalSets } from "../../cib/options/changes.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { formatPath } from "../../cib/path.js";
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import { compareVersions, formatVersion, includesVersion, isSameVersion } from "../../cib/revision.js";
-import { mergeRevisions } from "../../cib/revision-merge.js";
+import { type MergedRevision, mergeRevisions } from "../../cib/revision-merge.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
+import type { SchedulerResult } from "../../planner/scheduler-job.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
 import { journalRevision } from "../journal/replication.js";
-import { findServingSide, mergeCheck } from "./serving-side.js";
-import type { Head, MergePlan, StepContext } from "./state.js";
+import { findServingSide, inputAlone } from "./serving-side.js";
+import type { Head, MergePlan, RunningMerge, StepContext } from "./state.js";
 import { setJoinDcState } from "./writer.js";
 
-/** Each trial runs the scheduler on the main thread, so there are fewer in a large configuration. */
-const MAX_TRIALS = 32;
-const MAX_SCHEDULED_PRIMITIVES = 400;
 const MAX_LISTED_PATHS = 20;
 
 /** Starts a merge, and requests the revisions that it needs. Returns false if the newest revision needs none. */
@@ -70,35 +68,44 @@ export function collectForMerge(context: StepContext, revision: Revision): boole
   return true;
 }
 
-/** Writes the merged revision once its inputs have arrived. Returns true while the join must wait for it. */
+/** Starts the scheduler job that merges, once its inputs have arrived. Returns true while the join must wait. */
 export function advanceMerge(context: StepContext): boolean {
   const { merge } = context.dc.join;
   if (!merge) return false;
+  if (merge.kind === "merging") return true;
   if (merge.kind === "writing") return !findRevision(context.state.revisions, merge.version);
   const { plan, fetched } = merge;
   const find = (head: Head | undefined) => head && findRevision([...context.state.revisions, ...fetched], head.version);
   const [newer, older, base] = [plan.newer, plan.older, plan.base].map(find);
   if (!newer || !older || (plan.base && !base)) return true;
-  const revision = buildMerge(context, [plan.newer.node, newer], [plan.older.node, older], base);
-  setJoinDcState(context, { merge: { kind: "writing", version: revision.version } });
-  context.persist({ kind: "revision", revision }, { kind: "fetched", view: context.dc.view.id, revision });
-  journalRevision(context, revision);
+  const serving = findServingSide(context, { [plan.newer.node]: newer, [plan.older.node]: older });
+  const [preferred, other] = serving === plan.older.node ? [older, newer] : [newer, older];
+  const sides = { base, preferred, other };
+  const input = inputAlone(context, serving ?? plan.newer.node, preferred);
+  const correlationId = context.allocateCorrelationId();
+  setJoinDcState(context, { merge: { kind: "merging", plan, sides, correlationId } });
+  context.emit({ kind: "run-scheduler", correlationId, job: { kind: "merge", input, sides, isServing: !!serving } });
   return true;
 }
 
-type Side = readonly [NodeName, Revision];
+/** Writes the result of the job. If the job has failed, the preferred side keeps its configuration. */
+export function finishMerge(context: StepContext, correlationId: number, result: SchedulerResult): void {
+  const merge = context.state.dc?.join.merge;
+  if (merge?.kind !== "merging" || merge.correlationId !== correlationId) return;
+  const unchecked = { ...merge.sides, isAcceptable: () => false, maxTrials: 0 };
+  const revision = buildMerge(context, merge, result.kind === "merged" ? result.merged : mergeRevisions(unchecked));
+  setJoinDcState(context, { merge: { kind: "writing", version: revision.version } });
+  context.persist({ kind: "revision", revision }, { kind: "fetched", view: context.dc.view.id, revision });
+  journalRevision(context, revision);
+}
 
-function buildMerge(context: StepContext, newer: Side, older: Side, base: Revision | undefined): Revision {
-  const serving = findServingSide(context, [newer, older]);
-  const [[, preferred], [otherNode, other]] = serving === older[0] ? [older, newer] : [newer, older];
-  const size = [preferred, other].flatMap(({ configuration }) => configuration.resources.flatMap(primitivesOf)).length;
-  const { content, omitted } = mergeRevisions({
-    base,
-    preferred,
-    other,
-    isAcceptable: mergeCheck(context, preferred, other, serving),
-    maxTrials: Math.min(MAX_TRIALS, MAX_SCHEDULED_PRIMITIVES / size),
-  });
+function buildMerge(
+  context: StepContext,
+  { plan, sides }: RunningMerge,
+  { content, omitted }: MergedRevision,
+): Revision {
+  const { base, other } = sides;
+  const otherNode = isSameVersion(other.version, plan.older.version) ? plan.older.node : plan.newer.node;
   // Both sides may have unread reports, and each may have dismissed the report that they shared.
   const paths = [...new Set(omitted.map(formatPath))].filter((path) => path !== "properties.unmerged-revisions");
   const reportsIn = (revision: Pick<Revision, "configuration"> | undefined) =>
@@ -111,7 +118,7 @@ function buildMerge(context: StepContext, newer: Side, older: Side, base: Revisi
   const set: Values = unread.length > 0 ? { "unmerged-revisions": [...new Set(unread)].join(" ") } : {};
   const properties = changeUnconditionalSets(content.configuration.properties, { set, remove: [] });
 
-  const [parent, merged] = [newer[1].version, older[1].version];
+  const [parent, merged] = [plan.newer.version, plan.older.version];
   const versions = [formatVersion(parent), formatVersion(merged)];
   const rest = paths.length > MAX_LISTED_PATHS ? ` and ${paths.length - MAX_LISTED_PATHS} more` : "";
   const omissions = `, without these changes of ${formatVersion(other.version)} (${otherNode}): ${paths.slice(0, MAX_LISTED_PATHS).join(", ")}${rest}`;

@@ -1,6 +1,7 @@
 /** State of the join, in which the DC of a new view brings all members to the same revision and status. */
 
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
+import type { MergeSides } from "../../cib/revision-merge.js";
 import type { ClusterStatus } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
 import type { NodeState as Availability } from "../availability/state.js";
@@ -21,7 +22,15 @@ export interface JoinDcSlice {
   /** Present if the members' revisions must be merged (merge.ts). */
   readonly merge?:
     | { readonly kind: "fetching"; readonly plan: MergePlan; readonly fetched: readonly Revision[] }
+    | RunningMerge
     | { readonly kind: "writing"; readonly version: RevisionVersion };
+}
+
+export interface RunningMerge {
+  readonly kind: "merging";
+  readonly plan: MergePlan;
+  readonly sides: MergeSides;
+  readonly correlationId: number;
 }
 
 export interface MergePlan {

@@ -2,6 +2,7 @@
 
 import type { Subsystem } from "../context/subsystem.js";
 import { advanceJoin, handleFetchedRevision, handleJoinReport, handleStatusReplica } from "./dc.js";
+import { finishMerge } from "./merge.js";
 import { newNodeWaitDeadline } from "./new-node-wait.js";
 import { INITIAL_JOIN_DC_STATE, type NodeState } from "./state.js";
 
@@ -9,6 +10,7 @@ export const JOIN = {
   name: "join",
 
   initialDcState: () => INITIAL_JOIN_DC_STATE,
+  inputs: { "scheduler-finished": (context, { correlationId, result }) => finishMerge(context, correlationId, result) },
   messagesToDc: {
     report: (context, { report }, from) => handleJoinReport(context, from.node, report),
     revision: (context, { revision }) => handleFetchedRevision(context, revision),

@@ -5,7 +5,7 @@ import type { NodeFault } from "../../membership/faults.js";
 import type { PeerInfo, Stall } from "../../membership/heartbeat.js";
 import { NEVER } from "../../membership/state.js";
 import type { Millis } from "../../model/duration.js";
-import type { NodeName } from "../../model/names.js";
+import type { Name, NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
 import type {
   ConnectionSample,
@@ -82,7 +82,7 @@ export interface ProgressState {
   readonly connections: Readonly<Record<NodeName, Connection>>;
   /** Agent runs in flight, by correlation ID. Runs with the same `queue` execute one after another. */
   readonly runs: Readonly<Record<number, { readonly queue: string; readonly timeoutMs: Millis }>>;
-  /** How long each `PendingTask` (progress.ts) has been pending, by its key. */
+  /** How long each `PendingTask` (overdue-tasks.ts) has been pending, by its key. */
   readonly waitedMs: Readonly<Record<string, Millis>>;
   /** Unresponsive peers are excluded until these monotonic times. */
   readonly excludedUntil: Readonly<Record<NodeName, number>>;
@@ -95,12 +95,18 @@ export interface ProgressState {
   readonly checkedAt: number;
   /** Monotonic time at which a node last recovered from a local fault. If the cause was shared, this node is next. */
   readonly recoveredAt: number;
+  /** The last worker process that was replaced, and the monotonic time. */
+  readonly replacedWorker?: { readonly name: Name; readonly at: number };
 }
 
-/** The TCP connection to a peer. It is `broken` once no byte has arrived (`idleMs`) for the connection timeout. */
+/** The TCP connection to a peer. See connection-faults.ts. */
 export interface Connection extends ConnectionSample {
   readonly incarnation: number;
+  /** For how long no byte has arrived, and for how long `undelivered` has stayed the same. */
   readonly idleMs: Millis;
+  readonly stuckMs: Millis;
+  /** Monotonic time of the last message of a recovery. The recovery may also wait for those that follow soon. */
+  readonly awaitedAt: number;
   readonly broken: boolean;
 }
 

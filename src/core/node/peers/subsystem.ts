@@ -8,7 +8,7 @@ import { onEpochsPersisted } from "./epoch-reservation.js";
 import { updateCarrier } from "./links.js";
 import { expireHints, recordHint } from "./mismatches.js";
 import { initialPeersState, type NodeState, type StepContext } from "./state.js";
-import { setPeersState } from "./writer.js";
+import { setPeersState, updateProgress } from "./writer.js";
 
 export const PEERS = {
   name: "peers",
@@ -17,6 +17,8 @@ export const PEERS = {
   inputs: {
     time: expireHints,
     "node-file": (context, { file }) => setPeersState(context, { file }),
+    "worker-failed": (context, { worker }) =>
+      updateProgress(context, { replacedWorker: { name: worker, at: context.now.mono } }),
     carrier: (context, input) => updateCarrier(context, input.linksWithoutCarrier),
     "heartbeat-hint": (context, { from, hint }) => recordHint(context, from, hint),
   },

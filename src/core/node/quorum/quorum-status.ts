@@ -8,6 +8,7 @@
 import type { MembershipConfig } from "../../cib/membership-config.js";
 import type { ClusterStatus, QuorumStatus } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
+import type { NodeName } from "../../model/names.js";
 import { joinPublic, publicText } from "../../model/public-text.js";
 import { cause, causeCode, storedText, traceCause } from "../../model/trace.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
@@ -30,12 +31,10 @@ export function computeQuorumStatus(context: StepContext): QuorumStatus {
   return { view: view.id, ...result };
 }
 
-export function hasQuorum(context: StepContext): boolean {
-  return evaluateViewQuorum(
-    context,
-    currentMembershipConfig(context.state),
-    newestRevision(context.state).previousMembership,
-  ).quorate;
+/** With `except`, the votes of that member do not count. */
+export function hasQuorum(context: StepContext, except?: NodeName): boolean {
+  const { previousMembership } = newestRevision(context.state);
+  return evaluateViewQuorum(context, currentMembershipConfig(context.state), previousMembership, except).quorate;
 }
 
 /** Evaluates the current view under the given configuration, or under the joint configuration if two are given. */
@@ -43,11 +42,12 @@ export function evaluateViewQuorum(
   context: StepContext,
   config: MembershipConfig,
   previousConfig?: MembershipConfig,
+  except?: NodeName,
 ): QuorumResult {
   const { allSeen, witnessVotes: grantedVotes } = collectQuorumInputs(context);
   const witnessVotes = previousConfig && replacesWitness(previousConfig, config) ? 0 : grantedVotes;
   const nonVoting = nonVotingMembers(context, config);
-  const members = memberNames(context.dc.view).filter((node) => !nonVoting.includes(node));
+  const members = memberNames(context.dc.view).filter((node) => node !== except && !nonVoting.includes(node));
   const result = evaluateQuorum({ members, config, previousConfig, allSeen, witnessVotes });
   if (nonVoting.length === 0) return result;
   const codes = [...result.codes, causeCode("non-voting", nonVoting)];

@@ -4,7 +4,8 @@
  * A status change is awaited for as long as the view lasts. A revision write has a timeout, so that one hanging disk
  * cannot block the cluster. A timeout counts as a failed write.
  *
- * Never: a continuation runs before every recipient has either applied the message or is known to have failed.
+ * Never: a continuation runs before every recipient has either applied the message or is known to have failed,
+ * except through `takeContinuation`.
  */
 
 import type { StatusChange } from "../../cib/status-changes.js";
@@ -43,6 +44,7 @@ export function replicate(
   const pending: PendingBroadcast = {
     members: to,
     error: "",
+    sentAt: context.now.mono,
     then: continuation,
     ...writeTimeout(context, body, continuation),
   };
@@ -98,6 +100,15 @@ export function recordAcknowledgement(
   return { then: pending.then, error: firstError };
 }
 
+/** Returns the continuation for the caller to run now. The missing acknowledgements remain pending. */
+export function takeContinuation(context: StepContext, sequence: number, pending: PendingBroadcast): Continuation {
+  const { pendingBroadcasts } = context.dc.replication;
+  setReplicationDcState(context, {
+    pendingBroadcasts: { ...pendingBroadcasts, [sequence]: { ...pending, then: { kind: "nothing" } } },
+  });
+  return pending.then;
+}
+
 /** Monotonic time at which the first pending revision write times out; Infinity if there is none. */
 export function replicationDeadline(pendingBroadcasts: DcState["replication"]["pendingBroadcasts"]): number {
   let deadline = Number.POSITIVE_INFINITY;
@@ -109,12 +120,15 @@ export function replicationDeadline(pendingBroadcasts: DcState["replication"]["p
 /** Returns a failed acknowledgement for each member whose revision write has timed out. */
 export function overdueWrites(
   context: StepContext,
+  isUndelivered: (node: NodeName) => boolean,
 ): readonly { readonly from: NodeName; readonly number: number; readonly error: string }[] {
   if (replicationDeadline(context.dc.replication.pendingBroadcasts) > context.now.mono) return [];
   return Object.entries(context.dc.replication.pendingBroadcasts).flatMap(([sequence, { members, timeout }]) => {
     if (!timeout || timeout.until > context.now.mono) return [];
-    const error = `disk write timed out after ${formatDuration(timeout.forMs)}`;
-    return members.map((from) => ({ from, number: Number(sequence), error }));
+    return members.map((from) => {
+      const late = isUndelivered(from) ? "the transfer over the network" : "disk write";
+      return { from, number: Number(sequence), error: `${late} timed out after ${formatDuration(timeout.forMs)}` };
+    });
   });
 }
 

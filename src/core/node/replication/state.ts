@@ -82,6 +82,8 @@ export function initialReplicationDcState(revision: Revision): ReplicationDcSlic
 export interface PendingBroadcast {
   readonly members: readonly NodeName[];
   readonly error: string;
+  /** Monotonic time. */
+  readonly sentAt: number;
   readonly then: Continuation;
   /** For a revision write: the version being written, and the timeout with the monotonic time at which it expires. */
   readonly revision?: RevisionVersion;

@@ -45,6 +45,7 @@ export function setAttributes(
     kind: "reply",
     to: client,
     message: "",
+    isOwnAttribute: client.node === node,
   });
   if (!changedNames.every(isPrivateAttribute))
     requestRevalidation(context, cause("attributes", [node], `attributes changed on ${node}`));

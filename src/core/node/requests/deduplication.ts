@@ -36,7 +36,7 @@ export function findEarlierAttempt(context: StepContext, request: Request): "non
     const later = chain.includes(found)
       ? chain.slice(0, chain.indexOf(found))
       : ancestors.filter(({ parent }) => parent && isSameVersion(parent, found.version));
-    return revisionOutcome(found, later);
+    return revisionOutcome(found, later.toReversed());
   }
   const newestMissing = ancestry.find((version) => !findRevision(ancestors, version)) ?? NO_REVISION.version;
   if (compareVersions(newestMissing, retrySince) <= 0) return "none";
@@ -46,16 +46,24 @@ export function findEarlierAttempt(context: StepContext, request: Request): "non
   };
 }
 
-/** `later` holds the descendants of the revision, newest first. */
+/**
+ * The outcome of the request that wrote `revision`. `later` holds its descendants, oldest first. A membership change
+ * writes a joint revision J and then a final one F. "undo" is a revision that reverts its parent.
+ *
+ *     R, undo             reverted: a member could not write R
+ *     R, ...              applied
+ *     J                   in progress
+ *     J, F, undo          in progress: F will be written again
+ *     J, F, undo, F       applied
+ *     J, F                applied, unless F keeps a node that J removes: that removal was cancelled
+ */
 function revisionOutcome(revision: Revision, later: readonly Revision[]): "applied" | Refusal {
   const reverted: Refusal = { code: "failed", message: `revision ${formatVersion(revision.version)} was reverted` };
-  if (later.at(-1)?.revertsParent) return reverted;
+  if (later[0]?.revertsParent) return reverted;
   if (!revision.previousMembership) return "applied";
-  const completion = later.findLast(
-    ({ previousMembership }, index) => !previousMembership && !later[index - 1]?.revertsParent,
-  );
-  if (!completion) return { code: "outcome-unknown", message: "the membership change is still in progress" };
-  return nodesToRemove(revision).some(([node]) => completion.membership?.nodes[node]) ? reverted : "applied";
+  const final = later.find(({ previousMembership }, index) => !previousMembership && !later[index + 1]?.revertsParent);
+  if (!final) return { code: "outcome-unknown", message: "the membership change is still in progress" };
+  return nodesToRemove(revision).some(([node]) => final.membership?.nodes[node]) ? reverted : "applied";
 }
 
 /** Returns the status change that records the ID of a request of the class `status`. */

@@ -13,6 +13,7 @@ import type { OneShotMove } from "../../planner/scheduler-job.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { checkedView, tryView } from "../../scheduler/checked-view.js";
 import { activeNodeNames, instanceViews } from "../../scheduler/current.js";
+import type { ObservedInstance } from "../../scheduler/observe/observation.js";
 import type { ResourceView } from "../../scheduler/view.js";
 import { failCountAttributes } from "../../transition/clear-history.js";
 import { abortTransition } from "../controller/abort.js";
@@ -20,6 +21,7 @@ import { handleOperationResult } from "../controller/action-results.js";
 import { clearOperationBackoff } from "../controller/backoff.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { releaseLocks } from "../controller/shutdown-locks.js";
+import { keepsDeletedResources } from "../executor/deleted-resources.js";
 import { recheckUnreadyNodes } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { answerValidation, isNode, nodeNotFound, requestClient, resourceNotFound, runJournaled } from "./common.js";
@@ -114,9 +116,9 @@ export function clearResourceHistory(
   if (resource !== undefined && ids?.length === 0) return resourceNotFound(resource);
   const nodes = node === undefined ? sortedKeys(context.state.status.nodes) : [node];
   const operation = request.kind === "cleanup" ? request.operation : undefined;
-  const draining = drainingResources(context);
+  const instances = tryView(currentSchedulerInput(context))?.observation.instances ?? [];
   const changes = nodes.flatMap((name) =>
-    historyClearingChanges(context, name, { ids, draining }, request.kind === "refresh", operation),
+    historyClearingChanges(context, name, { ids, instances }, request.kind === "refresh", operation),
   );
   // As in Pacemaker, only a refresh that names both the resource and the node releases a shutdown lock.
   if (request.kind === "refresh" && ids && node !== undefined)
@@ -129,17 +131,17 @@ export function clearResourceHistory(
   return undefined;
 }
 
-/** The resources that have migrated and still need their stop on the source. */
-function drainingResources(context: StepContext): readonly ResourceId[] {
-  const instances = tryView(currentSchedulerInput(context))?.observation.instances ?? [];
-  return instances.filter(({ danglingSources }) => danglingSources.length > 0).map(({ historyId }) => historyId);
-}
-
-/** Keeps pending records, and those of a draining migration: probes would find that resource active on two nodes. */
+/**
+ * Keeps pending records, and those of a draining migration: probes would find that resource active on two nodes.
+ * An active orphan keeps its records too, because the DC does not probe it. If it has failed, its node does that.
+ */
 function historyClearingChanges(
   context: StepContext,
   node: NodeName,
-  { ids, draining }: { readonly ids: readonly ResourceId[] | undefined; readonly draining: readonly ResourceId[] },
+  {
+    ids,
+    instances,
+  }: { readonly ids: readonly ResourceId[] | undefined; readonly instances: readonly ObservedInstance[] },
   includeHealthy: boolean,
   operation: string | undefined,
 ): readonly StatusChange[] {
@@ -152,8 +154,14 @@ function historyClearingChanges(
       .filter(([key, record]) => key === lastFailureKey(record.resource) || isFailedOperation(record))
       .map(([, record]) => record.resource),
   );
+  const draining = instances.flatMap(({ danglingSources, historyId }) => (danglingSources.length > 0 ? historyId : []));
+  const orphans = instances.flatMap(({ kind, historyId }) => (kind === "orphan" ? historyId : []));
+  const isCleared = (id: ResourceId) => {
+    if (!orphans.includes(id)) return includeHealthy || failed.has(id);
+    return keepsDeletedResources(context.state, node) ? includeHealthy : failed.has(id);
+  };
   const keys = records
-    .filter(([, record]) => isSelected(record.resource) && (includeHealthy || failed.has(record.resource)))
+    .filter(([, record]) => isSelected(record.resource) && isCleared(record.resource))
     .filter(([, record]) => !draining.includes(record.resource) || !isSuccessfulMigration(record))
     .map(([key]) => key);
   const attributes = failCountAttributes(status.attributes, isSelected, operation);

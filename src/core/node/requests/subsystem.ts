@@ -1,5 +1,6 @@
 /** Forwards the requests of clients to the DC, which executes them. */
 
+import { newestRevision } from "../context/queries.js";
 import { replyToClient } from "../context/reply.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { findCheckRun } from "../executor/checks.js";
@@ -22,7 +23,9 @@ export const REQUESTS = {
     "read-traffic": (context, query) => context.emit({ kind: "read-traffic", query }),
     "run-host-task": (context, task) => {
       const check = task.task === "run-check" ? findCheckRun(context.state, task.subject) : undefined;
-      context.emit({ kind: "run-host-task", task: { ...task, check } });
+      const isForPacemaker = task.task === "restore" && task.subject === "pacemakerd";
+      const secrets = isForPacemaker ? newestRevision(context.state).secrets : undefined;
+      context.emit({ kind: "run-host-task", task: { ...task, check, secrets } });
     },
   },
   messagesToDc: {

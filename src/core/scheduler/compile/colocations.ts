@@ -24,6 +24,8 @@ import {
 import { leadingInstances, occupyingPrimitives, type RelationContext } from "./group-members.js";
 import type { Source } from "./source.js";
 
+type AnyColocation = ColocationConstraint | ColocationSetConstraint;
+
 /** Each of `dependents` is colocated with each of `primaries`. */
 interface ColocationLink {
   readonly dependents: readonly ResourceSettings[];
@@ -40,10 +42,7 @@ export function compileColocations(context: RelationContext): Colocation<Source>
   });
 }
 
-export function colocationLinks(
-  context: CompileContext,
-  constraint: ColocationConstraint | ColocationSetConstraint,
-): ColocationLink[] {
+export function colocationLinks(context: CompileContext, constraint: AnyColocation): ColocationLink[] {
   return constraint.kind === "colocation" ? plainLinks(context, constraint) : setLinks(context, constraint);
 }
 
@@ -82,7 +81,7 @@ function linksWithin({ members, role, sequential, ordering }: ExpandedSet, score
 
 function linkToRelations(
   context: RelationContext,
-  constraint: ColocationConstraint | ColocationSetConstraint,
+  constraint: AnyColocation,
   link: ColocationLink,
 ): Colocation<Source>[] {
   const { score, role, withRole } = link;

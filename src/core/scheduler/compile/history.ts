@@ -25,7 +25,7 @@ export function describeHolder(context: CompileContext, instance: ObservedInstan
     instance.resource.availability === "address"
       ? getOwn(addresses, instance.resource.id)
       : Object.values(addresses)[0];
-  return { index: node, gateway: findings?.gateway, startCallId: lastStartCallId(context, instance, node) };
+  return { index: node, ...findings, startCallId: lastStartCallId(context, instance, node) };
 }
 
 /** Like `lastStartCallId`, for any of these operations. */

@@ -54,19 +54,14 @@ export function compileLocations(context: CompileContext): ReadonlyMap<Primitive
 
 /** The scores that a constraint now gives, as one plain constraint for each resource, rule and node that it matches. */
 export function expandLocation(context: CompileContext, constraint: LocationRuleConstraint): LocationConstraint[] {
+  const { id } = constraint;
   if (!inEffect(constraint, context.settings.now)) return [];
   return resolveSubjects(context, constraint).flatMap((subject) =>
     evaluateLocation(context, constraint, subject).flatMap(({ promotion, scoreOn }) =>
       context.settings.nodes.flatMap(({ index, name }): LocationConstraint[] => {
         const score = scoreOn(index);
         if (score === undefined) return [];
-        const location = {
-          kind: "location",
-          id: constraint.id,
-          resource: subject.resource.id,
-          node: name,
-          score,
-        } as const;
+        const location = { kind: "location", id, resource: subject.resource.id, node: name, score } as const;
         return [promotion ? { ...location, role: "Promoted" } : location];
       }),
     ),

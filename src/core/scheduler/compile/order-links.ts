@@ -100,11 +100,19 @@ function splitInterleaved(link: OrderLink): OrderLink[] {
   ];
 }
 
-/** Pacemaker Explained, "Symmetric and asymmetric ordering". */
+export function activates({ action }: OrderLinkSide): boolean {
+  return action === "start" || action === "promote";
+}
+
+/**
+ * Pacemaker Explained, "Symmetric and asymmetric ordering". The reverse of an order between stops or demotions only
+ * sorts the starts: neither resource needs the other (observed with `crm_simulate`).
+ */
 function reverseLink(link: OrderLink): OrderLink {
   const opposite = ({ resources, action }: OrderLinkSide): OrderLinkSide => ({
     resources,
     action: OPPOSITE_ACTION[action],
   });
-  return { ...link, first: opposite(link.then), then: opposite(link.first) };
+  const kind = activates(link.first) || activates(link.then) ? link.kind : "Optional";
+  return { ...link, kind, first: opposite(link.then), then: opposite(link.first) };
 }

@@ -19,7 +19,7 @@ import {
 } from "./context.js";
 import { leadingInstances, type RelationContext } from "./group-members.js";
 import type { InstanceOrder, Serialization, ServedAddress } from "./model.js";
-import { type OrderLink, type OrderLinkSide, orderLinks } from "./order-links.js";
+import { activates, type OrderLink, type OrderLinkSide, orderLinks } from "./order-links.js";
 import type { Source } from "./source.js";
 
 /** At least `needed` of these instances must have performed the first action. */
@@ -46,10 +46,6 @@ export function compileOrders(context: RelationContext, served: readonly ServedA
     relations: links.flatMap((link) => buildRelations(context, link)),
     serializations: constraints.flatMap((constraint) => buildSerializations(context, constraint)),
   };
-}
-
-function activates({ action }: OrderLinkSide): boolean {
-  return action === "start" || action === "promote";
 }
 
 function instancesOf(context: CompileContext, resources: readonly ResourceSettings[]): ObservedInstance[] {

@@ -67,7 +67,8 @@ export function multipleActivePolicy(
   { observation, settings }: CompileContext,
   { resource, active, migration }: ObservedInstance,
 ): PrimitiveSettings["multipleActive"] | undefined {
-  if (active.length <= (migration ? 2 : 1)) return undefined;
+  // Quorate rule: a deleted resource stops everywhere. It may have been a clone.
+  if (resource.orphan || active.length <= (migration ? 2 : 1)) return undefined;
   // A resource that does not wait for fencing is expected to run elsewhere while its old node is still unclean.
   const awaitsFencing = needsFencing(resource);
   // Quorate rule: a pending stop counts as done, so that the outcome does not depend on when its result arrives.

@@ -14,6 +14,7 @@ import { getOwn } from "../../model/records.js";
 import { INFINITY } from "../../model/score.js";
 import type { ObservedInstance } from "../observe/observation.js";
 import type { NodeSettings } from "../resolve/settings.js";
+import { reachable } from "../solve/graphs.js";
 import type { Relation } from "../solve/problem.js";
 import type { CompileContext } from "./context.js";
 import type { CompiledInstance } from "./instances.js";
@@ -116,7 +117,5 @@ function colocatedPartners(relations: readonly Relation<Source>[]): ReadonlyMap<
 
 /** The instance and all its direct and indirect partners. */
 function colocatedSet(partners: ReadonlyMap<number, readonly number[]>, instance: number): number[] {
-  const reached = new Set([instance]);
-  for (const each of reached) for (const partner of partners.get(each) ?? []) reached.add(partner);
-  return [...reached];
+  return [...reachable([instance], (each) => partners.get(each) ?? [])];
 }

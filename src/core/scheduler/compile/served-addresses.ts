@@ -90,9 +90,11 @@ function nodesToAvoid(
     return { node, server, problem };
   });
   // A replica that died while no daemon watched it has no failure. An optional colocation allows its absence.
-  const hasFailed = replicas.some(({ node, server, problem }) =>
-    problem?.state === "stopped" ? mandatory && isActiveOn(address, node) && isProbed(server) : problem !== undefined,
-  );
+  // An unmanaged one that has failed still satisfies the colocation, so only a lasting penalty keeps the address away.
+  const hasFailed = replicas.some(({ node, server, problem }) => {
+    if (problem?.state !== "stopped") return problem !== undefined;
+    return mandatory && (isActiveOn(address, node) || server.active.some(({ failure }) => failure)) && isProbed(server);
+  });
   const sound = replicas.filter(({ problem }) => !problem);
   if (!hasFailed || sound.length === 0) return [];
   const companions = findCompanions(instances, address, dependencies);

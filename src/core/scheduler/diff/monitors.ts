@@ -30,14 +30,7 @@ export function planMonitors(model: Model, steps: StepsByInstance): MonitorChang
     const involved = [...instance.active, ...instance.monitors, ...instanceSteps].map(({ node }) => node);
     return [...(isMonitoredEverywhere ? usable : new Set(involved))]
       .filter((node) => usable.has(node))
-      .flatMap((node) =>
-        monitorChangesOn(
-          model,
-          instance,
-          node,
-          instanceSteps.filter((step) => step.node === node && !step.blocked),
-        ),
-      );
+      .flatMap((node) => monitorChangesOn(model, instance, node, instanceSteps));
   });
 }
 
@@ -75,8 +68,9 @@ function monitorChangesOn(
   model: Model,
   instance: ObservedInstance,
   node: number,
-  steps: readonly LifeCycleStep[],
+  instanceSteps: readonly LifeCycleStep[],
 ): MonitorChange[] {
+  const steps = instanceSteps.filter((step) => step.node === node && !step.blocked);
   const { recurring, maintenance } = instance.resource;
   const activity = activityOn(instance, node);
   const role = steps.reduce<Role>((before, step) => ROLE_AFTER[step.operation] ?? before, activity?.role ?? "Stopped");

@@ -12,7 +12,7 @@ import { append, at } from "../../model/collections.js";
 import { compile } from "../compile/compile.js";
 import type { Model } from "../compile/model.js";
 import type { ObservedInstance } from "../observe/observation.js";
-import { connectedComponents } from "../solve/graphs.js";
+import { connectedComponents, reachable } from "../solve/graphs.js";
 import { MANDATORY_SCORE, type Placement, type Problem, type Relation } from "../solve/problem.js";
 import { solve } from "../solve/solve.js";
 import type { StepsByInstance } from "./lookup.js";
@@ -158,8 +158,5 @@ function withPrerequisites(
     if (relation.kind === "colocation" && relation.score > 0)
       for (const index of primary.variables.filter(mustMove)) append(prerequisites, index, dependent.variables);
   }
-  const needed = new Set(instances);
-  // Iterating over a Set also visits the items that are added during the loop.
-  for (const index of needed) for (const other of prerequisites.get(index)?.flat() ?? []) needed.add(other);
-  return needed;
+  return reachable(instances, (index) => prerequisites.get(index)?.flat() ?? []);
 }

@@ -81,12 +81,8 @@ export function whyChanged(context: ExplainContext, change: InstanceChange): Exp
     return steps.flatMap(({ blocked }) => (blocked ? describeBlocker(context, instance, blocked) : []));
   const { active } = context.observed(instance);
   if (change.change === "start" && active.some(({ node, pending }) => node === change.to && pending === "start")) {
-    return [
-      {
-        code: causeCode("start-pending"),
-        text: publicText`an earlier start of ${context.name(instance)} has not finished`,
-      },
-    ];
+    const text = publicText`an earlier start of ${context.name(instance)} has not finished`;
+    return [{ code: causeCode("start-pending"), text }];
   }
   // An order does not explain a step that the new placement needs anyway.
   const [current, placed] = [context.variable(instance).current, context.placed(instance)];
@@ -104,12 +100,8 @@ function describeFailedCheck(context: ExplainContext, { fault, from }: InstanceC
   const { name, conditions } = at(context.model.settings.nodes, from);
   const result = getOwn(conditions.checks, fault.id);
   if (!result) return [];
-  return [
-    {
-      code: causeCode("check-failed", fault.id, name),
-      text: publicText`check ${fault.id} fails on ${name} (${result.reason})`,
-    },
-  ];
+  const text = publicText`check ${fault.id} fails on ${name} (${result.reason})`;
+  return [{ code: causeCode("check-failed", fault.id, name), text }];
 }
 
 /** Why the placement differs from the current state: first why the instance leaves, then why it goes where it goes. */
@@ -148,6 +140,7 @@ export const CHANGE_VERBS = {
 function describeCause(context: ExplainContext, { instance, node, cause }: LifeCycleStep): ExplanationPoint[] {
   const name = context.name(instance);
   const { resource } = context.observed(instance);
+  const because = (text: PublicText) => [{ code: causeCode(cause.kind), text }];
   switch (cause.kind) {
     case "placement":
       return [];
@@ -158,25 +151,19 @@ function describeCause(context: ExplainContext, { instance, node, cause }: LifeC
       return [describeRestriction(context, instance, { kind: "multiple-active", policy })];
     }
     case "parameters-changed":
-      return [{ code: causeCode(cause.kind), text: publicText`the parameters of ${name} have changed` }];
+      return because(publicText`the parameters of ${name} have changed`);
     case "requested":
       return [{ code: causeCode("restart-requested"), text: publicText`an administrator asked to restart ${name}` }];
     case "unfinished-migration":
-      return [{ code: causeCode(cause.kind), text: publicText`an earlier live migration of ${name} did not finish` }];
+      return because(publicText`an earlier live migration of ${name} did not finish`);
     case "migration-cleanup":
-      return [
-        {
-          code: causeCode(cause.kind),
-          text: publicText`${name} has migrated away from ${context.nodeName(node)}, and only the cleanup stop there remains`,
-        },
-      ];
+      return because(
+        publicText`${name} has migrated away from ${context.nodeName(node)}, and only the cleanup stop there remains`,
+      );
     case "unfencing":
-      return [
-        {
-          code: causeCode(cause.kind),
-          text: publicText`${name} requires unfencing, and ${context.nodeName(cause.node)} must be unfenced again`,
-        },
-      ];
+      return because(
+        publicText`${name} requires unfencing, and ${context.nodeName(cause.node)} must be unfenced again`,
+      );
     case "order": {
       const [other] = instanceChanges(context, cause.instance);
       const outcome = other

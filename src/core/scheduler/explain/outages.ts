@@ -1,5 +1,6 @@
 /** Estimates how long a transition interrupts each service, from the last measured duration of each operation. */
 
+import { groupBy } from "../../model/collections.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../model/names.js";
 import type { Action } from "../graph.js";
@@ -48,22 +49,19 @@ export function outages(run: ExplainedRun): Outage[] {
   const context = new ExplainContext(run, false);
   const durations = measuredDurations(run.model.input);
   const spans = operationSpans(run.graph.actions, durations);
-  const services = new Map<ResourceId, Interruption[]>();
-  for (const each of interruptions(context)) {
-    const { clone, group, id } = each.primitive;
-    const service = spans.has(durationKey(id, each.up)) ? ((clone ?? group)?.id ?? id) : id;
-    services.set(service, [...(services.get(service) ?? []), each]);
-  }
-  return [...services].map(([resource, serviceInterruptions]) => {
+  const services = groupBy(interruptions(context), ({ primitive: { clone, group, id }, up }) =>
+    spans.has(durationKey(id, up)) ? ((clone ?? group)?.id ?? id) : id,
+  );
+  return [...services].map(([resource, parts]) => {
     const begin = Math.min(
-      ...serviceInterruptions.map(({ primitive, down }) => spans.get(durationKey(primitive.id, down))?.begin ?? 0),
+      ...parts.map(({ primitive, down }) => spans.get(durationKey(primitive.id, down))?.begin ?? 0),
     );
     const end = Math.max(
-      ...serviceInterruptions.map(({ primitive, up }) => spans.get(durationKey(primitive.id, up))?.end ?? Infinity),
+      ...parts.map(({ primitive, up }) => spans.get(durationKey(primitive.id, up))?.end ?? Infinity),
     );
-    const measured = serviceInterruptions.every(({ primitive, up }) => durations.has(durationKey(primitive.id, up)));
+    const measured = parts.every(({ primitive, up }) => durations.has(durationKey(primitive.id, up)));
     const duration = end === Infinity ? "indefinite" : measured ? Math.max(0, end - begin) : "unknown";
-    return { resource, duration, fencing: [...new Set(serviceInterruptions.flatMap(({ fencing }) => fencing))] };
+    return { resource, duration, fencing: [...new Set(parts.flatMap(({ fencing }) => fencing))] };
   });
 }
 

@@ -37,17 +37,10 @@ export function describeDependency(
 ): ExplanationPoint {
   const { source, dependent, primary } = relation;
   const command = removalCommand(context, source);
-  const code = causeCode(
-    "depends-on",
-    primary.role,
-    [...new Set(primary.variables.map((each) => context.name(each)))],
-    sourceId(source),
-  );
-  const plannedState = describeOutcome(
-    context,
-    primary,
-    relation.kind === "colocation" && !relation.classes ? missingOn : undefined,
-  );
+  const primaries = new Set(primary.variables.map((each) => context.name(each)));
+  const code = causeCode("depends-on", primary.role, [...primaries], sourceId(source));
+  const needsSameNode = relation.kind === "colocation" && !relation.classes;
+  const plannedState = describeOutcome(context, primary, needsSameNode ? missingOn : undefined);
   if (source.kind === "group") {
     const [name, other] = [dependent, primary].map(({ variables }) => selectorName(context, { variables }));
     return { code, text: publicText`${name} is in group ${source.id} after ${other}, which ${plannedState}` };
@@ -57,11 +50,8 @@ export function describeDependency(
   if (relation.kind === "colocation")
     return { code, text: publicText`${describeColocation(context, relation)}, ${outcome}`, command };
   const needed = publicText`${relation.minimum > 1 ? publicText`${relation.minimum} instances of ` : ""}${selectorName(context, primary)}`;
-  return {
-    code,
-    text: publicText`${describeSource(source)} makes ${selectorName(context, dependent)} depend on ${needed}, ${outcome}`,
-    command,
-  };
+  const rule = publicText`${describeSource(source)} makes ${selectorName(context, dependent)} depend on ${needed}`;
+  return { code, text: publicText`${rule}, ${outcome}`, command };
 }
 
 /** `runs on lb1`, `will be promoted on lb2`, `will stop`... */

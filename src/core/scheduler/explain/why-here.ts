@@ -16,18 +16,10 @@ export function whyHere(context: ExplainContext, assignment: Assignment): readon
     if (running < cloneMax || running === context.model.problem.nodeCount)
       return [{ code: causeCode("clone-everywhere"), text: publicText`clone ${id} runs on every eligible node` }];
   }
-  if (
-    kind === "unique" &&
-    resource.clone &&
-    !assignment.promoted &&
-    context.variable(assignment.instance).current?.node !== assignment.node
-  ) {
-    return [
-      {
-        code: causeCode("clone-has-room"),
-        text: publicText`clone ${resource.clone.id} has room for an instance on ${context.nodeName(assignment.node)}`,
-      },
-    ];
+  const isArriving = context.variable(assignment.instance).current?.node !== assignment.node;
+  if (kind === "unique" && resource.clone && !assignment.promoted && isArriving) {
+    const text = publicText`clone ${resource.clone.id} has room for an instance on ${context.nodeName(assignment.node)}`;
+    return [{ code: causeCode("clone-has-room"), text }];
   }
   return compareNodes(context, assignment);
 }

@@ -20,6 +20,12 @@ export interface FailCounter {
   readonly lastFailure: number;
 }
 
+/** The fail counts of a resource on one node, and the settings by which they are judged. */
+export interface CountedFailures {
+  readonly resource: PrimitiveSettings;
+  readonly counters: readonly FailCounter[];
+}
+
 const FAIL_COUNT = /^fail-count-(([^#]+)(?:#(.+)_(\d+))?)$/;
 
 /** The counters above zero among a node's attributes. */
@@ -38,11 +44,7 @@ export function totalCount(counters: readonly FailCounter[]): Score {
 }
 
 /** When (ms) all counters of a resource on a node expire together. Infinity if they never do. */
-export function countExpiry(
-  resource: PrimitiveSettings,
-  counters: readonly FailCounter[],
-  records: readonly OperationHistory[],
-): number {
+export function countExpiry({ resource, counters }: CountedFailures, records: readonly OperationHistory[]): number {
   const failures = records.filter((record) => classifyResult(record) === "failure");
   if (failures.some((record) => blocksUntilCleanup(resource, record))) return Infinity;
   const last = sortChronologically(failures).at(-1);
@@ -54,11 +56,7 @@ export function countExpiry(
 }
 
 /** When (ms) a failed operation expires: not before the fail count that includes it. Infinity if it never does. */
-export function recordExpiry(
-  resource: PrimitiveSettings,
-  counters: readonly FailCounter[],
-  record: OperationHistory,
-): number {
+export function recordExpiry({ resource, counters }: CountedFailures, record: OperationHistory): number {
   if (blocksUntilCleanup(resource, record)) return Infinity;
   const counted = counters.some(
     ({ operation, interval }) => operation === record.operation && interval === record.interval,
@@ -86,11 +84,7 @@ function blocksUntilCleanup(resource: PrimitiveSettings, { operation, interval }
 }
 
 /** Pacemaker Explained, "Resource Meta-Attributes": ignored failures do not count towards the threshold. */
-export function thresholdBans(
-  resource: PrimitiveSettings,
-  counters: readonly FailCounter[],
-  node: NodeIndex,
-): FailureBan[] {
+export function thresholdBans({ resource, counters }: CountedFailures, node: NodeIndex): FailureBan[] {
   const needsRecovery = ({ operation, interval }: FailCounter) => {
     const { onFail } = resource.operation(operation, interval);
     return onFail !== "ignore" && (interval === 0 || operation === "monitor");

@@ -64,8 +64,9 @@ class InstanceRegistry {
   addReports({ node, nodeSettings, state }: ReportingNode, migrated: ReadonlySet<ResourceId>): void {
     const counters = this.countersOn(nodeSettings);
     const statusOf = (instance: ReportedInstance, history: ResourceHistory | undefined) => {
-      const report = { node, nodeSettings, history, counters: counters.get(instance) ?? NO_COUNTERS };
-      return computeLocalStatus(instance.resource, report, this.settings.now);
+      const { resource } = instance;
+      const report = { resource, node, nodeSettings, history, counters: counters.get(instance) ?? NO_COUNTERS };
+      return computeLocalStatus(report, this.settings.now);
     };
     for (const recorded of state?.histories ?? []) {
       const instance = this.find(recorded.resource, node.index) ?? this.orphan(recorded);

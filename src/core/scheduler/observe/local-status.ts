@@ -7,7 +7,7 @@ import { OcfRc } from "../../model/ocf.js";
 import type { OperationHistory, ResourceHistory } from "../node-reports.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import { detectDrift, hasHiddenValues } from "./drift.js";
-import type { FailCounter } from "./failures.js";
+import type { CountedFailures } from "./failures.js";
 import { countExpiry, failureBans, latestFailure, recordExpiry, thresholdBans, totalCount } from "./failures.js";
 import { foldHistory, type LocalState, NO_HISTORY } from "./history.js";
 import type {
@@ -22,11 +22,10 @@ import type {
 import { classifyResult } from "./results.js";
 
 /** The report of one node about one instance. */
-export interface InstanceReport {
+export interface InstanceReport extends CountedFailures {
   readonly node: ObservedNode;
   readonly nodeSettings: NodeSettings;
   readonly history: ResourceHistory | undefined;
-  readonly counters: readonly FailCounter[];
 }
 
 export interface LocalStatus {
@@ -49,11 +48,10 @@ interface Penalties {
 }
 
 /** `nowMs` is wall-clock time. It decides which failures have expired. */
-export function computeLocalStatus(resource: PrimitiveSettings, report: InstanceReport, nowMs: number): LocalStatus {
-  const { node, nodeSettings, history, counters } = report;
+export function computeLocalStatus(report: InstanceReport, nowMs: number): LocalStatus {
+  const { resource, node, nodeSettings, history, counters } = report;
   const isExpired = (record: OperationHistory) =>
-    recordExpiry(resource, counters, record) <= nowMs ||
-    (classifyResult(record) === "unusable" && isOutdated(resource, report, record));
+    recordExpiry(report, record) <= nowMs || (classifyResult(record) === "unusable" && isOutdated(report, record));
   const folded = history ? foldHistory(history.operations, { resource, isExpired }) : NO_HISTORY;
   const agent = history?.agent ?? resource.agent;
   // Results of a previous agent say nothing about the configured one, but a service it started must still be stopped.
@@ -67,9 +65,9 @@ export function computeLocalStatus(resource: PrimitiveSettings, report: Instance
   return {
     report,
     state,
-    activity: state.role === "Stopped" ? undefined : buildActivity(resource, report, state, agent),
+    activity: state.role === "Stopped" ? undefined : buildActivity(report, state, agent),
     monitors,
-    penalties: failed ? computePenalties(resource, report, state, nowMs) : undefined,
+    penalties: failed ? computePenalties(report, state, nowMs) : undefined,
   };
 }
 
@@ -89,22 +87,13 @@ function isReplaced(resource: PrimitiveSettings, agent: AgentName): boolean {
 }
 
 /** Whether the operation is known to have run with other parameters than the current ones. */
-function isOutdated(
-  resource: PrimitiveSettings,
-  { nodeSettings }: InstanceReport,
-  record: OperationHistory | undefined,
-): boolean {
+function isOutdated({ resource, nodeSettings }: InstanceReport, record: OperationHistory | undefined): boolean {
   if (!record || record.operation === "stop" || hasHiddenValues(resource.parametersOn(nodeSettings))) return false;
   return detectDrift(record, resource, nodeSettings) !== undefined;
 }
 
-function buildActivity(
-  resource: PrimitiveSettings,
-  report: InstanceReport,
-  state: Readonly<LocalState>,
-  agent: AgentName,
-): Activity {
-  const { node, nodeSettings } = report;
+function buildActivity(report: InstanceReport, state: Readonly<LocalState>, agent: AgentName): Activity {
+  const { resource, node, nodeSettings } = report;
   const { role, pending, failure, failureIgnored, definition } = state;
   return {
     node: node.index,
@@ -120,37 +109,25 @@ function buildActivity(
 }
 
 /** Quorate rule: a changed definition may have fixed the cause of a failure, so the resource gets another attempt. */
-function computePenalties(
-  resource: PrimitiveSettings,
-  report: InstanceReport,
-  state: Readonly<LocalState>,
-  nowMs: number,
-): Penalties {
-  const { node, history, counters } = report;
-  const current = state.failures.filter(({ record }) => !isOutdated(resource, report, record));
+function computePenalties(report: InstanceReport, state: Readonly<LocalState>, nowMs: number): Penalties {
+  const { resource, node, history, counters } = report;
+  const current = state.failures.filter(({ record }) => !isOutdated(report, record));
   const outdated =
     current.at(-1) !== state.failures.at(-1) ||
-    isOutdated(resource, report, state.definition) ||
+    isOutdated(report, state.definition) ||
     isReplaced(resource, history?.agent ?? resource.agent);
   const changed = outdated && resource.managed && state.failure?.recovery !== "block";
-  const expiry = countExpiry(resource, counters, history?.operations ?? []);
+  const expiry = countExpiry(report, history?.operations ?? []);
   const reset = expiry <= nowMs ? "expired" : changed ? "definition-changed" : undefined;
   const counted = reset ? [] : counters;
   const count = totalCount(counted);
-  const expiries = state.failures.map(({ record }) => recordExpiry(resource, counters, record));
+  const expiries = state.failures.map(({ record }) => recordExpiry(report, record));
+  const expiresAt = expiry < Infinity ? expiry : undefined;
   return {
-    failCount:
-      count > 0
-        ? {
-            node: node.index,
-            count,
-            lastFailure: latestFailure(counted),
-            expiresAt: expiry < Infinity ? expiry : undefined,
-          }
-        : undefined,
+    failCount: count > 0 ? { node: node.index, count, lastFailure: latestFailure(counted), expiresAt } : undefined,
     bans: [
       ...current.flatMap((failure) => failureBans(failure, node.index)),
-      ...thresholdBans(resource, counted, node.index),
+      ...thresholdBans({ resource, counters: counted }, node.index),
     ],
     reset: counters.length > 0 ? reset : undefined,
     expiresAt: Math.min(reset ? Infinity : expiry, ...expiries),

@@ -82,7 +82,7 @@ function keepStartFailures(instance: ReportedInstance, nowMs: number): ReportedI
     !penalties?.bans.some(({ everywhere }) => everywhere) &&
     !state.failures.some(({ recovery }) => recovery === "fence" || recovery === "standby");
   const statuses = instance.statuses.map((each) => {
-    const kept = failedToStart(each) ? computeLocalStatus(resource, each.report, nowMs) : each;
+    const kept = failedToStart(each) ? computeLocalStatus({ ...each.report, resource }, nowMs) : each;
     return isHarmless(kept) ? kept : each;
   });
   return { ...instance, statuses };
@@ -96,17 +96,15 @@ function escalateFailures(
 ): ObservedNode[] {
   const unclean: UncleanCause[] = [];
   const standby: ResourceId[] = [];
-  for (const {
-    historyId: resource,
-    resource: { managed },
-    statuses,
-  } of instances) {
+  for (const instance of instances) {
+    const { historyId: resource, statuses } = instance;
     for (const { report, state, activity } of statuses) {
       const { index, name, presence, maintenance } = report.node;
       // Quorate rule: planned work fences no node, so a resource that it left running waits for its return.
       if (presence === "awaited" || hasLeftCleanly(input, name)) continue;
       if (presence === "offline") {
-        if (activity && managed && !maintenance) unclean[index] ??= { kind: "active-while-offline", resource };
+        if (activity && instance.resource.managed && !maintenance)
+          unclean[index] ??= { kind: "active-while-offline", resource };
         continue;
       }
       for (const { record, recovery } of state.failures) {

@@ -18,8 +18,6 @@ export function resolve(input: ScheduleInput): Settings {
     input,
     options,
     templates: new Map(configuration.templates?.map((template) => [template.id, template])),
-    resourceDefaults: configuration.rscDefaults,
-    operationDefaults: configuration.opDefaults,
     splitOptions: optionSplitter(),
     unfencing: false,
     runsWithoutDevice: false,

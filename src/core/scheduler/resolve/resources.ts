@@ -40,8 +40,6 @@ export interface ClusterScope {
   readonly input: ScheduleInput;
   readonly options: ClusterOptions;
   readonly templates: ReadonlyMap<string, Template>;
-  readonly resourceDefaults: Options;
-  readonly operationDefaults: Options;
   readonly splitOptions: OptionSplitter;
   readonly unfencing: boolean;
   readonly runsWithoutDevice: boolean;
@@ -102,7 +100,7 @@ function withoutPlaceholders(set: AttributeSet): AttributeSet {
 function resolveCommon(resource: Resource, layers: readonly OptionLayer[], scope: ClusterScope, clone?: CloneSettings) {
   const { now } = scope.input;
   const agent = resource.kind === "primitive" ? resource.agent : undefined;
-  const defaults = evaluateSets(scope.resourceDefaults, { now, agent });
+  const defaults = evaluateSets(scope.input.configuration.rscDefaults, { now, agent });
   const meta = layers.reduce((merged, layer) => override(merged, layer.meta), defaults);
   const typed = readResourceMeta(meta);
   const maintenance = typed.maintenance || scope.options["maintenance-mode"];
@@ -169,7 +167,7 @@ function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ancestors =
     agent,
     fencingEnabled: scope.options["stonith-enabled"] && !scope.runsWithoutDevice,
     splitOptions: scope.splitOptions,
-    defaults: scope.operationDefaults,
+    defaults: scope.input.configuration.opDefaults,
     parametersOn: common.parametersOn,
     monitorTimeout: deviceParameters.pcmk_monitor_timeout,
   });
@@ -242,8 +240,7 @@ function resolveClone(config: Clone, scope: ClusterScope): CloneSettings {
   const layers = [buildLayer(config, scope)];
   const common = resolveCommon(config, layers, scope);
   const typed = readCloneMeta(common.meta);
-  const { promotable, notify, ordered, interleave } = typed;
-  const unique = common.meta["globally-unique"] === undefined ? typed["clone-node-max"] > 1 : typed["globally-unique"];
+  const { promotable, notify, ordered, interleave, "globally-unique": unique } = typed;
   const cloneNodeMax = unique ? typed["clone-node-max"] : Math.min(1, typed["clone-node-max"]);
   const clone: CloneSettings = {
     kind: "clone",

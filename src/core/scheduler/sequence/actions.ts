@@ -25,7 +25,7 @@ interface InstanceCall extends Pick<AgentCall, "expectedRc" | "migration" | "not
 }
 
 export function resourceAction(model: Model, plan: Plan, call: InstanceCall): ActionDraft<ResourceAction> {
-  const { interval = 0, expectedRc = OcfRc.ok, migration, notification, isRecovery } = call;
+  const { interval = 0, expectedRc = OcfRc.ok } = call;
   const { resource: primitive, historyId } = instanceAt(model, call.instance);
   const node = at(model.settings.nodes, call.node);
   const configured = primitive.operation(call.operation, interval);
@@ -41,16 +41,7 @@ export function resourceAction(model: Model, plan: Plan, call: InstanceCall): Ac
     interval,
     timeoutMs: operation.timeout,
     expectedRc,
-    params: agentEnvironment({
-      primitive,
-      operation,
-      node,
-      expectedRc,
-      instanceNumber,
-      migration,
-      notification,
-      isRecovery,
-    }),
+    params: agentEnvironment({ ...call, primitive, operation, node, instanceNumber }),
     digest: operationDigest(operation, node),
   };
 }

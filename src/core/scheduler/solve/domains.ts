@@ -17,6 +17,8 @@ export interface StepCounter {
 export class Domains {
   /** The number of decided, active variables on each node. */
   readonly load: number[];
+  /** The number of those that are promoted. */
+  readonly promotions: number[];
   /** Called for each constraint whose result for its subjects may have changed. */
   onAffected: ((constraint: Constraint) => void) | undefined;
   private readonly domains: Domain[];
@@ -28,6 +30,7 @@ export class Domains {
     initial: (vertex: Vertex) => Domain,
   ) {
     this.load = new Array<number>(network.problem.nodeCount).fill(0);
+    this.promotions = [...this.load];
     this.counters = new Float64Array(network.counterCount);
     this.domains = network.vertices.map(initial);
     for (const vertex of network.vertices) this.tally(vertex, this.of(vertex), 1);
@@ -125,8 +128,9 @@ export class Domains {
 
   private tally(vertex: Vertex, domain: Domain, sign: 1 | -1): void {
     const decided = domain.length === 1;
-    const { node } = domain[0] as DomainOption;
+    const { node, promoted } = domain[0] as DomainOption;
     if (decided && node >= 0) this.load[node] = at(this.load, node) + sign;
+    if (decided && promoted) this.promotions[node] = at(this.promotions, node) + sign;
     for (const constraint of vertex.countedBy) {
       if (!decided && !constraint.attracts) continue;
       const change = sign * (constraint.weights?.get(vertex.index) ?? 1);

@@ -173,8 +173,8 @@ class Search {
   private compareChoices(a: Choice, b: Choice): number {
     if (a.estimate !== b.estimate) return descending(a.estimate, b.estimate);
     if (a.option === STOPPED || b.option === STOPPED) return b.option.node - a.option.node;
-    // A promotion adds no resource to a node, so load does not decide it.
-    if (a.vertex !== b.vertex && a.option.promoted && b.option.promoted) return a.option.node - b.option.node;
+    if (a.vertex !== b.vertex && a.option.promoted && b.option.promoted)
+      return comparePromotions(this.domains, a.vertex, a.option.node, b.option.node);
     return compareNodes(this.domains, a.vertex, a.option.node, b.option.node);
   }
 
@@ -239,6 +239,15 @@ function compareNodes(domains: Domains, vertex: Vertex, a: number, b: number): n
     at(domains.load, a) - at(domains.load, b) ||
     a - b
   );
+}
+
+/** A promotion adds no resource to a node, so load decides it only if others follow it. Otherwise promotions are spread. */
+function comparePromotions(domains: Domains, vertex: Vertex, a: number, b: number): number {
+  const isFollowed = vertex.countedBy.some(
+    ({ relation, attracts, countedRole }) => relation.kind === "colocation" && attracts && countedRole === "promoted",
+  );
+  if (isFollowed || domains.network.problem.strategy === "minimal") return compareNodes(domains, vertex, a, b);
+  return at(domains.promotions, a) - at(domains.promotions, b) || a - b;
 }
 
 /** Quorate rule: spread the instances of a clone, so that losing a node takes out as few of them as possible. */

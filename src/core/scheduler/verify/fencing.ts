@@ -47,14 +47,10 @@ function unmetRequirement(
   if (owned.some(({ failure }) => failure?.record.operation !== "migrate_to")) return undefined;
   if (owned.length === 0 && !input.quorate && settings.options["no-quorum-policy"] !== "ignore") return "needs quorum";
   if (instance.kind === "anonymous" && effect === "start") return undefined;
-  if (requires === "lease" && input.leases === "running") {
-    const holder = possibleLeaseHolders(model)
-      .filter((other) => !model.instances[instance.index]?.undiscovered.has(other.index))
-      .find((other) => !precedence.precedes(fencing[other.index], action));
-    if (holder) return `can run before the lease of ${holder.name} has expired`;
-  }
-  const unfenced = lost
-    .filter((other) => !model.instances[instance.index]?.undiscovered.has(other.index))
-    .find((other) => !isPresumedStopped(model, instance, other) && !precedence.precedes(fencing[other.index], action));
+  const mayRunThere = ({ index }: ObservedNode) =>
+    !model.instances[instance.index]?.undiscovered.has(index) && !precedence.precedes(fencing[index], action);
+  const holder = requires === "lease" && input.leases === "running" && possibleLeaseHolders(model).find(mayRunThere);
+  if (holder) return `can run before the lease of ${holder.name} has expired`;
+  const unfenced = lost.find((other) => !isPresumedStopped(model, instance, other) && mayRunThere(other));
   return unfenced && `can run before ${unfenced.name} is fenced`;
 }

@@ -365,3 +365,21 @@ describe("groups and clones", () => {
     );
   });
 });
+
+test("independent services on promotable clones are spread over the nodes when they start", () => {
+  const names = ["a", "b", "c"];
+  const configured = cluster(NODES, {
+    resources: [
+      fenceDevice(),
+      ...names.flatMap((name) => [
+        clone(`disks-${name}`, primitive(`disk-${name}`), { promotable: "true" }),
+        primitive(name),
+      ]),
+    ],
+    constraints: names.map((name) => ({ ...colocation(name, `disks-${name}`), withRole: "Promoted" as const })),
+  });
+  const scores = Object.fromEntries(names.map((name) => [`master-disk-${name}`, "10"]));
+  const before = NODES.reduce((each, node) => withStatusAttributes(each, node, scores), configured);
+  const nodes = summary(scheduleFor(before)).flatMap((line) => /^start [abc] (\w+)$/.exec(line)?.[1] ?? []);
+  assert.deepEqual(nodes.sort(), NODES);
+});

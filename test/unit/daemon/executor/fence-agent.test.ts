@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import { describe, it, type TestContext, test } from "node:test";
 import type { FenceAgentSpec } from "../../../../src/core/fencing/agent-call.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
-import { runFenceAgent, runFenceProgram } from "../../../../src/daemon/executor/fence-agent.js";
+import { runFenceAgent } from "../../../../src/daemon/executor/fence-agent.js";
 import { holdTimeout } from "../../../hold-timeout.js";
 import { lineWritten } from "../../../lab/support/eventually.js";
 import { temporaryDirectory } from "../temporary-directory.js";
@@ -40,7 +40,7 @@ test("a fence agent that cannot run has an exit reason", async () => {
 describe("a misbehaving fence agent", () => {
   const path = resolve("test/fixtures/fence-agents/fence_bad");
   const run = (params: Readonly<Record<string, string>>, timeoutMs = 20_000) =>
-    runFenceProgram(path, spec({ agent: "fence_bad", action: "off", timeoutMs, params }));
+    runFenceAgent(spec({ agent: "fence_bad", action: "off", timeoutMs, params }), path);
 
   it("reports an unusual exit code and its error output", async () => {
     const { kind, rc, exitReason } = await run({ fault: "exits-255" });

@@ -4,7 +4,10 @@ import { GatedAddresses } from "../../../../src/daemon/gate/gated-addresses.js";
 
 function leasedUntil(deadline: number, words = ["198.18.0.100"]): GatedAddresses {
   const gated = new GatedAddresses();
-  gated.setAddresses("vip", words);
+  gated.setAddresses(
+    "vip",
+    words.map((address) => ({ address })),
+  );
   gated.setLease("vip", 1, deadline, 0);
   return gated;
 }
@@ -12,6 +15,30 @@ function leasedUntil(deadline: number, words = ["198.18.0.100"]): GatedAddresses
 test("only distinct, valid addresses reach the kernel", () => {
   const gated = leasedUntil(100, ["FD00:0::1", "fd00::1", "fe80::1%eth0", "1.2.3.4 }; flush ruleset", ""]);
   assert.deepEqual([...gated.wanted(0).keys()], ["fd00::1"]);
+});
+
+test("each interface of a shared address follows its own lease, and a link-local address is gated only there", () => {
+  const gated = new GatedAddresses();
+  for (const [nic, deadline] of [
+    ["eth0", 100],
+    ["eth1", 200],
+  ] as const) {
+    gated.setAddresses(
+      nic,
+      ["198.18.0.100", "fe80::1"].map((address) => ({ address, nic })),
+    );
+    gated.setLease(nic, 1, deadline, 0);
+  }
+  const deadlines = () => Object.fromEntries([...gated.wanted(0)].map(([key, { openUntil }]) => [key, openUntil]));
+  assert.deepEqual(deadlines(), {
+    "198.18.0.100": 200,
+    "198.18.0.100%eth0": 100,
+    "198.18.0.100%eth1": 200,
+    "fe80::1%eth0": 100,
+    "fe80::1%eth1": 200,
+  });
+  gated.setAddresses("eth1", []);
+  assert.deepEqual(deadlines(), { "198.18.0.100": 100, "fe80::1%eth0": 100 });
 });
 
 test("an expired address stays guarded while a renewal of its lifetime from before a freeze may add it again", () => {

@@ -503,6 +503,22 @@ test("over a path that drops large packets, neither end counts received bytes un
   while (!received().every(Boolean)) await sleep(10);
 });
 
+test("reconnecting is no progress while the first pending message never arrives", async (t) => {
+  const port = await freePort();
+  const relay = new Relay();
+  // Enough for the handshake and the hello, but not for the messages.
+  relay.breakAfterBytes = 40_000;
+  await relay.listen(port);
+  t.after(() => relay.close());
+  const lb2 = await startNode(settings("lb2", port));
+  const lb1 = await startNode(settings("lb1", port, { nodes: nodesAt(relayed) }));
+  t.after(() => Promise.all([lb1.links.close(), lb2.links.close()]));
+  lb1.links.send(["lb2"], { kind: "handover-data", resource: "vip", text: "x".repeat(100_000) });
+  while (relay.breaks < 6) await sleep(10);
+  assert.ok((lb2.links.sample("lb1")?.receivedBytes ?? 0) <= 40_000);
+  assert.equal(lb1.links.sample("lb2")?.undelivered, 1);
+});
+
 test("a key rotation loses no message, and closes the connections that used the old key", async (context) => {
   const port = await freePort();
   const lb2 = await startNode(settings("lb2", port));

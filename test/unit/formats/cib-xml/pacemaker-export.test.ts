@@ -30,7 +30,6 @@ test("an export for Pacemaker translates or drops what only Quorate has, and lea
     [
       "vip: the agent ocf:quorate:vip is removed with Quorate's package",
       "crm_config: dropped timing=fast",
-      "vip: password is a secret",
       "vip: dropped requires=lease",
       "vip-monitor-1s: dropped fails=3",
     ],

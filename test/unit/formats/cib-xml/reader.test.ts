@@ -349,3 +349,13 @@ test("a master whose only meta-attributes have a rule becomes promotable", () =>
   const [clone] = read(`<resources>${master}</resources>`).configuration.resources;
   assert.deepEqual(clone?.meta[0]?.values, { promotable: "true" });
 });
+
+test("clone-node-max makes a clone globally unique only in a CIB of Pacemaker 3", () => {
+  const meta = '<meta_attributes id="m"><nvpair id="n" name="clone-node-max" value="2"/></meta_attributes>';
+  const metaIn = (attributes: string) =>
+    read(`<resources><clone id="c">${meta}${primitive("p")}</clone></resources>`, { attributes }).configuration
+      .resources[0]?.meta[0]?.values;
+  assert.deepEqual(metaIn('validate-with="pacemaker-3.9" crm_feature_set="3.19.6"'), { "clone-node-max": "2" });
+  for (const attributes of ['validate-with="pacemaker-3.9" crm_feature_set="3.20.0"', 'validate-with="pacemaker-4.0"'])
+    assert.deepEqual(metaIn(attributes), { "clone-node-max": "2", "globally-unique": "true" });
+});

@@ -40,6 +40,17 @@ function importText(text: string, nodes = ["lb1", "lb2"]) {
 
 describe("translated without a difference", () => {
   const cases: readonly (readonly [name: string, text: string, present: RegExp, absent?: RegExp])[] = [
+    ["periodic announcements", instance("garp_master_refresh 10"), /announce_interval: 10/],
+    [
+      "global periodic announcements",
+      `global_defs {\nvrrp_garp_master_refresh 20\n}\n${instance()}`,
+      /announce_interval: 20/,
+    ],
+    [
+      "one address on two interfaces",
+      instance("", "fe80::1\nfe80::1 dev eth1"),
+      /ip: "?fe80::1"?, cidr_netmask: 128, nic: eth0 .*ip: "?fe80::1"?, cidr_netmask: 128, nic: eth1 /,
+    ],
     ["a script is never replaced", tracked("/srv/ready.sh"), /command: \/srv\/ready.sh/, /quorate:haproxy/],
     [
       "a proxy whose unit is checked stays with systemd",
@@ -136,7 +147,7 @@ describe("reported as a difference", () => {
     [trackedProcess("process kube-controller-manager"), /will find no process/],
     [trackedProcess("process /usr/sbin/appd"), /will find no process/],
     [instance("advert_int 10"), /token timeout/],
-    [instance("garp_master_refresh 60"), /repeats or paces its announcements/],
+    [instance("garp_extra_if 60"), /repeats or paces its announcements/],
     [instance("", "198.18.0.1/24 brd 198.18.0.255 noprefixroute"), /with `brd 198.18.0.255 noprefixroute`/],
     [instance("", "fd00::1/64"), /marks it as deprecated/],
     [instance("", "198.18.0.1\n@lb2 198.18.0.2"), /uses other addresses on this node/],

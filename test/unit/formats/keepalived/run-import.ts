@@ -11,16 +11,17 @@ export interface ImportFixtures {
   /** File contents by include pattern. */
   readonly included?: Readonly<Record<string, string>>;
   readonly proxy?: string;
+  readonly isProxyChosen?: boolean;
 }
 
 export function runImport(
   files: readonly NodeFile[],
-  { scripts = {}, included = {}, proxy }: ImportFixtures = {},
+  { scripts = {}, included = {}, proxy, isProxyChosen = false }: ImportFixtures = {},
 ): ImportedCluster {
   return importKeepalived(files, {
     include: (file) => (included[file] === undefined ? [] : [{ file, text: included[file] }]),
     readScript: (command) => (command.startsWith("/") ? scripts[command.split(" ")[0] ?? ""] : ""),
     alertAgents: "/usr/lib/quorate/alert-agents",
-    ...(proxy && { proxy }),
+    ...(proxy && { proxy, isProxyChosen }),
   });
 }

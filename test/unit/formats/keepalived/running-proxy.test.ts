@@ -9,9 +9,9 @@ const instance = (id: number, lines: string) =>
   `vrrp_instance VI_${id} {\ninterface eth0\nvirtual_router_id ${id}\nvirtual_ipaddress {\n198.18.0.${id}\n}\n${lines}\n}\n`;
 const TRACKED = `vrrp_script up {\nscript /check.sh\n}\n${instance(1, "track_script {\nup\n}")}`;
 
-function importWithNginx(text: string, script: string) {
+function importWithNginx(text: string, script: string, isProxyChosen = false) {
   const files = ["lb1", "lb2"].map((node) => ({ node, file: `${node}:/etc/keepalived/keepalived.conf`, text }));
-  return runImport(files, { scripts: { "/check.sh": script }, proxy: "nginx" });
+  return runImport(files, { scripts: { "/check.sh": script }, proxy: "nginx", isProxyChosen });
 }
 
 for (const [script, isKept] of [
@@ -24,7 +24,7 @@ for (const [script, isKept] of [
   ["systemctl is-active nginx-exporter", true],
 ] as const) {
   test(`the check \`${script}\` is ${isKept ? "kept" : "left out, with a warning"}`, () => {
-    const { configuration, notes } = importWithNginx(TRACKED, script);
+    const { configuration, notes } = importWithNginx(TRACKED, script, true);
     assert.deepEqual(
       configuration.resources.map(({ id }) => id),
       isKept ? ["up-clone", "lb-vip"] : ["lb-vip"],
@@ -36,11 +36,24 @@ for (const [script, isKept] of [
   });
 }
 
-test("only the instances that track the proxy use it, or all if none does", () => {
-  const usesProxy = (script: string) =>
-    importWithNginx(instance(2, "") + TRACKED, script).units.map(({ id, usesProxy }) => `${id} ${usesProxy}`);
-  assert.deepEqual(usesProxy("pidof nginx"), ["VI_2-vip false", "lb-vip true"]);
-  assert.deepEqual(usesProxy("true"), ["lb-vip true", "VI_1 true"]);
+test("only the instances that track the proxy use it, or all if none does and the user has chosen it", () => {
+  const usesProxy = (script: string, isChosen: boolean, text = TRACKED) =>
+    importWithNginx(instance(2, "") + text, script, isChosen).units.map(({ id, usesProxy }) => `${id} ${usesProxy}`);
+  assert.deepEqual(usesProxy("pidof nginx", true), ["VI_2-vip false", "lb-vip true"]);
+  assert.deepEqual(usesProxy("true", true), ["lb-vip true", "VI_1 true"]);
+  assert.deepEqual(usesProxy("true", false), ["VI_2-vip false", "VI_1-vip false"]);
+  const reversed = TRACKED.replace("up\n}", "up weight 0 reverse\n}");
+  assert.deepEqual(usesProxy("pidof nginx", false, reversed), ["VI_2-vip false", "VI_1-vip false"]);
+});
+
+test("virtual servers go to a file that keepalived does not read, unless keepalived ignores them", () => {
+  const text = `${instance(1, "")}virtual_server 198.18.0.1 80 {\nprotocol TCP\n}\n`;
+  const paths = (isVrrpOnly: boolean) =>
+    runImport([{ node: "lb1", file: "keepalived.conf", text, isVrrpOnly }], { proxy: "none" }).files.map(
+      ({ path, nodes }) => `${path} on ${nodes}`,
+    );
+  assert.deepEqual(paths(false), ["/etc/keepalived/quorate-lvs.cfg on lb1"]);
+  assert.deepEqual(paths(true), []);
 });
 
 test("without a proxy, the address and its check are named as by `crm setup address`", () => {

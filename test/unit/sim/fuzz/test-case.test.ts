@@ -18,13 +18,15 @@ describe("a test case", () => {
     }
   });
 
-  it("can have every size, requirement, policy and kind of arbiter", () => {
+  it("can have every size, requirement, policy, kind of arbiter and set-up", () => {
     const text = CASES.map(formatTestCase).join("");
     const expected = [
       ...[1, 2, 3, 4, 5, 6, 7].map((count) => `n${count} seed=`),
       ...["nothing", "quorum", "fencing", "unfencing", "lease"].map((value) => `requires=${value}`),
       ...["stop", "freeze", "demote", "suicide", "ignore"].map((value) => `no-quorum-policy=${value}`),
       ...["two_node", "witness=198", "witness=etcd", "stonith-watchdog-timeout", "promotable=true", "  group "],
+      ...["address", "service", "load-balancer"].map((kind) => `created by crm setup ${kind}`),
+      ...["ocf:quorate:check", "check=tcp", "passes_on=one", "quorate.yaml n1"],
     ];
     assert.deepEqual(
       expected.filter((word) => !text.includes(word)),

@@ -1,7 +1,7 @@
 ---
 # These handlers run in order, on one node at a time. A node that was just started needs no restart.
 - name: Check that the cluster can tolerate stopping this node
-  ansible.builtin.command: crm_mon -s
+  ansible.builtin.command: quorate crm_mon -s
   register: quorate_health
   changed_when: false
   failed_when: quorate_health.rc > 1 or quorate_health.stdout is search('(offline|pending) node|No DC')
@@ -9,13 +9,13 @@
   listen: Restart the node
 
 - name: Restart the daemon, leaving the resources running
-  ansible.builtin.command: crm cluster restart
+  ansible.builtin.command: quorate cluster restart
   changed_when: true
   when: quorate_before.rc == 0
   listen: Restart the node
 
 - name: Wait until the node has rejoined and all resources are running
-  ansible.builtin.command: crm_mon -s
+  ansible.builtin.command: quorate crm_mon -s
   register: quorate_health
   changed_when: false
   failed_when: quorate_health.rc > 1

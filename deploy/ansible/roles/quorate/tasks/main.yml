@@ -1,15 +1,9 @@
 ---
 - name: Check whether the daemon is running
-  ansible.builtin.command: sh -c 'crm cluster status'
+  ansible.builtin.command: sh -c 'quorate cluster status'
   register: quorate_before
   changed_when: false
   failed_when: false
-
-# These packages conflict with Quorate, which provides the same commands.
-- name: Remove Pacemaker and corosync
-  ansible.builtin.apt:
-    name: [corosync, crmsh, pacemaker, pacemaker-cli-utils]
-    state: absent
 
 - name: Copy the package
   ansible.builtin.copy:
@@ -81,6 +75,6 @@
     creates: /etc/systemd/system/multi-user.target.wants/quorated.service
 
 - name: Start the daemon
-  ansible.builtin.command: crm cluster start
+  ansible.builtin.command: quorate cluster start
   register: quorate_start
   changed_when: "'already running' not in quorate_start.stderr"

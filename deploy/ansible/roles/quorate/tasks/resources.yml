@@ -1,7 +1,7 @@
 ---
 # Runs on one node after all are set up. A new cluster loads its resources by itself, but not later changes.
 - name: Wait for quorum
-  ansible.builtin.command: crm cluster status
+  ansible.builtin.command: quorate cluster status
   register: quorate_status
   changed_when: false
   until: "'; quorum: ' in quorate_status.stdout and 'DC: none' not in quorate_status.stdout"
@@ -9,7 +9,7 @@
   delay: 1
 
 - name: Apply the resources if they have changed
-  ansible.builtin.command: crm configure apply /etc/quorate/quorate.yaml
+  ansible.builtin.command: quorate configure apply /etc/quorate/quorate.yaml
   register: quorate_apply
   changed_when: "'nothing was changed' not in quorate_apply.stderr"
   when: quorate_setup | length > 0 or quorate_configuration | length > 0

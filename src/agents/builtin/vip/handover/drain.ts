@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { NO_MEMORY, type Observation, POLL_INTERVAL_MS, poll } from "../../../../core/handover/drain.js";
 import { type Address, type Connection, type HandoverState, isIdle } from "../../../../core/handover/state.js";
 import { LOOPBACK_INDEX } from "../../../../linux/netlink/links.js";
+import { PACKAGE_ROOT } from "../../../agent-files.js";
 import { Network } from "../network.js";
 import { DrainAttributes } from "./attributes.js";
 import { readDrainTimeout } from "./drain-process.js";
@@ -47,9 +48,9 @@ async function drain(host: HandoverHost, stateFile: string): Promise<void> {
   }
 }
 
-/** A restarting daemon still needs the last report. Removing the package deletes the executable of this process. */
+/** A restarting daemon still needs the last report. Removing the package deletes the files of this program. */
 function canDaemonReturn(): boolean {
-  return Boolean(process.env.QUORATE_SOCKET) && existsSync(process.execPath);
+  return Boolean(process.env.QUORATE_SOCKET) && existsSync(PACKAGE_ROOT);
 }
 
 function observer(attributes: DrainAttributes): (state: HandoverState) => Observation {

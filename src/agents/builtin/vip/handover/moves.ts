@@ -5,6 +5,7 @@ import { accept, type Move, offer, release } from "../../../../core/handover/mov
 import { busyPorts } from "../../../../core/handover/offer.js";
 import { fallbackMessage } from "../../../../core/handover/reports.js";
 import type { Address } from "../../../../core/handover/state.js";
+import { LOOPBACK_INDEX } from "../../../../linux/netlink/links.js";
 import type { AgentCall } from "../../agent.js";
 import { type Assignment, Network } from "../network.js";
 import type { VipSettings } from "../settings.js";
@@ -21,7 +22,11 @@ export function handoverStateFile(call: AgentCall): string {
 export async function releaseAddresses(call: AgentCall, settings: VipSettings): Promise<boolean> {
   const isReleased = await withHost(call, async (host) => {
     const network = new Network();
-    const present = [...new Map(network.holders(settings.addresses).map((each) => [each.address, each])).values()];
+    const own = network.ownCopies(settings.addresses, settings);
+    // A handover makes the address remote for the whole node, and borrows `lo` for it.
+    const other = network.holders(settings.addresses).find((each) => !own.includes(each));
+    if (other) throw new Error(`${other.address} is also on ${other.link.name}`);
+    const present = [...new Map(own.map((each) => [each.address, each])).values()];
     const virtual = new Set(settings.addresses);
     const placements = present.map((each) => ({ ...placementOf(each), nextHop: findNextHop(each, virtual, network) }));
     const addresses = present.map(({ address }) => address);
@@ -49,8 +54,9 @@ export function acceptAddresses(
 }
 
 /** A release that was killed halfway may have left the routes that make this node answer ARP for the addresses. */
-export function silenceLoopback(call: AgentCall, addresses: readonly Address[]): void {
-  if (existsSync(handoverStateFile(call))) removeLoopbackRoutes(addresses);
+export function silenceLoopback(call: AgentCall, addresses: readonly Address[], network: Network): void {
+  const hasCopy = (address: Address) => network.holders([address]).some(({ index }) => index === LOOPBACK_INDEX);
+  if (existsSync(handoverStateFile(call))) removeLoopbackRoutes(addresses.filter((address) => !hasCopy(address)));
 }
 
 async function withHost<T>(call: AgentCall, step: (host: HandoverHost) => Promise<T>): Promise<T | undefined> {

@@ -3,29 +3,33 @@
  * can follow any step of a takeover, or an interrupted run of its own.
  *
  * keepalived removes its addresses when it starts, and then waits for three advertisements. One node therefore keeps the
- * addresses until keepalived has claimed them on another.
+ * addresses until keepalived has claimed them on another. If the checks allow no such move, the addresses stay where they
+ * are, and are unavailable during that wait.
  */
 import type { Configuration, Resource } from "../../../../core/cib/configuration.js";
 import { primitivesOf } from "../../../../core/cib/configuration.js";
 import { removeObjects } from "../../../../core/cib/editing/removal.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import { HOST_PROGRAMS, HOST_PROXIES } from "../../../../core/protocol/host-tasks.js";
+import { TAKEOVER_LVS_FILE } from "../../../../formats/keepalived/lvs.js";
 import { ExitCode } from "../../../common/exit-codes.js";
 import { formatChanges } from "../../../operations/change-lines.js";
 import type { Invocation } from "../../command.js";
-import { addressesIn, idsIn, runningNodes, Steps, section, TAG } from "../steps.js";
 import {
   describeRestores,
   type Host,
-  importFromHosts,
   inspectHost,
   inspectHosts,
   offlineNodes,
   refusal,
   refuseMaintenance,
   requireLiveCluster,
-} from "./hosts.js";
-import { holdersOf } from "./plan.js";
+} from "../hosts.js";
+import { addressesIn, idsIn, runningNodes, Steps, section, TAG } from "../steps.js";
+import { importFromHosts } from "./hosts.js";
+import { holdersOf, type Place, placesIn } from "./plan.js";
+
+export const FORCED_RETURN = "crm --force setup to-keepalived";
 
 export async function returnToKeepalived({ session, line: comment }: Invocation): Promise<number> {
   requireLiveCluster(session);
@@ -44,8 +48,8 @@ export async function returnToKeepalived({ session, line: comment }: Invocation)
   const lost = addressesIn(taggedResources(current)).filter((address) => !addresses.includes(address));
   if (lost.length > 0 && !force)
     throw refusal(`keepalived's configuration lacks ${lost.join(", ")}: add that on every node, or use --force`);
-  const { last, others } = splitHosts(hosts, addresses);
-  const hasReceiver = others.some(usesKeepalived);
+  const places = placesIn(imported.configuration.resources);
+  const { last, receivers } = splitHosts(state, hosts, places);
   const restart = (list: readonly Host[]) =>
     `Start and enable ${retired.toReversed().join(" and ")} on ${nodesOf(list).join(", ")}.`;
   const configuration = withoutTakeover(current);
@@ -58,15 +62,15 @@ export async function returnToKeepalived({ session, line: comment }: Invocation)
   session.print([
     ...(session.options.dryRun ? [] : section("Changes to the configuration:", formatChanges(current, configuration))),
     ...section("Steps:", [
-      `Move all addresses to ${last.node}, and stop the resources on the other nodes.`,
-      ...(hasReceiver
+      ...(receivers.length > 0
         ? [
-            restart(others.filter(usesKeepalived)),
+            `Move all addresses to ${last.node}, and stop the resources on the other nodes.`,
+            restart(receivers),
             "Wait until keepalived has claimed the addresses. This closes open connections.",
           ]
-        : ["No other node can serve, so the addresses are unavailable until keepalived has started."]),
-      `Stop the resources on ${last.node}, and delete them.`,
-      restart([last]),
+        : ["No other node can serve all addresses, so they are unavailable until keepalived has claimed them."]),
+      "Stop the remaining resources, and delete them.",
+      restart(hosts.filter((host) => usesKeepalived(host) && !receivers.includes(host))),
     ]),
     ...section("Commands that the nodes will run:", restores),
   ]);
@@ -79,26 +83,23 @@ export async function returnToKeepalived({ session, line: comment }: Invocation)
   );
   const steps = new Steps(session, send, comment);
   await steps.runOrRollBack(
-    () => giveBack(steps, addresses, { mayInterrupt: force }),
+    () => giveBack(steps, places, { mayInterrupt: force }),
     () => resume(steps, hosts),
     "the cluster is still in charge",
+    FORCED_RETURN,
   );
   const now = await inspectHosts(session, await session.state());
   session.print(
-    addresses.map((address) => {
-      const holders = holdersOf(now, address).join(", ");
+    places.map(({ address, nics }) => {
+      const holders = holdersOf(now, { address, nics }).join(", ");
       return holders ? `keepalived has ${address} on ${holders}.` : `keepalived has not claimed ${address} yet.`;
     }),
   );
   return ExitCode.ok;
 }
 
-/** `addresses` are keepalived's. With `mayInterrupt`, it goes on even if no node serves them in the meantime. */
-export async function giveBack(
-  steps: Steps,
-  addresses: readonly string[],
-  { mayInterrupt }: { mayInterrupt: boolean },
-) {
+/** `places` are keepalived's addresses. With `mayInterrupt`, it goes on even if no node serves them in the meantime. */
+export async function giveBack(steps: Steps, places: readonly Place[], { mayInterrupt }: { mayInterrupt: boolean }) {
   const { session } = steps;
   const attempt = (step: Promise<unknown>) =>
     step.catch((error: Error) => {
@@ -107,7 +108,7 @@ export async function giveBack(
     });
   const state = await session.state();
   const hosts = await inspectHosts(session, state);
-  const { last, others } = splitHosts(hosts, addresses);
+  const { last, others, receivers } = splitHosts(state, hosts, places);
   const resources = taggedResources(state.revision.configuration);
   const ids = resources.map(({ id }) => id);
   const units = resources.filter(({ kind }) => kind !== "clone").map(({ id }) => id);
@@ -120,26 +121,31 @@ export async function giveBack(
   const banOn = (list: readonly Host[]) =>
     steps.restrict({ kind: "ban", resources: ids, nodes: nodesOf(list) }, unprobed);
 
-  if (isRetired(last) && others.length > 0) {
+  if (isRetired(last) && receivers.length > 0) {
     session.info(`moving the addresses to ${last.node}`);
     await attempt(steps.evacuate(units, nodesOf(others), unprobed));
     await banOn(others);
     await steps.settle(haveStopped(ids, others));
   }
-  const receivers = others.filter(usesKeepalived);
   if (receivers.some(isRetired)) session.info(`starting keepalived on ${nodesOf(receivers).join(", ")}`);
-  await attempt(restoreAll(steps, others));
-  if (isRetired(last) && receivers.length > 0) await attempt(waitForClaim(steps, receivers, addresses));
+  await attempt(restoreAll(steps, receivers));
+  if (isRetired(last) && receivers.length > 0) await attempt(waitForClaim(steps, receivers, places));
 
   await banOn(hosts);
   await steps.waitFor(haveStopped(units, hosts));
   // The cluster may have announced an address after keepalived did.
-  if (isRetired(last)) await steps.changeHosts(nodesOf(others), "announce", addresses.join(" "));
+  if (isRetired(last))
+    await steps.changeHosts(nodesOf(receivers), "announce", places.map(({ address }) => address).join(" "));
   await steps.settle(haveStopped(ids, hosts));
   await releaseFiles(steps, resources);
   await steps.configure((current) => withoutTakeover(current));
   await steps.settle();
-  if (isRetired(last)) session.info(`starting keepalived on ${last.node}`);
+  // The nodes that had the addresses go first, so that one with a failing check does not win the election.
+  const held = places.filter((place) => holdersOf(hosts, place).length > 0);
+  const holders = hosts.filter((host) => held.some((place) => holdersOf([host], place).length > 0));
+  if (holders.some(isRetired)) session.info(`starting keepalived on ${nodesOf(holders).join(", ")}`);
+  await restoreAll(steps, holders);
+  await waitForClaim(steps, hosts, held).catch(({ message }: Error) => session.warn(message));
   await restoreAll(steps, hosts);
 }
 
@@ -174,10 +180,10 @@ async function restoreAll(steps: Steps, hosts: readonly Host[]): Promise<void> {
   }
 }
 
-async function waitForClaim(steps: Steps, receivers: readonly Host[], addresses: readonly string[]): Promise<void> {
+async function waitForClaim(steps: Steps, receivers: readonly Host[], places: readonly Place[]): Promise<void> {
   await steps.waitFor(async () => {
     const hosts = await Promise.all(receivers.map(({ node }) => inspectHost(steps.session, node)));
-    const missing = addresses.filter((address) => holdersOf(hosts, address).length === 0);
+    const missing = places.flatMap((place) => (holdersOf(hosts, place).length === 0 ? place.address : []));
     if (missing.length === 0) return undefined;
     return `keepalived on ${nodesOf(receivers).join(", ")} has not claimed ${missing.join(", ")}: check its log`;
   });
@@ -188,16 +194,26 @@ async function releaseFiles(steps: Steps, resources: readonly Resource[]): Promi
   const ids = idsIn(resources);
   const { files } = (await steps.session.state()).revision;
   const paths = (files?.current ?? [])
-    .filter((file) => file.resources.length > 0 && file.resources.every((id) => ids.includes(id)))
+    .filter((file) => file.resources.length > 0 || file.path === TAKEOVER_LVS_FILE)
+    .filter((file) => file.resources.every((id) => ids.includes(id)))
     .map(({ path }) => path);
   if (paths.length > 0) await steps.request({ kind: "unregister-files", paths, comment: steps.comment });
 }
 
-/** `last` has the most addresses, and keeps serving until keepalived does. */
-function splitHosts(hosts: readonly Host[], addresses: readonly string[]) {
-  const count = (host: Host) => addresses.filter((address) => host.addresses.includes(address)).length;
+/**
+ * `last` has the most addresses, and keeps serving until keepalived does on one of the `receivers`. No address may move
+ * to a node that fails a check which its holder passes: that may be the replica of a database.
+ */
+export function splitHosts({ revision, status }: ClusterState, hosts: readonly Host[], places: readonly Place[]) {
+  const count = (host: Host) => places.filter((place) => holdersOf([host], place).length > 0).length;
   const last = hosts.reduce((best, host) => (count(host) > count(best) ? host : best));
-  return { last, others: hosts.filter((host) => host !== last) };
+  const others = hosts.filter((host) => host !== last);
+  const result = ({ node }: Host, id: string) => status.nodes[node]?.conditions?.checks[id]?.state;
+  const ids = idsIn(taggedResources(revision.configuration));
+  const canMove = (from: Host, to: Host) =>
+    !ids.some((id) => result(from, id) === "passing" && result(to, id) === "failing");
+  const canGather = others.every((host) => count(host) === 0 || canMove(host, last));
+  return { last, others, receivers: others.filter((host) => canGather && usesKeepalived(host) && canMove(last, host)) };
 }
 
 function taggedResources({ tags, resources }: Configuration): Resource[] {

@@ -1,8 +1,9 @@
 /** Decides what a takeover from keepalived adds to the configuration, and refuses what it cannot take over safely. */
 import { DEFAULT_CONFIGURATIONS, optionValues } from "../../../../agents/host-programs.js";
 import type { Clone, Configuration, Primitive, Resource } from "../../../../core/cib/configuration.js";
+import { primitivesOf } from "../../../../core/cib/configuration.js";
 import { removeObjects } from "../../../../core/cib/editing/removal.js";
-import { effectiveValues } from "../../../../core/cib/options/attribute-sets.js";
+import { effectiveValues, possibleValues } from "../../../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../../../core/cib/options/changes.js";
 import { canonicalAddress } from "../../../../core/model/ip-address.js";
 import type { NodeName } from "../../../../core/model/names.js";
@@ -11,13 +12,15 @@ import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import type { HostProxy, ProgramReport } from "../../../../core/protocol/host-tasks.js";
 import { HOST_PROGRAMS, HOST_PROXIES } from "../../../../core/protocol/host-tasks.js";
 import type { ImportedCluster } from "../../../../formats/keepalived/translation.js";
+import { addressesOf } from "../../../../formats/setups/configuration.js";
 import { buildProxy, setupDescription } from "../../../../formats/setups/objects.js";
 import { DEFAULT_NAMES } from "../../../../formats/setups/options.js";
 import { usageError } from "../../../common/command-error.js";
 import { objectIds } from "../../../operations/object-names.js";
 import type { Session } from "../../../operations/session.js";
+import { type Host, offlineNodes, refusal } from "../hosts.js";
 import { addressesIn, TAG } from "../steps.js";
-import { type Host, importFromHosts, offlineNodes, refusal } from "./hosts.js";
+import { importFromHosts } from "./hosts.js";
 
 export interface Takeover {
   /** The hosts on which keepalived runs. */
@@ -44,15 +47,17 @@ export interface ProxyTakeover {
 export async function planTakeover(session: Session, state: ClusterState, all: readonly Host[], choice: unknown) {
   const hosts = selectHosts(session, state, all);
   const needsMajority = !state.membership.quorum.twoNode;
-  let program = chooseProxy(session, hosts, choice);
-  let imported = await importFromHosts(session, hosts, { needsMajority, proxy: program ?? "none" });
+  const importWith = (proxy: HostProxy | undefined) =>
+    importFromHosts(session, hosts, { needsMajority, proxy: proxy ?? "none", isProxyChosen: proxy === choice });
+  let program = await chooseProxy(session, hosts, choice, importWith);
+  let imported = await importWith(program);
   if (program && imported.proxyScript) {
     const { file, line } = imported.proxyScript.at;
     const reason = `${file}:${line}: this script starts, stops or reloads ${program}`;
     if (choice) throw refusal(`${reason}: remove that part and reload keepalived, or use --proxy none`);
     session.warn(`${reason}, so the cluster will not manage ${program}`);
     program = undefined;
-    imported = await importFromHosts(session, hosts, { needsMajority, proxy: "none" });
+    imported = await importWith(undefined);
   }
   const takeover = buildTakeover(all, hosts, imported, program);
   checkKeepalived(takeover, all);
@@ -86,7 +91,12 @@ export function withTakeover(current: Configuration, { additions }: Takeover, la
 function selectHosts(session: Session, state: ClusterState, all: readonly Host[]): Host[] {
   const [offline] = offlineNodes(state);
   if (offline) throw refusal(`${offline} is offline: run 'crm cluster start' on it`);
-  for (const { node, programs } of all) {
+  for (const { node, programs, containerFile } of all) {
+    if (containerFile)
+      throw refusal(
+        `keepalived on ${node} runs in a container, which this command can neither stop nor restore: copy ${containerFile} ` +
+          "and its scripts to the host, remove the containers on all nodes, and run `crm configure import --apply` with those files",
+      );
     const { commands, isEnabled } = programs.keepalived;
     if (HOST_PROGRAMS.some((program) => programs[program].retiredCommand))
       throw refusal(`the cluster has taken over on ${node} already: to undo that, run \`crm setup to-keepalived\``);
@@ -109,15 +119,25 @@ function selectHosts(session: Session, state: ClusterState, all: readonly Host[]
   return hosts;
 }
 
-function chooseProxy(session: Session, hosts: readonly Host[], choice: unknown): HostProxy | undefined {
+/** Unless the user names a proxy, only one that keepalived tracks is a candidate. */
+async function chooseProxy(
+  session: Session,
+  hosts: readonly Host[],
+  choice: unknown,
+  importWith: (proxy: HostProxy) => Promise<ImportedCluster>,
+): Promise<HostProxy | undefined> {
   if (choice === "none") return undefined;
   const runs = ({ commands, listeners }: ProgramReport) => commands.length > 0 || listeners.length > 0;
-  const candidates = HOST_PROXIES.filter((program) =>
-    choice ? program === choice : hosts.some(({ programs }) => runs(programs[program])),
-  );
+  const candidates = HOST_PROXIES.filter((program) => program === choice);
+  const running = HOST_PROXIES.filter((program) => hosts.some(({ programs }) => runs(programs[program])));
+  for (const each of choice ? [] : running) {
+    if ((await importWith(each)).units.some(({ usesProxy }) => usesProxy)) candidates.push(each);
+    else session.info(`keepalived does not track the process of ${each}, so the cluster leaves ${each} alone`);
+  }
   const [program, other] = candidates;
   if (choice && !program) throw usageError(`--proxy must be ${HOST_PROXIES.join(", ")} or none`);
-  if (other) throw usageError(`both ${program} and ${other} run here: choose one with --proxy, or use --proxy none`);
+  if (other)
+    throw usageError(`keepalived tracks both ${program} and ${other}: choose one with --proxy, or use --proxy none`);
   const obstacle = program && findProxyObstacle(hosts, program);
   if (obstacle && choice) throw refusal(`${obstacle}: repair that, or use --proxy none`);
   if (obstacle) session.warn(`${obstacle}, so the cluster will not manage ${program}`);
@@ -209,17 +229,14 @@ function withSetupDescription<R extends Resource>(resource: R, usesProxy: boolea
 
 /** A keepalived outside the cluster would claim the addresses as soon as the others are silent. */
 function checkKeepalived({ hosts, imported, units }: Takeover, all: readonly Host[]): void {
-  if (imported.files.length > 0)
-    throw refusal(
-      "keepalived's configuration has virtual_server blocks, which this command cannot take over: stop keepalived on all nodes, and use `crm configure import --apply`",
-    );
-  if (units.length === 0) throw refusal("keepalived's configuration has no vrrp_instance");
+  if (units.length + imported.files.length === 0)
+    throw refusal("keepalived's configuration has neither a vrrp_instance nor a virtual_server");
   for (const { keyword, at } of imported.peers) {
     if (!all.some(({ addresses }) => addresses.includes(canonicalAddress(keyword))))
       throw refusal(`${at.file}:${at.line}: the peer ${keyword} is not a node: add that machine to the cluster first`);
   }
-  for (const address of addressesIn(units)) {
-    const holders = holdersOf(hosts, address);
+  for (const { address, nics } of placesIn(units)) {
+    const holders = holdersOf(hosts, { address, nics });
     if (holders.length === 0)
       throw refusal(
         `no node has ${address}: repair keepalived, or add the machine that has the address to the cluster`,
@@ -228,8 +245,21 @@ function checkKeepalived({ hosts, imported, units }: Takeover, all: readonly Hos
   }
 }
 
-export function holdersOf(hosts: readonly Host[], address: string): NodeName[] {
-  return hosts.filter(({ addresses }) => addresses.includes(address)).map(({ node }) => node);
+/** An address of keepalived, and the names that its interface has on the nodes. */
+export interface Place {
+  readonly address: string;
+  readonly nics: readonly string[];
+}
+
+export function placesIn(resources: readonly Resource[]): Place[] {
+  return resources
+    .flatMap(primitivesOf)
+    .flatMap((each) => addressesOf(each).map((address) => ({ address, nics: possibleValues(each.params, "nic") })));
+}
+
+export function holdersOf(hosts: readonly Host[], { address, nics }: Place): NodeName[] {
+  const holds = ({ addresses }: Host) => nics.some((nic) => addresses.includes(`${address}%${nic}`));
+  return hosts.filter(holds).map(({ node }) => node);
 }
 
 function refuseConflicts(current: Configuration, { additions, units }: Takeover): void {

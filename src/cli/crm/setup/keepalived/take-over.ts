@@ -1,4 +1,4 @@
-/** `crm setup from-keepalived`. See docs/internals/keepalived-takeover.md for the order of the steps. */
+/** `crm setup from-keepalived`. See docs/internals/takeover.md for the order of the steps. */
 import { setTimeout as delay } from "node:timers/promises";
 import { DEFAULT_CONFIGURATIONS } from "../../../../agents/host-programs.js";
 import { primitivesOf, type Resource } from "../../../../core/cib/configuration.js";
@@ -11,6 +11,7 @@ import { OcfRc } from "../../../../core/model/ocf.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import { formatImportNotes } from "../../../../formats/common/import-notes.js";
 import { problemText } from "../../../../formats/common/problem.js";
+import { TAKEOVER_LVS_FILE } from "../../../../formats/keepalived/lvs.js";
 import { describeCommands } from "../../../../formats/keepalived/planned-commands.js";
 import { CommandError } from "../../../common/command-error.js";
 import { ExitCode } from "../../../common/exit-codes.js";
@@ -18,20 +19,21 @@ import { formatChanges } from "../../../operations/change-lines.js";
 import { requireValid } from "../../../operations/configuration-issues.js";
 import type { Session } from "../../../operations/session.js";
 import type { Invocation } from "../../command.js";
+import { distributeImportedFiles, registerImportedFiles } from "../../configure/imported-files.js";
 import { runHostChecks } from "../host-checks.js";
-import { describeMode } from "../mode.js";
-import { addressesIn, idsIn, isHealthy, requireNoFailedStart, runningNodes, Steps, section } from "../steps.js";
-import { giveBack } from "./give-back.js";
 import {
   describeRestores,
-  findDuplicates,
   inspectHost,
   inspectHosts,
   refuseMaintenance,
   refuseStandby,
   requireLiveCluster,
-} from "./hosts.js";
-import { holdersOf, type ProxyTakeover, planTakeover, type Takeover, withTakeover } from "./plan.js";
+} from "../hosts.js";
+import { describeMode } from "../mode.js";
+import { addressesIn, idsIn, isHealthy, requireNoFailedStart, runningNodes, Steps, section } from "../steps.js";
+import { FORCED_RETURN, giveBack } from "./give-back.js";
+import { findDuplicates } from "./hosts.js";
+import { holdersOf, type ProxyTakeover, placesIn, planTakeover, type Takeover, withTakeover } from "./plan.js";
 
 /** By then a backup has claimed the addresses of a silent master, with the default `advert_int` (RFC 5798, section 6.1). */
 const ELECTION_MS: Millis = 4000;
@@ -61,7 +63,7 @@ export async function takeOver(call: Invocation): Promise<number> {
     ...(session.options.dryRun ? [] : section("Changes to the configuration:", formatChanges(current, configuration))),
     ...section("Steps:", describeSteps(takeover)),
     ...section("Commands that the nodes will run:", [
-      ...describeCommands(takeover.additions),
+      ...describeCommands(takeover.additions, takeover.imported.files),
       ...describeRestores(takeover.hosts, ["keepalived", ...(takeover.proxy ? [takeover.proxy.program] : [])]),
     ]),
   ]);
@@ -73,26 +75,33 @@ export async function takeOver(call: Invocation): Promise<number> {
     },
   );
   const steps = new Steps(session, send, comment);
+  const { files } = takeover.imported;
   await steps.runOrRollBack(
     async () => {
+      // keepalived's unit still runs, and is no competitor.
+      await distributeImportedFiles(call, files, { conf: TAKEOVER_LVS_FILE, unit: "none" });
       await takeOverAddresses(steps, takeover);
+      await registerImportedFiles(call, files);
       const earliestEnd = performance.now() + ELECTION_MS;
       if (takeover.proxy) await takeOverProxy(steps, takeover, takeover.proxy);
       await delay(Math.max(0, earliestEnd - performance.now()));
       await requireComplete(steps, takeover);
     },
-    () => giveBack(steps, addressesIn(takeover.units), { mayInterrupt: true }),
+    () => giveBack(steps, placesIn(takeover.units), { mayInterrupt: true }),
     "the takeover was rolled back, and keepalived is in charge",
+    FORCED_RETURN,
   );
   reportResult(session, await session.state(), takeover, mode.advice);
   return ExitCode.ok;
 }
 
-function describeSteps({ hosts, units, proxy, additions }: Takeover): string[] {
-  const held = addressesIn(units).map((address) => `${address} on ${holdersOf(hosts, address)}`);
+function describeSteps({ hosts, units, proxy, additions, imported }: Takeover): string[] {
+  const held = placesIn(units).map((place) => `${place.address} on ${holdersOf(hosts, place)}`);
   return [
+    ...imported.files.map(({ path }) => `Write the virtual servers to ${path} on all nodes, and check that file.`),
     ...(usingAgent(additions.resources, "check").length > 0 ? ["Start the checks, while keepalived still runs."] : []),
     `Disable keepalived on ${hosts.map(({ node }) => node).join(", ")}, and kill it, so that it leaves its addresses in place.`,
+    ...imported.files.map(({ resource }) => `Start ${resource}, which takes over the kernel's IPVS table.`),
     ...(held.length > 0 ? [`Adopt ${held.join(", ")}.`] : []),
     ...(usingAgent(additions.resources, "notify").length > 0
       ? ["Run the notify scripts as at a start of keepalived: BACKUP on every node, and then MASTER on the holder."]
@@ -211,7 +220,7 @@ async function requireComplete(steps: Steps, takeover: Takeover): Promise<void> 
       const host = hosts.find(({ programs }) => programs[program].commands.length > 0);
       if (host) throw new CommandError(ExitCode.error, `something has started ${program} on ${host.node} again`);
     }
-    const address = addressesIn(units).find((each) => holdersOf(hosts, each).length !== 1);
+    const address = placesIn(units).find((each) => holdersOf(hosts, each).length !== 1)?.address;
     return describeStopped(state, units) ?? (address && `${address} is not on exactly one node`);
   });
   for (const { node } of takeover.hosts) {

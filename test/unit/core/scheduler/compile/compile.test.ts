@@ -129,6 +129,16 @@ describe("orders", () => {
     "a2 b1",
   );
   testPlacement(
+    "an order between two stops makes neither resource depend on the other",
+    "@a; @b; @c; location l1 b -inf: n1; location l2 b -inf: n2; order o Mandatory: a:stop b:stop c:stop",
+    "a1 c2",
+  );
+  testPlacement(
+    "nor does an order between a stop and a demotion",
+    "@a; @b; clone c b meta promotable=true promoted-max=0; order o Mandatory: a:stop c:demote",
+    "a1 b1 b2",
+  );
+  testPlacement(
     "clone-min sets the number of instances that an order requires",
     `${cloneOnN2Only} meta clone-min=2; order o Mandatory: c b`,
     "a2",

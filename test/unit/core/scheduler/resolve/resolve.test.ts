@@ -24,9 +24,9 @@ test("a meta-attribute comes from the resource, its template, its group, its clo
   assert.deepEqual(names.map(p.originOf), ["p", "t", "g", "c", "rsc_defaults", undefined]);
 });
 
-test("clone defaults depend on the cluster size and on clone-node-max", () => {
+test("clone defaults depend on the cluster size, but not on clone-node-max", () => {
   const { p } = resolveCrmText("primitive p Dummy\ngroup g p\nclone c g meta clone-node-max=2 ordered=false");
-  assert.deepEqual([p.stickiness, p.clone?.cloneMax, p.clone?.unique, p.group?.ordered], [1, 2, true, true]);
+  assert.deepEqual([p.stickiness, p.clone?.cloneMax, p.clone?.unique, p.group?.ordered], [1, 2, false, true]);
 });
 
 test("maintenance mode overrides is-managed", () => {

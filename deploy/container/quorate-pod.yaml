@@ -1,0 +1,31 @@
+# One Quorate node as a static pod: copy this file to /etc/kubernetes/manifests. It needs no API server, so it can hold
+# that server's address. Build the image with `npm run image`, and see README.md.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: quorate
+  namespace: kube-system
+spec:
+  hostNetwork: true
+  priorityClassName: system-node-critical
+  # A stop first moves the address, and lets its connections finish.
+  terminationGracePeriodSeconds: 60
+  containers:
+    - name: quorate
+      image: localhost/quorate:latest
+      imagePullPolicy: IfNotPresent
+      securityContext:
+        allowPrivilegeEscalation: false
+        readOnlyRootFilesystem: true
+        capabilities:
+          drop: [ALL]
+          # The last two keep heartbeats on time when the host is short of CPU time or memory.
+          add: [NET_ADMIN, NET_RAW, SYS_NICE, IPC_LOCK]
+      volumeMounts:
+        - { name: config, mountPath: /etc/quorate }
+        - { name: state, mountPath: /var/lib/quorate }
+        - { name: run, mountPath: /run/quorate }
+  volumes:
+    - { name: config, hostPath: { path: /etc/quorate, type: Directory } }
+    - { name: state, hostPath: { path: /var/lib/quorate, type: DirectoryOrCreate } }
+    - { name: run, emptyDir: { medium: Memory } }

@@ -1,0 +1,55 @@
+/** Draws a configuration as `crm cluster init` and `crm setup` write it, by running their code. */
+import { primitivesOf, type Resource } from "../../src/core/cib/configuration.js";
+import { initialConfiguration } from "../../src/core/joining/initial-configuration.js";
+import { crmStatements } from "../../src/formats/crm/printer.js";
+import { applySetup } from "../../src/formats/setups/configuration.js";
+import { parseSetup, type SetupKind, type SetupValues } from "../../src/formats/setups/options.js";
+import { writtenPrimitives } from "../checks/documented-rules.js";
+import type { Random } from "../random.js";
+import type { DrawnCluster } from "./cluster.js";
+import { type DrawnConfiguration, type DrawnService, drawProperties, fencingLines } from "./configuration.js";
+
+const KINDS: readonly SetupKind[] = ["load-balancer", "load-balancer", "address", "address", "service", "service"];
+
+/** One set-up, or sometimes two. The simulated agents of proxies and units behave like `Dummy`. */
+export function drawSetups(random: Random, cluster: DrawnCluster): DrawnConfiguration {
+  const configuration = ["web", "api"].slice(0, random.pick([1, 1, 1, 2])).reduce((current, name, index) => {
+    const kind = random.pick(KINDS);
+    return applySetup(current, parseSetup(kind, drawOptions(random, cluster, kind, name, index))).configuration;
+  }, initialConfiguration(undefined));
+  const checks = writtenPrimitives(configuration).filter(({ agent }) => agent === "ocf:quorate:check");
+  const services = configuration.resources.filter(({ id }) => !checks.some(({ path }) => path.includes(id)));
+  return {
+    services: services.map(asService),
+    checks: [...checks, ...writtenPrimitives(configuration).filter(({ meta }) => meta.check)].map(({ id }) => id),
+    lines: [
+      ...crmStatements(configuration, {}).map(({ lines }) => lines.join(" ")),
+      ...fencingLines(cluster, random.chance(0.3) ? drawProperties(random, cluster) : []),
+    ],
+  };
+}
+
+function drawOptions(
+  random: Random,
+  { nodes }: DrawnCluster,
+  kind: SetupKind,
+  name: string,
+  index: number,
+): SetupValues {
+  const common = {
+    name: [name],
+    vip: [`198.18.0.${100 + index}`, ...(random.chance(0.2) ? [`2001:2::${100 + index}`] : [])],
+    ...(random.chance(0.2) && { prefer: [random.pick(nodes)] }),
+  };
+  if (kind === "load-balancer") return { ...common, proxy: [random.pick(["haproxy", "nginx", "lvs"])] };
+  const check = ["tcp://127.0.0.1:80", "interface:eth0"].filter((_, position) => random.chance(position ? 0.2 : 0.7));
+  if (kind === "service") return { ...common, check, unit: [name], "may-run-twice": [String(random.chance(0.6))] };
+  return { ...common, [random.chance(0.25) ? "primary-check" : "check"]: check };
+}
+
+function asService(resource: Resource): DrawnService {
+  const primitives = primitivesOf(resource).map(
+    ({ id, agent }) => ({ id, kind: agent.type === "vip" ? "address" : "plain" }) as const,
+  );
+  return { id: resource.id, kind: resource.kind, primitives };
+}

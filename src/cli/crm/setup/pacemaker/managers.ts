@@ -1,0 +1,128 @@
+/**
+ * The steps that pass running resources between Pacemaker and Quorate (docs/internals/takeover.md).
+ *
+ * Never: both manage the resources. One leaves maintenance mode only while the other is in it, or is retired.
+ * Never: Pacemaker stops outside maintenance mode, because it would stop its resources.
+ */
+import type { Configuration } from "../../../../core/cib/configuration.js";
+import { type ClusterStatus, NEW_NODE_STATUS } from "../../../../core/cib/status.js";
+import { ticketAttributes } from "../../../../core/cib/tickets.js";
+import { NOWHERE } from "../../../../core/impact/forecast.js";
+import {
+  type KeptPlacement,
+  lastingAttributes,
+  type PlacementChange,
+  withMaintenance,
+} from "../../../../core/impact/imported-placement.js";
+import { formatScore } from "../../../../core/model/score.js";
+import type { ClusterState } from "../../../../core/protocol/client-api.js";
+import { PACEMAKER_PROGRAMS } from "../../../../core/protocol/host-tasks.js";
+import { readCib } from "../../../../formats/cib-xml/reader.js";
+import { documentState } from "../../../operations/backends/file-state.js";
+import { isPacemakerInstalled, runPacemakerTool } from "../../../operations/pacemaker.js";
+import type { Session } from "../../../operations/session.js";
+import { describeLocation, placementOf } from "../../configure/import-placement.js";
+import { type Host, inspectHosts, offlineNodes, refusal, requireLiveCluster } from "../hosts.js";
+import type { Steps } from "../steps.js";
+
+export const RETURN_COMMAND = "crm setup to-pacemaker";
+
+/** Throws CommandError unless all nodes are online, because an absent one would be fenced by the new manager. */
+export async function inspectCluster(session: Session) {
+  requireLiveCluster(session);
+  const state = await session.state();
+  const [offline] = offlineNodes(state);
+  if (offline) throw refusal(`${offline} is offline: run \`crm cluster start\` on it`);
+  if (!isPacemakerInstalled()) throw refusal("Pacemaker's tools are not installed on this node");
+  return { state, hosts: await inspectHosts(session, state) };
+}
+
+export function isRetired({ programs }: Host): boolean {
+  return PACEMAKER_PROGRAMS.some((program) => programs[program].retiredCommand);
+}
+
+/** Throws CommandError if Pacemaker does not answer. */
+export function queryPacemaker(): { readonly xml: string; readonly state: ClusterState } {
+  const xml = runPacemakerTool(["cibadmin", "--query"]);
+  return { xml, state: documentState(readCib(xml, "")) };
+}
+
+export function waitForPacemaker(): void {
+  runPacemakerTool(["crm_resource", "--wait", "--timeout=60s"]);
+}
+
+export function setPacemakerMaintenance(isOn: boolean): void {
+  runPacemakerTool([
+    "crm_attribute",
+    "--type=crm_config",
+    "--name=maintenance-mode",
+    isOn ? "--update=true" : "--delete",
+  ]);
+  waitForPacemaker();
+}
+
+export async function setQuorateMaintenance(steps: Steps, isOn: boolean): Promise<ClusterState> {
+  await steps.configure((current) => withMaintenance(current, isOn));
+  return steps.settle();
+}
+
+/** corosync stays on every node until Pacemaker has left all of them, so that no node seems lost. */
+export async function retirePacemaker(steps: Steps): Promise<void> {
+  const hosts = await inspectHosts(steps.session, await steps.session.state());
+  for (const program of PACEMAKER_PROGRAMS) {
+    const nodes = hosts.flatMap(({ node, programs }) => (programs[program].restoreCommand ? node : []));
+    await steps.changeHosts(nodes, "retire", program);
+  }
+}
+
+/** Replaces Quorate's transient attributes, such as promotion scores, and its tickets. */
+export async function loadStatus(steps: Steps, source: Pick<ClusterStatus, "nodes" | "tickets">): Promise<void> {
+  const { status } = await steps.session.state();
+  for (const [node, present] of Object.entries(status.nodes)) {
+    const set = lastingAttributes(source.nodes[node] ?? NEW_NODE_STATUS);
+    const remove = Object.keys(lastingAttributes(present)).filter((name) => !Object.hasOwn(set, name));
+    await steps.request({ kind: "set-status-attributes", node, set, remove });
+  }
+  for (const ticket of Object.keys(status.tickets ?? {}))
+    await steps.request({ kind: "change-ticket", ticket, set: {}, remove: [], cleanup: true });
+  for (const [ticket, state] of Object.entries(source.tickets ?? {}))
+    await steps.request({ kind: "change-ticket", ticket, set: ticketAttributes(state), remove: [] });
+}
+
+/** Removes the resources from Quorate without stopping them. `configuration` has none. */
+export async function releaseResources(steps: Steps, configuration: Configuration) {
+  await steps.configure(() => withMaintenance(configuration, true));
+  await steps.settle();
+  await steps.request({ kind: "refresh" });
+  await steps.settle((state) => [...placementOf(state).keys()].map((id) => `the cluster still tracks ${id}`)[0]);
+  await loadStatus(steps, { nodes: {} });
+  await steps.configure(() => configuration);
+}
+
+/** Describes the first resource that no longer runs on a node, or in a role, that it had `before`. */
+export function findDisplaced(before: ClusterState, after: ClusterState, manager: string): string | undefined {
+  const placement = placementOf(after);
+  for (const [id, was] of placementOf(before)) {
+    const is = placement.get(id) ?? NOWHERE;
+    if (was.active.some((node) => !is.active.includes(node)) || was.serving.some((node) => !is.serving.includes(node)))
+      return `${id} was ${describeLocation(was)}, but ${manager} finds it ${describeLocation(is)}`;
+  }
+  return undefined;
+}
+
+export function describeInterruptions(manager: string, changes: readonly PlacementChange[]): string {
+  const list = changes.map(({ operation, resource, node }) => `${operation} ${resource} on ${node}`).join(", ");
+  return `${manager} would ${list}: repair that, or accept it with --allow-moves`;
+}
+
+export function formatPin(pin: KeptPlacement["pins"][number]): string {
+  if (pin.kind === "meta") return `meta ${pin.name}=${pin.value} on ${pin.resource}`;
+  return `location ${pin.id} ${pin.resource}${pin.role ? ` role=${pin.role}` : ""} ${formatScore(pin.score)}: ${pin.node}`;
+}
+
+export function describeResult(manager: string, state: ClusterState, isInMaintenance: boolean): string[] {
+  return [
+    `${manager} has the resources${isInMaintenance ? ", and is still in maintenance mode" : ""}:`,
+    ...[...placementOf(state)].map(([id, location]) => `  ${id} is ${describeLocation(location)}`),
+  ];
+}
