@@ -47,7 +47,7 @@ export function runScheduler(input: ScheduleInput, replacements: Partial<Stages>
     return { model, solution, plan: stages.diff(model, solution) };
   };
   const first = planFor(stages.compile(input, settings, stages.observe(input, settings)));
-  const revised = fixImmovable(first.model, first.plan) ?? holdWhileDraining(first.model, first.plan);
+  const revised = fixImmovable(first.model, first.plan) ?? holdWhileDraining(first.model, first.solution, first.plan);
   const { model, solution, plan } = revised ? planFor(revised) : first;
   const proposed = stages.sequence(model, plan);
   const blocked = plan.steps.flat().flatMap((step) => (step.blocked ? step.instance : []));

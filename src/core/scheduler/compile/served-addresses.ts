@@ -72,7 +72,7 @@ export function withReplicaPenalties(
   return { instances, recheckAt: expiries.length > 0 ? Math.min(...expiries) : undefined };
 }
 
-/** Empty unless a replica has failed or restarts, and another node has a sound one. */
+/** Empty unless a replica has failed, restarts or is being stopped, and another node has a sound one. */
 function nodesToAvoid(
   context: CompileContext,
   instances: readonly CompiledInstance[],
@@ -93,6 +93,8 @@ function nodesToAvoid(
   // An unmanaged one that has failed still satisfies the colocation, so only a lasting penalty keeps the address away.
   const hasFailed = replicas.some(({ node, server, problem }) => {
     if (problem?.state !== "stopped") return problem !== undefined;
+    // A stop can take as long as a drain, and the replica starts only afterwards.
+    if (!isActiveOn(address, node) && server.active.some(({ pending }) => pending === "stop")) return true;
     return mandatory && (isActiveOn(address, node) || server.active.some(({ failure }) => failure)) && isProbed(server);
   });
   const sound = replicas.filter(({ problem }) => !problem);

@@ -62,7 +62,7 @@ export type Source =
   | { readonly kind: "immovable"; readonly order: Source; readonly waitsFor: number | undefined }
   /** A live migration is in flight. */
   | { readonly kind: "migrating" }
-  /** The next move waits until the source of an earlier live migration has stopped. */
+  /** The next move waits until the source of an earlier live migration, or a resource on its target, has stopped. */
   | { readonly kind: "draining" }
   | { readonly kind: "orphan" }
   /** An operator asked to move `resource`. */

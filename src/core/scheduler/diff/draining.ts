@@ -1,32 +1,54 @@
-/** Postpones the moves and stops that must wait for the source of a live migration. */
+/** Postpones the moves and stops that must wait for a drain or another slow stop. */
 import { implementsLease } from "../../cib/address-agents.js";
 import { isStateless } from "../../cib/agent-defaults.js";
 import { findCheck, isNeededBy } from "../../cib/checks.js";
 import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
 import { at } from "../../model/collections.js";
 import type { Model, Source } from "../compile/model.js";
+import type { Solution } from "../solve/problem.js";
 import { withFixed } from "./immovable.js";
 import { isFitToMigrate } from "./life-cycle.js";
-import { activityOn, instanceAt, relatedInstances } from "./lookup.js";
+import { activityOn, instanceAt, isActivation, relatedInstances } from "./lookup.js";
 import type { LifeCycleStep, Plan } from "./plan.js";
 import { handoverFault } from "./service-faults.js";
 
 /**
- * Quorate rule: an instance cannot migrate again before its old source has stopped. A stop and a start would have to
- * wait for that too, with the service down. So the instance, and everything active that is tied to it, stays until
- * then, unless one of them needs recovery. Returns the model to solve again, or undefined if the plan stands.
+ * Quorate rule: a move does not begin while it would have to wait for a stop with the service down. So the instance,
+ * and everything active that is tied to it, stays until that stop has finished, unless one of them must go at once.
+ * Returns the model to solve again, or undefined if the plan stands.
  */
-export function holdWhileDraining(model: Model, { steps }: Plan): Model | undefined {
+export function holdWhileDraining(model: Model, { placement }: Solution, { steps }: Plan): Model | undefined {
   const sources = steps.map((own): Source | undefined =>
     watchesDrain(model, steps, own) ? { kind: "draining" } : undefined,
   );
-  if (!steps.some((instanceSteps) => movesTooEarly(model, instanceSteps))) return withFixed(model, sources);
+  // These instances can start again only after their stop.
+  const stopping = placement.map((target, index) =>
+    activityOn(instanceAt(model, index), target?.node)?.pending === "stop" ? target?.node : undefined,
+  );
+  if (stopping.every((node) => node === undefined) && !steps.some((own) => movesTooEarly(model, own)))
+    return withFixed(model, sources);
   for (const related of relatedInstances(model)) {
-    if (!related.some((index) => movesTooEarly(model, at(steps, index)))) continue;
-    if (related.some((index) => needsRecovery(model, index))) continue;
+    const relatedSteps = related.flatMap((index) => at(steps, index));
+    const mustWait = (index: number) =>
+      movesTooEarly(model, at(steps, index)) || movesServiceTo(model, relatedSteps, stopping[index]);
+    if (!related.some(mustWait) || related.some((index) => mustGoAtOnce(model, index))) continue;
     for (const index of related) if (instanceAt(model, index).active.length > 0) sources[index] = { kind: "draining" };
   }
   return withFixed(model, sources);
+}
+
+/** Whether the steps take an instance or its promotion away from another node, and bring it to this one. */
+function movesServiceTo(model: Model, steps: readonly LifeCycleStep[], node: number | undefined): boolean {
+  const resourceOf = ({ instance }: LifeCycleStep) => instanceAt(model, instance).resource;
+  const arriving = steps.filter((step) => step.node === node && isActivation(step.operation)).map(resourceOf);
+  return steps.some(
+    (step) =>
+      step.node !== node &&
+      !isActivation(step.operation) &&
+      activityOn(instanceAt(model, step.instance), step.node)?.pending === undefined &&
+      step.cause.kind === "placement" &&
+      arriving.includes(resourceOf(step)),
+  );
 }
 
 /**
@@ -55,6 +77,7 @@ function watchesDrain(model: Model, steps: Plan["steps"], [step]: readonly LifeC
   );
 }
 
+/** An instance cannot migrate again before its old source has stopped. */
 function movesTooEarly(model: Model, steps: readonly LifeCycleStep[]): boolean {
   const [first] = steps;
   if (first?.cause.kind !== "migration-cleanup" || steps.some(({ blocked }) => blocked)) return false;
@@ -64,8 +87,16 @@ function movesTooEarly(model: Model, steps: readonly LifeCycleStep[]): boolean {
   return active.every((activity) => activity.node !== start.node && isFitToMigrate(model, activity));
 }
 
-function needsRecovery(model: Model, index: number): boolean {
+/** Whether the instance needs recovery, or has lost the right to run. Another partition or site may be about to start it. */
+function mustGoAtOnce(model: Model, index: number): boolean {
   const { active, migration } = instanceAt(model, index);
   if (migration || active.length > 1 || handoverFault(model, index)) return true;
-  return active.some(({ node, failure }) => failure || at(model.observation.nodes, node).unclean);
+  return active.some(
+    ({ node, role, failure }) =>
+      failure ||
+      at(model.observation.nodes, node).unclean ||
+      model
+        .termsOf(index, node, role === "Promoted")
+        .some(({ source }) => ["ticket", "no-quorum"].includes(source.kind)),
+  );
 }

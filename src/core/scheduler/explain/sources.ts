@@ -242,7 +242,7 @@ function restrictionText(context: ExplainContext, instance: number, source: Sour
     case "migrating":
       return { text: publicText`a live migration of ${name} is in progress` };
     case "draining":
-      return { text: publicText`${name} stays until the source of the previous live migration has finished` };
+      return { text: publicText`${name} stays until an earlier drain or stop has finished` };
     case "orphan":
       return {
         text: context.model.settings.resourcesById.has(primitiveId(name))

@@ -115,3 +115,73 @@ test("a proxy gets no time for a drain after a failure, without quorum, or when 
   ])
     assert.equal(stopOfProxy(state).timeoutMs, 20_000);
 });
+
+/** The cluster in which n1 has come back from standby, while its instance of the resource is still being stopped. */
+function backDuringStop(running: Cluster, resource: string): Cluster {
+  const inStandby = converged(withNodeAttribute(running, "n1", { standby: "on" }));
+  const start = running.status.nodes.n1?.operations[`${resource}_start_0`];
+  assert.ok(start);
+  const { agent, digest } = start;
+  const started = withOperation({ ...inStandby, configuration: running.configuration }, "n1", resource, "start", {
+    agent,
+    digest,
+  });
+  return withOperation(started, "n1", resource, "stop", { agent, digest, outcome: "pending" });
+}
+
+const PAIR = ["location no-proxy-on-n3 proxies -inf: n3"];
+
+for (const lines of [[], [ORDER]]) {
+  const variant = `${lines.length ? "with" : "without"} an order`;
+  test(`an address does not return to a node whose proxy is still stopping, ${variant}`, () => {
+    const state = backDuringStop(loadBalancer(...lines), "proxy");
+    assert.deepEqual(summary(scheduleFor(state)), []);
+    const stopped = withOperation(state, "n1", "proxy", "stop", {
+      agent: { class: "ocf", provider: "quorate", type: "haproxy" },
+    });
+    assert.match(transitions(stopped).join(), /migrate_from vip on n1/);
+  });
+
+  test(`a standby waits while the only other proxy is still stopping, ${variant}`, () => {
+    const state = withNodeAttribute(backDuringStop(loadBalancer(...PAIR, ...lines), "proxy"), "n2", { standby: "on" });
+    assert.deepEqual(summary(scheduleFor(state)), []);
+  });
+
+  test(`a failed address prefers a running proxy to one that is still stopping, ${variant}`, () => {
+    const running = converged(
+      configured(
+        "primitive proxy ocf:quorate:haproxy",
+        "clone proxies proxy",
+        "primitive vip ocf:quorate:vip params ip=198.18.0.100 meta migration-threshold=1",
+        "location vip-on-n1 vip 100: n1",
+        "colocation vip-with-proxy inf: vip proxies",
+        ...lines,
+      ),
+    );
+    const state = withStatusAttributes(backDuringStop(running, "proxy"), "n2", { "fail-count-vip": "1" });
+    assert.match(summary(scheduleFor(state)).join(), /vip.* n3$/);
+  });
+}
+
+const UNIT = ["primitive base Dummy", "clone bases base", "primitive unit Dummy", "location unit-on-n1 unit 100: n1"];
+const ON_BASE = ["colocation unit-with-base inf: unit bases", "order base-first Mandatory: bases unit"];
+
+test("a resource that cannot migrate keeps running until the stop on its target has finished", () => {
+  assert.deepEqual(summary(scheduleFor(backDuringStop(converged(configured(...UNIT, ...ON_BASE)), "base"))), []);
+});
+
+test("a lost ticket does not wait for the stop on the target of a move", () => {
+  const lines = [...UNIT, ...ON_BASE, "primitive job Dummy", "order job-last Optional: bases job"];
+  const state = backDuringStop(converged(configured(...lines)), "base");
+  const ticket = { kind: "ticket", id: "needs-site", resource: "job", ticket: "site" } as const;
+  const configuration = { ...state.configuration, constraints: [...state.configuration.constraints, ticket] };
+  assert.match(summary(scheduleFor({ ...state, configuration })).join(), /stop job/);
+});
+
+test("a promotion does not move to an instance that is still stopping", () => {
+  const promotable = configured("primitive db Stateful", "clone dbs db meta promotable=true");
+  const scored = withStatusAttributes(withStatusAttributes(promotable, "n1", { "master-db": "10" }), "n2", {
+    "master-db": "5",
+  });
+  assert.deepEqual(summary(scheduleFor(backDuringStop(converged(scored), "db"))), []);
+});
