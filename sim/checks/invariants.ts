@@ -431,6 +431,15 @@ export class Invariants {
     return this.truth.revisionsOnDisk(node).some(({ configuration }) => marksIn(configuration).has(mark));
   }
 
+  /** The configurations of the revisions that deleted the primitive. */
+  deletionsOf(resource: ResourceId): Configuration[] {
+    const has = (revision: Revision | undefined) =>
+      revision && writtenPrimitives(revision.configuration).some(({ id }) => id === resource);
+    return [...this.#revisions.values()]
+      .filter((each) => !has(each) && each.parent && has(this.#revisions.get(formatVersion(each.parent))))
+      .map(({ configuration }) => configuration);
+  }
+
   /** Checks that the configuration contains every acknowledged write and no refused one. */
   checkWrites(node: NodeName, configuration: Configuration, mayLack = (_mark: string) => false): void {
     const marks = marksIn(configuration);

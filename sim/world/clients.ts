@@ -89,7 +89,7 @@ export class Clients<State> {
     this.loop.deliverAfter(0, daemon, { kind: "request", id, author: "root", request });
   }
 
-  /** A refresh in maintenance releases the resources that have been deleted (docs/concepts/resources.md). */
+  /** A refresh in maintenance releases the resources that were deleted in maintenance (docs/concepts/resources.md). */
   #noteReleased(request: Request): void {
     if (request.kind !== "refresh") return;
     const { configuration } = this.world.invariants;
@@ -97,8 +97,11 @@ export class Clients<State> {
     const stopsDeleted = isTrue(valuesOf(configuration.properties)["stop-orphan-resources"], true);
     for (const { name, resources } of this.world.machines) {
       if ((request.node ?? name) !== name || (stopsDeleted && !isInMaintenance(configuration, name))) continue;
-      for (const id of resources.active.keys())
-        if ((request.resource ?? id) === id && !configured.includes(id)) this.released.add(`${id} on ${name}`);
+      for (const id of resources.active.keys()) {
+        if ((request.resource ?? id) !== id || configured.includes(id)) continue;
+        if (!stopsDeleted || this.world.invariants.deletionsOf(id).some((each) => isInMaintenance(each, name)))
+          this.released.add(`${id} on ${name}`);
+      }
     }
   }
 

@@ -39,9 +39,16 @@ export function probeDeletedResources(context: StepContext): void {
   }
 }
 
-/** Whether the cluster leaves deleted resources running on the node. Only then does a refresh release them. */
-export function keepsDeletedResources(state: NodeState, node: NodeName): boolean {
-  return isInMaintenance(state, node) || !clusterProperty(newestRevision(state).configuration, "stop-orphan-resources");
+/**
+ * Whether the operator meant the deleted resource to keep running on the node. Only then does a refresh release it.
+ * A maintenance that began after the deletion merely postpones the stop.
+ */
+export function keepsDeletedResource(state: NodeState, node: NodeName, resource: ResourceId): boolean {
+  if (!clusterProperty(newestRevision(state).configuration, "stop-orphan-resources")) return true;
+  const { revisions, status } = state;
+  const deletion = revisions.findLastIndex((each) => isConfigured(each, resource)) + 1;
+  const untilDeletion = deletion > 0 ? revisions.slice(0, deletion + 1) : revisions;
+  return isInMaintenance(state, node) && isInMaintenance({ revisions: untilDeletion, status }, node);
 }
 
 /** Call it after applying the changes. A deleted resource whose history is cleared is released, or probed again. */
@@ -54,9 +61,10 @@ export function handleClearedHistory(context: StepContext, changes: readonly Sta
   setExecutorState(context, {
     unreported: { specs: { ...unreported.specs, ...Object.fromEntries(cleared) } },
   });
-  if (!keepsDeletedResources(context.state, context.self)) return;
+  const revision = newestRevision(context.state);
   for (const [resource] of cleared)
-    if (!isConfigured(newestRevision(context.state), resource)) setActive(context, resource, undefined);
+    if (!isConfigured(revision, resource) && keepsDeletedResource(context.state, context.self, resource))
+      setActive(context, resource, undefined);
 }
 
 function isConfigured(revision: Revision, resource: ResourceId): boolean {

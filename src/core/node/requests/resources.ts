@@ -21,7 +21,7 @@ import { handleOperationResult } from "../controller/action-results.js";
 import { clearOperationBackoff } from "../controller/backoff.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { releaseLocks } from "../controller/shutdown-locks.js";
-import { keepsDeletedResources } from "../executor/deleted-resources.js";
+import { keepsDeletedResource } from "../executor/deleted-resources.js";
 import { recheckUnreadyNodes } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { answerValidation, isNode, nodeNotFound, requestClient, resourceNotFound, runJournaled } from "./common.js";
@@ -158,7 +158,7 @@ function historyClearingChanges(
   const orphans = instances.flatMap(({ kind, historyId }) => (kind === "orphan" ? historyId : []));
   const isCleared = (id: ResourceId) => {
     if (!orphans.includes(id)) return includeHealthy || failed.has(id);
-    return keepsDeletedResources(context.state, node) ? includeHealthy : failed.has(id);
+    return keepsDeletedResource(context.state, node, id) ? includeHealthy : failed.has(id);
   };
   const keys = records
     .filter(([, record]) => isSelected(record.resource) && isCleared(record.resource))
