@@ -64,7 +64,6 @@ export function addLvs(
     {},
     from,
   );
-  // A single file of an import stands for all nodes, whereas a takeover knows where keepalived runs.
   const nodes = all.length > 1 || path === TAKEOVER_LVS_FILE ? directors.map(({ node }) => node) : undefined;
   if (nodes) builder.restrictToNodes(clone, nodes, from);
   if (directors.length === all.length) for (const unit of units) requireLvs(unit, clone, from, builder);

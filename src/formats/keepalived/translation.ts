@@ -108,11 +108,13 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
   const checks = new CheckResources(builder, readScript, (name, index) =>
     isOneAddressSetup ? checkId(DEFAULT_NAMES.address, index) : name,
   );
-  const placementContext = { builder, checks, readScript, isSingleFile: nodes.length === 1 };
+  // A single file of an import stands for all nodes, whereas a takeover knows where keepalived runs.
+  const isSingleFile = nodes.length === 1 && context.proxy === undefined;
+  const placementContext = { builder, checks, readScript, isSingleFile };
   const unitsById = new Map(
     units.map((unit) => [addUnit(named(unit), addressOwners, placementContext, alertAgents), unit]),
   );
-  if (nodes.length > 1) checks.restrictToTrackingNodes();
+  if (!isSingleFile) checks.restrictToTrackingNodes();
   if (context.proxy === undefined) addManagedProxy(nodes, unitsById, builder, readScript);
   const managedFiles = addLvs(parsed, [...unitsById.keys()], builder, context.proxy ? TAKEOVER_LVS_FILE : LVS_FILE);
   if (units[0]) noteQuorum(units[0], needsMajority || nodes.length > 2, builder);

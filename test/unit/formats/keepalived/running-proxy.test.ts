@@ -77,3 +77,8 @@ test("_PWD is the directory on the node", () => {
   const { configuration } = importWithNginx(instance(1, "notify ${_PWD}/notify.sh"), "");
   assert.match(JSON.stringify(configuration), /"any":"\/etc\/keepalived\/notify.sh"/);
 });
+
+test("a takeover from a single keepalived keeps the address on its node", () => {
+  const { configuration } = runImport([{ node: "lb1", file: "keepalived.conf", text: TRACKED }], { proxy: "none" });
+  assert.ok(configuration.constraints.some(({ id }) => id === "address-vip-nodes"));
+});
