@@ -63,7 +63,10 @@ function isServing({ failed, unclean, pending }: ActiveView): boolean {
 function addressOf(primitive: PrimitiveSettings, node: string | undefined, { view }: StatusModel): string | undefined {
   const parameter = ADDRESS_PARAMETERS.get(primitive.agent.type);
   const nodeSettings = view.settings.nodesByName.get(node ?? "") ?? view.settings.nodes[0];
-  return parameter && nodeSettings && primitive.parametersOn(nodeSettings)[parameter]?.replace(/[\s,]+/g, " ");
+  const values = nodeSettings && primitive.parametersOn(nodeSettings);
+  // A link-local address is unique only together with its interface (RFC 4007, section 11).
+  const withZone = (address: string) => (values?.nic ? `${address}%${values.nic}` : address);
+  return parameter && values?.[parameter]?.replace(/[\s,]+/g, " ").replace(/\bfe80::[\da-f:]+/gi, withZone);
 }
 
 function stateOf(instances: readonly InstanceView[], settings: PrimitiveSettings | undefined): Label {

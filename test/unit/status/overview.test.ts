@@ -29,6 +29,15 @@ function overview(overrides: StateOverrides = {}) {
   return buildOverview(buildStatusModel(clusterState(overrides), NOW));
 }
 
+test("a link-local address is shown with its interface", () => {
+  const vip = { ...VIP, params: optionsOf({ ip: "fe80::1", nic: "eth1" }) };
+  const { verdict } = overview({
+    configuration: { ...CONFIGURATION, resources: [FENCE, vip] },
+    nodes: { lb1: member(running(FENCE, VIP)), lb2: member(stopped(FENCE, VIP)), lb3: member(stopped(FENCE, VIP)) },
+  });
+  assert.equal(verdict.service.text, "Up: fe80::1%eth1 on lb1");
+});
+
 test("a healthy cluster names the address, its node and the standby", () => {
   const vip = { ...VIP, params: optionsOf({ ip: "198.18.0.100" }) };
   const { verdict, resources } = overview({
