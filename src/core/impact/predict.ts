@@ -11,7 +11,7 @@ import type { ClusterState } from "../protocol/client-api.js";
 import { assertWithinLimits } from "../scheduler/checked-view.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
 import type { Settings } from "../scheduler/resolve/settings.js";
-import { resumedFailures, suspendedFailures } from "../scheduler/suspended-failures.js";
+import { repairableFailures, resumedFailures } from "../scheduler/suspended-failures.js";
 import { NOT_MANAGED } from "./assessment.js";
 import { applyChange, type Change, isPartOf } from "./change.js";
 import { redefinedPrimitives } from "./checks.js";
@@ -77,8 +77,8 @@ export function applyChanges(state: ClusterState, changes: readonly Change[], no
 
 /** The cleanups that the DC makes by itself when the change ends some maintenance. */
 function cleanups(before: ClusterView, after: ClusterView): Change[] {
-  const suspended = ({ input, observation }: ClusterView) => suspendedFailures(input, observation);
-  return resumedFailures(suspended(before), suspended(after)).map((each) => ({ kind: "cleanup", ...each }));
+  const resumed = resumedFailures(repairableFailures(before), repairableFailures(after));
+  return resumed.map(({ resource, node }) => ({ kind: "cleanup", resource, node }));
 }
 
 /** Whether a service leaves its place, even if only for a moment. */

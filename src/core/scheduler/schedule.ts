@@ -9,7 +9,7 @@ import { summarize } from "./explain/summary.js";
 import type { ExplainedLine, TransitionGraph } from "./graph.js";
 import type { ScheduleInput } from "./input.js";
 import { runScheduler, type SchedulerRun } from "./pipeline.js";
-import { type SuspendedFailure, suspendedFailures } from "./suspended-failures.js";
+import { type RepairableFailure, repairableFailures } from "./suspended-failures.js";
 
 export interface Schedule {
   readonly graph: TransitionGraph;
@@ -20,7 +20,7 @@ export interface Schedule {
   /** The retries that are not due yet. */
   readonly retries: readonly ScheduledRetry[];
   readonly failedDrains: readonly Drain[];
-  readonly suspendedFailures: readonly SuspendedFailure[];
+  readonly repairableFailures: readonly RepairableFailure[];
   /** Where each instance should run, by instance label. */
   readonly placements: Readonly<Record<string, Placement>>;
   /**
@@ -63,7 +63,7 @@ export function toSchedule(run: SchedulerRun): Schedule {
     warnings,
     retries,
     failedDrains: failedDrains(run.model, run.plan),
-    suspendedFailures: suspendedFailures(run.input, observation),
+    repairableFailures: repairableFailures(run),
     placements: collectPlacements(run),
     recheckAt,
   };

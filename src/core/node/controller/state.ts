@@ -7,7 +7,7 @@ import type { Now } from "../../model/step.js";
 import type { Cause } from "../../model/trace.js";
 import type { ResourceAction } from "../../scheduler/graph.js";
 import type { ScheduleInput } from "../../scheduler/input.js";
-import type { SuspendedFailure } from "../../scheduler/suspended-failures.js";
+import type { RepairableFailure } from "../../scheduler/suspended-failures.js";
 import type { Transition } from "../../transition/transition.js";
 import type { DcSlice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
@@ -37,7 +37,7 @@ export interface ControllerDcSlice {
   readonly lastSchedulerInput: ScheduleInput | undefined;
   readonly revalidation: Revalidation | undefined;
   /** Those of the last scheduler run whose result was used. */
-  readonly suspendedFailures: readonly SuspendedFailure[];
+  readonly repairableFailures: readonly RepairableFailure[];
   /** The IDs of the transition's running actions, by `callKey`. */
   readonly calls: Readonly<Record<string, number>>;
   /** Actions of aborted transitions that are still running, by `callKey`. */
@@ -70,7 +70,7 @@ export function initialControllerDcState(now: Now): ControllerDcSlice {
     schedulerRun: undefined,
     lastSchedulerInput: undefined,
     revalidation: undefined,
-    suspendedFailures: [],
+    repairableFailures: [],
     calls: {},
     inFlightActions: {},
     abortDeadline: now.mono,

@@ -151,9 +151,9 @@ export function handleTransitionPlan(context: StepContext, correlationId: number
 }
 
 /** Returns true if the plan is void, because it would recover from failures that maintenance has made obsolete. */
-function reprobeResumedFailures(context: StepContext, { suspendedFailures }: TransitionPlan): boolean {
-  const resumed = resumedFailures(context.dc.controller.suspendedFailures, suspendedFailures);
-  setControllerState(context, { suspendedFailures });
+function reprobeResumedFailures(context: StepContext, { repairableFailures }: TransitionPlan): boolean {
+  const resumed = resumedFailures(context.dc.controller.repairableFailures, repairableFailures);
+  setControllerState(context, { repairableFailures });
   for (const { resource, node } of resumed) {
     const { operations = {}, attributes = {} } = context.state.status.nodes[node] ?? {};
     const keys = Object.entries(operations).flatMap(([key, record]) =>

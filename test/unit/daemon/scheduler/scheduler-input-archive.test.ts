@@ -52,7 +52,7 @@ test("the input of a run that failed verification is saved even if no action rem
     warnings: [],
     retries: [],
     failedDrains: [],
-    suspendedFailures: [],
+    repairableFailures: [],
     recheckAt: undefined,
     error: "unsafe start",
   };
