@@ -106,3 +106,19 @@ test("the preview refuses a secret that the cluster lacks, as the load does", as
     assert.match(stderr, /ERROR: configure.import: state of app refers to a secret/);
   }
 });
+
+test("a resource that requires unfencing is not predicted to restart", async () => {
+  const device = `<primitive id="disk" class="stonith" type="fence_lab">
+    <meta_attributes id="m"><nvpair id="m1" name="provides" value="unfencing"/></meta_attributes></primitive>`;
+  const cib = savedCib().replace("</resources>", `${device}</resources>`).replace('value="false"', 'value="true"');
+  const { stderr } = await importCib(cib, "--force");
+  assert.match(stderr, /Quorate would/);
+  assert.doesNotMatch(stderr, /(stop|restart|move) +app/i);
+});
+
+test("a node that is marked as unhealthy stays so", async () => {
+  const strategy = '<nvpair id="p0" name="node-health-strategy" value="migrate-on-red"/><nvpair id="p1"';
+  const cib = savedCib().replace('name="pingd" value="100"', 'name="#health-disk" value="red"');
+  const { stderr } = await importCib(cib.replace('<nvpair id="p1"', strategy));
+  assert.match(stderr, /Move +app.*health score/s);
+});

@@ -39,7 +39,7 @@ const MAX_FORECASTS = 400;
 
 /** The transient attributes of a node that still mean something after the takeover, such as promotion scores. */
 export function lastingAttributes({ attributes }: NodeStatus): Values {
-  const isInternal = (name: string) => /^(#|(shutdown|terminate|probe_complete)$)/.test(name);
+  const isInternal = (name: string) => /^(#(?!health)|(shutdown|terminate|probe_complete)$)/.test(name);
   return Object.fromEntries(
     Object.entries(attributes).filter(([name]) => !isInternal(name) && failureAttributeResource(name) === undefined),
   );
@@ -62,7 +62,9 @@ export function stateAfterProbes(saved: ClusterState, now: number): ClusterState
         const rc = role === undefined ? OcfRc.notRunning : role === "Promoted" ? OcfRc.promoted : OcfRc.ok;
         return [operationKey(historyId, "monitor", 0), probeRecord(historyId, resource.agent, rc)];
       });
-    return { ...status, attributes: lastingAttributes(status), operations: Object.fromEntries(probes) };
+    // The nodes are unfenced while the resources are still in maintenance, so nothing restarts for that.
+    const attributes = { ...lastingAttributes(status), "#node-unfenced": "1" };
+    return { ...status, attributes, operations: Object.fromEntries(probes) };
   });
   return { ...saved, status: { ...saved.status, nodes } };
 }
