@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { existsSync, readFileSync } from "node:fs";
 import { test } from "node:test";
-import { processStartTime } from "../../../src/linux/process-start-time.js";
+import { processStartTime, processState } from "../../../src/linux/process-start-time.js";
 import { eventually } from "../../lab/support/eventually.js";
 
 const NEEDS_ROOT = { skip: process.getuid?.() !== 0 && "needs root" };
@@ -41,4 +42,17 @@ test("a locked program can still grow and shrink its heap", () => {
   const { status, stdout } = spawnSync(process.execPath, program("linux/process", body), { encoding: "utf8" });
   assert.equal(status, 0);
   assert.match(stdout, /VmLck:\s+[1-9]/);
+});
+
+test("a process that waits for a busy child does not count as asleep", async (context) => {
+  const stateOf = async (child: string, expected: string) => {
+    const shell = spawn("sh", ["-c", `${child}; true`], { detached: true });
+    const { pid = assert.fail() } = shell;
+    const stop = () => process.kill(-pid, "SIGKILL");
+    const isAsleep = () => readFileSync(`/proc/${pid}/stat`, "latin1").includes(") S ");
+    await eventually(`it is reported as ${expected}`, () => isAsleep() && processState(pid) === expected).finally(stop);
+  };
+  await stateOf("sleep 60", "S");
+  if (!existsSync(`/proc/self/task/${process.pid}/children`)) return context.skip("this kernel does not list children");
+  await stateOf("(while :; do :; done)", "R");
 });
