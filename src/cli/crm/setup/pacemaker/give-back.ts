@@ -24,9 +24,11 @@ import {
   formatPin,
   inspectCluster,
   isRetired,
+  loadStatus,
   queryPacemaker,
   RETURN_COMMAND,
   releaseResources,
+  requirePlainMaintenance,
   retirePacemaker,
   setPacemakerMaintenance,
   setQuorateMaintenance,
@@ -62,15 +64,18 @@ export async function returnToPacemaker({ session, options, line: comment }: Inv
       await copyToPacemaker(steps, paused);
       if (!options.allowMoves) keepPlacementUnderPacemaker(steps, paused);
       hasResumed = true;
-      setPacemakerMaintenance(wasInMaintenance);
+      setPacemakerMaintenance(steps, wasInMaintenance);
       const displaced = findDisplaced(paused, queryPacemaker().state, "Pacemaker");
       if (displaced && !options.allowMoves) throw commandFailed(displaced);
     },
     async () => {
-      if (hasResumed) setPacemakerMaintenance(true);
-      await retirePacemaker(steps);
-      if (hasResumed) await steps.request({ kind: "refresh" });
-      await setQuorateMaintenance(steps, wasInMaintenance);
+      if (hasResumed) {
+        setPacemakerMaintenance(steps, true);
+        await loadStatus(steps, queryPacemaker().state.status);
+        await steps.request({ kind: "refresh" });
+      }
+      // Pacemaker is in maintenance mode, so Quorate can resume even if it does not stop.
+      await retirePacemaker(steps).finally(() => setQuorateMaintenance(steps, wasInMaintenance));
     },
     "Quorate is still in charge",
     RETURN_COMMAND,
@@ -91,6 +96,7 @@ function checkReturn(state: ClusterState, hosts: readonly Host[]): void {
   if (!hosts.some(isRetired) && (stranger || resources.length === 0 || !isInMaintenance(queryPacemaker().state)))
     throw refusal("the cluster has not taken over with `crm setup from-pacemaker`");
   if (stranger) throw refusal(`${stranger.node} was not a node under Pacemaker: delete it from the cluster`);
+  requirePlainMaintenance(state.revision.configuration);
   const own = resources.flatMap(primitivesOf).find(({ agent }) => agent?.provider === "quorate");
   if (own) throw refusal(`${own.id} uses ocf:quorate:${own.agent.type}, which needs Quorate: replace or delete it`);
   const [ticket] = sortedKeys(state.membership.tickets ?? {});

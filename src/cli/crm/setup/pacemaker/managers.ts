@@ -14,10 +14,12 @@ import {
   type PlacementChange,
   withMaintenance,
 } from "../../../../core/impact/imported-placement.js";
+import { errorMessage } from "../../../../core/model/invariant.js";
 import { formatScore } from "../../../../core/model/score.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import { PACEMAKER_PROGRAMS } from "../../../../core/protocol/host-tasks.js";
 import { readCib } from "../../../../formats/cib-xml/reader.js";
+import { commandFailed } from "../../../common/command-error.js";
 import { documentState } from "../../../operations/backends/file-state.js";
 import { isPacemakerInstalled, runPacemakerTool } from "../../../operations/pacemaker.js";
 import type { Session } from "../../../operations/session.js";
@@ -51,19 +53,32 @@ export function waitForPacemaker(): void {
   runPacemakerTool(["crm_resource", "--wait", "--timeout=60s"]);
 }
 
-export function setPacemakerMaintenance(isOn: boolean): void {
-  runPacemakerTool([
-    "crm_attribute",
-    "--type=crm_config",
-    "--name=maintenance-mode",
-    isOn ? "--update=true" : "--delete",
-  ]);
-  waitForPacemaker();
+/** A manager that has resumed may stay busy for long. That is no failure, since a rollback would interrupt its work. */
+export function setPacemakerMaintenance({ session }: Steps, isOn: boolean): void {
+  const change = isOn ? "--update=true" : "--delete";
+  runPacemakerTool(["crm_attribute", "--type=crm_config", "--name=maintenance-mode", change]);
+  try {
+    waitForPacemaker();
+  } catch (error) {
+    if (isOn) throw error;
+    session.warn(errorMessage(error));
+  }
 }
 
+/** Waits like `setPacemakerMaintenance`. */
 export async function setQuorateMaintenance(steps: Steps, isOn: boolean): Promise<ClusterState> {
   await steps.configure((current) => withMaintenance(current, isOn));
-  return steps.settle();
+  return steps.settle().catch((error: unknown) => {
+    if (isOn) throw error;
+    steps.session.warn(errorMessage(error));
+    return steps.session.state();
+  });
+}
+
+/** Throws CommandError unless the property alone decides whether the cluster is in maintenance mode. */
+export function requirePlainMaintenance({ properties }: Configuration): void {
+  if (properties.some(({ rule, values }) => rule && "maintenance-mode" in values))
+    throw refusal("a rule decides about maintenance-mode, so Pacemaker might stop the resources: remove that setting");
 }
 
 /** corosync stays on every node until Pacemaker has left all of them, so that no node seems lost. */
@@ -89,14 +104,22 @@ export async function loadStatus(steps: Steps, source: Pick<ClusterStatus, "node
     await steps.request({ kind: "change-ticket", ticket, set: ticketAttributes(state), remove: [] });
 }
 
-/** Removes the resources from Quorate without stopping them. `configuration` has none. */
+/** Removes the resources from Quorate without stopping them. `configuration` has none. A failure is only a warning. */
 export async function releaseResources(steps: Steps, configuration: Configuration) {
-  await steps.configure(() => withMaintenance(configuration, true));
-  await steps.settle();
-  await steps.request({ kind: "refresh" });
-  await steps.settle((state) => [...placementOf(state).keys()].map((id) => `the cluster still tracks ${id}`)[0]);
-  await loadStatus(steps, { nodes: {} });
-  await steps.configure(() => configuration);
+  try {
+    await steps.configure(() => withMaintenance(configuration, true));
+    await steps.settle();
+    await steps.request({ kind: "refresh" });
+    const state = await steps.settle((each) => [...placementOf(each).keys()].map((id) => `it still tracks ${id}`)[0]);
+    // An absent node remembers its resources, and would stop them as deleted ones when it returns.
+    const [offline] = offlineNodes(state);
+    if (offline) throw commandFailed(`${offline} is offline`);
+    await loadStatus(steps, { nodes: {} });
+    await steps.configure(() => configuration);
+  } catch (error) {
+    const remedy = "When all nodes are online and idle, run `quorate configure erase` and `quorate resource refresh`";
+    steps.session.warn(`Quorate stays in maintenance mode: ${errorMessage(error)}. ${remedy}, and only then end it`);
+  }
 }
 
 /** Describes the first resource that no longer runs on a node, or in a role, that it had `before`. */

@@ -22,7 +22,14 @@ import { readCorosyncConf } from "../../configure/import.js";
 import { previewTakeover, savedCluster } from "../../configure/import-placement.js";
 import { readConfiguration } from "../../configure/reader.js";
 import { type Host, offlineNodes, query, refusal } from "../hosts.js";
-import { describeInterruptions, formatPin, isRetired, queryPacemaker, RETURN_COMMAND } from "./managers.js";
+import {
+  describeInterruptions,
+  formatPin,
+  isRetired,
+  queryPacemaker,
+  RETURN_COMMAND,
+  requirePlainMaintenance,
+} from "./managers.js";
 
 const OBSTACLES: Readonly<Record<HostReport["dependents"][number], string>> = {
   sbd:
@@ -44,8 +51,7 @@ export async function planTakeover(session: Session, state: ClusterState, hosts:
     throw refusal(`Pacemaker has the nodes ${theirs}, but this cluster has ${ours}: add or delete nodes`);
   const [offline] = offlineNodes(original);
   if (offline) throw refusal(`${offline} is offline under Pacemaker: wait until it has joined`);
-  if (imported.properties.some(({ rule, values }) => rule && "maintenance-mode" in values))
-    throw refusal("a rule decides about maintenance-mode, so Pacemaker might stop the resources: remove that setting");
+  requirePlainMaintenance(imported);
   const adapted = await adaptToCorosync(session, state, hosts, imported);
   for (const warning of [...warnings, pairWarning(state, adapted)]) if (warning) session.warn(warning);
 

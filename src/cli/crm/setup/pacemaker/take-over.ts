@@ -7,7 +7,7 @@ import { commandFailed } from "../../../common/command-error.js";
 import { ExitCode } from "../../../common/exit-codes.js";
 import { formatChanges } from "../../../operations/change-lines.js";
 import type { Invocation } from "../../command.js";
-import { describeRestores, inspectHosts } from "../hosts.js";
+import { describeRestores, inspectHosts, offlineNodes } from "../hosts.js";
 import { idsIn, Steps, section } from "../steps.js";
 import { copyToPacemaker, startPacemaker } from "./give-back.js";
 import {
@@ -59,12 +59,10 @@ export async function takeOver({ session, options, line: comment }: Invocation):
       if (displaced && !mayMove) throw commandFailed(displaced);
     },
     async () => {
-      if ((await inspectHosts(session, await session.state())).some(isRetired)) {
-        await startPacemaker(steps);
-        await copyToPacemaker(steps, await setQuorateMaintenance(steps, true));
-      }
+      if ((await inspectHosts(session, await session.state())).some(isRetired))
+        await restorePacemaker(steps, wasInMaintenance);
+      setPacemakerMaintenance(steps, wasInMaintenance);
       await releaseResources(steps, current);
-      setPacemakerMaintenance(wasInMaintenance);
     },
     "the takeover was rolled back, and Pacemaker is in charge",
     RETURN_COMMAND,
@@ -80,6 +78,17 @@ export async function takeOver({ session, options, line: comment }: Invocation):
   return ExitCode.ok;
 }
 
+/** Throws CommandError if a node is offline. Pacemaker cannot return without it, so Quorate then manages the resources. */
+async function restorePacemaker(steps: Steps, wasInMaintenance: boolean): Promise<void> {
+  const [offline] = offlineNodes(await steps.session.state());
+  if (offline) {
+    await retirePacemaker(steps).finally(() => setQuorateMaintenance(steps, wasInMaintenance));
+    throw commandFailed(`${offline} is offline, so Quorate is in charge: disable Pacemaker and corosync on that node`);
+  }
+  await startPacemaker(steps);
+  await copyToPacemaker(steps, await setQuorateMaintenance(steps, true));
+}
+
 /** Leaves both managers in maintenance mode. Throws CommandError if Quorate does not find what the plan expects. */
 async function loadFromPacemaker(
   steps: Steps,
@@ -88,7 +97,7 @@ async function loadFromPacemaker(
   mayMove: boolean,
 ) {
   steps.session.info("putting Pacemaker into maintenance mode");
-  setPacemakerMaintenance(true);
+  setPacemakerMaintenance(steps, true);
   const paused = queryPacemaker().state;
   const managed = ({ revision }: ClusterState) => withMaintenance(revision.configuration, false);
   const [change] = formatChanges(managed(original), managed(paused));
