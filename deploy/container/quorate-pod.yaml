@@ -24,8 +24,10 @@ spec:
       volumeMounts:
         - { name: config, mountPath: /etc/quorate }
         - { name: state, mountPath: /var/lib/quorate }
-        - { name: run, mountPath: /run/quorate }
+        - { name: run, mountPath: /run }
+        - { name: tmp, mountPath: /tmp }
   volumes:
     - { name: config, hostPath: { path: /etc/quorate, type: Directory } }
     - { name: state, hostPath: { path: /var/lib/quorate, type: DirectoryOrCreate } }
     - { name: run, emptyDir: { medium: Memory } }
+    - { name: tmp, emptyDir: {} }

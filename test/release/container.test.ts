@@ -124,6 +124,15 @@ await inLab(import.meta.url, () => {
     await servedBy("lb1");
   });
 
+  test("a stopped daemon stays stopped until it is started", async () => {
+    await inContainer(lb1, "crm cluster stop");
+    await servedBy("lb2", "lb3");
+    await inContainer(lb1, "sh -c 'sleep 3; ! crm status'");
+    await inContainer(lb1, "crm cluster start");
+    await sh(lb1, "podman logs quorate 2>&1 | grep -q 'the daemon has stopped'");
+    await servedBy("lb1");
+  });
+
   test("a stop moves the address first, lets a connection go on, and leaves nothing on the host", async () => {
     const connection = client.spawn(["socat", "-", `TCP:${ADDRESS}:80`], ["pipe", "pipe", "ignore"]);
     let received = "";

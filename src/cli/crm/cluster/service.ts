@@ -1,6 +1,6 @@
 /**
- * Starts and stops the local daemon: as a systemd unit, or as an unsupervised background process where systemd is not
- * running (containers, tests).
+ * Starts and stops the local daemon: as a systemd unit, under the main process of Quorate's container, or else as an
+ * unsupervised background process.
  */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -34,10 +34,13 @@ const UNIT = "quorated.service";
 const STARTUP_TIMEOUT_MS: Millis = 30_000;
 const POLL_MS: Millis = 50;
 const LOG_FILE = join(DEFAULT_PATHS.runDir, "quorated.log");
+/** Written by deploy/container/quorate-container. */
+const SUPERVISOR_PID_FILE = join(DEFAULT_PATHS.runDir, "supervisor.pid");
 const execFileAsync = promisify(execFile);
 
 export function localService(): Service {
-  return existsSync("/run/systemd/system") ? SYSTEMD_SERVICE : BACKGROUND_SERVICE;
+  if (existsSync("/run/systemd/system")) return SYSTEMD_SERVICE;
+  return existsSync(SUPERVISOR_PID_FILE) ? CONTAINER_SERVICE : BACKGROUND_SERVICE;
 }
 
 const SYSTEMD_SERVICE: Service = {
@@ -88,6 +91,16 @@ const BACKGROUND_SERVICE: Service = {
   stop: () => checkExit(execFileAsync(process.execPath, [QUORATED, "--stop"])),
   enable: async () => {
     throw commandFailed("systemd is not running; configure this machine's init system to start quorated at boot");
+  },
+};
+
+const CONTAINER_SERVICE: Service = {
+  ...BACKGROUND_SERVICE,
+  description: "in this container",
+  log: "the container's log",
+  start: async () => {
+    process.kill(Number(readFileSync(SUPERVISOR_PID_FILE, "utf8")), "SIGUSR1");
+    await waitForDaemon(STARTUP_TIMEOUT_MS, CONTAINER_SERVICE.log);
   },
 };
 
