@@ -100,19 +100,20 @@ await inLab(import.meta.url, () => {
 
     test("every next hop of the default route is pinged, and a route that has gone is remembered", async () => {
       const prober = new NetworkProber();
-      const probe = (address: string, waitMs = 10_000) =>
-        prober.probe({ kind: "gateway", resource: "vip", addresses: [address], gateways: [], nic: "", waitMs });
-      assert.deepEqual(await probe("198.18.0.100"), {});
+      const target = { kind: "gateway", resource: "vip", gateways: [], nic: "" } as const;
+      const responds = async (address: string, waitMs = 10_000) =>
+        (await prober.probe({ ...target, addresses: [address], waitMs })).responded;
+      assert.equal(await responds("198.18.0.100"), undefined);
       ip(`route add default via ${client.address}`);
-      assert.deepEqual(await probe("198.18.0.100"), { responded: true });
+      assert.equal(await responds("198.18.0.100"), true);
       ip(
         "route replace default via 198.18.0.99",
         "route add ::/0 nexthop via 2001:2::99 nexthop via fe80::51 dev lab-switch",
       );
-      assert.deepEqual(await probe("198.18.0.100", 100), { responded: false });
-      await eventually("the second next hop answers", async () => (await probe("2001:2::100", 500)).responded === true);
+      assert.equal(await responds("198.18.0.100", 100), false);
+      await eventually("the second next hop answers", async () => (await responds("2001:2::100", 500)) === true);
       ip("route del default");
-      assert.deepEqual(await probe("198.18.0.100", 100), { responded: false });
+      assert.equal(await responds("198.18.0.100", 100), false);
     });
 
     test("a gateway is not pinged once the only address in its network has moved away", async () => {
@@ -120,9 +121,11 @@ await inLab(import.meta.url, () => {
       const target = { resource: "wan", addresses: ["198.19.1.2"], gateways: [], nic: "front" };
       const probe = () => prober.probe({ kind: "gateway", ...target, waitMs: 100 });
       ip("address add 198.19.1.2/30 dev front", "route add default via 198.19.1.1");
-      assert.deepEqual(await probe(), { responded: false });
+      const carrierChanges = new Network().link("front")?.carrierChanges;
+      assert.ok(carrierChanges);
+      assert.deepEqual(await probe(), { carrierChanges, responded: false });
       ip("route del default", "address del 198.19.1.2/30 dev front");
-      assert.deepEqual(await probe(), {});
+      assert.deepEqual(await probe(), { carrierChanges });
     });
 
     test("the kernel filters sockets by port and address", async (context) => {
