@@ -12,6 +12,7 @@ import { formatPath } from "../../cib/path.js";
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import { compareVersions, formatVersion, includesVersion, isSameVersion } from "../../cib/revision.js";
 import { type MergedRevision, mergeRevisions } from "../../cib/revision-merge.js";
+import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { SchedulerResult } from "../../planner/scheduler-job.js";
@@ -32,7 +33,7 @@ export function beginMerge(context: StepContext): boolean {
     if (!findRevision(context.state.revisions, version))
       context.send([node], { kind: "fetch-revision", view: view.id, version });
   };
-  for (const { version, node } of [plan.newer, plan.older, ...(plan.base ? [plan.base] : [])]) fetchFrom(version, node);
+  for (const { version, node } of [plan.newer, plan.older, ...plan.fork]) fetchFrom(version, node);
   setJoinDcState(context, { merge: { kind: "fetching", plan, fetched: [] } });
   return true;
 }
@@ -51,12 +52,20 @@ function planMerge(reports: Readonly<Record<NodeName, MemberReport>>): MergePlan
     others.find(({ revision }) => newer.origin === "alone" && !isSameVersion(revision, newer.revision));
   if (!older) return undefined;
   const common = newer.ancestry.find((version) => includesVersion(older.ancestry, version));
-  const holder =
-    common && [older, newer].find(({ revision, versions }) => includesVersion([revision, ...versions], common))?.node;
+  const locate = (version: RevisionVersion | undefined): Head[] => {
+    const holder = [older, newer].find(
+      (each) => version && includesVersion([each.revision, ...each.versions], version),
+    );
+    return version && holder ? [{ node: holder.node, version }] : [];
+  };
+  const base = locate(common);
+  const successors = [older, newer].flatMap(
+    ({ ancestry }) => ancestry.findLast((version) => common && compareVersions(version, common) > 0) ?? [],
+  );
   return {
     newer: { node: newer.node, version: newer.revision },
     older: { node: older.node, version: older.revision },
-    base: common && holder !== undefined ? { node: holder, version: common } : undefined,
+    fork: base.length > 0 && successors.length === 2 ? [...base, ...successors.flatMap(locate)] : base,
   };
 }
 
@@ -75,9 +84,10 @@ export function advanceMerge(context: StepContext): boolean {
   if (merge.kind === "merging") return true;
   if (merge.kind === "writing") return !findRevision(context.state.revisions, merge.version);
   const { plan, fetched } = merge;
-  const find = (head: Head | undefined) => head && findRevision([...context.state.revisions, ...fetched], head.version);
-  const [newer, older, base] = [plan.newer, plan.older, plan.base].map(find);
-  if (!newer || !older || (plan.base && !base)) return true;
+  const find = ({ version }: Head) => findRevision([...context.state.revisions, ...fetched], version);
+  const [newer, older, ...fork] = [plan.newer, plan.older, ...plan.fork].map(find);
+  if (!newer || !older || fork.includes(undefined)) return true;
+  const base = chooseBase(fork);
   const serving = findServingSide(context, { [plan.newer.node]: newer, [plan.older.node]: older });
   const [preferred, other] = serving === plan.older.node ? [older, newer] : [newer, older];
   const sides = { base, preferred, other };
@@ -86,6 +96,15 @@ export function advanceMerge(context: StepContext): boolean {
   setJoinDcState(context, { merge: { kind: "merging", plan, sides, correlationId } });
   context.emit({ kind: "run-scheduler", correlationId, job: { kind: "merge", input, sides, isServing: !!serving } });
   return true;
+}
+
+/**
+ * If only one side has rolled back the common ancestor, the other may have confirmed that change to a client. With the
+ * rollback as the base, it counts as a change of that other side, and is kept.
+ */
+function chooseBase([common, ...successors]: readonly (Revision | undefined)[]): Revision | undefined {
+  const rollback = successors.find((each) => each?.revertsParent && deepEqual(each.parent, common?.version));
+  return rollback && !rollback.previousMembership && !common?.previousMembership ? rollback : common;
 }
 
 /** Writes the result of the job. If the job has failed, the preferred side keeps its configuration. */

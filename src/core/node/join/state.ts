@@ -36,8 +36,8 @@ export interface RunningMerge {
 export interface MergePlan {
   readonly newer: Head;
   readonly older: Head;
-  /** The newest common ancestor. Undefined if neither node has it. */
-  readonly base: Head | undefined;
+  /** The newest common ancestor, if a node has it. If both sides went on from it, their first revisions follow. */
+  readonly fork: readonly Head[];
 }
 
 /** A revision, and a member that has it. */
