@@ -5,10 +5,15 @@
  * Some work never finishes, such as fencing an unreachable node, so the wait times out and names that work.
  */
 
+import { isProbe } from "../../core/cib/operation-result.js";
 import { describeSchedulerError } from "../../core/cib/status.js";
+import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
+import { unlessThrown } from "../../core/model/invariant.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { tryView } from "../../core/scheduler/checked-view.js";
+import { runScheduler } from "../../core/scheduler/pipeline.js";
 import { describeRequest } from "../../status/text/request-lines.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -26,7 +31,17 @@ export function describeActivity(state: ClusterState): string | undefined {
   if (request) return describeRequest(request);
   const fencing = state.status.fencing.find((record) => record.state === "pending");
   if (fencing) return `${fencing.action} of ${fencing.target}`;
-  return state.activity || pendingOperation(state);
+  return state.activity || pendingOperation(state) || (state.dc === state.self ? undefined : dueProbe(state));
+}
+
+/** A probe has no pending record, so only the DC knows that it runs. The other nodes ask the scheduler. */
+function dueProbe(state: ClusterState): string | undefined {
+  const input = extractSchedulerInput(state, Date.now());
+  if (!state.quorate || !tryView(input)?.observation.instances.some(({ unprobed }) => unprobed.length > 0))
+    return undefined;
+  const actions = unlessThrown(() => runScheduler(input).graph.actions) ?? [];
+  const probe = actions.filter((action) => action.kind === "resource").find(isProbe);
+  return probe && `probe of ${probe.resource} on ${probe.node}`;
 }
 
 function pendingOperation(state: ClusterState): string | undefined {

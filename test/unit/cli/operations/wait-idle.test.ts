@@ -35,3 +35,10 @@ test("pending operations on a lost node are ignored", () => {
   const lost = { ...member([...running(VIP), record(VIP, "stop", { outcome: "pending" })]), state: "lost" as const };
   assert.equal(describeActivity(clusterState({ nodes: { lb1: lost } })), undefined);
 });
+
+test("a node that is not the DC knows that a probe is still due", () => {
+  const nodes = { lb2: member([]) };
+  const state = clusterState({ nodes, state: { self: "lb2", dc: "lb1" } });
+  assert.match(describeActivity(state) ?? "", /^probe of \S+ on lb2$/);
+  assert.equal(describeActivity({ ...state, self: "lb1" }), undefined);
+});
