@@ -26,10 +26,10 @@ export function runPacemakerTool(
 ): string {
   const env = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C", CIB_file: file };
   const options = { input, env, encoding: "utf8", timeout: TIMEOUT_MS, maxBuffer: Number.POSITIVE_INFINITY } as const;
-  const { status, stdout, stderr, error } = spawnSync(join(DIRECTORY, tool), args, options);
+  const { status, signal, stdout, stderr, error } = spawnSync(join(DIRECTORY, tool), args, options);
   if (status === 0) return stdout;
-  const reason = error?.message ?? (stderr.trim() || stdout.trim().split("\n").at(-1));
-  throw commandFailed(`Pacemaker's \`${tool} ${args[0]}\` failed: ${reason}`);
+  const reason = error?.message ?? signal ?? (stderr.trim() || stdout.trim().split("\n").at(-1));
+  throw commandFailed(`Pacemaker's ${tool} (${args[0]}) failed: ${reason}`);
 }
 
 /**

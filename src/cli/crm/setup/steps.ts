@@ -51,9 +51,9 @@ export class Steps {
   /**
    * Runs `forward`, and `backward` if that fails or the user interrupts it. Throws CommandError in both cases. A
    * hangup is ignored, because the administrator's connection may use one of the addresses. `outcome` describes the
-   * result of `backward`, and `repair` is the command to run if that fails too.
+   * result of `backward`, unless that returns another. `repair` is the command to run if it fails too.
    */
-  async runOrRollBack(forward: () => Promise<void>, backward: () => Promise<void>, outcome: string, repair: string) {
+  async runOrRollBack(forward: () => Promise<void>, backward: () => Promise<unknown>, outcome: string, repair: string) {
     const ignore = () => undefined;
     const interrupt = () => {
       this.isInterrupted = true;
@@ -65,12 +65,12 @@ export class Steps {
       process.off("SIGINT", interrupt).off("SIGTERM", interrupt);
       this.isInterrupted = false;
       const reason = messageOf(error);
-      this.session.warn(`${reason}; rolling back`);
-      await backward().catch((second: unknown) => {
+      this.session.warn(`${reason.split("\n")[0]}; rolling back`);
+      const result = await backward().catch((second: unknown) => {
         const advice = `check \`crm status\`, and then run: ${repair}`;
         throw new CommandError(ExitCode.error, `${reason}\nthe rollback failed too: ${messageOf(second)}\n${advice}`);
       });
-      throw new CommandError(ExitCode.error, `${reason}; ${outcome}`);
+      throw new CommandError(ExitCode.error, `${reason}; ${typeof result === "string" ? result : outcome}`);
     } finally {
       process.off("SIGHUP", ignore).off("SIGINT", interrupt).off("SIGTERM", interrupt);
     }
@@ -101,10 +101,10 @@ export class Steps {
   }
 
   /** Waits until the check passes. Throws CommandError after a minute, or if the user has interrupted the command. */
-  async waitFor(check: Check, holdMs: Millis = 0): Promise<ClusterState> {
+  async waitFor(check: Check, { holdMs = 0, isInterruptible = true } = {}): Promise<ClusterState> {
     let deadline = performance.now() + STEP_TIMEOUT_MS;
     for (let passingSince = Number.POSITIVE_INFINITY; ; await delay(POLL_MS)) {
-      if (this.isInterrupted) throw new CommandError(ExitCode.error, "interrupted");
+      if (this.isInterrupted && isInterruptible) throw new CommandError(ExitCode.error, "interrupted");
       const state = await this.session.state();
       const missing = await check(state);
       passingSince = missing ? Number.POSITIVE_INFINITY : Math.min(passingSince, performance.now());
@@ -118,10 +118,13 @@ export class Steps {
 
   /** Like `waitFor`, but the cluster must also be idle. */
   settle(check: Check = () => undefined): Promise<ClusterState> {
-    return this.waitFor(async (state) => {
-      const activity = describeActivity(state);
-      return (await check(state)) ?? (activity && `the cluster is still busy: ${activity}`);
-    }, QUIET_MS);
+    return this.waitFor(
+      async (state) => {
+        const activity = describeActivity(state);
+        return (await check(state)) ?? (activity && `the cluster is still busy: ${activity}`);
+      },
+      { holdMs: QUIET_MS },
+    );
   }
 
   /** Moves the resources off the nodes, and waits until these serve no more connections. */

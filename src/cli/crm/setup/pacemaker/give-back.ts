@@ -108,7 +108,7 @@ export async function startPacemaker(steps: Steps): Promise<void> {
   const nodes = sortedKeys((await steps.session.state()).membership.nodes);
   steps.session.info(`starting corosync and Pacemaker on ${nodes.join(", ")}`);
   for (const program of PACEMAKER_PROGRAMS.toReversed()) await steps.changeHosts(nodes, "restore", program);
-  await steps.waitFor(() => {
+  const describeStart = () => {
     try {
       const { state } = queryPacemaker();
       const [offline] = offlineNodes(state);
@@ -120,7 +120,9 @@ export async function startPacemaker(steps: Steps): Promise<void> {
     } catch (error) {
       return errorMessage(error);
     }
-  });
+  };
+  // Before it has elected a DC, Pacemaker can take minutes to stop.
+  await steps.waitFor(describeStart, { isInterruptible: false });
 }
 
 /** Has Pacemaker probe the resources, and gives it the transient attributes and tickets of `source`. */

@@ -72,7 +72,9 @@ function checkHosts({ revision }: ClusterState, hosts: readonly Host[]): void {
     throw refusal(`the cluster has taken over on ${retired.node} already: to undo that, run \`${RETURN_COMMAND}\``);
   const [resource] = revision.configuration.resources;
   if (resource)
-    throw refusal(`Pacemaker's configuration would replace ${resource.id}: delete this cluster's resources first`);
+    throw refusal(
+      `Pacemaker's configuration would replace ${resource.id}: delete this cluster's resources first, or undo an interrupted takeover with \`${RETURN_COMMAND}\``,
+    );
   for (const { node, programs, dependents } of hosts) {
     if (programs.pacemakerd.commands.length === 0) throw refusal(`Pacemaker does not run on ${node}: start it there`);
     for (const program of dependents) throw refusal(`${program} runs on ${node}, and ${OBSTACLES[program]}`);

@@ -59,10 +59,17 @@ export async function takeOver({ session, options, line: comment }: Invocation):
       if (displaced && !mayMove) throw commandFailed(displaced);
     },
     async () => {
-      if ((await inspectHosts(session, await session.state())).some(isRetired))
-        await restorePacemaker(steps, wasInMaintenance);
+      if ((await inspectHosts(session, await session.state())).some(isRetired)) {
+        const [offline] = offlineNodes(await session.state());
+        if (offline) {
+          await retirePacemaker(steps).finally(() => setQuorateMaintenance(steps, wasInMaintenance));
+          return `Pacemaker cannot return without ${offline}, so Quorate is in charge: stop and disable pacemaker and corosync on that node`;
+        }
+        await startPacemaker(steps);
+        await copyToPacemaker(steps, await setQuorateMaintenance(steps, true));
+      }
       setPacemakerMaintenance(steps, wasInMaintenance);
-      await releaseResources(steps, current);
+      return releaseResources(steps, current);
     },
     "the takeover was rolled back, and Pacemaker is in charge",
     RETURN_COMMAND,
@@ -76,17 +83,6 @@ export async function takeOver({ session, options, line: comment }: Invocation):
     ),
   ]);
   return ExitCode.ok;
-}
-
-/** Throws CommandError if a node is offline. Pacemaker cannot return without it, so Quorate then manages the resources. */
-async function restorePacemaker(steps: Steps, wasInMaintenance: boolean): Promise<void> {
-  const [offline] = offlineNodes(await steps.session.state());
-  if (offline) {
-    await retirePacemaker(steps).finally(() => setQuorateMaintenance(steps, wasInMaintenance));
-    throw commandFailed(`${offline} is offline, so Quorate is in charge: disable Pacemaker and corosync on that node`);
-  }
-  await startPacemaker(steps);
-  await copyToPacemaker(steps, await setQuorateMaintenance(steps, true));
 }
 
 /** Leaves both managers in maintenance mode. Throws CommandError if Quorate does not find what the plan expects. */
