@@ -155,7 +155,7 @@ function hasIncomingMigrations(context: StepContext, node: NodeName): boolean {
 
 /**
  * Whether no managed resource can be active on the node. One may be active even in an idle cluster, if its stop failed
- * and the node cannot be fenced. Unmanaged resources may keep running.
+ * and the node cannot be fenced. Unmanaged resources may keep running, but an operation in flight must end first.
  */
 function isDrained(context: StepContext, node: NodeName): boolean {
   const view = tryView(currentSchedulerInput(context));
@@ -172,7 +172,8 @@ function isDrained(context: StepContext, node: NodeName): boolean {
       `cannot shut down ${node}: ${ids} may still be active there`,
     );
   }
-  return activeInstances.length === 0;
+  const records = Object.values(context.state.status.nodes[node]?.operations ?? {});
+  return activeInstances.length === 0 && !records.some(({ outcome }) => outcome === "pending");
 }
 
 /** The records of the resources that are still active on a drained node. Leaving does not prove that they have stopped. */
