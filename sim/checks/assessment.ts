@@ -19,6 +19,8 @@ import { Violation } from "./violation.js";
 
 /** Enough for fencing, and for every monitor to run. */
 const SETTLE_MS: Millis = 30_000;
+/** A program that disappears causes no event, and is noticed within a minute (docs/concepts/resources.md, "Readiness"). */
+const READINESS_MS: Millis = 60_000;
 const IDLE_MS: Millis = 120_000;
 
 function assess<State>(world: World<State>, state: ClusterState): ServiceAssessment[] {
@@ -51,6 +53,7 @@ export function checkAssessment<State>(world: World<State>, victim?: NodeName): 
   const check = (problems: readonly string[]) => {
     if (problems.length > 0) throw new Violation("the assessment differs from what clients see", { problems });
   };
+  if (world.machines.some(({ resources }) => resources.unmetPreconditions.length > 0)) world.runFor(READINESS_MS);
   settle(world);
   check(assessmentProblems(world));
   const [state] = dcStates(world);
