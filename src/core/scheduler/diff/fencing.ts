@@ -114,6 +114,17 @@ export function awaitedFencing(model: Model, step: LifeCycleStep): number[] {
     .map(({ node }) => node.index);
 }
 
+/** Whether the step waits for the fencing of a node whose last finished attempt has failed. */
+export function awaitsFailedFencing(model: Model, step: LifeCycleStep): boolean {
+  const finished = model.input.status.fencing.filter(({ state }) => state !== "pending");
+  const hasFailed = (node: number) =>
+    finished
+      .filter(({ target }) => target === at(model.observation.nodes, node).name)
+      .toSorted((a, b) => a.time - b.time)
+      .at(-1)?.state === "failed";
+  return finished.length > 0 && awaitedFencing(model, step).some(hasFailed);
+}
+
 /** Why a node that is neither reachable nor fenced rules out the step. */
 export function safetyBlocker(model: Model, step: LifeCycleStep): Blocker | undefined {
   if (step.implied) {

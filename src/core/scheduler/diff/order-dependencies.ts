@@ -3,7 +3,7 @@ import { at } from "../../model/collections.js";
 import { memoize } from "../../model/records.js";
 import type { InstanceOrder, Model, OrderSide } from "../compile/model.js";
 import { survivesDuplicate } from "../compile/policy.js";
-import { isAbandoned } from "./fencing.js";
+import { awaitsFailedFencing, isAbandoned } from "./fencing.js";
 import {
   findSteps,
   findStepsOnSide,
@@ -38,7 +38,10 @@ function constraintRules(model: Model, steps: StepsByInstance, order: InstanceOr
   if (then.action === "start")
     later.push(...findSteps(steps, then.instances, "reload").filter((s) => isOnSide(then, s)));
   if (later.length === 0) return [];
-  const earlier = findStepsOnSide(steps, first).filter((step) => isActivation(then.action) || !isCutOff(model, step));
+  // Quorate rule: an optional order must not keep a leased address down for as long as fencing fails.
+  const earlier = findStepsOnSide(steps, first)
+    .filter((step) => isActivation(then.action) || !isCutOff(model, step))
+    .filter((step) => mandatory || !awaitsFailedFencing(model, step));
   const ordering = mandatory ? "mandatory" : "preferred";
   const tolerance = mandatory ? orderTolerance(model, steps, order, earlier) : { tolerance: Infinity };
   const unexpected = order.restarts ? unexpectedStops(model, steps, first) : [];
