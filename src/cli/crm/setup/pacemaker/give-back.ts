@@ -121,8 +121,9 @@ export async function startPacemaker(steps: Steps): Promise<void> {
       return errorMessage(error);
     }
   };
-  // Before it has elected a DC, Pacemaker can take minutes to stop.
+  // Before it has elected a DC and probed the resources, Pacemaker can take minutes to stop.
   await steps.waitFor(describeStart, { isInterruptible: false });
+  waitForPacemaker();
 }
 
 /** Has Pacemaker probe the resources, and gives it the transient attributes and tickets of `source`. */
