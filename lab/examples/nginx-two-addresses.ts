@@ -20,6 +20,9 @@ export const nginxTwoAddresses: Setup = {
 async function run(site: Site): Promise<void> {
   const { cluster } = site;
   const mails = await MailServer.start(site.client, 2525);
+  // The unplanned moves below can leave dead connections behind, for which a later drain would wait for minutes.
+  for (const vip of ["vip1", "vip2"]) await cluster.crm("resource", "param", vip, "set", "drain_timeout", "20");
+  await site.waitUntilSettled();
   site.startRequests(VIP1);
   const holders = async () => [await site.holder("vip1"), await site.holder("vip2")];
   site.expect("each address is on its preferred node", await holders(), ["lb1", "lb2"]);
