@@ -120,6 +120,8 @@ export class Invariants {
   readonly #writtenAlone = new Map<string, RevisionVersion>();
   /** The marks that a merge has reported as left out. */
   readonly #reported = new Set<string>();
+  /** The marks that were on a resource when an administrator deleted it. */
+  readonly #deleted = new Set<string>();
   readonly #refused = new Set<string>();
   #newest: RevisionVersion | undefined;
   #multiInstance: ReadonlySet<ResourceId> = new Set();
@@ -444,7 +446,7 @@ export class Invariants {
   checkWrites(node: NodeName, configuration: Configuration, mayLack = (_mark: string) => false): void {
     const marks = marksIn(configuration);
     const lost = this.acknowledgedMarks.filter(
-      (mark) => !marks.has(mark) && !this.#reported.has(mark) && !mayLack(mark),
+      (mark) => !marks.has(mark) && !this.#reported.has(mark) && !this.#deleted.has(mark) && !mayLack(mark),
     );
     if (lost.length > 0) throw new Violation("S2: lost a confirmed write", { node, lost });
     const applied = [...this.#refused].filter((mark) => marks.has(mark));
@@ -494,6 +496,8 @@ export class Invariants {
     // A resumed node, or a slow disk, may still write in an old view. Such a revision has already been superseded.
     const isSuperseded = this.#newest !== undefined && compareVersions(this.#newest, version) > 0;
     this.#noteReportedMarks(revision);
+    for (const [mark, place] of previous ? marksIn(previous.configuration) : [])
+      if (place === comment.replace(/^delete /, "resources.")) this.#deleted.add(mark);
     this.checkWrites(node, configuration, (mark) => {
       if (isSuperseded) return true;
       if (merged || (previous && marksIn(previous.configuration).has(mark))) return false;
