@@ -189,7 +189,11 @@ function roleMismatches<State>(
     !heldUp.has(primitiveId(id)) || !local.some((each) => each.id === id && (each.failed || each.failureIgnored));
   const list = (ids: Iterable<string>) => sortedNames(new Set(ids)).filter(isKnown).join(" ") || "nothing";
   const recorded = list(local.flatMap(({ id, role }) => (role === "Promoted" ? id : [])));
-  const actual = list(world.machine(node).resources.promoted);
+  const actual = list(
+    [...world.machine(node).resources.promoted].filter(
+      (id) => !world.isReleased(node, id) || local.some((each) => each.id === id),
+    ),
+  );
   return recorded === actual ? [] : [`promoted on ${node}: ${actual}; according to the DC: ${recorded}`];
 }
 
