@@ -1,4 +1,4 @@
-/** The exit and the group of other processes, the parent-death signal and locked memory. */
+/** The exit and the group of other processes, the parent-death signal, and this process's memory. */
 import { readFileSync } from "node:fs";
 import { close, systemCall, watchReadable } from "./libc.js";
 
@@ -7,11 +7,13 @@ const SYS_PIDFD_OPEN = 434;
 const PR_SET_PDEATHSIG = 1;
 const SIGKILL = 9;
 const MLOCK_ONFAULT = 1;
+const [FIRST_TRIM_MS, TRIM_INTERVAL_MS] = [5000, 30_000];
 
 // The first two are variadic. On x86-64 and arm64 Linux, integer arguments are passed as to any other function.
 const syscall = systemCall<[number: number, first: number, second: number]>("long syscall(long, long, long)");
 const prctl = systemCall<[option: number, value: number, 0, 0, 0]>("int prctl(int, ulong, ulong, ulong, ulong)");
 const getpgid = systemCall<[pid: number]>("int getpgid(int)");
+const mallocTrim = systemCall<[pad: number]>("int malloc_trim(size_t)");
 const mlock2 = systemCall<[address: bigint, length: bigint, flags: number]>("int mlock2(uintptr_t, size_t, uint)");
 
 /**
@@ -62,4 +64,10 @@ export function lockProgramInMemory(): void {
   const readOnlyFileMappings = /^([0-9a-f]+)-([0-9a-f]+) r-[x-]p \S+ \S+ [1-9]/gm;
   for (const [, start, end] of readFileSync("/proc/self/maps", "latin1").matchAll(readOnlyFileMappings))
     mlock2(BigInt(`0x${start}`), BigInt(`0x${end}`) - BigInt(`0x${start}`), MLOCK_ONFAULT);
+}
+
+/** glibc keeps freed memory for reuse, including several MiB that V8 needed only to parse the program (malloc_trim(3)). */
+export function releaseFreeMemoryRegularly(): void {
+  setTimeout(() => mallocTrim(0), FIRST_TRIM_MS).unref();
+  setInterval(() => mallocTrim(0), TRIM_INTERVAL_MS).unref();
 }

@@ -46,9 +46,11 @@ export class ExecutorProxy {
 
   /** Never rejects. */
   async runOperation(run: OperationRun): Promise<OperationResult> {
-    const attempt = () => this.worker.call("runOperation", run);
+    const call = (worker: WorkerProcess<ExecutorService>) => worker.call("runOperation", run);
     try {
-      const result = await (isRepeatable(run.operation) ? attempt().catch(attempt) : attempt());
+      // A stop waits for the ping, or its repetition would come after the calls that follow it.
+      const first = this.worker.use(call, run.operation !== "monitor");
+      const result = await (isRepeatable(run.operation) ? first.catch(() => this.worker.use(call)) : first);
       if (run.operation === "stop") this.activeDevices.delete(run.resource);
       if (run.operation === "start" && run.agent.class === "stonith" && result.rc === OcfRc.ok)
         this.activeDevices.add(run.resource);

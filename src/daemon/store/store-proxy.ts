@@ -59,7 +59,7 @@ export class StoreProxy {
 
   /** See `SchedulerWorker.submit`. A job that the worker's death interrupts is repeated once. */
   runScheduler(job: SchedulerJob): Promise<SchedulerResult> {
-    const attempt = () => this.worker.use((store) => store.call("runScheduler", this.encoders.jobs.encode(job)));
+    const attempt = () => this.worker.use((store) => store.call("runScheduler", this.encoders.jobs.encode(job)), false);
     return attempt()
       .catch(attempt)
       .catch((error) => ({ kind: "failed", error: errorSummary(error) }));

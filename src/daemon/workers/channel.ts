@@ -26,19 +26,35 @@ export class Channel<Remote> {
   ) {
     // Node.js emits all messages of one read before it runs any promise callback, so a notification would overtake the
     // result before it. With one callback per message, the caller has seen a result before the next message is handled.
-    port.on("message", (message: Message) => setImmediate(() => this.receive(message)));
+    port.on("message", (message: Message) =>
+      setImmediate(() => {
+        this.receive(message);
+        this.onMessage?.();
+      }),
+    );
   }
 
   /** Rejects with an Error that has the name, message, code and stack of the original, but not its class. */
   call<K extends keyof Remote & string>(method: K, ...args: Arguments<Remote[K]>): Promise<Result<Remote[K]>> {
     const id = ++this.lastId;
     this.post({ kind: "call", id, method, args });
-    return new Promise((resolve, reject) => this.pending.set(id, { resolve, reject }));
+    return new Promise((resolve, reject) => {
+      this.pending.set(id, { resolve, reject });
+      this.onCall?.();
+    });
   }
 
   /** A call without a result. An exception is uncaught in the other process. */
   notify<K extends keyof Remote & string>(method: K, ...args: Arguments<Remote[K]>): void {
     this.post({ kind: "call", method, args });
+  }
+
+  /** Called when a call has been sent, and when a message has been handled. */
+  protected onCall?(): void;
+  protected onMessage?(): void;
+
+  protected get pendingCalls(): number {
+    return this.pending.size;
   }
 
   protected rejectPending(error: Error): void {

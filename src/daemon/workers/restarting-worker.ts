@@ -22,6 +22,8 @@ export class RestartingWorker<Remote> {
   /** Set while the worker is being replaced. */
   private restarting: Promise<void> | undefined;
   private terminated = false;
+  /** Resolves when the latest action may run. */
+  private turn: Promise<void> = Promise.resolve();
 
   constructor(
     private readonly settings: RestartSettings<Remote>,
@@ -36,14 +38,18 @@ export class RestartingWorker<Remote> {
   }
 
   /**
-   * Runs actions in order, as soon as a worker has answered a ping. Calls that are pending when it dies are rejected.
-   * The ping keeps a call from a frozen worker, where its outcome would be unknown; the replacement gets it instead.
+   * Runs actions in order, as soon as a worker has shown that it is alive. Calls that are pending when it dies are
+   * rejected. The ping keeps a call from a frozen worker, where its outcome would be unknown; the replacement gets it.
+   * A call that is harmless to repeat needs no ping.
    */
-  async use<T>(action: (worker: WorkerProcess<Remote>) => T | Promise<T>): Promise<T> {
-    while (this.restarting) await this.restarting;
-    await this.worker.ping().catch(() => undefined);
-    while (this.restarting) await this.restarting;
-    return action(this.worker);
+  use<T>(action: (worker: WorkerProcess<Remote>) => T | Promise<T>, needsPing = true): Promise<T> {
+    const calledAt = performance.now();
+    this.turn = this.turn.then(async () => {
+      while (this.restarting) await this.restarting;
+      if (needsPing && !this.worker.wasHeardSince(calledAt)) await this.worker.ping().catch(() => undefined);
+      while (this.restarting) await this.restarting;
+    });
+    return this.turn.then(() => action(this.worker));
   }
 
   readonly call: WorkerProcess<Remote>["call"] = (method, ...args) =>

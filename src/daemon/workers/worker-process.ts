@@ -8,20 +8,20 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { PACKAGE_ROOT } from "../../agents/agent-files.js";
 import { trySpawn } from "../../agents/try-spawn.js";
+import { releaseFreeMemoryRegularly } from "../../linux/process.js";
 import { processState } from "../../linux/process-start-time.js";
 import type { WorkerLogger } from "../log.js";
 import { Channel } from "./channel.js";
 import { dieWithDaemon, dropOomProtection, MAX_HEAP_MIB } from "./privileges.js";
 
-/** Limits V8's young generation, which by default grows to 48 MiB in each process. */
-const YOUNG_GENERATION_OPTION = "--max-semi-space-size=4";
-
+/** A worker gets a ping when it has been silent for this long, or for one interval while a call is waiting. */
+const IDLE_PING_MS = 3000;
 const PING_INTERVAL_MS = 400;
 /**
- * By process state, the intervals after which a worker that ignores a ping counts as frozen. They are few, because a
- * recovery may be waiting. A sleeping worker gets more, since it may be in a short synchronous call.
+ * By process state, the intervals after which a silent worker counts as frozen. They are few, because a recovery may be
+ * waiting. A sleeping worker gets more, since it may be in a short synchronous call.
  */
-const FROZEN_INTERVALS: Readonly<Record<string, number>> = { T: 2, t: 2, S: 4 };
+const FROZEN_INTERVALS: Readonly<Record<string, number>> = { T: 2, t: 2, S: 5 };
 /** A worker that is short of CPU or waits for a disk gets 15 s, since a replacement would be no faster. */
 const MAX_BUSY_INTERVALS = 38;
 /** A worker that is still loading its code gets a minute. */
@@ -47,7 +47,7 @@ interface LogSink {
 function spawnWorker(program: string): ChildProcess {
   // The option applies to every thread, so the store's worker needs the limit of the scheduler.
   const heapMiB = program === "store-worker" ? MAX_HEAP_MIB : Math.floor(MAX_HEAP_MIB / 2);
-  const options = [YOUNG_GENERATION_OPTION, `--max-old-space-size=${heapMiB}`];
+  const options = ["--v8-pool-size=1", `--max-old-space-size=${heapMiB}`];
   const args = [...options, join(PACKAGE_ROOT, "bin/tool.js"), program];
   const child = trySpawn(() =>
     spawn(process.execPath, args, {
@@ -87,6 +87,11 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
   private readonly exited: Promise<void>;
   private terminating = false;
   private isUnresponsive = false;
+  /** When the worker last sent a message. Undefined while it starts. */
+  private heardAt: number | undefined;
+  /** The intervals since then, and how many of the last ones it has spent stopped or asleep. */
+  private silence = { intervals: 0, frozen: 0 };
+  private timer: NodeJS.Timeout | undefined;
 
   /** `program` is a name in bin/command.js. If the worker dies, `onDeath` is called and pending calls are rejected. */
   constructor(program: string, served: object, logger: WorkerLogger, onDeath: (error: Error) => void) {
@@ -98,36 +103,52 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
       child.on("error", ({ message }) => resolve(`could not be started: ${message}`));
       child.on("exit", (code, signal) => resolve(`exited with ${signal ?? code}`));
     }).then((description) => {
+      clearTimeout(this.timer);
       if (this.terminating) return;
       const error = new Error(`${program} ${this.isUnresponsive ? "stopped responding" : description}`);
       this.rejectPending(error);
       onDeath(error);
       for (const listener of failureListeners) listener(program, error.message);
     });
-    this.killWhenUnresponsive();
+    this.checkAfter(PING_INTERVAL_MS);
   }
 
   ping(): Promise<void> {
     return (this as unknown as Channel<Liveness>).call("ping");
   }
 
+  /** Whether a message has arrived after this value of `performance.now()`. */
+  wasHeardSince(time: number): boolean {
+    return this.heardAt !== undefined && this.heardAt > time;
+  }
+
+  protected override onCall(): void {
+    if (this.pendingCalls === 1 && this.silence.intervals === 0) this.checkAfter(PING_INTERVAL_MS);
+  }
+
+  protected override onMessage(): void {
+    this.heardAt = performance.now();
+    this.silence = { intervals: 0, frozen: 0 };
+    this.checkAfter(this.pendingCalls > 0 ? PING_INTERVAL_MS : IDLE_PING_MS);
+  }
+
+  private checkAfter(delayMs: number): void {
+    clearTimeout(this.timer);
+    if (this.child.exitCode === null && this.child.signalCode === null && this.child.pid !== undefined)
+      this.timer = setTimeout(() => this.killIfUnresponsive(), delayMs).unref();
+  }
+
   /** Counts intervals instead of time, so that a pause of the whole machine is not blamed on the worker. */
-  private killWhenUnresponsive(): void {
-    let [remaining, idle, hasStarted] = [MAX_FIRST_INTERVALS, 0, false];
-    let isWaiting = false;
-    const onAnswer = () => {
-      [remaining, idle, hasStarted, isWaiting] = [MAX_BUSY_INTERVALS, 0, true, false];
-    };
-    const timer = setInterval(() => {
-      const limit = isWaiting && hasStarted ? FROZEN_INTERVALS[processState(this.child.pid ?? 0)] : undefined;
-      idle = limit === undefined ? 0 : idle + 1;
-      if (!isWaiting) this.ping().then(onAnswer, () => undefined);
-      isWaiting = true;
-      if (remaining-- > 0 && idle < (limit ?? Infinity)) return;
-      this.isUnresponsive = true;
-      this.child.kill("SIGKILL");
-    }, PING_INTERVAL_MS).unref();
-    void this.exited.then(() => clearInterval(timer));
+  private killIfUnresponsive(): void {
+    const hasStarted = this.heardAt !== undefined;
+    const limit = hasStarted ? FROZEN_INTERVALS[processState(this.child.pid ?? 0)] : undefined;
+    const [intervals, frozen] = [this.silence.intervals + 1, limit === undefined ? 0 : this.silence.frozen + 1];
+    this.silence = { intervals, frozen };
+    if (intervals === 1) this.ping().catch(() => undefined);
+    this.isUnresponsive =
+      intervals > (hasStarted ? MAX_BUSY_INTERVALS : MAX_FIRST_INTERVALS) || frozen >= (limit ?? Infinity);
+    if (this.isUnresponsive) this.child.kill("SIGKILL");
+    else this.checkAfter(PING_INTERVAL_MS);
   }
 
   /** Kills the worker without calling `onDeath`. Pending calls are never answered. */
@@ -142,6 +163,7 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
 export function connectToMain<Main>(served: object): { main: Channel<Main>; logger: WorkerLogger } {
   dieWithDaemon();
   dropOomProtection();
+  releaseFreeMemoryRegularly();
   // A clean shutdown needs the workers until the end, even if the signal went to all processes of the service.
   for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"]) process.on(signal, () => undefined);
   process.on("disconnect", () => process.exit());

@@ -12,10 +12,18 @@ interface Pingable {
   ping(): void;
 }
 
-/** Replaces the timers of new workers. Returns a function that fires that of the first one. */
-function holdPingTimer(t: TestContext): () => void {
-  const timers = t.mock.method(globalThis, "setInterval", () => setTimeout(() => undefined));
-  return () => (timers.mock.calls[0]?.arguments[0] as (() => void) | undefined)?.();
+const [PING_INTERVAL_MS, IDLE_PING_MS] = [400, 3000];
+
+/** Replaces the timers of workers. `tick` fires the one that was set last, and `delayMs` is its delay. */
+function holdPingTimer(t: TestContext) {
+  const realTimeout = setTimeout;
+  const held = { tick: (): void => undefined, delayMs: 0 };
+  t.mock.method(globalThis, "setTimeout", (tick: () => void, delayMs: number) => {
+    if (delayMs !== PING_INTERVAL_MS && delayMs !== IDLE_PING_MS) return realTimeout(tick, delayMs);
+    Object.assign(held, { tick, delayMs });
+    return realTimeout(() => undefined);
+  });
+  return held;
 }
 
 async function freeze(program: string): Promise<void> {
@@ -26,34 +34,57 @@ async function freeze(program: string): Promise<void> {
 }
 
 for (const program of ["executor-worker", "store-worker", "ipc-worker", "etcd-worker"]) {
-  test(`${program} is killed only once it is frozen, after three intervals`, async (t) => {
-    const tick = holdPingTimer(t);
+  test(`${program} is killed only once it is frozen, after two intervals`, async (t) => {
+    const timer = holdPingTimer(t);
     const failure = new Promise<string>((resolve) => t.after(watchWorkerFailures((_, reason) => resolve(reason))));
     const worker = new WorkerProcess<Pingable>(program, {}, logLines().logger, () => undefined);
     t.after(() => worker.terminate());
     // A worker that is still starting gets longer.
-    for (let round = 0; round < 50; round++) tick();
+    for (let round = 0; round < 50; round++) timer.tick();
     for (let round = 0; round < 200; round++) {
-      tick();
+      timer.tick();
       await worker.ping();
     }
     await freeze(program);
-    for (let round = 0; round < 3; round++) tick();
+    for (let round = 0; round < 2; round++) timer.tick();
     assert.equal(await failure, `${program} stopped responding`);
   });
 }
 
 test("a call that finds the worker frozen goes to its replacement", async (t) => {
-  const tick = holdPingTimer(t);
+  const timer = holdPingTimer(t);
   const settings = { program: "ipc-worker", served: {}, reopen: async () => undefined, onFatal: assert.ifError };
   const worker = new RestartingWorker<Pingable>(settings, logLines().logger);
   t.after(() => worker.terminate());
-  tick();
   const frozen = await worker.use((each) => each.ping().then(() => each));
   await freeze("ipc-worker");
   const answered = worker.use((each) => each.ping().then(() => each));
-  for (let round = 0; round < 3; round++) tick();
+  await eventually("the call waits", () => timer.delayMs === PING_INTERVAL_MS);
+  for (let round = 0; round < 2; round++) timer.tick();
   assert.notEqual(await answered, frozen);
+});
+
+test("a worker is checked often only while a call waits for it", async (t) => {
+  const timer = holdPingTimer(t);
+  const worker = new WorkerProcess<Pingable>("ipc-worker", {}, logLines().logger, () => undefined);
+  t.after(() => worker.terminate());
+  await worker.ping();
+  assert.equal(timer.delayMs, IDLE_PING_MS);
+  const answered = worker.ping();
+  assert.equal(timer.delayMs, PING_INTERVAL_MS);
+  await answered;
+  assert.equal(timer.delayMs, IDLE_PING_MS);
+});
+
+test("an action that needs no ping does not overtake one that does", async (t) => {
+  const settings = { program: "ipc-worker", served: {}, reopen: async () => undefined, onFatal: assert.ifError };
+  const worker = new RestartingWorker<Pingable>(settings, logLines().logger);
+  t.after(() => worker.terminate());
+  const order: number[] = [];
+  await Promise.all(
+    [true, false, true, false].map((needsPing, index) => worker.use(() => order.push(index), needsPing)),
+  );
+  assert.deepEqual(order, [0, 1, 2, 3]);
 });
 
 test("a worker has a heap limit, its own OOM score, and no root if it needs none", async (t) => {
