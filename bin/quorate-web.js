@@ -1,3 +1,3 @@
 #!/usr/bin/env node
-require("./young-generation.js").limitYoungGeneration();
+require("./v8-flags.js").tuneV8();
 require("./command.js").runCommand("quorate-web");

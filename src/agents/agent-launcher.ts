@@ -1,7 +1,7 @@
 /**
  * Client of bin/agent-launcher, the helper process that spawns agents and reports their output and exit status.
  *
- * The launcher starts with the first agent. If it dies, the process groups of its agents are killed so that none runs
+ * The launcher starts with the first agent, and exits when idle. If it dies, the process groups of its agents are killed so that none runs
  * unobserved, and the next agent gets a new launcher.
  */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
@@ -19,6 +19,8 @@ import { trySpawn } from "./try-spawn.js";
 const PROGRAM = join(PACKAGE_ROOT, "bin", "agent-launcher");
 /** A launcher that does not confirm a start within this time is considered hung. */
 const START_TIMEOUT_MS: Millis = 10_000;
+/** Longer than the interval of readiness checks, so that a standby node keeps it if its agents are programs. */
+const IDLE_MS: Millis = 65_000;
 
 export interface LaunchRequest {
   readonly path: string;
@@ -84,6 +86,7 @@ class Launcher {
   private lastId = 0;
   private runningCount = 0;
   private readonly frames = new FrameReader();
+  private readonly idleTimer = setTimeout(() => this.exitIfIdle(), IDLE_MS).unref();
 
   constructor(private readonly child: ChildProcessByStdio<Writable, Readable, null>) {
     this.child.on("error", ({ code = "EUNKNOWN" }: NodeJS.ErrnoException) => this.handleLauncherExit(code));
@@ -119,6 +122,14 @@ class Launcher {
     const stdout = this.child.stdout as Socket;
     if (this.runningCount > 0) stdout.ref();
     else stdout.unref();
+    this.idleTimer.refresh();
+  }
+
+  /** A daemon that an agent has left behind may still write to its pipes, and would get SIGPIPE. */
+  private exitIfIdle(): void {
+    if (this.runs.size > 0 || launcher !== this) return;
+    launcher = undefined;
+    this.child.stdin.end();
   }
 
   private handleData(chunk: Buffer): void {

@@ -3,11 +3,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { setFlagsFromString } from "node:v8";
 import { Command } from "commander";
 import { formatProblem } from "../formats/common/problem.js";
 import { DEFAULT_PATHS, type QuorateConfig } from "../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../formats/node-config/quorate-yaml.js";
+import { releaseFreeMemoryRegularly } from "../linux/process.js";
 import { processStartTime } from "../linux/process-start-time.js";
 import { readClusterKey } from "./config/cluster-key.js";
 import { findLocalNode, thisMachine, withStoredIdentity } from "./config/local-node.js";
@@ -30,9 +30,6 @@ import { findLockHolder, StateDirectoryInUse } from "./store/state-lock.js";
 import { StateDirectoryError } from "./store/state-owner.js";
 import { lockProgram, setRealtimePriority } from "./system/priority.js";
 import { witnessKey } from "./witness/tls.js";
-
-/** The bytes of bytecode that a function runs before it is optimized. V8's default is 67,584. */
-const INTERRUPT_BUDGET = 2_000_000;
 
 const DEFAULT_CONFIG = DEFAULT_PATHS.configFile;
 interface Options {
@@ -130,7 +127,7 @@ async function run(settings: DaemonSettings): Promise<void> {
   const log = openLog(settings.config.logLevel, { node: settings.self });
   const onFatal = (error: unknown) => failStop(log, error);
   handleUncaught(log.logger, onFatal);
-  deferOptimization();
+  releaseFreeMemoryRegularly();
   for (const warning of [setRealtimePriority(), lockProgram()]) if (warning) log.logger.warn(warning);
   let stopRequested = false;
   const onExit = (reason: string, final: boolean) => {
@@ -177,15 +174,4 @@ function toStartupError(config: QuorateConfig, error: Error): StartupError {
         ? "; none of this node's configured addresses exists on this machine: check quorate.yaml and `ip address`"
         : "";
   return new StartupError(ExitCode.system, `quorated: cannot start: ${error.message}${hint}`);
-}
-
-/**
- * Tunes V8's optimizing compiler for a process that is idle most of the time.
- *
- * By default the heartbeat code becomes hot within minutes, and optimizing it then takes a fifth of the idle daemon's
- * CPU time. Loops over a large configuration still reach the higher threshold within milliseconds.
- */
-function deferOptimization(): void {
-  // Later versions of V8 do not have this flag, and would print an error.
-  if (process.versions.node.startsWith("20.")) setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET}`);
 }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 
 /** V8 enlarges the young generation if many objects survive a collection. Prints its greatest size in MiB. */
 const BUSY_PROGRAM = `
-require("./bin/young-generation.js").limitYoungGeneration();
+require("./bin/v8-flags.js").tuneV8();
 const space = () => require("node:v8").getHeapSpaceStatistics().find((each) => each.space_name === "new_space");
 const kept = [];
 let peak = 0;
@@ -15,8 +15,8 @@ let peak = 0;
   else console.log(peak / 2 ** 20);
 })(0);`;
 
-test("the young generation of a busy program stays within 32 MiB", () => {
+test("V8 knows all flags, and the young generation of a busy program stays within 4 MiB", () => {
   const { stdout, stderr } = spawnSync(process.execPath, ["-e", BUSY_PROGRAM], { encoding: "utf8" });
   assert.equal(stderr, "");
-  assert.ok(Number.parseFloat(stdout) <= 32, stdout);
+  assert.ok(Number.parseFloat(stdout) <= 4, stdout);
 });
