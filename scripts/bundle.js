@@ -2,14 +2,14 @@
  * Bundles tsc's output into the files that bin/command.js loads. Usage: node scripts/bundle.js
  *
  * For each command, dist/bundles gets a manifest, COMMAND.json, with its bundle, inputs and build time. The packages
- * ship only that directory and koffi, so bundles must not load anything else from node_modules or dist/src. They are not
- * minified, so stack traces are readable without a source map.
+ * ship only that directory and koffi, so bundles must not load anything else from node_modules or dist/src. Our own code
+ * is not minified, so stack traces are readable without a source map.
  */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
-import { build } from "esbuild";
+import { build, transformSync } from "esbuild";
 import { BUNDLES, COMMANDS, currentBundle, ROOT } from "../bin/command.js";
 
 /**
@@ -39,8 +39,18 @@ const sharedEntry = {
   },
 };
 
-/** The native module, and the optional dependencies of blessed for a widget that Quorate does not use. */
-const NOT_BUNDLED = ["koffi", "term.js", "pty.js"];
+/** The optional dependencies of blessed for a widget that Quorate does not use. */
+const NOT_BUNDLED = ["term.js", "pty.js"];
+
+/** koffi's loader only chooses a native module, but makes Node.js load 1 MiB of its own modules in every process. */
+const nativeKoffi = {
+  name: "koffi without its loader",
+  setup({ onLoad, onResolve }) {
+    const file = '"@koromix/koffi-linux-" + process.arch + "/linux_" + process.arch + "/koffi.node"';
+    onResolve({ filter: /^koffi$/ }, ({ path }) => ({ path, namespace: "native" }));
+    onLoad({ filter: /./, namespace: "native" }, () => ({ contents: `module.exports = require(${file});` }));
+  },
+};
 
 /** blessed's description of xterm, which it uses if the system has none for the terminal. */
 const TERMINAL_FILES = ["xterm", "xterm.termcap"];
@@ -121,7 +131,10 @@ const made = Date.now();
 mkdirSync(BUNDLES, { recursive: true });
 const { metafile, outputFiles } = await bundle();
 const bundleInputs = (name) => Object.keys(metafile.outputs[relative(ROOT, join(BUNDLES, `${name}.js`))].inputs);
-const written = outputFiles.map(({ path, text }) => writeAtomically(`${basename(path, ".js")}.cjs`, withDigest(text)));
+const written = outputFiles.map(({ path, text }) => {
+  const name = basename(path, ".js");
+  return writeAtomically(`${name}.cjs`, withDigest(compact(name, text)));
+});
 for (const file of TERMINAL_FILES) {
   written.push(writeAtomically(file, readFileSync(join(ROOT, "node_modules/blessed/usr", file))));
 }
@@ -135,6 +148,15 @@ for (const command of Object.keys(COMMANDS)) {
 for (const file of readdirSync(BUNDLES)) if (!written.includes(file)) rmSync(join(BUNDLES, file));
 execFileSync(process.execPath, [join(ROOT, "bin/code-cache.js"), BUNDLES], { stdio: "inherit" });
 await bundleDashboard();
+
+/** V8 keeps all source code in memory. Libraries keep the names of their functions, except for the generated codecs. */
+function compact(name, text) {
+  if (!Object.values(LIBRARIES).includes(name)) return text;
+  const minifyIdentifiers = name === LIBRARIES["#messages"];
+  // Node.js prints the whole line of an uncaught error.
+  const options = { minifyWhitespace: true, minifySyntax: true, minifyIdentifiers, lineLimit: 200, target: "node20" };
+  return transformSync(text, options).code;
+}
 
 /** The digest ties a code cache to its bundle (bin/code-cache.js). */
 function withDigest(text) {
@@ -172,7 +194,7 @@ function bundle() {
     // A dynamic import would start the ES module loader.
     supported: { "dynamic-import": false },
     metafile: true,
-    plugins: [sharedEntry, lazyRe2, separateLibraries, omitChildProcess, blessedFiles, moduleUrls],
+    plugins: [sharedEntry, nativeKoffi, lazyRe2, separateLibraries, omitChildProcess, blessedFiles, moduleUrls],
     external: NOT_BUNDLED,
     logLevel: "warning",
   });
@@ -181,7 +203,7 @@ function bundle() {
 /** The files whose mtimes reveal a stale bundle. npm's lock file stands in for packages, whose mtimes are fixed. */
 function trackedInputs(inputs) {
   const own = inputs.filter(
-    (input) => !input.split("/").includes("node_modules") && !/^(none|lazy|shared):/.test(input),
+    (input) => !input.split("/").includes("node_modules") && !/^(none|lazy|native|shared):/.test(input),
   );
   const packages = "node_modules/.package-lock.json";
   return ["bin/command.js", ...own, ...(existsSync(join(ROOT, packages)) ? [packages] : [])];

@@ -39,7 +39,19 @@ async function writeMessages() {
   // An ES module can load protobufjs, which is CommonJS, only as a default import of the file with its extension.
   const protobufImport = /^import .*\$protobuf from .*/m;
   if (!protobufImport.test(code)) throw new Error("the output of pbjs does not import protobufjs as expected");
-  write("messages.js", [code.replace(protobufImport, () => 'import $protobuf from "protobufjs/minimal.js";')]);
+  const imported = code.replace(protobufImport, () => 'import $protobuf from "protobufjs/minimal.js";');
+  write("messages.js", [defineLazily(imported)]);
+}
+
+/** A program uses few of the several hundred types, so each is set up when it is first used. */
+function defineLazily(code) {
+  const definition = /^ {4}quorate\.(\w+) = \(function\(\) \{$(.*?)^ {4}\}\)\(\);$/gms;
+  if (!definition.test(code)) throw new Error("the output of pbjs does not define the types as expected");
+  return `${code.replace(definition, '    lazily(quorate, "$1", function() {$2    });')}
+function lazily(types, name, define) {
+    const get = () => Object.defineProperty(types, name, { value: define() })[name];
+    Object.defineProperty(types, name, { get, configurable: true, enumerable: true });
+}`;
 }
 
 async function writeEnumsAndTypes() {

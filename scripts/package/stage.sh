@@ -22,12 +22,11 @@ copy_programs() {
   find "$home/bin" -type f -exec sed -i '1s|^#!/usr/bin/env node$|#!/usr/lib/quorate/bin/node|' {} +
 }
 
-# koffi cannot be bundled, because it is native. Only its loader and the module for this architecture are needed.
+# koffi cannot be bundled, because it is native. Bundles load only its module for this architecture.
 copy_koffi() {
   local module=node_modules/@koromix/koffi-linux-$arch
   [ -d "$module" ] || download_npm_package "$module"
-  cp --parents node_modules/koffi/{package.json,index.cjs,src/koffi/index.cjs,src/koffi/src/static.cjs} \
-    "$module"/{package.json,index.js,linux_"$arch"/koffi.node} "$home"
+  cp --parents "$module/linux_$arch/koffi.node" "$home"
 }
 
 # npm installs only the modules for the host's architecture. This adds another one, as package-lock.json pins it.
