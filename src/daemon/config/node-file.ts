@@ -8,6 +8,7 @@
  * Never: nodes or quorum options that an administrator has edited are overwritten.
  * Never: the main process parses resources. A worker does, once for each edit.
  */
+import { unwatchFile, watchFile } from "node:fs";
 import { chmod, readFile, realpath, stat } from "node:fs/promises";
 import { describeMembershipChanges } from "../../core/cib/membership-changes.js";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
@@ -25,7 +26,8 @@ import { replaceFile } from "../store/durable-file.js";
 import { WorkerProcess } from "../workers/worker-process.js";
 import type { FILE_SERVICE, ParsedFile } from "./file-worker.js";
 
-const CHECK_INTERVAL_MS = 2000;
+/** The file is read when its metadata change, and now and then in case a read has failed. */
+const [STAT_INTERVAL_MS, READ_INTERVAL_MS] = [2000, 20_000];
 
 /** quorate.yaml as the daemon read it when it started. */
 export interface StartupFile {
@@ -61,7 +63,8 @@ export class NodeFile {
   private revisions: readonly Revision[] | undefined;
   private reported: NodeFileReport = {};
   private queue: Promise<void> = Promise.resolve();
-  private readonly timer = setInterval(() => this.refresh(), CHECK_INTERVAL_MS).unref();
+  private readonly check = () => this.refresh();
+  private readonly timer = setInterval(this.check, READ_INTERVAL_MS).unref();
 
   constructor(
     private readonly startup: StartupFile,
@@ -71,6 +74,7 @@ export class NodeFile {
     this.text = startup.config.hasResources || !startup.isValid ? undefined : startup.text;
     this.parsed = { kind: "ok", config: startup.config };
     this.membership = host.cluster().membership;
+    watchFile(startup.path, { interval: STAT_INTERVAL_MS, persistent: false }, this.check);
     this.refresh();
   }
 
@@ -86,6 +90,7 @@ export class NodeFile {
 
   close(): Promise<void> {
     clearInterval(this.timer);
+    unwatchFile(this.startup.path, this.check);
     return this.queue;
   }
 

@@ -127,6 +127,7 @@ export function updateCommands(
     const kept = present.map(({ key }) => ({ key }));
     const gone = released.filter((address) => isInScope(address, scope)).map(keyOf);
     const all = [...kept, ...gone];
+    if (all.length === 0) return [];
     const guardedFor = present.flatMap(({ key, guardedMs }) => expiring(key, guardedMs));
     const openFor = present.flatMap(({ key, openMs }) => expiring(key, openMs));
     const [guarded, open] = sets(scope);

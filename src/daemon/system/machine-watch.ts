@@ -15,6 +15,8 @@ import type { Millis } from "../../core/model/duration.js";
 import { runsProgram } from "../../linux/programs.js";
 
 const POLL_MS: Millis = 1000;
+/** Most machines never run sbd. The others start it at about the same time as the daemon. */
+const [FIRST_POLLS, SLOW_POLL_MS] = [15, 5000];
 const PROCESSES_PER_TURN = 50;
 /** On machines without a processor flag for it, the firmware names the hypervisor. */
 const HYPERVISOR_NAMES = /QEMU|KVM|VMware|VirtualBox|Xen|Virtual Machine|OpenStack|Google Compute Engine/i;
@@ -34,13 +36,13 @@ export async function watchMachine(
 ): Promise<void> {
   const virtual = await isVirtualMachine();
   let last: MachineFacts = {};
-  while (!signal.aborted) {
+  for (let polls = 0; !signal.aborted; polls = last.sbd ? 0 : polls + 1) {
     // The search fails if this process has run out of descriptors, which says nothing about sbd.
     const sbd = existsSync("/usr/sbin/sbd") ? await finder.find().catch(() => last.sbd) : undefined;
     const facts = { ...(virtual && { virtual }), ...(sbd && { sbd }) };
     if (!signal.aborted && !deepEqual(facts, last)) onChange(facts);
     last = facts;
-    await delay(POLL_MS, undefined, { ref: false });
+    await delay(last.sbd || polls < FIRST_POLLS ? POLL_MS : SLOW_POLL_MS, undefined, { ref: false });
   }
 }
 
