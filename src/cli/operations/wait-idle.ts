@@ -39,9 +39,19 @@ function dueProbe(state: ClusterState): string | undefined {
   const input = extractSchedulerInput(state, Date.now());
   if (!state.quorate || !tryView(input)?.observation.instances.some(({ unprobed }) => unprobed.length > 0))
     return undefined;
-  const actions = unlessThrown(() => runScheduler(input).graph.actions) ?? [];
-  const probe = actions.filter((action) => action.kind === "resource").find(isProbe);
+  const probe = dueActions(state).find(isProbe);
   return probe && `probe of ${probe.resource} on ${probe.node}`;
+}
+
+/** Describes a start of one of these resources that a slow DC has yet to dispatch. */
+export function describeDueStart(state: ClusterState, resources: readonly string[]): string | undefined {
+  const start = dueActions(state).find((each) => each.operation === "start" && resources.includes(each.resource));
+  return start && `start of ${start.resource} on ${start.node}`;
+}
+
+function dueActions(state: ClusterState) {
+  const actions = unlessThrown(() => runScheduler(extractSchedulerInput(state, Date.now())).graph.actions) ?? [];
+  return actions.filter((action) => action.kind === "resource");
 }
 
 function pendingOperation(state: ClusterState): string | undefined {

@@ -14,9 +14,12 @@ import type { Setup } from "../../../formats/setups/options.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
+import { describeActivity, describeDueStart, waitUntilQuiet } from "../../operations/wait-idle.js";
 import { proxyFile } from "./host-checks.js";
 import type { Mode } from "./mode.js";
 import { section } from "./steps.js";
+
+const START_TIMEOUT_MS = 30_000;
 
 /** Describes the wait for the first result of the unit's check, which is paused in maintenance. */
 export function describeUnitStart(state: ClusterState, unit: Primitive): string | undefined {
@@ -47,15 +50,31 @@ export function findUnitFailure(state: ClusterState, unit: Primitive, before: Cl
   return undefined;
 }
 
+/**
+ * A slow DC looks idle from another node, so this waits while the scheduler would start something that does not run yet.
+ * The time is limited, because the DC may know of a reason against the start. Returns the last state.
+ */
+export async function waitForStart(session: Session, state: ClusterState, plan: SetupPlan): Promise<ClusterState> {
+  const describeStart = (each: ClusterState) => describeDueStart(each, findStopped(each, plan));
+  if (findStopped(state, plan).length === 0 || !describeStart(state)) return state;
+  return waitUntilQuiet(session, (each) => describeActivity(each) ?? describeStart(each), START_TIMEOUT_MS).catch(
+    (error) => {
+      if (error instanceof CommandError && error.exitCode === ExitCode.timeout) return session.state();
+      throw error;
+    },
+  );
+}
+
+function findStopped(state: ClusterState, { vips, server }: SetupPlan): readonly string[] {
+  return [...(server ? [server] : []), ...vips].flatMap((each) => (nodesOf(state, each).length === 0 ? each.id : []));
+}
+
 /** Throws CommandError unless the addresses and the server are active. */
 export function reportResult(session: Session, state: ClusterState, setup: Setup, plan: SetupPlan, mode: Mode): void {
   const { vips, server } = plan;
-  const stopped = [...(server ? [server] : []), ...vips].find((each) => nodesOf(state, each).length === 0);
+  const [stopped] = findStopped(state, plan);
   if (stopped)
-    throw new CommandError(
-      ExitCode.error,
-      `${stopped.id} is configured, but not running: run \`crm why ${stopped.id}\``,
-    );
+    throw new CommandError(ExitCode.error, `${stopped} is configured, but not running: run \`crm why ${stopped}\``);
   const nodes = sortedKeys(state.membership.nodes);
   const proxy = setup.kind === "load-balancer" ? server : undefined;
   const candidates = proxy ? nodesOf(state, proxy) : nodes;

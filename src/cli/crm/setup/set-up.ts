@@ -36,7 +36,7 @@ import { formatImpact } from "../configure/plan.js";
 import { checkHosts } from "./host-checks.js";
 import { refuseMaintenance, requireLiveCluster } from "./hosts.js";
 import { describeSetupMode } from "./mode.js";
-import { describeUnitStart, findUnitFailure, reportResult } from "./result.js";
+import { describeUnitStart, findUnitFailure, reportResult, waitForStart } from "./result.js";
 import { idsIn, Steps, section } from "./steps.js";
 
 export async function setUp(kind: SetupKind, call: Invocation): Promise<number> {
@@ -64,7 +64,7 @@ export async function setUp(kind: SetupKind, call: Invocation): Promise<number> 
   if (hasChanges) await commit(call, state, plan, planFrom);
   else await confirmUnchanged(call, state);
   const settled = await waitUntilQuiet(session, (each) => describeActivity(each) ?? describeTimingChange(each));
-  reportResult(session, settled, setup, plan, mode);
+  reportResult(session, await waitForStart(session, settled, plan), setup, plan, mode);
   return ExitCode.ok;
 }
 
