@@ -37,6 +37,8 @@ export interface ClusterSettings {
   readonly log?: "debug" | "info" | "warn" | "error";
   /** The delay before a failed daemon is restarted; default 1000. */
   readonly restartMs?: Millis;
+  /** Gives every node its own copy of Node.js, as real machines have. Needed to measure memory. */
+  readonly ownNodejs?: boolean;
 }
 
 export class Cluster extends RunningCluster<LabNode> {
@@ -70,6 +72,7 @@ export class Cluster extends RunningCluster<LabNode> {
       const yaml = (paths: object) => stringify({ ...common, node: machine.name, reboot, ...watchdog, ...paths });
       return new LabNode(machine, yaml, key, settings.restartMs ?? 1000);
     });
+    if (settings.ownNodejs) for (const node of nodes) node.copyNodejs();
     await Promise.all(machines.map((machine) => machine.powerOn()));
     return new Cluster(lab, nodes, watchdogs);
   }

@@ -6,7 +6,7 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
+import { closeSync, copyFileSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -34,6 +34,7 @@ export class LabNode extends ClusterNode {
   /** Daemon exits that were neither requested nor caused by a power cut, oldest first. */
   readonly unexpectedExits: DaemonExit[] = [];
   private daemon: Daemon | undefined;
+  private nodejs = process.execPath;
 
   /** `quorateYaml` builds the configuration file from this node's paths. */
   constructor(
@@ -58,10 +59,16 @@ export class LabNode extends ClusterNode {
     return this.diskPath("quorated.log");
   }
 
+  /** Later daemons run on a copy of Node.js, and so share no memory with other nodes. */
+  copyNodejs(): void {
+    this.nodejs = this.diskPath("node");
+    copyFileSync(process.execPath, this.nodejs);
+  }
+
   startDaemon(): void {
     const log = openSync(this.logFile, "a");
-    const argv = programArgv("quorated", "--config", this.configFile);
-    const nsenter = this.machine.spawn(argv, ["ignore", log, log]);
+    const [, ...args] = programArgv("quorated", "--config", this.configFile);
+    const nsenter = this.machine.spawn([this.nodejs, ...args], ["ignore", log, log]);
     closeSync(log);
     const daemon = { nsenter, exitExpected: false };
     this.daemon = daemon;

@@ -26,7 +26,7 @@ export interface BatchSettings {
   /** The batch creates the file `ready` here once its service is up, and then waits for the file `go`. */
   readonly directory: string;
   readonly contender: Contender;
-  /** One entry for each run. `idle` and `soak` cannot be mixed with others. */
+  /** One entry for each run. `soak` cannot be mixed with others, and `idle` only as the last. */
   readonly scenarios: readonly ScenarioName[];
   readonly soakMs: Millis;
   /** No run starts after this time on the monotonic clock. */
@@ -39,6 +39,7 @@ const IDLE_WARM_UP_MS: Millis = 15_000;
 const IDLE_SPACING_MS: Millis = 10_000;
 
 const { directory, contender, scenarios, soakMs, deadlineMs }: BatchSettings = JSON.parse(process.argv[2] ?? "");
+const isIdleOnly = scenarios.every((scenario) => scenario === "idle");
 
 function makeStack(settings: StackSettings): Stack {
   if (contender.stack === "quorate") return new Quorate(settings, contender);
@@ -50,7 +51,7 @@ async function prepare(): Promise<Testbed> {
   // Several labs soak at once, and their clients must not overload the machine.
   const requestsPerSecond = scenarios.includes("soak") ? 25 : 200;
   const testbed = await Testbed.build(await Lab.open({ directory }), makeStack, requestsPerSecond);
-  if (scenarios.includes("idle")) await testbed.stopTraffic();
+  if (isIdleOnly) await testbed.stopTraffic();
   writeFileSync(join(directory, "ready"), "");
   while (!existsSync(join(directory, "go"))) await delay(100);
   return testbed;
@@ -61,10 +62,17 @@ function report(outcome: Omit<Outcome, "contender">): void {
   appendFileSync(join(directory, "outcomes"), `${line}\n`);
 }
 
+async function becomeIdle(testbed: Testbed): Promise<void> {
+  await testbed.restore();
+  await testbed.stopTraffic();
+  await delay(IDLE_WARM_UP_MS);
+}
+
 /** Returns whether the run succeeded. */
 async function run(testbed: Promise<Testbed>, scenario: ScenarioName, index: number): Promise<boolean> {
   const phase = (index + 0.5) / scenarios.length;
   try {
+    if (scenario === "idle" && !isIdleOnly) await becomeIdle(await testbed);
     report({ scenario, metrics: await SCENARIOS[scenario](await testbed, { soakMs, phase }) });
     return true;
   } catch (error) {
@@ -75,7 +83,7 @@ async function run(testbed: Promise<Testbed>, scenario: ScenarioName, index: num
 
 onShutdownRequest(() => process.exit(1));
 const testbed = prepare();
-if (scenarios.includes("idle")) {
+if (isIdleOnly) {
   const startAfter = (delayMs: Millis) => testbed.then((ready) => delay(IDLE_WARM_UP_MS + delayMs, ready));
   await Promise.all(scenarios.map((scenario, index) => run(startAfter(index * IDLE_SPACING_MS), scenario, index)));
 } else {

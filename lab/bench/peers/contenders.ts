@@ -4,7 +4,15 @@ import type { Millis } from "../../../src/core/model/duration.js";
 export type CheckKind = "http" | "process";
 
 export type Contender = { readonly name: string; readonly isPair?: true } & (
-  | { readonly stack: "quorate"; readonly timing: string; readonly hasManyAddresses?: true }
+  | {
+      readonly stack: "quorate";
+      readonly timing: string;
+      readonly hasManyAddresses?: true;
+      /** Default 3. */
+      readonly size?: number;
+      /** Logs at the debug level, from which the phases of a failover are read. */
+      readonly logsPhases?: true;
+    }
   | { readonly stack: "quorate-checks"; readonly checks: readonly CheckKind[] }
   | { readonly stack: "keepalived"; readonly advertSeconds: number; readonly hasHttpCheck?: true }
   | { readonly stack: "pacemaker" }
@@ -12,6 +20,7 @@ export type Contender = { readonly name: string; readonly isPair?: true } & (
 
 export const QUORATE: Contender = { name: "Quorate", stack: "quorate", timing: "default" };
 export const QUORATE_FAST: Contender = { name: "Quorate, fast profile", stack: "quorate", timing: "fast" };
+export const QUORATE_PHASES: Contender = { ...QUORATE_FAST, name: "Quorate, 3 nodes, fast profile", logsPhases: true };
 export const QUORATE_MANY: Contender = { ...QUORATE, name: "Quorate, 250 addresses", hasManyAddresses: true };
 export const PACEMAKER: Contender = { name: "Pacemaker", stack: "pacemaker" };
 export const KEEPALIVED: Contender = { name: "keepalived", stack: "keepalived", advertSeconds: 1 };
@@ -36,4 +45,8 @@ export const KEEPALIVED_TUNED_HTTP: Contender = {
 
 export function quorateWithToken(tokenMs: Millis): Contender {
   return { name: `Quorate, ${tokenMs} ms token`, stack: "quorate", timing: `${tokenMs}ms` };
+}
+
+export function quorateWithNodes(size: number): Contender {
+  return { name: `Quorate, ${size} nodes`, stack: "quorate", timing: "default", size, logsPhases: true };
 }

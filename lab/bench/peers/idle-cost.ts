@@ -8,7 +8,7 @@ import type { Millis } from "../../../src/core/model/duration.js";
 import { monotonicMs } from "../../common/monotonic.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { isProgram, type LabProcess } from "../../namespaces/processes.js";
-import { cpuMsWithChildren, memoryBytes } from "../process-usage.js";
+import { cpuMsWithChildren, memoryBytes, readTraffic } from "../process-usage.js";
 import type { Metrics } from "./outcome.js";
 
 /** A multiple of the interval of all recurring work. The longest is that of Quorate's readiness checks. */
@@ -21,7 +21,16 @@ const ownProcesses = new Map<Machine, number>();
 export async function measureIdleCost(holder: Machine, standbys: readonly Machine[]): Promise<Metrics> {
   const [held, ...others] = await Promise.all([measureNode(holder), ...standbys.map(measureNode)]);
   const { cpu, ...rest } = held;
-  return { holderCpu: cpu, standbyCpu: sum(others.map((each) => each.cpu)) / others.length, ...rest };
+  const standbyCpu = sum(others.map((each) => each.cpu)) / others.length;
+  // The DC needs the most memory in both stacks, but is not the holder in both.
+  const memory = [held, ...others].map(({ memoryMiB }) => memoryMiB);
+  return {
+    ...rest,
+    holderCpu: cpu,
+    standbyCpu,
+    memoryMiB: sum(memory) / memory.length,
+    maxMemoryMiB: Math.max(...memory),
+  };
 }
 
 async function measureNode(machine: Machine) {
@@ -34,6 +43,8 @@ async function measureNode(machine: Machine) {
     cpu: (after.cpuMs - before.cpuMs) / seconds,
     processes: resident.length,
     spawnRate: (after.started - before.started) / seconds,
+    sentKilobytes: (after.traffic.sentBytes - before.traffic.sentBytes) / 1000 / seconds,
+    sentDatagrams: (after.traffic.sentDatagrams - before.traffic.sentDatagrams) / seconds,
     memoryMiB: sum(resident.map((pid) => memoryBytes(pid, "Pss"))) / MIB,
   };
 }
@@ -49,6 +60,7 @@ async function readCounters(machine: Machine) {
   return {
     atMs: monotonicMs(),
     started: lastPid - own,
+    traffic: readTraffic(machine.initPid ?? 0),
     cpuMs: sum(processes.map(({ pid }) => cpuMsWithChildren(pid))),
     stackPids: processes.filter((each) => !isInit(each)).map(({ pid }) => pid),
   };

@@ -31,8 +31,10 @@ import {
   QUORATE_MANY,
   QUORATE_NO_CHECK,
   QUORATE_PAIR,
+  QUORATE_PHASES,
   QUORATE_PROCESS,
   QUORATE_TEN_CHECKS,
+  quorateWithNodes,
   quorateWithToken,
 } from "./contenders.js";
 import { parseOptions } from "./options.js";
@@ -42,14 +44,18 @@ import {
   formatComparison,
   formatOverview,
   formatPairComparison,
+  formatScale,
   formatTokenSearch,
   isStable,
 } from "./report.js";
+import { simulateFailover } from "./simulated.js";
 
 const BATCH_PROGRAM = fileURLToPath(new URL("./batch.js", import.meta.url));
 /** No run starts after this time, so that the benchmark ends within 12 minutes. */
 const TIME_LIMIT_MS = 11.5 * 60_000;
 const FAULTS: readonly ScenarioName[] = ["planned-move", "proxy-crash", "power-cut"];
+const REAL_SIZES = [3, 8, 16];
+const SIMULATED_SIZES = [...REAL_SIZES, 32];
 const GRACE_MS = 5000;
 const EXIT_TERMINATED = 128 + 15;
 
@@ -67,7 +73,7 @@ async function compare(): Promise<void> {
   await runStage([QUORATE], repeat(FAULTS));
   await runStage([KEEPALIVED_TUNED], repeat(FAULTS));
   for (const each of [QUORATE_FAST, KEEPALIVED_LIMIT, QUORATE_MANY]) await runStage([each], repeat(["power-cut"]));
-  await runStage([PACEMAKER, QUORATE, QUORATE_FAST, KEEPALIVED_TUNED, KEEPALIVED_LIMIT], repeat(["idle"]));
+  await runStage([PACEMAKER, QUORATE, QUORATE_FAST, KEEPALIVED, KEEPALIVED_TUNED], repeat(["idle"]));
   await runStage([PACEMAKER, KEEPALIVED], repeat(FAULTS));
 }
 
@@ -77,6 +83,11 @@ async function compareChecks(): Promise<void> {
   await runStage([QUORATE_HTTP], repeat(["crash-between-checks"]));
   await runStage([KEEPALIVED_HTTP, KEEPALIVED_TUNED_HTTP], repeat(["crash-between-checks"]));
   await runStage([QUORATE_NO_CHECK, QUORATE_TEN_CHECKS], ["idle"]);
+}
+
+async function compareSizes(): Promise<void> {
+  await runStage([QUORATE_PHASES], repeat(["power-cut"]));
+  for (const size of REAL_SIZES) await runStage([quorateWithNodes(size)], [...repeat(["power-cut"]), "idle"]);
 }
 
 async function searchToken(tokens: readonly number[]): Promise<void> {
@@ -150,6 +161,10 @@ async function measure(): Promise<{ section: string; tables: string }> {
   if (options.checks) {
     await compareChecks();
     return { section: "checks", tables: formatCheckComparison(outcomes) };
+  }
+  if (options.scale) {
+    await compareSizes();
+    return { section: "scale", tables: formatScale(outcomes, SIMULATED_SIZES.map(simulateFailover)) };
   }
   await compare();
   return { section: "comparison", tables: formatComparison(outcomes) };

@@ -12,6 +12,8 @@ export interface PeersOptions {
   readonly pair?: true;
   /** Measures the health checks instead. */
   readonly checks?: true;
+  /** Measures the phases of a failover, and larger clusters, instead. */
+  readonly scale?: true;
   readonly soakSeconds: number;
   readonly publish?: true;
 }
@@ -25,6 +27,13 @@ export function parseOptions(args: readonly string[]): PeersOptions {
     .addOption(
       new Option("--checks", "instead, measure the death of a checked service, and the cost of checks").conflicts([
         "pair",
+        "tokens",
+      ]),
+    )
+    .addOption(
+      new Option("--scale", "instead, measure the phases of a failover, and clusters of up to 32 nodes").conflicts([
+        "pair",
+        "checks",
         "tokens",
       ]),
     )

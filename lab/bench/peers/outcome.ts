@@ -29,15 +29,27 @@ export interface Metrics {
   readonly viewChanges?: number;
   /** The longest delay of the client itself. A shorter outage may be noise. */
   readonly clientDelayMs?: number;
+  /** The phases of a failover (phases.ts), which add up to the outage. */
+  readonly detectionMs?: number;
+  readonly viewChangeMs?: number;
+  readonly joinMs?: number;
+  readonly leaseWaitMs?: number;
+  readonly schedulerMs?: number;
+  readonly recordMs?: number;
+  readonly startMs?: number;
   /** In ms per second. */
   readonly holderCpu?: number;
   readonly standbyCpu?: number;
+  /** The proportional set size: the mean of all nodes, and the largest. */
+  readonly memoryMiB?: number;
+  readonly maxMemoryMiB?: number;
   /** The remaining metrics are the holder's. */
   readonly processes?: number;
   /** New processes and threads per second. */
   readonly spawnRate?: number;
-  /** The proportional set size. */
-  readonly memoryMiB?: number;
+  /** Per second. */
+  readonly sentKilobytes?: number;
+  readonly sentDatagrams?: number;
 }
 
 export interface Outcome {

@@ -1,12 +1,17 @@
 /** The Quorate stack, set up with `crm setup load-balancer` and without a fence device. */
+import { readFileSync } from "node:fs";
+import { unlessThrown } from "../../../src/core/model/invariant.js";
 import { Cluster } from "../../cluster/cluster.js";
 import { LabError } from "../../common/command.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { SITE_ADDRESS } from "../../services/site.js";
 import type { Contender } from "./contenders.js";
+import type { Metrics } from "./outcome.js";
+import { findPhases, type LogRecord } from "./phases.js";
 import { isRunning, type Stack, type StackSettings } from "./stack.js";
 
-const TIMEOUT_MS = 40_000;
+/** Sixteen daemons take most of this to start on two cores. */
+const TIMEOUT_MS = 120_000;
 /** A killed daemon is not restarted during a run, because keepalived is not either. */
 const PAIR = { size: 2, twoNode: true, restartMs: 3_600_000 };
 
@@ -37,7 +42,10 @@ export class Quorate implements Stack {
 
   async start(): Promise<void> {
     const { lab, client, haproxyFile } = this.settings;
-    this.cluster = await Cluster.start(lab, this.contender.isPair ? PAIR : {});
+    const { isPair, size = 3, logsPhases } = this.contender;
+    const settings = { size, ...(isPair && PAIR), ...(logsPhases && ({ log: "debug" } as const)) };
+    // Memory is compared only for three nodes, and each copy takes 100 MB of disk.
+    this.cluster = await Cluster.start(lab, { ...settings, ownNodejs: size === 3 });
     // A pair pings its gateway, and most networks have one.
     const route = ["ip", "route", "replace", "default", "via", client.address];
     if (this.contender.isPair) await Promise.all(this.machines.map((machine) => runAtEveryBoot(machine, route)));
@@ -73,10 +81,23 @@ export class Quorate implements Stack {
     return state.view?.id.epoch ?? 0;
   }
 
+  phases(since: number, outageMs: number): Metrics | undefined {
+    if (!this.contender.logsPhases) return undefined;
+    const logs = this.startedCluster.nodes.map(({ logFile }) => readLog(logFile, since));
+    return logs.map((log) => findPhases(log, outageMs)).find((phases) => phases !== undefined);
+  }
+
   private get startedCluster(): Cluster {
     if (!this.cluster) throw new LabError("the cluster was not started");
     return this.cluster;
   }
+}
+
+/** A power cut may leave a partial line. */
+function readLog(file: string, since: number): readonly LogRecord[] {
+  const lines = readFileSync(file, "utf8").split("\n");
+  const records = lines.flatMap((line) => unlessThrown(() => JSON.parse(line) as LogRecord) ?? []);
+  return records.filter(({ time }) => Date.parse(time) >= since);
 }
 
 /** Gives the machine an address in the subnet of MANY_ADDRESSES, now and at every boot. */

@@ -19,6 +19,7 @@ import {
   QUORATE_TEN_CHECKS,
 } from "./contenders.js";
 import { type Metrics, type Outcome, PAIR_FAULTS, type PairFault, type ScenarioName } from "./outcome.js";
+import type { SimulatedFailover } from "./simulated.js";
 
 type Outcomes = readonly Outcome[];
 type Figure = readonly [Pick<Contender, "name">, ScenarioName, keyof Metrics];
@@ -37,6 +38,22 @@ const IDLE_COLUMNS: Columns = {
   processes: "Processes",
   spawnRate: "New processes and threads per second",
   memoryMiB: "Memory (PSS), MiB",
+  maxMemoryMiB: "The same, largest node",
+};
+const PHASE_COLUMNS: Columns = {
+  detectionMs: "Detection",
+  viewChangeMs: "View change",
+  joinMs: "Join",
+  leaseWaitMs: "Rest of the lease",
+  schedulerMs: "Scheduler",
+  recordMs: "Recording the start",
+  startMs: "Start",
+};
+const SCALE_COLUMNS: Columns = {
+  holderCpu: "CPU of the holder, ms/s",
+  standbyCpu: "CPU of a standby, ms/s",
+  sentKilobytes: "Sent by the holder, kB/s",
+  sentDatagrams: "Its datagrams per second",
 };
 const SOAK_COLUMNS: Columns = { viewChanges: "Membership changes", moves: "Moves", ...FAULT_COLUMNS };
 
@@ -58,6 +75,7 @@ const GOALS: readonly (readonly [string, Figure, Figure | undefined, number])[] 
   ["HAProxy killed / planned move of keepalived with 0.1 s adverts", outage(QUORATE, "proxy-crash"), TUNED_MOVE, 0.5],
   ["Planned move / that of keepalived with 0.1 s adverts", outage(QUORATE, "planned-move"), TUNED_MOVE, 0.5],
   ["Power cut: 250 addresses / one", outage(QUORATE_MANY, "power-cut"), outage(QUORATE, "power-cut"), 1.2],
+  ["Memory / Pacemaker's", [QUORATE, "idle", "memoryMiB"], [PACEMAKER, "idle", "memoryMiB"], 1],
   ["Idle CPU of the holder / Pacemaker's", [QUORATE, "idle", "holderCpu"], [PACEMAKER, "idle", "holderCpu"], 1],
   ["Idle CPU of a standby / Pacemaker's", [QUORATE, "idle", "standbyCpu"], [PACEMAKER, "idle", "standbyCpu"], 1],
   [
@@ -118,6 +136,20 @@ export function formatCheckComparison(outcomes: Outcomes): string {
   ].join("\n\n");
 }
 
+export function formatScale(outcomes: Outcomes, simulated: readonly SimulatedFailover[]): string {
+  const header = ["Simulated nodes", "Outage, ms", "Idle datagrams per second", "Datagrams", "Messages"];
+  const rows = simulated.map(({ size, outageMs, idleDatagrams, datagrams, messages }) =>
+    [size, outageMs, idleDatagrams, datagrams, messages].map((value) => String(round(value))),
+  );
+  return [
+    formatScenario(outcomes, "power-cut", "Power cut of the holder", FAULT_COLUMNS),
+    formatScenario(outcomes, "power-cut", "Its phases, ms", PHASE_COLUMNS),
+    formatScenario(outcomes, "idle", "Idle", SCALE_COLUMNS),
+    formatMarkdownTable(header, rows),
+    ...formatErrors(outcomes),
+  ].join("\n\n");
+}
+
 /** The table of the project's README. */
 export function formatOverview(outcomes: Outcomes): string {
   const cell = (figure: Figure, unit: string) => {
@@ -126,6 +158,8 @@ export function formatOverview(outcomes: Outcomes): string {
   };
   const outages = (scenario: ScenarioName) =>
     [QUORATE, PACEMAKER, KEEPALIVED].map((each) => cell(outage(each, scenario), "ms"));
+  const idle = (metric: keyof Metrics, unit: string) =>
+    [QUORATE, PACEMAKER, KEEPALIVED].map((each) => cell([each, "idle", metric], unit));
   const tuned = (each: Contender) => cell(outage(each, "power-cut"), "ms");
   return formatMarkdownTable(
     ["", "Quorate", "Pacemaker and corosync", "keepalived"],
@@ -143,6 +177,8 @@ export function formatOverview(outcomes: Outcomes): string {
         "Connections that the move breaks",
         ...[QUORATE, PACEMAKER, KEEPALIVED].map((each) => cell([each, "planned-move", "brokenConnections"], "of 10")),
       ],
+      ["Memory of a node", ...idle("memoryMiB", "MiB")],
+      ["CPU of the idle holder", ...idle("holderCpu", "ms/s")],
     ],
   );
 }

@@ -6,6 +6,7 @@
  */
 import type { Lab } from "../../lab.js";
 import type { Machine } from "../../namespaces/machine.js";
+import type { Metrics } from "./outcome.js";
 
 export const MACHINE_NAMES = ["lb1", "lb2", "lb3"];
 
@@ -28,6 +29,8 @@ export interface Stack {
   killDaemon?(machine: Machine): void;
   /** Returns a number that grows with every change of the membership. */
   viewEpoch?(): Promise<number>;
+  /** Returns the phases of the failover since `since`, in ms since 1970, if the stack has logged them. */
+  phases?(since: number, outageMs: number): Metrics | undefined;
 }
 
 export interface StackSettings {

@@ -91,7 +91,9 @@ export class Testbed {
     await this.restore();
     this.isRestored = false;
     await delay(Math.random() * periodMs);
-    return this.observe(() => inject(this.holder()));
+    const since = Date.now();
+    const metrics = await this.observe(() => inject(this.holder()));
+    return { ...metrics, ...this.stack.phases?.(since, metrics.outageMs ?? 0) };
   }
 
   /** Measures the service from the start of `work` until it is up after the end of `work`. */
