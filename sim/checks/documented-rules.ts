@@ -4,7 +4,15 @@
  * The product implements the same rules. This second implementation is deliberate: a check that asked the product would
  * share its bugs. This module therefore imports only types. Sets of options with a rule are ignored.
  */
-import type { Configuration, Options, Primitive, Resource, Values } from "../../src/core/cib/configuration.js";
+import type {
+  Condition,
+  Configuration,
+  Options,
+  Primitive,
+  Resource,
+  Rule,
+  Values,
+} from "../../src/core/cib/configuration.js";
 import type { MembershipConfig } from "../../src/core/cib/membership-config.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 
@@ -216,6 +224,19 @@ export function heldUpBy(
   const dependencies = dependenciesOf(configuration);
   const orders = dependencies.filter(({ kind }) => kind === "order");
   return follow(dependencies, "dependent", [...stuck, ...follow(orders, "primary", stuck.filter(isActive))]);
+}
+
+/** The primitives that a rule bans from every node without a result of one of these checks. */
+export function needingResultOf(configuration: Configuration, checks: readonly ResourceId[]): readonly ResourceId[] {
+  const isMissingResult = (each: Condition) =>
+    each.kind === "attribute" && each.operation === "not_defined" && checks.includes(each.attribute);
+  const bans = ({ score, boolean, conditions }: Rule) =>
+    score === -1_000_000 && boolean === "or" && conditions.some(isMissingResult);
+  return configuration.constraints.flatMap((each) =>
+    each.kind === "location-rule" && each.of.kind === "resource" && each.rules.some(bans)
+      ? primitivesBelow(configuration, each.of.id).map(({ id }) => id)
+      : [],
+  );
 }
 
 /**

@@ -21,7 +21,13 @@ import {
   differingJournals,
   membershipProblems,
 } from "./convergence.js";
-import { heldUpBy, waitingForDevice, waitsForUnfencing, writtenPrimitives } from "./documented-rules.js";
+import {
+  heldUpBy,
+  needingResultOf,
+  waitingForDevice,
+  waitsForUnfencing,
+  writtenPrimitives,
+} from "./documented-rules.js";
 import { fileProblems } from "./managed-files.js";
 import { Violation } from "./violation.js";
 
@@ -145,7 +151,12 @@ export function expectedServices<State>(world: World<State>): readonly Service[]
     const waiting = waitsForUnfencing(configuration)
       ? all.map(({ id }) => id)
       : waitingForDevice({ configuration, membership });
-    const heldUp = heldUpBy(configuration, waiting, (id) => world.holders(id).length > 0);
+    const isActive = (id: ResourceId) => world.holders(id).length > 0;
+    const withoutResult = needingResultOf(
+      configuration,
+      waiting.filter((id) => !isActive(id)),
+    );
+    const heldUp = heldUpBy(configuration, [...waiting, ...withoutResult], isActive);
     const expected = all.filter(({ id }) => !heldUp.has(id));
     if (heldUp.size > 0) world.skip("services run", `${expected.length > 0 ? "some" : "all"} wait for a fence device`);
     return expected.map(({ id, isPromotable }) => ({ resource: id, isPromotable }));
