@@ -1,6 +1,8 @@
 /** The thread that runs the scheduler for overviews, explanations and failure simulations (analysis.ts). */
+import { setFlagsFromString } from "node:v8";
 import { parentPort } from "node:worker_threads";
 import { buildSchedulerInput } from "../client/scheduler-input.js";
+import { isLarge } from "../core/cib/configuration.js";
 import { applyNodeEvents } from "../core/impact/node-events.js";
 import { shellLine } from "../core/model/shell.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
@@ -29,6 +31,8 @@ export function runAnalysisWorker(): void {
 }
 
 function analyse({ kind, subject, state, time }: AnalysisJob): object {
+  // bin/v8-flags.js has turned off the optimizing compiler.
+  if (isLarge(state.revision.configuration)) setFlagsFromString("--opt");
   const model = buildStatusModel(state, time);
   if (kind === "assessment") return assessmentOf(model);
   if (kind === "overview") return buildOverview(model);

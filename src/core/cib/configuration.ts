@@ -417,6 +417,11 @@ export function descendantsOf(resource: Resource): readonly Resource[] {
   return resource.kind === "clone" ? [resource.child, ...childResources(resource.child)] : childResources(resource);
 }
 
+/** Whether the speed of working on the configuration matters more than memory. */
+export function isLarge({ resources }: Configuration): boolean {
+  return resources.flatMap(primitivesOf).length >= 100;
+}
+
 export function formatAgent(agent: AgentName): string {
   return agent.provider ? `${agent.class}:${agent.provider}:${agent.type}` : `${agent.class}:${agent.type}`;
 }

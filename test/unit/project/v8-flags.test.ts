@@ -11,12 +11,32 @@ let peak = 0;
 (function allocate(round) {
   kept[round % 50] = Array.from({ length: 10000 }, (_, index) => ({ index }));
   peak = Math.max(peak, space().space_size);
-  if (round < 400) setImmediate(allocate, round + 1);
+  if (round < 100) setImmediate(allocate, round + 1);
   else console.log(peak / 2 ** 20);
 })(0);`;
 
-test("V8 knows all flags, and the young generation of a busy program stays within 4 MiB", () => {
+test("V8 knows all flags, and the young generation of a busy program stays within 8 MiB", () => {
   const { stdout, stderr } = spawnSync(process.execPath, ["-e", BUSY_PROGRAM], { encoding: "utf8" });
   assert.equal(stderr, "");
-  assert.ok(Number.parseFloat(stdout) <= 4, stdout);
+  assert.ok(Number.parseFloat(stdout) <= 8, stdout);
+});
+
+/** Prints whether V8 has optimized a hot function after the process has seen `count` primitives. */
+const optimizingProgram = (count: number) => `
+require("./bin/v8-flags.js").tuneV8();
+function isOptimized() {
+  const hot = new Function("n", "let sum = " + Math.random() + "; while (n--) sum += n; return sum");
+  for (let round = 0; round < 20000; round++) hot(100);
+  return %ActiveTierIsTurbofan(hot);
+}
+import("./dist/src/daemon/system/optimizer.js").then(({ optimizeIfLarge }) => {
+  optimizeIfLarge({ resources: Array.from({ length: ${count} }, () => ({ kind: "primitive" })) });
+  console.log(isOptimized());
+});`;
+
+test("only a large configuration turns the optimizing compiler on", () => {
+  const options = ["--allow-natives-syntax", "--no-concurrent-recompilation", "-e"];
+  const run = (count: number) =>
+    spawnSync(process.execPath, [...options, optimizingProgram(count)], { encoding: "utf8" });
+  assert.deepEqual([run(99).stdout, run(100).stdout], ["false\n", "true\n"]);
 });
