@@ -74,7 +74,9 @@ function converge<State>(
   rule: string,
   repair: () => readonly string[],
 ): void {
-  const deadline = world.now + CONVERGENCE_MS;
+  // An agent that hangs already is killed only at its timeout, which for the stop of a proxy includes a drain.
+  const hangMs = Math.max(...world.machines.map(({ resources }) => resources.longestTimeoutMs));
+  const deadline = world.now + CONVERGENCE_MS + hangMs;
   repair();
   let problems: readonly string[];
   do {

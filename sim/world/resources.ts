@@ -174,6 +174,11 @@ export class Resources {
     if (jobs.length === 1) this.#begin(jobs);
   }
 
+  /** The longest timeout of the operations that are running or queued; 0 without any. */
+  get longestTimeoutMs(): Millis {
+    return Math.max(0, ...[...this.#jobs.values()].flat().map(({ spec }) => spec.timeoutMs));
+  }
+
   get unmetPreconditions(): readonly ResourceId[] {
     return [...this.#preconditions].flatMap(([resource, precondition]) => (precondition === "met" ? [] : resource));
   }
