@@ -21,6 +21,8 @@ export class LeaseGate {
   /** The deadlines that the daemon has asked for, and those that are in the kernel. Both on the machine's clock. */
   readonly #requested = new Map<ResourceId, Millis>();
   readonly #closesAt = new Map<ResourceId, Millis>();
+  /** The addresses whose current deadline was asked for while the gate did not work. */
+  readonly #ungated = new Set<ResourceId>();
   #inherited = new Set<ResourceId>();
 
   constructor(
@@ -43,6 +45,11 @@ export class LeaseGate {
     return this.#closesAt.get(resource) ?? Number.POSITIVE_INFINITY;
   }
 
+  /** Whether the address has a deadline from a working gate. A lease from before a repair keeps its length. */
+  limits(resource: ResourceId): boolean {
+    return this.#closesAt.has(resource) && !this.#ungated.has(resource);
+  }
+
   setCondition(condition: GateCondition): void {
     this.#condition = condition;
     if (condition === "flushed") for (const resource of [...this.#closesAt.keys()]) this.#apply(resource, undefined);
@@ -53,6 +60,8 @@ export class LeaseGate {
   set(resource: ResourceId, until: Millis | undefined): void {
     const isExtension = until !== undefined && until > (this.#requested.get(resource) ?? Number.POSITIVE_INFINITY);
     this.#inherited.delete(resource);
+    if (this.#condition === "works") this.#ungated.delete(resource);
+    else this.#ungated.add(resource);
     if (until === undefined) this.#requested.delete(resource);
     else this.#requested.set(resource, until);
     // A failed attempt to close the gate does not open it.

@@ -205,7 +205,7 @@ export class Resources {
     return [...this.#leases].flatMap(([resource, expiresAt]) => {
       const closesAt = this.gate.closesAt(resource);
       const ms = Math.min(expiresAt, closesAt) - this.clock.now;
-      return Number.isFinite(ms) ? { resource, ms, isGated: Number.isFinite(closesAt) } : [];
+      return Number.isFinite(ms) ? { resource, ms, isGated: this.gate.limits(resource) } : [];
     });
   }
 
