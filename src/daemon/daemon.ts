@@ -40,7 +40,7 @@ import { readAddressRepair } from "./store/address-repair-file.js";
 import { StoreProxy } from "./store/store-proxy.js";
 import { readBootId } from "./system/boot-id.js";
 import { SbdFinder, watchMachine } from "./system/machine-watch.js";
-import { optimizeIfLarge } from "./system/optimizer.js";
+import { optimizeIfBusy } from "./system/optimizer.js";
 import { ensurePrivateDirectory } from "./system/private-directory.js";
 import { rebootMachine, resetMachine } from "./system/reboot.js";
 import { ServiceNotifier } from "./system/service-notifier.js";
@@ -176,7 +176,8 @@ export class Daemon {
       watchWorkerFailures((worker, reason) => loop.input({ kind: "worker-failed", worker, reason })),
     );
     const onChange = () => {
-      for (const { configuration } of loop.cluster().revisions.slice(-1)) optimizeIfLarge(configuration);
+      const newest = loop.cluster().revisions.at(-1);
+      if (newest) optimizeIfBusy(newest.configuration, newest.timing?.tokenMs ?? config.tokenMs);
       ipc.changed();
       file.onChange();
       notifier.reportSoon(() => loop.state());

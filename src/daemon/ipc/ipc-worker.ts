@@ -4,7 +4,7 @@ import type { Revision } from "../../core/cib/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { newestEntries } from "../../core/journal/state.js";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
-import { optimizeIfLarge } from "../system/optimizer.js";
+import { optimizeIfBusy } from "../system/optimizer.js";
 import { ensurePrivateDirectory } from "../system/private-directory.js";
 import { type Delta, DeltaDecoder } from "../workers/delta.js";
 import { dropRoot, unprivilegedAccount } from "../workers/privileges.js";
@@ -68,7 +68,7 @@ export function runIpcWorker(): void {
 
   async function refresh(): Promise<void> {
     state = states.decode(await main.call("pullState"));
-    optimizeIfLarge(state.revision.configuration);
+    optimizeIfBusy(state.revision.configuration);
   }
 
   async function answer(author: string, request: Request): Promise<Response> {

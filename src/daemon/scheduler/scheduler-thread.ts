@@ -1,7 +1,7 @@
 /** The scheduler thread (see scheduler-worker.ts). Replies to each job with a result or an exception. */
 import { parentPort } from "node:worker_threads";
 import { runSchedulerJob, type SchedulerJob, type SchedulerResult } from "../../core/planner/scheduler-job.js";
-import { optimizeIfLarge } from "../system/optimizer.js";
+import { optimizeIfBusy } from "../system/optimizer.js";
 import { WARM_UP_JOBS } from "./warm-up.js";
 
 export type Reply = { readonly result: SchedulerResult } | { readonly error: unknown };
@@ -15,7 +15,7 @@ export function runSchedulerThread(): number {
 
   parentPort?.on("message", (job: SchedulerJob) => {
     try {
-      optimizeIfLarge(job.input.configuration);
+      optimizeIfBusy(job.input.configuration);
       parentPort?.postMessage({ result: runSchedulerJob(job) } satisfies Reply);
     } catch (error) {
       parentPort?.postMessage({ error } satisfies Reply);
