@@ -176,8 +176,10 @@ export class Daemon {
       watchWorkerFailures((worker, reason) => loop.input({ kind: "worker-failed", worker, reason })),
     );
     const onChange = () => {
-      const newest = loop.cluster().revisions.at(-1);
-      if (newest) optimizeIfBusy(newest.configuration, newest.timing?.tokenMs ?? config.tokenMs);
+      const { revisions, membership } = loop.cluster();
+      const newest = revisions.at(-1);
+      const tokenMs = newest?.timing?.tokenMs ?? config.tokenMs;
+      if (newest) optimizeIfBusy(newest.configuration, tokenMs / Object.keys(membership.nodes).length);
       ipc.changed();
       file.onChange();
       notifier.reportSoon(() => loop.state());

@@ -3,14 +3,14 @@ import { setFlagsFromString } from "node:v8";
 import { type Configuration, isLarge } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 
-/** With a shorter token timeout, the heartbeats need so much CPU that it outweighs the memory. */
-const SHORT_TOKEN_MS: Millis = 300;
+/** With less of the token timeout for each node, the heartbeats need so much CPU that it outweighs the memory. */
+const MIN_TOKEN_SHARE_MS: Millis = 100;
 
 let isEnabled = false;
 
-/** Applies to all threads, until the process exits. Only the process that sends heartbeats passes `tokenMs`. */
-export function optimizeIfBusy(configuration: Configuration, tokenMs = Number.POSITIVE_INFINITY): void {
-  if (isEnabled || (tokenMs >= SHORT_TOKEN_MS && !isLarge(configuration))) return;
+/** Applies to all threads, until the process exits. Only the process that sends heartbeats passes `tokenShareMs`. */
+export function optimizeIfBusy(configuration: Configuration, tokenShareMs = Number.POSITIVE_INFINITY): void {
+  if (isEnabled || (tokenShareMs >= MIN_TOKEN_SHARE_MS && !isLarge(configuration))) return;
   isEnabled = true;
   setFlagsFromString("--opt");
   // Earlier versions do not use this compiler by default.

@@ -21,8 +21,8 @@ test("V8 knows all flags, and the young generation of a busy program stays withi
   assert.ok(Number.parseFloat(stdout) <= 8, stdout);
 });
 
-/** Prints whether V8 has optimized a hot function after the process has seen `count` primitives and the token timeout. */
-const optimizingProgram = (count: number, tokenMs: number) => `
+/** Prints whether V8 has optimized a hot function after the process has seen `count` primitives and its share of the token timeout. */
+const optimizingProgram = (count: number, tokenShareMs: number) => `
 require("./bin/v8-flags.js").tuneV8();
 function isOptimized() {
   const hot = new Function("n", "let sum = " + Math.random() + "; while (n--) sum += n; return sum");
@@ -30,13 +30,13 @@ function isOptimized() {
   return %ActiveTierIsTurbofan(hot);
 }
 import("./dist/src/daemon/system/optimizer.js").then(({ optimizeIfBusy }) => {
-  optimizeIfBusy({ resources: Array.from({ length: ${count} }, () => ({ kind: "primitive" })) }, ${tokenMs});
+  optimizeIfBusy({ resources: Array.from({ length: ${count} }, () => ({ kind: "primitive" })) }, ${tokenShareMs});
   console.log(isOptimized());
 });`;
 
 test("only a large configuration or a short token timeout turns the optimizing compiler on", () => {
   const options = ["--allow-natives-syntax", "--no-concurrent-recompilation", "-e"];
-  const run = (count: number, tokenMs: number) =>
-    spawnSync(process.execPath, [...options, optimizingProgram(count, tokenMs)], { encoding: "utf8" });
-  assert.deepEqual([run(99, 1000).stdout, run(100, 1000).stdout, run(1, 120).stdout], ["false\n", "true\n", "true\n"]);
+  const run = (count: number, tokenShareMs: number) =>
+    spawnSync(process.execPath, [...options, optimizingProgram(count, tokenShareMs)], { encoding: "utf8" });
+  assert.deepEqual([run(99, 1000).stdout, run(100, 1000).stdout, run(1, 40).stdout], ["false\n", "true\n", "true\n"]);
 });
