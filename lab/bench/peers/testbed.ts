@@ -20,7 +20,7 @@ import type { Stack, StackSettings } from "./stack.js";
 
 /** The service is up after this long with a steady flow of responses. Longer than the request timeout. */
 const STEADY_MS: Millis = 1200;
-/** A steady flow has no longer gap. */
+/** A steady flow has no longer gap, for every eight machines. They compete with the client for the processors. */
 const MAX_GAP_MS: Millis = 300;
 /** The longest period of heartbeats and advertisements. */
 const HEARTBEAT_PERIOD_MS: Millis = 1000;
@@ -75,7 +75,7 @@ export class Testbed {
     await Promise.all(this.stack.machines.map((machine) => machine.powerOn()));
     await this.stack.settle();
     await this.client.runOrFail(["ip", "neigh", "flush", "dev", "eth0"]);
-    await this.waitForService(MAX_GAP_MS * 2);
+    await this.waitForService(this.maxGapMs * 2);
     this.isRestored = true;
   }
 
@@ -119,6 +119,10 @@ export class Testbed {
     }
   }
 
+  private get maxGapMs(): Millis {
+    return MAX_GAP_MS * Math.ceil(this.stack.machines.length / 8);
+  }
+
   private conflictMs(window: Window): Millis {
     // Two changes can be read at the same instant, and a conflict must never round to 0.
     const spans = conflictSpans(this.watch.history, window);
@@ -131,7 +135,7 @@ export class Testbed {
     await this.waitUntil("the service is up", () => {
       const toMs = monotonicMs();
       const { downtimeMs, failed } = this.prober.measureSoFar({ fromMs: toMs - steadyMs, toMs });
-      return failed === 0 && downtimeMs < MAX_GAP_MS;
+      return failed === 0 && downtimeMs < this.maxGapMs;
     });
   }
 }
