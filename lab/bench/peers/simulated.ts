@@ -1,9 +1,8 @@
 /** Counts the messages of a failover in the simulator, where no node is short of CPU. */
-import { type NodeCore, productionCore } from "../../../sim/node-core.js";
+import { productionCore } from "../../../sim/node-core.js";
 import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
 import { runScenario } from "../../../sim/scenario/run.js";
 import type { Millis } from "../../../src/core/model/duration.js";
-import type { NodeState } from "../../../src/core/node/node.js";
 import type { NodeEffect } from "../../../src/core/protocol/host-io.js";
 
 /** The counts are those of the whole cluster. */
@@ -21,7 +20,7 @@ export interface SimulatedFailover {
 /** Cuts the power of a node that is both the DC and the holder. */
 export function simulateFailover(size: number): SimulatedFailover {
   const emitted: { readonly node: string; readonly effect: NodeEffect; readonly at: Millis }[] = [];
-  const core: NodeCore<NodeState> = {
+  const core: typeof productionCore = {
     ...productionCore,
     step(state, input, now) {
       const step = productionCore.step(state, input, now);
