@@ -1,7 +1,7 @@
 /** The simulated test of a membership change. Addresses exist only here: the network connects nodes by name. */
 import { type EtcdTest, findTestProblem, testRequest } from "../../src/core/etcd/connection-test.js";
 import type { NodeName } from "../../src/core/model/names.js";
-import { PREFLIGHT_TIMEOUT_MS, type Preflight } from "../../src/core/protocol/preflight.js";
+import { ETCD_TEST_TIMEOUT_MS, type Preflight } from "../../src/core/protocol/preflight.js";
 import type { WorldState } from "./state.js";
 
 /** Returns the first problem, and whether a real host would find it only after its timeout. */
@@ -33,7 +33,7 @@ export function testEtcd<State>(
   done: (problem: string | undefined) => void,
 ): void {
   const cluster = world.name;
-  world.etcd.request(node, test.options.prefix, testRequest(cluster), PREFLIGHT_TIMEOUT_MS, (result) =>
+  world.etcd.request(node, test.options.prefix, testRequest(cluster), ETCD_TEST_TIMEOUT_MS, (result) =>
     done(findTestProblem(test, cluster, node, [result])),
   );
 }

@@ -7,6 +7,8 @@ import type { NodeName } from "../model/names.js";
 
 /** How long a host keeps trying to reach its peers. */
 export const PREFLIGHT_TIMEOUT_MS: Millis = 4000;
+/** The test of etcd starts a worker process, and etcd checks the password of every node at the same moment. */
+export const ETCD_TEST_TIMEOUT_MS: Millis = 15_000;
 
 export interface Preflight {
   /** The same on all members, and different for each change. */

@@ -12,7 +12,7 @@ import { type ConnectionOptions, connect } from "node:tls";
 import type { WitnessOptions } from "../../core/cib/membership-config.js";
 import { type EtcdTest, findTestProblem, testRequest } from "../../core/etcd/connection-test.js";
 import type { Preflight, PreflightLink, PreflightPeer } from "../../core/protocol/preflight.js";
-import { PREFLIGHT_TIMEOUT_MS } from "../../core/protocol/preflight.js";
+import { ETCD_TEST_TIMEOUT_MS, PREFLIGHT_TIMEOUT_MS } from "../../core/protocol/preflight.js";
 import { acceptedKeys } from "../config/cluster-key.js";
 import type { EtcdProxy } from "../etcd/etcd-proxy.js";
 import { isLocalAddress } from "../system/local-addresses.js";
@@ -131,7 +131,7 @@ async function testWitness(host: PreflightHost, { address, port }: WitnessOption
 }
 
 async function testEtcd({ cluster, self, etcd }: PreflightHost, test: EtcdTest): Promise<void> {
-  const results = await etcd.requestEach(test.options, testRequest(cluster), PREFLIGHT_TIMEOUT_MS);
+  const results = await etcd.requestEach(test.options, testRequest(cluster), ETCD_TEST_TIMEOUT_MS);
   const problem = findTestProblem(test, cluster, self, results);
   if (problem !== undefined) throw new Error(problem);
 }

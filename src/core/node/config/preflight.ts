@@ -15,7 +15,7 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { viewKey } from "../../model/view-id.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
-import { PREFLIGHT_TIMEOUT_MS, type PreflightLink } from "../../protocol/preflight.js";
+import { ETCD_TEST_TIMEOUT_MS, PREFLIGHT_TIMEOUT_MS, type PreflightLink } from "../../protocol/preflight.js";
 import { currentMembershipConfig } from "../context/queries.js";
 import { findEtcdObstacle } from "../etcd/connection.js";
 import type { MembershipChange, StepContext } from "./state.js";
@@ -80,7 +80,7 @@ export function startPreflight(context: StepContext, change: MembershipChange, f
   if (tests.length === 0) return false;
   const id = `${viewKey(view.id)} ${context.allocateCorrelationId()}`;
   const waitingFor = tests.map(({ node }) => node);
-  const until = context.now.mono + 2 * PREFLIGHT_TIMEOUT_MS;
+  const until = context.now.mono + (newEtcd ? ETCD_TEST_TIMEOUT_MS : PREFLIGHT_TIMEOUT_MS) + PREFLIGHT_TIMEOUT_MS;
   setConfigDcState(context, { writing: true, preflight: { id, change, waitingFor, until, problem: "" } });
   for (const { node, links } of tests)
     context.send([node], { kind: "run-preflight", view: view.id, preflight: { id, links, ...newWitness, ...newEtcd } });
