@@ -33,6 +33,7 @@ await inLab(import.meta.url, () => {
     assert.match(stdout, /both nodes may hold an address .* crm cluster init qdevice/);
 
     const { machine: firstMachine } = cluster.node(first);
+    assert.equal((await firstMachine.runOrFail(["cat", "/proc/sys/net/ipv4/conf/eth0/arp_announce"])).trim(), "2");
     const peerRoute = ["blackhole", cluster.node(second).machine.address];
     await firstMachine.runOrFail(["ip", "route", "add", ...peerRoute]);
     await eventually("the absent peer answers", async () => (await findings(second))?.use === "in-use");

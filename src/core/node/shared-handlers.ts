@@ -9,7 +9,7 @@ import type { NodeName } from "../model/names.js";
 import type { SchedulerResult } from "../planner/scheduler-job.js";
 import type { NodeInput } from "../protocol/host-io.js";
 import { withoutConflictCheck } from "./availability/addresses.js";
-import { withStopDelay } from "./availability/duplicate-addresses.js";
+import { withDuplicateHints } from "./availability/duplicate-addresses.js";
 import { listJoinTokens, maintainCredentials } from "./config/credentials.js";
 import { sendRevisionToNonMember } from "./config/reconfiguration.js";
 import { applyTiming, recordPeerTiming } from "./config/timing.js";
@@ -90,7 +90,9 @@ export const SHARED_HANDLERS = {
     execute(context, message) {
       prepareActivation(context, message.operation);
       restartFailingCheck(context, message.operation);
-      executeOperation(context, message, (spec) => withoutConflictCheck(context, withStopDelay(context.state, spec)));
+      executeOperation(context, message, (spec) =>
+        withoutConflictCheck(context, withDuplicateHints(context.state, spec)),
+      );
     },
   },
   continuations: {

@@ -312,6 +312,20 @@ await inLab(import.meta.url, () => {
     await vip("stop", second);
   });
 
+  test("IPv4: in availability mode, ARP requests name the node's own address as their sender", async () => {
+    const send = `const socket = require("dgram").createSocket("udp4");
+      socket.bind(0, "198.18.0.100", () => socket.send("", 9, "198.18.0.51", () => socket.close()));`;
+    const neighboursAfterRequest = async (params: Params) => {
+      await vip("start", { ip: "198.18.0.100", conflict_wait: "0", ...params });
+      for (const machine of [node, neighbour]) await machine.runOrFail(["ip", "neigh", "flush", "dev", "eth0"]);
+      await node.runOrFail([process.execPath, "-e", send]);
+      return neighbour.runOrFail(["ip", "-4", "neigh", "show"]);
+    };
+    assert.doesNotMatch(await neighboursAfterRequest({}), /198\.18\.0\.11 /);
+    assert.match(await neighboursAfterRequest({ CRM_meta_availability: "true" }), /198\.18\.0\.11 /);
+    await node.runOrFail(["sh", "-c", "echo 0 > /proc/sys/net/ipv4/conf/eth0/arp_announce"]);
+  });
+
   test("IPv4: a proposed network or broadcast address is refused", async () => {
     const propose = (ip: string, params: Params = {}) =>
       vip("ready", { ip, CRM_meta_proposed: "true", CRM_meta_new_addresses: ip, ...params });

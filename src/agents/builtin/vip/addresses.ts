@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { LOOPBACK_PROBLEM } from "../../../core/cib/address-agents.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
-import { AF_INET, AF_INET6, familyOf, hostPrefix } from "../../../linux/inet.js";
+import { AF_INET, AF_INET6, familyOf, hostPrefix, isInNetwork } from "../../../linux/inet.js";
 import type { SystemError } from "../../../linux/libc.js";
 import { probeNeighbours } from "../../../linux/neighbour.js";
 import { removeAddress, setAddress } from "../../../linux/netlink/addresses.js";
@@ -122,6 +122,17 @@ async function waitForIpv6Routes(added: readonly Assignment[]): Promise<void> {
 export function keepSecondaries({ address, isSecondary, link }: PresentAddress): boolean {
   if (isSecondary || familyOf(address) !== AF_INET) return true;
   return ensureSetting(`net/ipv4/conf/${link.name}/promote_secondaries`, 1);
+}
+
+/**
+ * By default, an ARP request names the source of the waiting packet as its sender, and so announces that address. After
+ * a partition, one retransmission would draw the clients to the node that is about to give the address up. An
+ * interface without another address in the network is left alone, because a router may ignore a foreign sender.
+ */
+export function keepOutOfArpRequests({ addresses }: Network, { address, index, link }: Assignment): void {
+  const others = addresses.filter((each) => each.index === index && each.address !== address);
+  if (familyOf(address) === AF_INET && others.some((each) => isInNetwork(address, each.address, each.prefix)))
+    ensureSetting(`net/ipv4/conf/${link.name}/arp_announce`, 2);
 }
 
 /** Succeeds only if the kernel confirms that each address is gone. */

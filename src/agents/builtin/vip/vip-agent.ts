@@ -20,6 +20,7 @@ import { type AgentCall, AgentFailure, type BuiltInAgent, readIfPresent } from "
 import {
   addAddresses,
   assign,
+  keepOutOfArpRequests,
   keepSecondaries,
   linkProblem,
   removeAddresses,
@@ -122,6 +123,9 @@ export class VipAgent implements BuiltInAgent {
     // Announce first, because clients are waiting.
     this.announce(call, settings, present, ports);
     call.writeWatchFile(watchLines(present));
+    if (call.parameter("CRM_meta_availability") !== "true") return;
+    const network = new Network();
+    for (const each of present) keepOutOfArpRequests(network, each);
   }
 
   private announce(call: AgentCall, settings: VipSettings, present: readonly Assignment[], ports?: readonly number[]) {

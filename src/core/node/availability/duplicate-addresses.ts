@@ -13,10 +13,12 @@ import type { NodeState } from "./state.js";
 
 const STOP_DELAY_MS: Millis = 300;
 
-/** Asks the agent to delay the stop of an address that the peer holds too. */
-export function withStopDelay(state: NodeState, spec: OperationSpec): OperationSpec {
-  const isAddressStop = spec.operation === "stop" && state.availability.twoNode?.addresses[spec.resource] !== undefined;
-  if (!isAddressStop || holding(peerStatus(state), spec.resource) !== "holds") return spec;
+/** Tells the agent that the peer may hold the address too, and asks it to delay the stop if the peer does. */
+export function withDuplicateHints(state: NodeState, spec: OperationSpec): OperationSpec {
+  if (state.availability.twoNode?.addresses[spec.resource] === undefined) return spec;
+  if (["start", "migrate_from"].includes(spec.operation))
+    return { ...spec, params: { ...spec.params, CRM_meta_availability: "true" } };
+  if (spec.operation !== "stop" || holding(peerStatus(state), spec.resource) !== "holds") return spec;
   if (holding(state.status.nodes[state.settings.self], spec.resource) !== "stopping") return spec;
   return { ...spec, params: { ...spec.params, CRM_meta_stop_delay: String(STOP_DELAY_MS) } };
 }
