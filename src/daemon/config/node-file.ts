@@ -165,6 +165,8 @@ export class NodeFile {
   private findProblem(): PublicText | undefined {
     const { parsed, startup } = this;
     const { path } = startup;
+    if (this.text === "")
+      return publicText`is missing, empty or unreadable; restore it from ${path}.last-valid before the daemon restarts`;
     if (parsed.kind === "problems") {
       // The message may quote a password.
       const { line, column } = parsed.problems[0] ?? START_OF_FILE;

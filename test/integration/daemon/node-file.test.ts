@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { NO_REVISION } from "../../../src/core/cib/history.js";
@@ -74,4 +74,12 @@ test("an invalid file is reported by position, without its text", async (context
   assert.match(problems().at(-1) ?? "", /invalid at \S+quorate.yaml:1:8/);
   assert.doesNotMatch(problems().join(), /hunter2/);
   assert.equal(readFileSync(`${path}.last-valid`, "utf8"), text);
+});
+
+test("a deleted file is reported as missing", async (context) => {
+  const { path, commit, problems } = watch(context, print(membershipConfig("lb1")));
+  await commit();
+  rmSync(path);
+  await commit();
+  assert.match(problems().at(-1) ?? "", /is missing.*restore it from \S+quorate.yaml.last-valid/);
 });
