@@ -37,7 +37,7 @@ export class Lab {
   readonly powerSwitch: PowerSwitch;
   private readonly machines = new Map<string, Machine>();
   private readonly closers: (() => Promise<void> | void)[] = [];
-  private readonly allocatedHosts: Record<AddressKind, number> = { node: 0, web: 0, client: 0, floating: 0 };
+  private readonly allocatedHosts = new Set<number>();
 
   private constructor(
     readonly network: LabNetwork,
@@ -64,7 +64,15 @@ export class Lab {
   }
 
   nextAddress(kind: AddressKind): string {
-    return addressIn(0, FIRST_HOST[kind] + this.allocatedHosts[kind]++);
+    return addressIn(0, this.allocateHost(kind));
+  }
+
+  /** The nodes of a large cluster reach into the range of the web servers. */
+  private allocateHost(kind: AddressKind): number {
+    let host: number = FIRST_HOST[kind];
+    while (this.allocatedHosts.has(host)) host++;
+    this.allocatedHosts.add(host);
+    return host;
   }
 
   /**
@@ -72,7 +80,7 @@ export class Lab {
    * or the subnet of its only interface, which then has a default route through the router (see `startRouter`).
    */
   addMachine(name: string, kind: AddressKind, links: number | { readonly subnet: number } = 1): Machine {
-    const host = FIRST_HOST[kind] + this.allocatedHosts[kind]++;
+    const host = this.allocateHost(kind);
     if (typeof links === "number") {
       return this.createMachine({ name, addresses: Array.from({ length: links }, (_, link) => addressIn(link, host)) });
     }

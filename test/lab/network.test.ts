@@ -71,4 +71,9 @@ await inLab(import.meta.url, () => {
     await a().cutPower();
     assert.equal(await established(), before);
   });
+
+  test("no address is given out twice, even to a large cluster", () => {
+    const addresses = [lab().nextAddress("web"), ...Array.from({ length: 16 }, () => lab().nextAddress("node"))];
+    assert.equal(new Set(addresses).size, addresses.length);
+  });
 });
