@@ -179,7 +179,7 @@ export class Daemon {
       const { revisions, membership } = loop.cluster();
       const newest = revisions.at(-1);
       const tokenMs = newest?.timing?.tokenMs ?? config.tokenMs;
-      if (newest) optimizeIfBusy(newest.configuration, tokenMs / Object.keys(membership.nodes).length);
+      if (newest) optimizeIfBusy(newest.configuration, Object.keys(membership.nodes).length, tokenMs);
       ipc.changed();
       file.onChange();
       notifier.reportSoon(() => loop.state());

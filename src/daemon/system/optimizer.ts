@@ -3,14 +3,20 @@ import { setFlagsFromString } from "node:v8";
 import { type Configuration, isLarge } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 
-/** With less of the token timeout for each node, the heartbeats need so much CPU that it outweighs the memory. */
-const MIN_TOKEN_SHARE_MS: Millis = 100;
+/** With more nodes, the heartbeats need so much CPU that it outweighs the memory. */
+const MAX_IDLE_NODES = 10;
+/**
+ * The compilers' threads have the main thread's real-time priority, so on a machine with few cores they stall it for up
+ * to 200 ms. That would end a lease under a shorter token timeout.
+ */
+const MIN_TOKEN_MS: Millis = 1000;
 
 let isEnabled = false;
 
-/** Applies to all threads, until the process exits. Only the process that sends heartbeats passes `tokenShareMs`. */
-export function optimizeIfBusy(configuration: Configuration, tokenShareMs = Number.POSITIVE_INFINITY): void {
-  if (isEnabled || (tokenShareMs >= MIN_TOKEN_SHARE_MS && !isLarge(configuration))) return;
+/** Applies to all threads, until the process exits. Only the process that sends heartbeats passes its nodes and token. */
+export function optimizeIfBusy(configuration: Configuration, nodeCount = 0, tokenMs: Millis = 0): void {
+  const hasManyHeartbeats = nodeCount > MAX_IDLE_NODES && tokenMs >= MIN_TOKEN_MS;
+  if (isEnabled || !(hasManyHeartbeats || isLarge(configuration))) return;
   isEnabled = true;
   setFlagsFromString("--opt");
   // Earlier versions do not use this compiler by default.

@@ -21,8 +21,8 @@ test("V8 knows all flags, and the young generation of a busy program stays withi
   assert.ok(Number.parseFloat(stdout) <= 8, stdout);
 });
 
-/** Prints whether V8 has optimized a hot function after the process has seen `count` primitives and its share of the token timeout. */
-const optimizingProgram = (count: number, tokenShareMs: number) => `
+/** Prints whether V8 has optimized a hot function after the process has seen this cluster. */
+const optimizingProgram = ({ primitives = 1, nodes = 3, tokenMs = 1000 }) => `
 require("./bin/v8-flags.js").tuneV8();
 function isOptimized() {
   const hot = new Function("n", "let sum = " + Math.random() + "; while (n--) sum += n; return sum");
@@ -30,13 +30,20 @@ function isOptimized() {
   return %ActiveTierIsTurbofan(hot);
 }
 import("./dist/src/daemon/system/optimizer.js").then(({ optimizeIfBusy }) => {
-  optimizeIfBusy({ resources: Array.from({ length: ${count} }, () => ({ kind: "primitive" })) }, ${tokenShareMs});
+  optimizeIfBusy({ resources: Array.from({ length: ${primitives} }, () => ({ kind: "primitive" })) }, ${nodes}, ${tokenMs});
   console.log(isOptimized());
 });`;
 
-test("only a large configuration or a short token timeout turns the optimizing compiler on", () => {
-  const options = ["--allow-natives-syntax", "--no-concurrent-recompilation", "-e"];
-  const run = (count: number, tokenShareMs: number) =>
-    spawnSync(process.execPath, [...options, optimizingProgram(count, tokenShareMs)], { encoding: "utf8" });
-  assert.deepEqual([run(99, 1000).stdout, run(100, 1000).stdout, run(1, 40).stdout], ["false\n", "true\n", "true\n"]);
+function isOptimized(cluster: Parameters<typeof optimizingProgram>[0]): boolean {
+  const options = ["--allow-natives-syntax", "--no-concurrent-recompilation", "-e", optimizingProgram(cluster)];
+  return JSON.parse(spawnSync(process.execPath, options, { encoding: "utf8" }).stdout);
+}
+
+test("only a large configuration or many nodes turn the optimizing compiler on", () => {
+  const clusters = [{ primitives: 99, nodes: 10 }, { primitives: 100 }, { nodes: 11 }];
+  assert.deepEqual(clusters.map(isOptimized), [false, true, true]);
+});
+
+test("heartbeats never turn the optimizing compiler on if its stalls would end a lease", () => {
+  assert.deepEqual([{ tokenMs: 120 }, { tokenMs: 120, nodes: 16 }].map(isOptimized), [false, false]);
 });
