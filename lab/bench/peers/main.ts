@@ -51,8 +51,8 @@ import {
 import { simulateFailover } from "./simulated.js";
 
 const BATCH_PROGRAM = fileURLToPath(new URL("./batch.js", import.meta.url));
-/** No run starts after this time, so that the benchmark ends within 12 minutes. */
-const TIME_LIMIT_MS = 11.5 * 60_000;
+/** No run starts after this time, so that the benchmark ends within 20 minutes. */
+const TIME_LIMIT_MS = 16 * 60_000;
 const FAULTS: readonly ScenarioName[] = ["planned-move", "proxy-crash", "power-cut"];
 const REAL_SIZES = [3, 8, 16];
 const SIMULATED_SIZES = [...REAL_SIZES, 32];
@@ -90,12 +90,15 @@ async function compareSizes(): Promise<void> {
   for (const size of REAL_SIZES) await runStage([quorateWithNodes(size)], [...repeat(["power-cut"]), "idle"]);
 }
 
+/** Each token soaks alone, because the clusters would stall each other for longer than their token timeouts. */
 async function searchToken(tokens: readonly number[]): Promise<void> {
-  const candidates = tokens.toSorted((a, b) => a - b).map(quorateWithToken);
-  await runStage([...candidates.toReversed(), KEEPALIVED_LIMIT], ["soak"]);
-  const shortest = candidates.find(({ name }) => outcomes.some((each) => each.contender === name && isStable(each)));
-  if (!shortest) return;
-  for (const each of [shortest, KEEPALIVED_LIMIT]) await runStage([each], repeat(["power-cut"]));
+  await runStage([KEEPALIVED_LIMIT], ["soak"]);
+  for (const candidate of tokens.toSorted((a, b) => a - b).map(quorateWithToken)) {
+    await runStage([candidate], ["soak"]);
+    if (!outcomes.some((each) => each.contender === candidate.name && isStable(each))) continue;
+    for (const each of [candidate, KEEPALIVED_LIMIT]) await runStage([each], repeat(["power-cut"]));
+    return;
+  }
 }
 
 function repeat(scenarios: readonly ScenarioName[]): readonly ScenarioName[] {

@@ -40,7 +40,7 @@ export function parseOptions(args: readonly string[]): PeersOptions {
     .option("--tokens <ms,...>", "instead, find the shortest of these tokens that is stable, and its outage", (text) =>
       text.split(",").map((each) => parsePositiveInteger(each)),
     )
-    .option("--soak-seconds <count>", "the time for which a token must be stable", parsePositiveInteger, 300)
+    .option("--soak-seconds <count>", "the time for which a token must be stable", parsePositiveInteger, 120)
     .option("--publish", "write the tables into README.md and benchmarks/README.md")
     .parse(args, { from: "user" })
     .opts<PeersOptions>();
