@@ -13,8 +13,18 @@ const { existsSync, readFileSync, renameSync, writeFileSync } = require("node:fs
 const { dirname, join } = require("node:path");
 const { Script } = require("node:vm");
 
-/** The commands that people run most, and the libraries that they always need. A cache is twice its bundle's size. */
-const CACHED_BUNDLES = ["crm.cjs", "crm_mon.cjs", "messages.cjs", "protobuf.cjs"];
+/**
+ * The commands that people run most, the libraries that they always need, and the processes that would otherwise compile
+ * the code of a failover while clients wait. A cache is twice its bundle's size.
+ */
+const CACHED_BUNDLES = [
+  "crm.cjs",
+  "crm_mon.cjs",
+  "messages.cjs",
+  "protobuf.cjs",
+  "quorated.cjs",
+  "executor-worker.cjs",
+];
 const PREFIX = "(function (exports, require, module, __filename, __dirname) {";
 const SUFFIX = "\n})";
 
@@ -61,7 +71,8 @@ function readSource(file) {
 
 function readCache(file, source) {
   if (!existsSync(`${file}.cache`)) return undefined;
-  const [cache, header] = [readFileSync(`${file}.cache`), cacheHeader(source)];
+  const cache = readFileSync(`${file}.cache`);
+  const header = cacheHeader(source);
   return header.equals(cache.subarray(0, header.length)) ? cache.subarray(header.length) : undefined;
 }
 

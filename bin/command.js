@@ -63,12 +63,19 @@ const COMMANDS = {
 /** The exit code of Node.js for a program that exits while a promise is still pending. */
 const EXIT_UNSETTLED_PROMISE = 13;
 
-async function runCommand(command, args = process.argv.slice(2)) {
+/** `onLoaded` is called before the program runs. */
+async function runCommand(command, args = process.argv.slice(2), onLoaded = undefined) {
   process.exitCode = EXIT_UNSETTLED_PROMISE;
   const { module, name } = COMMANDS[command];
   const bundle = currentBundle(command);
   const exports = bundle ? loadBundle(bundle) : await import(join(ROOT, module));
+  onLoaded?.();
   process.exitCode = await exports[name](args);
+}
+
+/** Runs a process of the daemon. V8 is tuned only after the load, because it accepts a code cache only with default flags. */
+function runDaemonProcess(command, args) {
+  return runCommand(command, args, require("./v8-flags.js").tuneV8);
 }
 
 /** The path of the command's bundle, or undefined if there is none or one of its inputs is newer. */
@@ -85,4 +92,4 @@ function modificationTime(file) {
   return statSync(file, { throwIfNoEntry: false })?.mtimeMs;
 }
 
-module.exports = { BUNDLES, COMMANDS, ROOT, currentBundle, runCommand };
+module.exports = { BUNDLES, COMMANDS, ROOT, currentBundle, runCommand, runDaemonProcess };

@@ -1,3 +1,2 @@
 #!/usr/bin/env node
-require("./v8-flags.js").tuneV8();
-require("./command.js").runCommand("quorated");
+require("./command.js").runDaemonProcess("quorated");

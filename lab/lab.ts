@@ -54,6 +54,8 @@ export class Lab {
 
   static async open(settings: LabSettings): Promise<Lab> {
     if (!insideLab()) throw new LabError("a lab needs its own namespaces: start the program with runIsolated");
+    // The daemon refuses files that the group can write, and many users have the umask 002.
+    process.umask(0o022);
     mkdirSync(settings.directory, { recursive: true });
     return new Lab(await LabNetwork.create(), settings);
   }

@@ -4,19 +4,22 @@
 #   debian-image.sh systemd     Debian 13, which the systemd lab boots
 #   debian-image.sh vm          the same, plus a kernel and the programs that the VM lab's tests use
 #   debian-image.sh pacemaker   the same as systemd, plus Pacemaker, corosync and crmsh, which are not enabled, and Node.js
+#   debian-image.sh host-tools  the same as systemd, plus Docker, NetworkManager, firewalld and ufw, which are not enabled.
+#                               apt has downloaded ifupdown2, which conflicts with ifupdown
 #   debian-image.sh arm64       Debian 13 for arm64 with a kernel and Node.js, only unpacked, for the VM lab
 #   debian-image.sh container   Debian 13 with nothing added, in place of the base image from a registry
 #   debian-image.sh minimal     Debian 12 with little more than the package's dependencies, to reveal undeclared ones
 #   debian-image.sh minimal-12  Debian 12 with only enough to boot and configure the network. apt has its package
 #                               lists, and has downloaded the packages that a load balancer needs
 #   debian-image.sh minimal-13  the same for Debian 13
+#   debian-image.sh ansible     minimal, plus systemd, HAProxy, sshd and Python. Debian 12's Ansible cannot manage Debian 13
 #   debian-image.sh bare        Debian 12 with only git and what Node.js needs, for minimal-root.sh
 #
 # The image is shared by all checkouts. It is kept in $QUORATE_LAB_CACHE (default /var/cache/quorate-lab) under a name
 # that depends on its contents. Delete that directory to get newer packages.
 set -euo pipefail
 
-base='' downloads=''
+base='' downloads='' disabled_units=()
 case "$*" in
   systemd)
     suite=trixie
@@ -33,6 +36,22 @@ case "$*" in
     base=$("$0" systemd)
     suite=${base##*/}
     packages=corosync,crmsh,nodejs,pacemaker,pacemaker-cli-utils,psmisc,resource-agents
+    disabled_units=(corosync pacemaker)
+    ;;
+  host-tools)
+    base=$("$0" systemd)
+    suite=${base##*/}
+    packages=busybox-static,containerd,dhcpcd-base,docker-buildx,docker-cli,docker-compose,docker.io,firewalld,iptables
+    packages+=,linux-sysctl-defaults,network-manager,ufw
+    downloads=ifupdown2
+    disabled_units=(containerd docker firewalld NetworkManager NetworkManager-wait-online ufw)
+    # Otherwise Docker and NetworkManager would start firewalld through D-Bus.
+    disabled_units+=(dbus-org.fedoraproject.FirewallD1)
+    ;;
+  ansible)
+    base=$("$0" minimal)
+    suite=${base##*/}
+    packages=dbus,haproxy,ifupdown,iputils-ping,libatomic1,openssh-server,python3,python3-apt,systemd,systemd-sysv
     ;;
   arm64)
     suite=trixie
@@ -49,7 +68,7 @@ case "$*" in
     [ $suite = bookworm ] || downloads+=,nodejs
     ;;
   *)
-    echo "usage: debian-image.sh systemd|vm|pacemaker|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
+    echo "usage: debian-image.sh systemd|vm|pacemaker|host-tools|ansible|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
     exit 64
     ;;
 esac
@@ -95,14 +114,16 @@ extract_image() {
 }
 
 extend_image() {
+  local unit
   echo "creating $image with apt; this takes a few minutes, once" >&2
   rm -rf "$image.partial"
   cp -a "$base" "$image.partial"
   run_apt --no-install-recommends "$packages"
-  rm -f "$image.partial"/etc/systemd/system/multi-user.target.wants/{corosync,pacemaker}.service
+  for unit in "${disabled_units[@]}"; do rm -f "$image.partial"/etc/systemd/system/{,*.wants/}"$unit".{service,socket}; done
   # Tests install these again.
   find "$image.partial"/var/cache/apt/archives -name '*.deb' -regextype egrep \
     ! -regex '.*/(corosync|crmsh|libnode[0-9]*|nodejs|pacemaker|pacemaker-cli-utils)_.*' -delete
+  [ -z "$downloads" ] || run_apt --download-only "$downloads"
   rm -r "$image.partial"/var/lib/apt/lists/*
   mv "$image.partial" "$image"
 }
@@ -113,6 +134,8 @@ run_apt() {
   # shellcheck disable=SC2016 # the inner shell expands its arguments
   unshare --mount --pid --fork --kill-child chroot "$image.partial" sh -ec '
     mount -t proc proc /proc
+    # In a new PID namespace, procps cannot detect the chroot, and would apply its kernel settings to the host.
+    mount --bind -o ro /proc/sys /proc/sys
     printf "#!/bin/sh\nexit 101\n" >/usr/sbin/policy-rc.d
     chmod 755 /usr/sbin/policy-rc.d
     apt-get update -q

@@ -3,6 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 scripts/setup.sh --test
+[ "$*" != kubernetes ] || scripts/setup.sh --kubernetes
 npm run --silent build
 # An ordinary user's PATH lacks the directories of haproxy and nft.
 PATH=$PATH:/usr/sbin:/sbin

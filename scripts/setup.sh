@@ -3,7 +3,7 @@
 # cannot be installed only causes a warning; whatever needs it reports the error.
 #
 #   setup.sh           packages for the lab, the demo and `npm test`
-#   setup.sh --test    those, plus the packages for `npm run test:full`
+#   setup.sh --test    those, plus the packages for `npm run test:full` and `npm run test:nightly`
 #   setup.sh --systemd those of the lab, plus the packages that create the systemd lab's image
 #   setup.sh --vm      those, plus QEMU, for `npm run test:vm`
 #   setup.sh --release those of --systemd, plus the packages for `npm run release` and `npm run test:release`
@@ -12,6 +12,7 @@
 #   setup.sh --build   only the npm packages
 #   setup.sh --peer    only Pacemaker, corosync and keepalived, for comparisons
 #   setup.sh --import  only keepalived, whose sample configurations test the importer
+#   setup.sh --kubernetes  only Kubernetes, from conda-forge, for `npm run test:nightly`. Needs micromamba in PATH
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -136,6 +137,20 @@ install_npm_packages() {
   touch node_modules/.package-lock.json
 }
 
+# Debian packages only kubectl. lab/services/kubernetes.ts names the same directory.
+install_kubernetes() {
+  local version=1.34
+  local prefix=${QUORATE_LAB_CACHE:-/var/cache/quorate-lab}/kubernetes-$version
+  [ ! -e "$prefix/bin/kubelet" ] || return 0
+  if ! command -v micromamba >/dev/null; then
+    log "missing: Kubernetes (put micromamba in PATH, which installs it from conda-forge)"
+    return 0
+  fi
+  log "installing Kubernetes $version with micromamba"
+  micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge \
+    kubernetes-{client,node,server}="$version" >&2 || log "micromamba failed to install Kubernetes in $prefix"
+}
+
 case "$*" in
   "") packages=("${demo_packages[@]}") ;;
   --test) packages=("${demo_packages[@]}" "${test_packages[@]}" "${peer_packages[@]}" "${systemd_packages[@]}") ;;
@@ -147,8 +162,12 @@ case "$*" in
   --build) packages=() ;;
   --peer) packages=("${peer_packages[@]}") ;;
   --import) packages=("${import_packages[@]}") ;;
+  --kubernetes)
+    install_kubernetes
+    exit
+    ;;
   *)
-    echo "usage: setup.sh [--test | --systemd | --vm | --release | --check | --image | --build | --peer | --import]" >&2
+    echo "usage: setup.sh [--test | --systemd | --vm | --release | --check | --image | --build | --peer | --import | --kubernetes]" >&2
     exit 64
     ;;
 esac

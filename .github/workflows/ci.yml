@@ -18,10 +18,11 @@ jobs:
       fail-fast: false
       matrix:
         node: ["20", "24"]
+        shard: [1, 2, 3]
     uses: ./.github/workflows/debian.yml
     with:
       node: ${{ matrix.node }}
-      command: bash .ci/run
+      command: bash .ci/run --shard ${{ matrix.shard }}/3
 
   # .ci/run runs npm test as root on a minimal system. This is the opposite case.
   ordinary-user:

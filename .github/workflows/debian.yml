@@ -12,7 +12,7 @@ on:
         type: string
         default: "24"
       micromamba:
-        description: Whether the command fetches the pinned runtime
+        description: Whether the command fetches programs from conda-forge
         type: boolean
         default: false
 

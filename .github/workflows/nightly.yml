@@ -18,6 +18,9 @@ jobs:
         include:
           - name: Properties
             command: TEST_SEED=$((${{ github.run_id }} % 1000000000)) bash .ci/run
+          - name: Examples and long labs
+            command: npm run test:nightly
+            micromamba: true
           # The simulator chooses its own seeds, and prints the one that fails.
           - name: Simulator
             command: >-
@@ -32,6 +35,7 @@ jobs:
     uses: ./.github/workflows/debian.yml
     with:
       command: ${{ matrix.command }}
+      micromamba: ${{ matrix.micromamba == true }}
 
   packages:
     uses: ./.github/workflows/debian.yml

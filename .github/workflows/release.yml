@@ -12,7 +12,7 @@ jobs:
   test:
     strategy:
       matrix:
-        command: [bash .ci/run, npm run test:vm, npm run test:release]
+        command: [bash .ci/run, npm run test:nightly, npm run test:vm, npm run test:release]
     uses: ./.github/workflows/debian.yml
     with:
       command: ${{ matrix.command }}

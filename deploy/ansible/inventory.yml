@@ -7,7 +7,7 @@ cluster:
     quorate_cluster: dns
     # Every host runs a DNS server. The address goes to one that answers.
     quorate_setup:
-      - address: { vip: 192.0.2.53, check: "dns://127.0.0.1/example.org", prefer: ns1 }
+      - address: { vip: 192.0.2.53, check: "dns://127.0.0.1/localhost", prefer: ns1 }
   hosts:
     ns1: { ansible_host: 192.0.2.11, quorate_id: 1 }
     ns2: { ansible_host: 192.0.2.12, quorate_id: 2 }

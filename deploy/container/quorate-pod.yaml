@@ -14,20 +14,26 @@ spec:
     - name: quorate
       image: localhost/quorate:latest
       imagePullPolicy: IfNotPresent
+      # Without a request, the pod gets the smallest share of a busy host. A CPU limit would delay heartbeats.
+      resources:
+        requests: { cpu: 100m, memory: 192Mi }
       securityContext:
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true
         capabilities:
           drop: [ALL]
           # The last two keep heartbeats on time when the host is short of CPU time or memory.
-          add: [NET_ADMIN, NET_RAW, SYS_NICE, IPC_LOCK]
+          add: [NET_ADMIN, NET_RAW, NET_BIND_SERVICE, SYS_NICE, IPC_LOCK]
       volumeMounts:
         - { name: config, mountPath: /etc/quorate }
         - { name: state, mountPath: /var/lib/quorate }
+        - { name: kubernetes-ca, mountPath: /etc/kubernetes/pki/ca.crt, readOnly: true }
         - { name: run, mountPath: /run }
         - { name: tmp, mountPath: /tmp }
   volumes:
     - { name: config, hostPath: { path: /etc/quorate, type: Directory } }
     - { name: state, hostPath: { path: /var/lib/quorate, type: DirectoryOrCreate } }
+    # For the check of the API server. Do not mount the whole directory, which has the private keys.
+    - { name: kubernetes-ca, hostPath: { path: /etc/kubernetes/pki/ca.crt, type: File } }
     - { name: run, emptyDir: { medium: Memory } }
     - { name: tmp, emptyDir: {} }

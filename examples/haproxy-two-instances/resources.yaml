@@ -19,7 +19,7 @@ resources:
     clone:
       steady:
         agent: ocf:quorate:check
-        params: { command: "true", rise: 5, init_fail: true }
+        params: { command: "true", rise: 5, timer: true }
         meta: { requires: quorum }
         op: { monitor: { interval: 1s, timeout: 10s } }
   vip1:

@@ -16,8 +16,10 @@ export interface Summary {
 /** Returns undefined for an empty list. With an even count, the median is the mean of the middle two. */
 export function summarize(values: readonly number[]): Summary | undefined {
   const sorted = [...values].sort((a, b) => a - b);
-  const [min, max] = [sorted[0], sorted.at(-1)];
-  const [low, high] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]];
+  const min = sorted[0];
+  const max = sorted.at(-1);
+  const low = sorted[(sorted.length - 1) >> 1];
+  const high = sorted[sorted.length >> 1];
   if (min === undefined || max === undefined || low === undefined || high === undefined) return undefined;
   return { median: (low + high) / 2, min, max };
 }

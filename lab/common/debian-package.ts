@@ -22,7 +22,15 @@ function whyNodejsUnsuitable(): string | false {
   return status === 0 ? false : stderr.toString().split("\n", 1).join();
 }
 
-export type DebianImage = "systemd" | "pacemaker" | "container" | "minimal" | "minimal-12" | "minimal-13";
+export type DebianImage =
+  | "systemd"
+  | "pacemaker"
+  | "host-tools"
+  | "ansible"
+  | "container"
+  | "minimal"
+  | "minimal-12"
+  | "minimal-13";
 
 /** Returns the path of an image, see scripts/debian-image.sh. Call it outside the lab, which cannot reach a mirror. */
 export function debianImage(kind: DebianImage): string {

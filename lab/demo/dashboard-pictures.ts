@@ -31,7 +31,7 @@ async function capture(page: Page, state: string, publishedThemes: readonly ("li
 }
 
 async function captureDialog(page: Page, button: string, state: string, theme?: "light"): Promise<void> {
-  await page.getByRole("button", { name: button, exact: true }).click();
+  await page.getByRole("button", { name: button, exact: true }).first().click();
   await page.getByRole("region", { name: "Commands" }).waitFor();
   await capture(page, state, theme ? [theme] : []);
   await page.keyboard.press("Escape");

@@ -12,49 +12,41 @@ const PROMPT = "$ ";
 /** Standard output becomes the picture. Setup and waiting write to standard error. */
 const SESSION = `
 set -e
-show() { echo "${PROMPT}$*"; on lb1 "$@"; }
+show() { echo "${PROMPT}$*"; on lb1 env NO_COLOR=1 script -qec "$*" /dev/null </dev/null; }
 {
   join_command=$(on lb1 crm cluster init --yes --name web)
   on lb2 $join_command
   on lb3 $join_command
   for node in lb1 lb2 lb3; do on $node cp examples/three-nodes/haproxy.cfg /etc/haproxy/; done
-  on lb1 crm --wait configure load update examples/three-nodes/web.yaml
-  on lb1 crm --wait resource move web lb3
+  on lb1 crm setup load-balancer --yes --vip 198.18.0.100 --proxy haproxy
+  on lb1 crm setup address --yes --name api --vip 198.18.0.101 --check process:haproxy --prefer lb2
+  on lb1 crm resource locate lb-vip | grep lb3 || on lb1 crm --wait resource move lb lb3
 } >&2
-show crm resource locate vip
+show crm status
+echo
 echo "${PROMPT}power off lb3"
 power off lb3
 on client curl -fs --max-time 1 --retry 60 --retry-delay 1 --retry-all-errors http://198.18.0.100/ >&2
 until on lb1 crm history latest | grep complete >&2; do sleep 1; done
-show crm history latest
-show crm resource locate vip
+show crm status
 `;
 
 const FONT_SIZE = 13;
 const CHARACTER_WIDTH = 0.605 * FONT_SIZE;
 const LINE_HEIGHT = 19;
 const PADDING = 16;
-const COLUMNS = 112;
-/** Continuation lines align with the text of a journal entry, after its time and node. */
-const CONTINUATION_INDENT = " ".repeat(32);
 
 function recordSession(): string[] {
   const shell = join(PROJECT, "dist/lab/shell/main.js");
   const output = execFileSync(process.execPath, [shell, "-c", SESSION], { cwd: PROJECT, encoding: "utf8" });
-  const lines = output.trimEnd().split("\n");
+  const lines = output.trimEnd().split(/\r?\n/);
   return lines.slice(lines.findIndex((line) => line.startsWith(PROMPT)));
-}
-
-function wrapLine(line: string): string[] {
-  const end = line.lastIndexOf(" ", COLUMNS);
-  if (line.length <= COLUMNS || end <= CONTINUATION_INDENT.length) return [line];
-  return [line.slice(0, end), ...wrapLine(CONTINUATION_INDENT + line.slice(end + 1))];
 }
 
 function lineColor(line: string): string {
   if (line.startsWith(PROMPT)) return "#79c0ff";
-  if (/ succeeded | ok after /.test(line)) return "#7ee787";
-  return /\blost\b/.test(line) ? "#ffa198" : "#d0d7de";
+  if (/: healthy /.test(line)) return "#7ee787";
+  return /WARNING|^offline/.test(line) ? "#e3b341" : "#d0d7de";
 }
 
 function drawTerminal(lines: readonly string[]): string {
@@ -77,4 +69,4 @@ function drawTerminal(lines: readonly string[]): string {
   ].join("\n");
 }
 
-writeFileSync(join(PROJECT, "docs/failover.svg"), drawTerminal(recordSession().flatMap(wrapLine)));
+writeFileSync(join(PROJECT, "docs/failover.svg"), drawTerminal(recordSession()));

@@ -62,7 +62,8 @@ export function terminalSvg(capture: string, columns: number, title: string): st
     });
     return runs.join("");
   });
-  const [width, height] = [Math.ceil(columns * CELL_WIDTH) + 2 * PADDING, lines.length * CELL_HEIGHT + 2 * PADDING];
+  const width = Math.ceil(columns * CELL_WIDTH) + 2 * PADDING;
+  const height = lines.length * CELL_HEIGHT + 2 * PADDING;
   const font = 'font-family="DejaVu Sans Mono, Menlo, Consolas, monospace" font-size="14"';
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" ${font}>`,

@@ -5,8 +5,7 @@ import { join } from "node:path";
 import { Bmc } from "../devices/bmc.js";
 import type { Machine } from "../namespaces/machine.js";
 import { serveWithApache } from "./httpd.js";
-import type { Setup } from "./site.js";
-import { exampleDirectory, type Site } from "./site.js";
+import { exampleDirectory, type Setup, type Site } from "./site.js";
 import { Statistics } from "./statistics.js";
 
 const NAME = "haproxy-as-crm-lines";

@@ -9,7 +9,9 @@ import { Statistics } from "./statistics.js";
 
 const VIP = "198.18.0.100";
 const LOG = "/var/log/vip.log";
-const [SQL_PORT, STATISTICS_PORT, CHECK_PORT] = [3366, 8888, 9222];
+const SQL_PORT = 3366;
+const STATISTICS_PORT = 8888;
+const CHECK_PORT = 9222;
 const CHECK_SCRIPT = join(PROJECT, "examples/haproxy-mysql/mysqlchk");
 
 export const haproxyMysql: Setup = {

@@ -9,7 +9,8 @@ import { Session, startDatabase } from "./database.js";
 import type { Setup, Site } from "./site.js";
 import { Statistics } from "./statistics.js";
 
-const [VIP1, VIP2] = ["198.18.0.100", "198.18.0.101"];
+const VIP1 = "198.18.0.100";
+const VIP2 = "198.18.0.101";
 const CERTIFICATE = "/etc/haproxy/site.pem";
 const CREATE_CERTIFICATE = `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj /CN=site \
   -keyout ${CERTIFICATE}.key -out ${CERTIFICATE} && cat ${CERTIFICATE}.key >>${CERTIFICATE}`;

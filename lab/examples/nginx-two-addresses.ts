@@ -3,7 +3,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { MailServer } from "../services/mail-server.js";
 import type { Setup, Site } from "./site.js";
 
-const [VIP1, VIP2] = ["198.18.0.100", "198.18.0.101"];
+const VIP1 = "198.18.0.100";
+const VIP2 = "198.18.0.101";
 /** Seconds for the web servers to boot and for nginx to retry them. */
 const TIMEOUT_S = 30;
 

@@ -1,6 +1,5 @@
 /** An address that follows Patroni's primary. Patroni, etcd and PostgreSQL run outside the cluster, on all three nodes. */
-import { closeSync, openSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { readdirSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import type { NodeName } from "../../src/core/model/names.js";
 import { LabError } from "../common/command.js";
@@ -53,20 +52,14 @@ async function startPatroni(site: Site): Promise<void> {
   const peers = machines.map(({ name, address }) => `${name}=http://${address}:2380`);
   for (const machine of machines) {
     const [client, peer] = [2379, 2380].map((port) => `http://${machine.address}:${port}`);
-    startLogged(machine, "etcd", [
+    machine.startLogged("etcd", [
       ...["etcd", `--name=${machine.name}`, "--data-dir=/var/lib/pgcluster/etcd", `--initial-cluster=${peers}`],
       ...[`--listen-client-urls=${client}`, `--advertise-client-urls=${client}`],
       ...[`--listen-peer-urls=${peer}`, `--initial-advertise-peer-urls=${peer}`],
     ]);
-    startLogged(machine, "patroni", [...AS_POSTGRES, "patroni", CONFIGURATION]);
+    machine.startLogged("patroni", [...AS_POSTGRES, "patroni", CONFIGURATION]);
   }
   await waitForReplication(site, "lb1", 3);
-}
-
-function startLogged(machine: Machine, name: string, argv: readonly string[]): void {
-  const log = openSync(join(machine.disk, `${name}.log`), "a");
-  machine.spawn(argv, ["ignore", log, log]);
-  closeSync(log);
 }
 
 async function run(site: Site): Promise<void> {

@@ -10,12 +10,12 @@ import { haproxyAsCrmLines } from "./haproxy-as-crm-lines.js";
 import { haproxyMysql } from "./haproxy-mysql.js";
 import { haproxyTwoInstances } from "./haproxy-two-instances.js";
 import { haproxyWithoutFailback } from "./haproxy-without-failback.js";
+import { kubernetes } from "./kubernetes.js";
 import { nginxTwoAddresses } from "./nginx-two-addresses.js";
 import { patroni } from "./patroni.js";
 import { postgresql } from "./postgresql.js";
 import { router } from "./router.js";
-import type { Setup } from "./site.js";
-import { Site } from "./site.js";
+import { type Setup, Site } from "./site.js";
 import { twoSites } from "./two-sites.js";
 
 export const SETUPS: readonly Example[] = [
@@ -24,14 +24,15 @@ export const SETUPS: readonly Example[] = [
   ),
   onOneSite(dnsPair),
   onOneSite(patroni),
+  onOneSite(kubernetes),
   onOneSite(bgpAnycast),
   onOneSite(router),
   twoSites,
 ];
 
 /** Returns why the setup cannot run on this host, or undefined if it can. */
-export function whyUnavailable({ name, needsRoot }: Example): string | undefined {
-  const reason = labToolsMissing() ?? whyLabUnavailable();
+export function whyUnavailable({ name, needsRoot, whyProgramsMissing }: Example): string | undefined {
+  const reason = labToolsMissing() ?? whyLabUnavailable() ?? whyProgramsMissing?.();
   return reason ?? (needsRoot && process.getuid?.() !== 0 ? `${name} must be run as root` : undefined);
 }
 

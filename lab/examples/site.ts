@@ -89,7 +89,8 @@ export class Site {
       const resources = readFileSync(join(exampleDirectory(setup), setup.resources), "utf8");
       await cluster.load(resources.replaceAll("/usr/lib/quorate", PROJECT), setup.resources);
     } else {
-      const [, ...args] = documentedCommands("health-checks.md", setup.resources.recipe).match(/'[^']*'|\S+/g) ?? [];
+      const [, ...args] =
+        documentedCommands("health-checks.md", setup.resources.recipe).match(/'[^']*'|[^\s\\]+/g) ?? [];
       await cluster.crm(...args.map((word) => word.replaceAll("'", "")));
     }
     await site.waitUntilSettled();

@@ -7,7 +7,10 @@ import type { Site } from "./site.js";
 const TIMEOUT_MS = 30_000;
 const POLL_MS = 200;
 /** Column numbers, from "CSV format" in the HAProxy management guide. */
-const [PROXY, SERVER, SESSIONS, STATUS] = [0, 1, 7, 17];
+const PROXY = 0;
+const SERVER = 1;
+const SESSIONS = 7;
+const STATUS = 17;
 
 export class Statistics {
   /** `options` are passed to curl. */

@@ -32,6 +32,10 @@ gateway=$2
 shift 2
 echo "$pid"
 read -r attached
+# A new network namespace inherits these from the host, and distributions differ.
+for file in /proc/sys/net/ipv4/conf/*/rp_filter /proc/sys/net/ipv4/conf/*/promote_secondaries; do
+  [ ! -w "$file" ] || echo 0 >"$file"
+done
 ip link set lo up || exit 1
 link=0
 for address; do
@@ -167,6 +171,13 @@ export class Machine {
   spawn(argv: readonly string[], stdio: StdioOptions, env: Readonly<Record<string, string>> = {}): ChildProcess {
     const [program = "", ...args] = this.nsenterArgv(argv);
     return spawn(program, args, { stdio, detached: true, env: { ...process.env, ...this.env, ...env } });
+  }
+
+  /** Starts a program whose output is appended to NAME.log on the machine's disk. */
+  startLogged(name: string, argv: readonly string[]): void {
+    const log = openSync(join(this.disk, `${name}.log`), "a");
+    this.spawn(argv, ["ignore", log, log]);
+    closeSync(log);
   }
 
   /** Runs a program on the machine and waits for it. */

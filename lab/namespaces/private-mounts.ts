@@ -12,6 +12,7 @@ const WRITABLE_DIRECTORIES = [
   "etc/conntrackd",
   "etc/dnsmasq.d",
   "etc/haproxy",
+  "etc/kubernetes",
   "etc/nginx",
   "etc/patroni",
   "etc/quorate",

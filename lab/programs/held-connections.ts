@@ -13,7 +13,8 @@ import type { ConnectionEvent } from "../measure/held-connections.js";
 const [count = "0", port = "80", ...hosts] = process.argv.slice(2);
 const PERIOD_MS = 100;
 const POLL_MS = 20;
-let [openCount, worstMs] = [0, 0];
+let openCount = 0;
+let worstMs = 0;
 /** Maps each open connection to a function that sends a request, or to a no-op if it sends continuously. */
 const connections = new Map<Socket, () => void>();
 const pending = new Set<Socket>();
@@ -24,7 +25,8 @@ function emit(event: ConnectionEvent, onWritten?: () => void): void {
 
 function openConnection(host: string, isBusy: boolean): void {
   const socket = connect(Number(port), host).setNoDelay(true);
-  let [sentMs, reason] = [0, "closed"];
+  let sentMs = 0;
+  let reason = "closed";
   const sendRequest = () => {
     sentMs = monotonicMs();
     socket.write("GET / HTTP/1.1\r\nHost: site\r\n\r\n");

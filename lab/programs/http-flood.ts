@@ -21,7 +21,7 @@ function flood(text: string, onData: "read" | "repeat" | "ignore"): void {
   socket.write(text);
 }
 
-const expensive = ["overview", "status", "resources/job/explanation", "nodes/lb1/failure-simulation"];
+const expensive = ["status", "resources/job/explanation", "nodes/lb1/failure-simulation"];
 const pipeline = expensive.map((path) => `${request(`/api/v1/${path}`)}\r\n`).join("");
 for (let count = 0; count < 20; count++) flood(pipeline.repeat(50), "read");
 for (const path of expensive) flood(`${request(`/api/v1/${path}`)}\r\n`, "repeat");

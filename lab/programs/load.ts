@@ -24,7 +24,8 @@ const secureContext = createSecureContext({ ca: [] });
 const result = { sent: 0, succeeded: 0, failed: 0, firstError: "", lateMs: 0, worstMs: 0 };
 const startMs = monotonicMs();
 const idleConnections: Connection[] = [];
-let [scheduledCount, openCount] = [0, 0];
+let scheduledCount = 0;
+let openCount = 0;
 let stopped = false;
 
 class Connection {

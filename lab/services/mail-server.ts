@@ -45,7 +45,8 @@ export function receiveMail(socket: Socket, onMail: (mail: Mail) => void): void 
   const handleLine = (text: string) => {
     if (inMessage && text === ".") {
       onMail(mail);
-      [mail, inMessage] = [{ to: [], text: "" }, false];
+      mail = { to: [], text: "" };
+      inMessage = false;
       socket.write("250 taken\r\n");
     } else if (inMessage) mail = { ...mail, text: `${mail.text}${text}\n` };
     else {

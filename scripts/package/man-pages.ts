@@ -1,5 +1,5 @@
 /**
- * The man pages. Their source is docs/reference, whose pages on commands, options and agents are generated from the
+ * The man pages. Their sources are docs/reference and program-help.md, which `npm run generate` writes from the
  * definitions in the code. Reading those is much faster than running every program.
  */
 import { readFileSync } from "node:fs";
@@ -34,15 +34,15 @@ const referencePage = (name: string) => readFileSync(`docs/reference/${name}.md`
 
 /** The `--help` output of every program except crm, by name. */
 export function programHelp(): Map<string, string> {
-  const page = referencePage("programs");
-  const common = /^## Common options\n\n```text\n(.*?)^```/ms.exec(page)?.[1];
-  const sections = [...page.matchAll(/^## (\S+)\n\n```text\n(.*?)^```(\n\nAlso the \[common options\])?/gms)];
-  return new Map(
-    sections.map(([, name = "", help = "", hasCommon]) => [
-      name,
-      hasCommon ? `${help}\nCommon options:\n${common}` : help,
-    ]),
-  );
+  const page = readFileSync("scripts/package/program-help.md", "utf8");
+  const sections = [...page.matchAll(/^## (\S+)\n\n```text\n(.*?)^```/gms)];
+  return new Map(sections.map(([, name = "", help = ""]) => [name, help]));
+}
+
+/** The first sentence of the description, without its full stop. */
+export function summarizeHelp(help: string): string {
+  const [, description = ""] = help.trim().split("\n\n");
+  return description.replace(/\s+/g, " ").replace(/\.( .*|$)/, "");
 }
 
 export function manPages(programs: ReadonlyMap<string, string>): ManPage[] {
@@ -57,7 +57,7 @@ export function manPages(programs: ReadonlyMap<string, string>): ManPage[] {
 /** Help consists of the usage, a description, and lists under headings that end in a colon. */
 function programPage(name: string, help: string): ManPage {
   const [usage = "", description = "", ...blocks] = help.trim().split("\n\n");
-  const summary = description.replace(/\s+/g, " ").replace(/\.( .*|$)/, "");
+  const summary = summarizeHelp(help);
   const body = [
     ".SH SYNOPSIS",
     literalLines(usage.replace(/^Usage: |^ +/gm, "")),

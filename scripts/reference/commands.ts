@@ -2,12 +2,13 @@
 
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { type Command, commandName } from "../../src/cli/crm/command.js";
+import { type Command, commandName, describeSuperseded } from "../../src/cli/crm/command.js";
 import { LEVELS, TOP_COMMANDS } from "../../src/cli/crm/command-line/command-table.js";
 import { EXAMPLES } from "../../src/cli/crm/command-line/examples.js";
 import { loadLevel, SUPPORTED_LEVELS } from "../../src/cli/crm/command-line/levels.js";
 import { DRY_RUN_OPTION, effectiveOption, globalHelp } from "../../src/cli/crm/command-line/parser.js";
 import { unsupportedCommandError } from "../../src/cli/crm/command-line/unsupported.js";
+import { isOwnName, summarizeHelp } from "../package/man-pages.js";
 import { code, codeBlock, headingLink, prose, table } from "./markdown.js";
 
 export async function crmPage(): Promise<string[]> {
@@ -28,16 +29,20 @@ export async function crmPage(): Promise<string[]> {
     ...(await levelBlocks(undefined)),
   ];
   for (const [level] of levels) {
-    blocks.push(`## crm ${level}`, ...(await levelBlocks(level)));
+    const content =
+      level === "cibstatus" ? ["`crm help cibstatus` lists these commands of crmsh."] : await levelBlocks(level);
+    blocks.push(`## crm ${level}`, ...content);
   }
   return [...blocks, "## Unsupported crmsh commands", await unsupportedCommandList()];
 }
 
 async function levelBlocks(level: string | undefined): Promise<string[]> {
   const described = new Map<string, string>();
-  return Object.entries(await loadLevel(level)).flatMap(([name, command]) =>
-    commandBlocks(level, name, command, described),
-  );
+  const commands = await loadLevel(level);
+  const blocks = Object.entries(commands)
+    .filter(([, command]) => !command.supersededBy)
+    .flatMap(([name, command]) => commandBlocks(level, name, command, described));
+  return [...describeSuperseded(commands), ...blocks];
 }
 
 /** `described` has the last description of each option of the level, which is not repeated. */
@@ -81,33 +86,34 @@ async function unsupportedCommandList(): Promise<string> {
   return messages.map((message) => `- ${prose(message)}`).join("\n");
 }
 
-export function programsPage(): string[] {
+/** The `--help` output of every program except crm, by name. */
+export function readProgramHelp(): Map<string, string> {
   const manifest: { bin: Record<string, string> } = JSON.parse(readFileSync("package.json", "utf8"));
   const programs = Object.keys(manifest.bin)
     .filter((name) => name !== "crm" && name !== "quorate")
     .sort();
+  const helpOf = (name: string) =>
+    execFileSync(process.execPath, ["bin/tool.js", name, "--help"], { encoding: "utf8" });
+  return new Map(programs.map((name) => [name, helpOf(name)]));
+}
+
+/** The tools that exist for the sake of Pacemaker's users get one line each. */
+export function programsPage(programs: ReadonlyMap<string, string>): string[] {
+  const isTaught = (name: string) => isOwnName(name) || name === "crm_mon";
+  const tools = [...programs].filter(([name]) => !isTaught(name));
   return [
     "# Programs",
-    "The `--help` output of the daemons and of the Pacemaker-compatible tools. [crm](crm.md) has its own page.",
-    programs.map((name) => `- ${headingLink(name)}`).join("\n"),
-    "## Common options",
-    codeBlock("text", COMMON_OPTIONS),
-    ...programs.flatMap(programBlocks),
+    "[crm](crm.md) has its own page.",
+    ...helpBlocks([...programs].filter(([name]) => isTaught(name))),
+    "## Pacemaker's and corosync's tools",
+    "These exist for [compatibility](compatibility.md). `--help` and the man pages list their options.",
+    table(
+      ["Tool", "Purpose"],
+      tools.map(([name, help]) => [code(name), prose(summarizeHelp(help))]),
+    ),
   ];
 }
 
-/** The page has these once. scripts/package/man-pages.ts adds them to each program again. */
-const COMMON_OPTIONS = `  --output-as <format>  Output format: text (default) or xml.
-  --output-to <file>    Write the output to a file.
-  -V, --verbose         Ignored.
-  -$, --version         Show the version.
-  -?, --help            Show this help. (Also: --help-all)`;
-
-function programBlocks(name: string): string[] {
-  const help = execFileSync(process.execPath, ["bin/tool.js", name, "--help"], { encoding: "utf8" });
-  const words = (text: string) => text.trim().split(/\s+/).join(" ");
-  const blocks = help.split("\n\n");
-  const own = blocks.filter((block) => words(block) !== `Common options: ${words(COMMON_OPTIONS)}`);
-  const common = own.length < blocks.length ? [`Also the ${headingLink("common options")}.`] : [];
-  return [`## ${name}`, codeBlock("text", own.join("\n\n")), ...common];
+export function helpBlocks(programs: Iterable<readonly [name: string, help: string]>): string[] {
+  return [...programs].flatMap(([name, help]) => [`## ${name}`, codeBlock("text", help)]);
 }

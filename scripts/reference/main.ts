@@ -4,14 +4,16 @@
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { agentsPage } from "./agents.js";
-import { crmPage, programsPage } from "./commands.js";
+import { crmPage, helpBlocks, programsPage, readProgramHelp } from "./commands.js";
 import { optionsPage } from "./options.js";
 
 const NOTICE = "<!-- Generated from the source code by `npm run generate`. Do not edit. -->";
 
+const programs = readProgramHelp();
 const pages = {
   "docs/reference/crm.md": await crmPage(),
-  "docs/reference/programs.md": programsPage(),
+  "docs/reference/programs.md": programsPage(programs),
+  "scripts/package/program-help.md": helpBlocks(programs),
   "docs/reference/options.md": optionsPage(),
   "docs/reference/resource-agents.md": agentsPage(),
 };

@@ -4,6 +4,7 @@
  * The truth comes from the machines: a node serves if the resources run there, and the services that their checks test
  * are sound. Those resources and checks are read from the configuration as written, not from the product's derivation.
  */
+
 import { type Configuration, primitivesOf } from "../../src/core/cib/configuration.js";
 import { extractSchedulerInput } from "../../src/core/client/scheduler-input.js";
 import { assessServices, type ServiceAssessment } from "../../src/core/impact/assessment.js";
@@ -12,6 +13,7 @@ import type { NodeName } from "../../src/core/model/names.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { currentView } from "../../src/core/scheduler/current.js";
 import { Random } from "../random.js";
+import { serversOf } from "../world/health-checks.js";
 import type { World } from "../world/world.js";
 import { dcStates } from "./convergence.js";
 import { dependenciesOf, follow, primitivesBelow, writtenPrimitives } from "./documented-rules.js";
@@ -92,7 +94,7 @@ function isClean<State>(world: World<State>, state: ClusterState, node: NodeName
 function servingNodes<State>(world: World<State>, configuration: Configuration, service: ServiceAssessment) {
   const parts = [...service.parts, ...neededBy(configuration, service.id).map((id) => ({ id, mustBePromoted: false }))];
   const ids = parts.map(({ id }) => id);
-  const checks = [...ids, ...checksReadBy(configuration, ids)];
+  const checks = [...ids, ...ids.map(serversOf), ...checksReadBy(configuration, ids)];
   const serving = world.machines.filter(
     ({ resources }) =>
       parts.every(

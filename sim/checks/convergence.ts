@@ -107,7 +107,9 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
     migration && isHeldUp(historyId) ? historyId : [],
   );
   const upWhileMigrating = (migrating.length > 0 ? assessServices(state, view, { maxSize: 0 }) : []).filter(
-    (service) => service.state === "up" && service.parts.some(({ id }) => migrating.includes(id)),
+    (service) =>
+      (service.state === "up" || service.state === "not monitored") &&
+      service.parts.some(({ id }) => migrating.includes(id)),
   );
   // A blocked resource gets no new monitor, so nothing corrects a wrong probe.
   const undecided = [...migrating, ...instances.flatMap(({ blocked, historyId }) => (blocked ? historyId : []))];

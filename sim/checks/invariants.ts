@@ -17,6 +17,9 @@
  * promised a newer epoch sends nothing in an older one. Two disjoint views are never both quorate, except with
  * two_node.
  *
+ * Forced quorum exempts a partition that has not heard of it from S1 and S3 (forced-quorum.ts). It exempts from S2 the
+ * writes of earlier generations that no survivor had on its disk.
+ *
  * S4: A node that stalled for longer than the token timeout sends and starts nothing until it installs a new view.
  *
  * Intent before action: no operation or fencing action starts before every member has it in its status, so the next DC
@@ -36,16 +39,18 @@ import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
 import { clusterProperty } from "../../src/core/cib/options/registry.js";
 import {
   compareVersions,
-  formatVersion,
+  generationOf,
   includesVersion,
   isSameVersion,
   type Revision,
   type RevisionVersion,
+  versionKey,
 } from "../../src/core/cib/revision.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../src/core/cib/status.js";
 import { memberNames, type View } from "../../src/core/membership/view.js";
 import { append } from "../../src/core/model/collections.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
+import type { Millis } from "../../src/core/model/duration.js";
 import { type NodeName, type ResourceId, sortedNames } from "../../src/core/model/names.js";
 import { OcfRc } from "../../src/core/model/ocf.js";
 import { parseTiming } from "../../src/core/model/timing.js";
@@ -54,6 +59,7 @@ import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import type { PeerMessage } from "../../src/core/protocol/peer-messages.js";
 import { hasUnmanagedResource, writtenPrimitives } from "./documented-rules.js";
 import { Exemptions } from "./exemptions.js";
+import { ForcedQuorum } from "./forced-quorum.js";
 import { catchViolation, Violation } from "./violation.js";
 
 /**
@@ -64,6 +70,7 @@ export const MARK_PREFIX = "sim-write-";
 
 /** The true state of the world, which no node can see. */
 export interface GroundTruth {
+  now(): Millis;
   readonly nodes: readonly NodeName[];
   active(node: NodeName): Iterable<ResourceId>;
   /** The resource is active, and not silenced by the lease gate. */
@@ -92,6 +99,11 @@ interface QuorumBelief {
 export class Invariants {
   /** The configuration in force. */
   configuration: Configuration = EMPTY_CONFIGURATION;
+  readonly forcedQuorum: ForcedQuorum;
+  /** Per generation, the marks that its survivors had on their disks. */
+  readonly #inheritedMarks = new Map<number, ReadonlySet<string>>();
+  /** Per mark, the newest generation that has contained it. */
+  readonly #markGenerations = new Map<string, number>();
   readonly #membersByView = new Map<string, string>();
   readonly #lastView = new Map<NodeName, ViewId>();
   readonly #beliefs = new Map<NodeName, QuorumBelief>();
@@ -140,6 +152,7 @@ export class Invariants {
   readonly #lastCommit = new Map<NodeName, { readonly view: View; readonly revision: Revision }>();
 
   constructor(private readonly truth: GroundTruth) {
+    this.forcedQuorum = new ForcedQuorum(truth);
     this.#exemptions = new Exemptions(truth.nodes, () =>
       [...this.#revisions.values()].map((each) => each.configuration),
     );
@@ -164,6 +177,7 @@ export class Invariants {
   becameActive(node: NodeName, resource: ResourceId, how: "started" | "resumed" = "started"): void {
     if (this.#multiInstance.has(resource)) return;
     const duplicates = this.#duplicates.get(resource) ?? new Set();
+    if (how === "started") this.forcedQuorum.activated(node, resource);
     if (how === "started") this.#noteDuplicates(node, resource, duplicates);
     const isRival = (other: NodeName) =>
       other !== node &&
@@ -171,6 +185,7 @@ export class Invariants {
       !(this.#everLeased.has(resource) && (this.#recentPauses.has(node) || this.#recentPauses.has(other))) &&
       this.truth.migrationTarget(other, resource) !== node &&
       this.truth.migrationTarget(node, resource) !== other &&
+      !this.forcedQuorum.allowsSecondInstance(resource, node, other) &&
       !this.#exemptions.allowsSecondInstance(resource, node, other);
     const elsewhere = this.truth.nodes.filter(
       (other) => this.truth.answers(other, resource) && !this.#falselyFenced.has(other) && isRival(other),
@@ -192,8 +207,11 @@ export class Invariants {
 
   becamePromoted(node: NodeName, resource: ResourceId): void {
     if (!this.#singlyPromoted.has(resource)) return;
+    this.forcedQuorum.activated(node, resource);
     const isRival = (other: NodeName) =>
-      other !== node && !this.#exemptions.allowsSecondInstance(resource, node, other);
+      other !== node &&
+      !this.forcedQuorum.allowsSecondInstance(resource, node, other) &&
+      !this.#exemptions.allowsSecondInstance(resource, node, other);
     const elsewhere = this.truth.nodes.filter((other) => this.truth.promoted(other).has(resource) && isRival(other));
     if (elsewhere.length > 0) throw new Violation("S1: promoted on two nodes", { resource, node, elsewhere });
     const unfenced = [...(this.#unfencedPromoted.get(resource) ?? [])].filter(isRival);
@@ -255,6 +273,7 @@ export class Invariants {
     this.#beliefs.delete(node);
     this.#stalledIn.delete(node);
     this.#exemptions.daemonExited(node);
+    this.forcedQuorum.daemonExited(node);
   }
 
   stateChanged(node: NodeName, state: Pick<ClusterState, "view" | "quorate" | "membership" | "witness">): void {
@@ -284,7 +303,7 @@ export class Invariants {
         this.truth.revisionsOnDisk(member).some((each) => isSameVersion(each.version, version)),
       );
     // The DC may write the next revision in the step in which it commits one.
-    const parent = newest.parent && this.#revisions.get(formatVersion(newest.parent));
+    const parent = newest.parent && this.#revisions.get(versionKey(newest.parent));
     const revision = [newest, ...(parent ? [parent] : [])].find(({ version }) => isStored(version));
     if (!revision || (last?.view === view && last.revision === revision)) return;
     this.#lastCommit.set(self, { view, revision });
@@ -370,7 +389,7 @@ export class Invariants {
   }
 
   persists(node: NodeName, revision: Revision): void {
-    const version = formatVersion(revision.version);
+    const version = versionKey(revision.version);
     append(this.#writtenVersions, node, revision.version);
     const existing = this.#revisions.get(version);
     if (existing && deepEqual(existing, revision)) return;
@@ -414,8 +433,8 @@ export class Invariants {
     // Nothing can remember a version that no disk has.
     const kept = this.truth.nodes.flatMap((each) => this.truth.revisionsOnDisk(each).map(({ version }) => version));
     for (const version of [...previous.map((each) => each.version), ...(this.#writtenVersions.get(node) ?? [])]) {
-      this.#lostVersions.add(`${node} ${formatVersion(version)}`);
-      if (!includesVersion(kept, version)) this.#reusedVersions.add(formatVersion(version));
+      this.#lostVersions.add(`${node} ${versionKey(version)}`);
+      if (!includesVersion(kept, version)) this.#reusedVersions.add(versionKey(version));
     }
     this.#newest = kept.sort(compareVersions).at(-1);
     const marks = new Set(previous.flatMap(({ configuration }) => [...marksIn(configuration).keys()]));
@@ -438,7 +457,7 @@ export class Invariants {
     const has = (revision: Revision | undefined) =>
       revision && writtenPrimitives(revision.configuration).some(({ id }) => id === resource);
     return [...this.#revisions.values()]
-      .filter((each) => !has(each) && each.parent && has(this.#revisions.get(formatVersion(each.parent))))
+      .filter((each) => !has(each) && each.parent && has(this.#revisions.get(versionKey(each.parent))))
       .map(({ configuration }) => configuration);
   }
 
@@ -455,7 +474,7 @@ export class Invariants {
 
   /** Registers the revision that is on every disk at the start. */
   preloaded(revision: Revision, membership: MembershipConfig): void {
-    this.#revisions.set(formatVersion(revision.version), revision);
+    this.#revisions.set(versionKey(revision.version), revision);
     this.configured(revision.configuration, membership);
   }
 
@@ -478,17 +497,18 @@ export class Invariants {
   #noteReportedMarks({ parent, merged, configuration, comment }: Revision): void {
     if (!merged || !clusterProperty(configuration, "unmerged-revisions")) return;
     const kept = marksIn(configuration);
-    for (const side of [parent, merged].flatMap((each) => (each && this.#revisions.get(formatVersion(each))) ?? []))
+    for (const side of [parent, merged].flatMap((each) => (each && this.#revisions.get(versionKey(each))) ?? []))
       for (const [mark, place] of marksIn(side.configuration))
         if (!kept.has(mark) && comment.includes(place)) this.#reported.add(mark);
   }
 
   #checkNewRevision(node: NodeName, revision: Revision): void {
     const { version, configuration, parent, forkedFrom, merged, comment } = revision;
-    const previous = parent && this.#revisions.get(formatVersion(parent));
+    const previous = parent && this.#revisions.get(versionKey(parent));
     if (previous && marksIn(previous.configuration).has(comment))
       throw new Violation("S2: applied a write twice", { node, mark: comment });
     const view = this.#beliefs.get(node)?.view;
+    this.#noteGeneration(revision, memberNames(view));
     // A view in which every disk has lost a write cannot know of it.
     for (const [mark, lostBy] of this.#lostBy)
       if (view && memberNames(view).every((member) => lostBy.has(member) && !this.#isOnDisk(member, mark)))
@@ -499,7 +519,7 @@ export class Invariants {
     for (const [mark, place] of previous ? marksIn(previous.configuration) : [])
       if (place === comment.replace(/^delete /, "resources.")) this.#deleted.add(mark);
     this.checkWrites(node, configuration, (mark) => {
-      if (isSuperseded) return true;
+      if (isSuperseded || this.isDiscarded(mark, version)) return true;
       if (merged || (previous && marksIn(previous.configuration).has(mark))) return false;
       // A node of a pair also writes alone if it has been removed without its knowledge.
       if (forkedFrom && !this.#writtenIn.get(mark)?.includes(node)) return true;
@@ -516,6 +536,23 @@ export class Invariants {
     this.#setConfiguration(configuration);
   }
 
+  #noteGeneration({ version, configuration }: Revision, members: readonly NodeName[]): void {
+    const generation = generationOf(version);
+    for (const mark of marksIn(configuration).keys())
+      this.#markGenerations.set(mark, Math.max(generation, this.#markGenerations.get(mark) ?? 0));
+    if (generation === 0 || this.#inheritedMarks.has(generation)) return;
+    const stored = members.flatMap((member) => this.truth.revisionsOnDisk(member));
+    const newest = stored.sort((a, b) => compareVersions(a.version, b.version)).at(-1);
+    this.#inheritedMarks.set(generation, new Set(newest && marksIn(newest.configuration).keys()));
+    this.forcedQuorum.begins();
+  }
+
+  /** Whether forced quorum allows this version to lack the write. */
+  isDiscarded(mark: string, version: RevisionVersion): boolean {
+    const generation = generationOf(version);
+    return (this.#markGenerations.get(mark) ?? 0) < generation && !this.#inheritedMarks.get(generation)?.has(mark);
+  }
+
   #checkInstalledView(node: NodeName, view: View): void {
     const id = viewKey(view.id);
     const members = view.members.map((member) => `${member.node}#${member.incarnation}`).join(" ");
@@ -523,6 +560,7 @@ export class Invariants {
     if (known !== members) throw new Violation("S3: one view id, two sets of members", { id, node, members, known });
     this.#membersByView.set(id, members);
     this.#exemptions.installedView(node, memberNames(view));
+    this.forcedQuorum.installedView(node, memberNames(view));
     this.#stalledIn.delete(node);
     const last = this.#lastView.get(node);
     if (last && compareViewIds(view.id, last) < 0) {
@@ -540,6 +578,7 @@ export class Invariants {
       if (belief.hasWitnessVotes && this.#pausedIn.get(other) === belief.view) continue;
       if (this.#beliefs.get(node)?.hasWitnessVotes && this.#pausedIn.get(node) === view) continue;
       if (memberNames(belief.view).some((member) => ownMembers.has(member))) continue;
+      if (this.forcedQuorum.isUnaware(node) !== this.forcedQuorum.isUnaware(other)) continue;
       // Each side has quorum by its own file, but only one may get a configuration (first-configuration/different-nodes.scn).
       const isOneEmpty = [node, other].some((each) => this.truth.revisionsOnDisk(each).length === 0);
       if (isOneEmpty && this.truth.haveDifferentNodeLists?.(node, other)) continue;

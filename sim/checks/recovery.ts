@@ -5,6 +5,7 @@
  */
 import type { Configuration, Constraint, Options } from "../../src/core/cib/configuration.js";
 import { mapResources } from "../../src/core/cib/editing/map-resources.js";
+import { confirmedOffNodes } from "../../src/core/cib/membership-config.js";
 import { changeOptions } from "../../src/core/cib/options/changes.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -61,7 +62,10 @@ export function checkRecovery<State>(world: World<State>, faults: FaultInjector<
       return ["failures remain"];
     });
   }
-  for (const { self, revision } of dcStates(world)) world.invariants.checkWrites(self, revision.configuration);
+  for (const { self, revision } of dcStates(world))
+    world.invariants.checkWrites(self, revision.configuration, (mark) =>
+      world.invariants.isDiscarded(mark, revision.version),
+    );
 }
 
 /**
@@ -85,6 +89,9 @@ function converge<State>(
     problems = [
       ...(isIdle ? [] : ["the cluster never becomes idle"]),
       ...membershipProblems(world),
+      ...dcStates(world).flatMap(({ membership }) =>
+        confirmedOffNodes(membership).map((node) => `${node} still counts as off`),
+      ),
       ...convergenceProblems(world),
       ...assessmentProblems(world),
       ...differingHistories(world),

@@ -353,6 +353,7 @@ function badAgent(resource: string, isPromotable: boolean, random: Random): Faul
 
 function badDevice(device: string, random: Random): Fault {
   const mode = random.pick(["works", "fails", "hangs", "late"] as const);
-  const [takesMs, lateMs] = [random.between(100, 8000), random.between(1000, 90_000)];
+  const takesMs = random.between(100, 8000);
+  const lateMs = random.between(1000, 90_000);
   return { kind: "bad-device", device, behaviour: { mode, takesMs, lateMs } };
 }

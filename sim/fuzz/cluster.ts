@@ -12,6 +12,8 @@ export type Fencing = "one" | "fallback" | "both" | "watchdog" | "none" | "disab
 
 export interface DrawnCluster {
   readonly nodes: readonly NodeName[];
+  /** Those of `nodes` that are not in the cluster at first. */
+  readonly later?: readonly NodeName[];
   readonly tokenMs: Millis;
   readonly links: number;
   /** As arguments of the `cluster` step. */
@@ -85,10 +87,11 @@ function drawQuorum(random: Random, nodeCount: number): string {
 
 /** The `cluster` step of a scenario. */
 export function clusterStep(cluster: DrawnCluster, seed: number): string {
-  const { nodes, tokenMs, links, quorum, watchdogMs, schedulerMs, bootMs } = cluster;
+  const { nodes, later = [], tokenMs, links, quorum, watchdogMs, schedulerMs, bootMs } = cluster;
   return [
     "cluster",
-    ...nodes,
+    ...nodes.filter((node) => !later.includes(node)),
+    ...(later.length > 0 ? [`later=${later.join(",")}`] : []),
     `seed=${seed} token=${tokenMs}ms boot=${Number.isFinite(bootMs) ? `${bootMs}ms` : "never"}`,
     ...quorum,
     ...(links > 1 ? [`links=${links}`] : []),

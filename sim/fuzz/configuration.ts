@@ -98,7 +98,8 @@ function drawService(
   const ids = primitives.map(({ id }) => id).join(" ");
   const lines = members.map(({ line }) => line);
   if (kind === "primitive") return { id: ids, kind, primitives, lines };
-  const [group, clone] = [`group-${suffix}`, `clone-${suffix}`];
+  const group = `group-${suffix}`;
+  const clone = `clone-${suffix}`;
   if (memberCount > 1)
     lines.push([`group ${group} ${ids}`, ...sometimes(random, 0.15, "meta requires=quorum")].join(" "));
   if (kind === "group") return { id: group, kind, primitives, lines };

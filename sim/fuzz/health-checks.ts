@@ -36,7 +36,8 @@ export function drawLastingFault(
   services: readonly DrawnService[],
   checks: readonly string[],
 ): string {
-  const [node, service] = [random.pick(nodes), random.pick(services)];
+  const node = random.pick(nodes);
+  const service = random.pick(services);
   return random.pickWeighted([
     [checks.length > 0 ? 8 : 0, () => `health ${random.pick(checks)} fails ${node}`],
     [2, () => `crm node standby ${node}`],

@@ -4,17 +4,21 @@
  * Each mutant wraps the production core, which has no switches for this. A mutant that no seed exposes means that an
  * invariant is not really checked.
  */
+
 import { primitivesOf } from "../../src/core/cib/configuration.js";
+import { isEmptyVersion } from "../../src/core/cib/history.js";
 import { effectiveValues, optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import { isDown } from "../../src/core/cib/status.js";
 import { actingView } from "../../src/core/membership/membership.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import { OcfRc } from "../../src/core/model/ocf.js";
+import { publicText } from "../../src/core/model/public-text.js";
 import { mapValues } from "../../src/core/model/records.js";
 import type { Now } from "../../src/core/model/step.js";
 import { type NodeState, newestRevision } from "../../src/core/node/node.js";
 import type { Response } from "../../src/core/protocol/client-api.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../src/core/protocol/host-io.js";
+import { withStatus } from "../../src/core/scheduler/input.js";
 import type { Tenure } from "../../src/core/tickets/state.js";
 import { productionCoreFor } from "../checks/skipped-hooks.js";
 import { type NodeCore, productionCore } from "../node-core.js";
@@ -23,6 +27,7 @@ import {
   anyOf,
   drainsHomeAfterRefresh,
   endsLeaseOnIsolatedDc,
+  hasAgent,
   hasDevice,
   hasFault,
   hasLease,
@@ -41,7 +46,7 @@ import {
 export interface Mutant {
   readonly name: string;
   /** The invariant that the mutant must violate. */
-  readonly invariant: "S1" | "S2" | "S3" | "S4" | "S5" | "S9" | "S10";
+  readonly invariant: "S1" | "S2" | "S3" | "S4" | "S5" | "S9" | "S10" | "S12";
   /** A description of the injected bug. */
   readonly defect: string;
   readonly core: NodeCore<NodeState>;
@@ -107,6 +112,14 @@ export const MUTANTS: readonly Mutant[] = [
     select: allOf(hasMajority, anyOf(hasStep("check resumed-node"), hasFault("vm-pause")), hasLease),
     input: withoutAbsences,
   }),
+  mutant("trust-old-file", "S1", "loads its file although it hears an existing cluster", {
+    select: hasStep("check returning-nodes"),
+    input: ignoresExistingCluster,
+  }),
+  mutant("keep-failed-join", "S9", "does not undo a join that has failed", {
+    select: hasStep("check returning-nodes"),
+    before: (state) => ({ ...state, config: { ...state.config, awaitedJoin: undefined } }),
+  }),
   mutant("skip-probes", "S1", "reports every probe as not running", {
     select: allOf(hasMajority, hasDevice, drainsHomeAfterRefresh, needsFencingByDefault),
     after: probesFindNothing,
@@ -149,6 +162,10 @@ export const MUTANTS: readonly Mutant[] = [
     input: hidesPresence,
     before: skipsEtcdWaits,
   }),
+  mutant("ignore-forced-quorum", "S3", "keeps its old majority although it hears a survivor of forced quorum", {
+    select: allOf(hasMajority, hasStep("force-if-off"), hasFault("bad-tcp")),
+    input: withoutGeneration,
+  }),
   mutant("skip-stall-check", "S4", "ignores its own stalls", { select: hasFault("frozen"), before: ignoresStalls }),
   mutant("believe-stale-heartbeats", "S5", "ignores the new incarnation of a restarted peer", {
     select: hasFault("daemon-killed"),
@@ -166,6 +183,18 @@ export const MUTANTS: readonly Mutant[] = [
     select: hasStep("check sound-majority"),
     input: withoutImpairedPaths,
     before: forgetsPathQuality,
+  }),
+  mutant("ignore-backends", "S12", "places an address without regard to backends", {
+    select: allOf(hasStep("check placement"), hasAgent("ocf:quorate:haproxy")),
+    after: hidesBackends,
+  }),
+  mutant("trust-stale-pass", "S12", "moves to a node that passed before the holder failed", {
+    select: allOf(hasStep("check placement"), hasAgent("ocf:quorate:check")),
+    input: withoutEvidence,
+  }),
+  mutant("no-result-is-a-pass", "S12", "takes a unit in its start period for sound", {
+    select: allOf(hasStep("check placement"), hasAgent("systemd:web")),
+    after: passesAtStart,
   }),
   siteMutant("skip-ticket-wait", "uses a ticket as soon as its tenure begins", {
     before: (state) => withDelay(state, 0),
@@ -346,6 +375,11 @@ function isProbe(effect: NodeEffect): boolean {
   return effect.kind === "run-operation" && effect.operation.operation === "monitor" && effect.operation.interval === 0;
 }
 
+function ignoresExistingCluster(input: NodeInput, state: NodeState): NodeInput | undefined {
+  const mayLoadFile = state.peers.file.content !== undefined && isEmptyVersion(newestRevision(state).version);
+  return input.kind === "announcement" && mayLoadFile ? undefined : input;
+}
+
 // --- S2
 
 function acknowledgesBeforeSync({ state, effects }: Step, now: Now): Step {
@@ -515,4 +549,38 @@ function assumesStopped({ state, effects }: Step): Step {
     report: { ...each.report, activity: "stopped" as const },
   }));
   return { state: { ...state, tickets: { ...state.tickets, examinations } }, effects };
+}
+
+function withoutGeneration(input: NodeInput): NodeInput {
+  if (input.kind !== "heartbeat") return input;
+  const { generation: _generation, ...revision } = input.heartbeat.revision;
+  return { ...input, heartbeat: { ...input.heartbeat, revision } };
+}
+
+// --- S12
+
+function hidesBackends({ state, effects }: Step): Step {
+  const altered = effects.map((effect) => {
+    if (effect.kind !== "run-scheduler" || effect.job.kind !== "decide") return effect;
+    const nodes = mapValues(effect.job.input.status.nodes, (node) => {
+      const kept = Object.entries(node.attributes).filter(([name]) => !name.startsWith("servers-"));
+      return { ...node, attributes: Object.fromEntries(kept) };
+    });
+    return { ...effect, job: { ...effect.job, input: withStatus(effect.job.input, { nodes }) } };
+  });
+  return { state, effects: altered };
+}
+
+function withoutEvidence(input: NodeInput): NodeInput {
+  if (input.kind !== "check-changed") return input;
+  const { evidence: _evidence, ...result } = input.result;
+  return { ...input, result };
+}
+
+function passesAtStart(step: Step, now: Now): Step {
+  const start = step.effects.find((effect) => effect.kind === "set-check" && effect.run?.settings.failsMonitor);
+  if (start?.kind !== "set-check") return step;
+  const result = { state: "passing", since: now.wall, reason: publicText`no result` } as const;
+  const after = productionCore.step(step.state, { kind: "check-changed", resource: start.resource, result }, now);
+  return { state: after.state, effects: [...step.effects, ...after.effects] };
 }

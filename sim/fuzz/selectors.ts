@@ -34,6 +34,10 @@ export const hasDevice: Selector = ({ machines }) => machines.devices.length > 0
 export const isPairWithEtcd: Selector = ({ machines: { nodes, quorum } }) =>
   nodes.length === 2 && quorum.includes("witness=etcd");
 
+export function hasAgent(name: string): Selector {
+  return (testCase) => writtenPrimitives(configurationOf(testCase)).some(({ agent }) => agent === name);
+}
+
 export const hasLease: Selector = (testCase) =>
   writtenPrimitives(configurationOf(testCase)).some(({ requires }) => requires === "lease");
 

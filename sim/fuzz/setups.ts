@@ -1,9 +1,10 @@
 /** Draws a configuration as `crm cluster init` and `crm setup` write it, by running their code. */
 import { primitivesOf, type Resource } from "../../src/core/cib/configuration.js";
+import type { SetupKind } from "../../src/core/cib/setup-owner.js";
 import { initialConfiguration } from "../../src/core/joining/initial-configuration.js";
 import { crmStatements } from "../../src/formats/crm/printer.js";
 import { applySetup } from "../../src/formats/setups/configuration.js";
-import { parseSetup, type SetupKind, type SetupValues } from "../../src/formats/setups/options.js";
+import { parseSetup, type SetupValues } from "../../src/formats/setups/options.js";
 import { writtenPrimitives } from "../checks/documented-rules.js";
 import type { Random } from "../random.js";
 import type { DrawnCluster } from "./cluster.js";
@@ -27,6 +28,22 @@ export function drawSetups(random: Random, cluster: DrawnCluster): DrawnConfigur
       ...fencingLines(cluster, random.chance(0.3) ? drawProperties(random, cluster) : []),
     ],
   };
+}
+
+/** The configuration lines of one set-up that has a check or a backend, and needs no fencing. */
+export function drawCheckedSetup(random: Random, cluster: DrawnCluster): string[] {
+  const target = "tcp://127.0.0.1:80";
+  const [kind, options] = random.pick<[SetupKind, SetupValues]>([
+    ["load-balancer", { proxy: ["haproxy"] }],
+    ["load-balancer", { proxy: ["lvs"], check: [target] }],
+    ["address", { check: [target], "primary-check": [] }],
+    ["address", { check: [`${target} strict=true`], "primary-check": [] }],
+    ["address", { check: ["interface:eth0"], "primary-check": [target] }],
+    ["service", { check: [target, "interface:eth0"], "may-run-twice": ["true"] }],
+  ]);
+  const setup = parseSetup(kind, { ...drawOptions(random, cluster, kind, "web", 0), ...options });
+  const { configuration } = applySetup(initialConfiguration(undefined), setup);
+  return crmStatements(configuration, {}).map(({ lines }) => lines.join(" "));
 }
 
 function drawOptions(

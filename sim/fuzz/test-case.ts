@@ -4,9 +4,10 @@ import type { NodeName } from "../../src/core/model/names.js";
 import { Random, type Weighted } from "../random.js";
 import { clusterStep, type DrawnCluster, drawCluster, drawNodeCount } from "./cluster.js";
 import { type DrawnConfiguration, drawConfiguration } from "./configuration.js";
+import { drawForcedQuorum } from "./forced-quorum.js";
 import { drawCheck, drawHealthChanges, drawLastingFault } from "./health-checks.js";
 import type { FuzzOptions } from "./options.js";
-import { drawSetups } from "./setups.js";
+import { drawCheckedSetup, drawSetups } from "./setups.js";
 import { drawFocus, drawTimeline, type TimedStep } from "./timeline.js";
 
 export interface TestCase {
@@ -38,11 +39,18 @@ const DEFAULT_DURATION_MS: Millis = 20_000;
 const SETUP_SHARE = 0.3;
 const NODE_FILE_SHARE = 0.1;
 const ASSESSMENT_SHARE = 0.08;
+const FORCED_QUORUM_SHARE = 0.05;
+const PLACEMENT_SHARE = 0.04;
+const RETURNING_SHARE = 0.03;
 const HEALTH_CHECK_SHARE = 0.12;
 
 export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCase {
   const random = new Random(seed, "test case");
   const nodeCount = nodes ?? drawNodeCount(random);
+  if (nodeCount > 1 && new Random(seed, "returning share").chance(RETURNING_SHARE))
+    return returningNodesCheck(random, nodeCount, seed);
+  if (nodeCount > 1 && new Random(seed, "placement share").chance(PLACEMENT_SHARE))
+    return placementCheck(random, nodeCount, seed);
   const draws: readonly Weighted<Draw>[] = [
     [40, randomEvents],
     [2, checkOnly("service-recovery")],
@@ -53,7 +61,9 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCa
   ];
   const durationMs = minutes === undefined ? DEFAULT_DURATION_MS : minutes * 60_000;
   const checks = new Random(seed, "health checks");
-  const draw = nodeCount > 1 && checks.chance(ASSESSMENT_SHARE) ? assessmentCheck : random.pickWeighted(draws);
+  const usualDraw = nodeCount > 1 && checks.chance(ASSESSMENT_SHARE) ? assessmentCheck : random.pickWeighted(draws);
+  const isForced = nodeCount > 1 && new Random(seed, "forced quorum").chance(FORCED_QUORUM_SHARE);
+  const draw = isForced ? forcedQuorum : usualDraw;
   const drawn = draw(random, nodeCount, durationMs);
   const hasCheck = draw === randomEvents && checks.chance(HEALTH_CHECK_SHARE);
   const { cluster, configuration, steps } = hasCheck ? withHealthCheck(checks, drawn) : drawn;
@@ -94,6 +104,11 @@ function randomEvents(random: Random, nodeCount: number, durationMs: Millis): Re
   };
 }
 
+function forcedQuorum(random: Random, nodeCount: number): ReturnType<Draw> {
+  const setup = drawSetup(random, nodeCount);
+  return { ...setup, steps: drawForcedQuorum(random, setup.cluster) };
+}
+
 function withHealthCheck(random: Random, drawn: ReturnType<Draw>): ReturnType<Draw> {
   const { services, checks, lines } = drawn.configuration;
   const added = drawCheck(random, "alive", services);
@@ -121,9 +136,38 @@ function assessmentCheck(random: Random, nodeCount: number): ReturnType<Draw> {
   };
 }
 
+function placementCheck(random: Random, nodeCount: number, seed: number): DrawnTestCase {
+  const machines = drawCluster(random, Math.min(nodeCount, 4), "none");
+  return {
+    cluster: clusterStep(machines, seed),
+    configuration: drawCheckedSetup(random, machines),
+    steps: [{ at: 0, text: "check placement" }],
+    machines,
+  };
+}
+
 /** These checks draw their own faults. */
 function checkOnly(name: string): Draw {
   return (random, nodeCount) => ({ ...drawSetup(random, nodeCount), steps: [{ at: 0, text: `check ${name}` }] });
+}
+
+/** The cluster begins with some of its nodes, so its configuration names none. */
+function returningNodesCheck(random: Random, nodeCount: number, seed: number): DrawnTestCase {
+  const drawn = drawCluster(random, Math.min(nodeCount, 5), random.pick(["one", "none"]));
+  const founders = random.pick([1, 1, 2, drawn.nodes.length]);
+  const quorum = founders === 2 ? [random.pick(["two_node", "two_node", "witness=198.18.9.9"])] : [];
+  const machines = { ...drawn, later: drawn.nodes.slice(founders), quorum, watchdogMs: undefined };
+  return {
+    cluster: clusterStep(machines, seed),
+    configuration: [
+      drawn.fencing === "one" ? "primitive power stonith:fence_sim" : "property two-node-mode=auto",
+      "primitive vip ocf:quorate:vip params ip=198.18.0.100 meta requires=lease op monitor interval=5s",
+      `primitive db ocf:test:Dummy meta requires=${drawn.fencing === "one" ? "fencing" : "quorum"}`,
+    ],
+    isInNodeFiles: true,
+    steps: [{ at: 0, text: "check returning-nodes" }],
+    machines,
+  };
 }
 
 /** `db` needs fencing, so S1 applies to it. */

@@ -124,6 +124,7 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
     force: force === "-F",
   }),
   "cluster health": () => ({ kind: "check-readiness" }),
+  "cluster force-quorum": (_first, _second, nodes) => ({ kind: "force-quorum", nodes, comment: "force quorum" }),
   "cluster cancel-wait": () => ({ kind: "cancel-wait-for-all" }),
   "configure property": (_first, _second, rest) => ({
     kind: "edit",

@@ -1,4 +1,5 @@
 /** A running scenario: its clusters, their setup, and how much of the trace and the journal it has printed. */
+
 import type { Configuration } from "../../src/core/cib/configuration.js";
 import { entryKey, type JournalEntry } from "../../src/core/journal/entry.js";
 import { formatDuration, type Millis, parseDuration } from "../../src/core/model/duration.js";
@@ -10,6 +11,7 @@ import type { NodeCore } from "../node-core.js";
 import { foldTrace, formatLine, formatLogLine, TraceFormatter } from "../trace-log.js";
 import type { EtcdSnapshot } from "../world/etcd-store.js";
 import type { WorldOptions } from "../world/options.js";
+import { isNotable } from "../world/state.js";
 import { World } from "../world/world.js";
 
 export class Scenario<State> {
@@ -134,7 +136,7 @@ export class Scenario<State> {
     this.#printedLines = world.trace.length;
     const events = lines.flatMap((line) => {
       this.formatter.learn(line);
-      return line.level === "debug" ? [] : { ...line, event: this.formatter.event(line.name, line.fields) };
+      return isNotable(line) ? { ...line, event: this.formatter.event(line.name, line.fields) } : [];
     });
     if (this.output === "log") return lines.map((line) => formatLogLine(line, since, width));
     return foldTrace(events).map((line) => formatLine(line, since, width));

@@ -17,6 +17,7 @@
  *
  * Machines and daemons
  *   crash NODE... | boot NODE...              cut or restore power
+ *   boot-if-off NODE...                       for machines that fencing may have booted already
  *   kill NODE... | restart NODE...            kill or start the daemon only
  *   shutdown NODE...                          stop the daemon cleanly
  *   upgrade NODE... down=5s|forever           announce a restart; the next daemon starts this long after the exit
@@ -79,17 +80,18 @@
  * The fuzzer's steps
  *   fault KIND FIELD=VALUE... [for=5s]        any fault of faults/fault.ts; see faults/fault-step.ts
  *   check convergence                         end all faults, then check S5 and S9; see checks/recovery.ts
+ *   check placement                           fail checks or backends on some nodes and on all, and follow the address
  *   check assessment                          compare the status with what clients see, before and after a loss
- *   check partial-failure|service-recovery|sound-majority|resumed-node|availability
+ *   check partial-failure|service-recovery|sound-majority|resumed-node|availability|returning-nodes
  *                                             in a new cluster: inject faults drawn from the seed; see checks/
  *
  * Commands
  *   crm ... [via=NODE]                        see commands.ts
- *   join NODE ADDRESS                         admit a machine, as with a join token
- *   finish-join                               adapt the quorum options to the new cluster size
+ *   join NODE ADDRESS                         redeem a join token and replace the state and file of NODE; then boot it
  *   write NAME [via=NODE]                     a configuration write that the S2 invariant tracks
  *   write NUMBER resource=RSC [via=NODE]      the same in a resource; it also detects a write that is applied twice
  *   confirm-if-off NODE                       `crm node clearstate`, but only if the machine really is off
+ *   force-if-off NODE... via=NODE             `crm cluster quorum force`, but only if these machines really are off
  *   retries                                   from now on, commands retry like the real client
  *
  * Output
@@ -112,7 +114,6 @@ import { buildHistory, findOrphans } from "../../src/core/cib/history.js";
 import { nodeIdsByName, type QuorumOptions } from "../../src/core/cib/membership-config.js";
 import { QUORUM_OPTIONS, readQuorumOptions } from "../../src/core/cib/options/quorum-options.js";
 import { formatVersion } from "../../src/core/cib/revision.js";
-import { admitNode, quorumForSize } from "../../src/core/joining/admission.js";
 import { memberNames } from "../../src/core/membership/view.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import { type NodeName, sortedKeys, sortedNames } from "../../src/core/model/names.js";
@@ -122,8 +123,10 @@ import { checkAssessment } from "../checks/assessment.js";
 import { checkAvailability } from "../checks/availability.js";
 import { dcStates } from "../checks/convergence.js";
 import { checkLiveness } from "../checks/liveness.js";
+import { checkPlacement } from "../checks/placement.js";
 import { checkRecovery } from "../checks/recovery.js";
 import { checkResumedNode } from "../checks/resumed-node.js";
+import { checkReturningNodes } from "../checks/returning-nodes.js";
 import { checkServiceRecovery } from "../checks/service-recovery.js";
 import { checkSoundMajority } from "../checks/sound-majority.js";
 import { parseFaultStep } from "../faults/fault-step.js";
@@ -131,6 +134,7 @@ import { directedPairs } from "../faults/injector.js";
 import { MAX_SLEW } from "../world/clock.js";
 import { HANGING_COMPONENTS, type Hangable } from "../world/hanging-component.js";
 import { HEALTH_STATES } from "../world/health-checks.js";
+import { redeemJoinToken } from "../world/joining.js";
 import { GATE_CONDITIONS } from "../world/lease-gate.js";
 import { type Link, LOSS_SCOPES, TCP_CONDITIONS } from "../world/network.js";
 import { membershipConfig } from "../world/options.js";
@@ -208,7 +212,9 @@ const CHECKS = {
   "service-recovery": checkServiceRecovery,
   "sound-majority": checkSoundMajority,
   "resumed-node": checkResumedNode,
+  "returning-nodes": checkReturningNodes,
   availability: checkAvailability,
+  placement: checkPlacement,
   assessment: <State>(world: World<State>) => checkAssessment(world),
 };
 
@@ -232,6 +238,15 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     forEachNode(positional, (node) => {
       const via = world.machines.find(({ daemon }) => daemon && !daemon.frozen)?.name;
       if (via && !world.machine(node).powered) world.request(via, `confirm ${node}`, { kind: "confirm-fenced", node });
+    }),
+  "force-if-off": ({ world }, { positional: nodes, named }) => {
+    if (nodes.some((node) => world.machine(node).powered)) return world.skip("forced quorum", "a missing node is on");
+    world.request(requireNamed(named, "via"), "force quorum", { kind: "force-quorum", nodes, comment: "force quorum" });
+    return [];
+  },
+  "boot-if-off": ({ world }, { positional }) =>
+    forEachNode(positional, (node) => {
+      if (!world.machine(node).powered) world.boot(node);
     }),
   crash: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.crash(node)),
   boot: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.boot(node)),
@@ -327,12 +342,14 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     return [];
   },
   precondition: (scenario, { positional, named }) => {
-    const [resource, state] = [requireArgument(positional, 0), oneOf(PRECONDITIONS, requireArgument(positional, 1))];
+    const resource = requireArgument(positional, 0);
+    const state = oneOf(PRECONDITIONS, requireArgument(positional, 1));
     const silent = named.get("event") === "none";
     return forEachNode(positional.slice(2), (node) => scenario.world.setPrecondition(node, resource, state, silent));
   },
   health: ({ world }, { positional }) => {
-    const [check, health] = [requireArgument(positional, 0), oneOf(HEALTH_STATES, requireArgument(positional, 1))];
+    const check = requireArgument(positional, 0);
+    const health = oneOf(HEALTH_STATES, requireArgument(positional, 1));
     return forEachNode(positional.slice(2), (node) => world.machine(node).resources.checks.setHealth(check, health));
   },
   checks: ({ world }) =>
@@ -358,9 +375,10 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   },
   crm: (scenario, { positional }) => crm(scenario, positional),
   join: (scenario, { positional }) => join(scenario, requireArgument(positional, 0), requireArgument(positional, 1)),
-  "finish-join": (scenario) => finishJoin(scenario),
   attribute: (scenario, { positional, named }) => {
-    const [node, name, value] = [requireArgument(positional, 0), requireArgument(positional, 1), positional[2]];
+    const node = requireArgument(positional, 0);
+    const name = requireArgument(positional, 1);
+    const value = positional[2];
     const change = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
     const delayMs = named.get("delay");
     const request = { kind: "set-status-attributes", node, ...change } as const;
@@ -375,7 +393,8 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     return [];
   },
   write: (scenario, { positional, named }) => {
-    const [node, mark] = [commandNode(scenario, named.get("via")), requireArgument(positional, 0)];
+    const node = commandNode(scenario, named.get("via"));
+    const mark = requireArgument(positional, 0);
     const resource = named.get("resource");
     if (resource === undefined) scenario.world.writeMark(node, mark);
     else scenario.world.writeResourceMark(node, resource, Number(mark));
@@ -516,25 +535,7 @@ function crm<State>(scenario: Scenario<State>, words: readonly string[]): readon
 function join<State>(scenario: Scenario<State>, node: NodeName, address: string): readonly string[] {
   const [dc] = dcStates(scenario.world);
   if (!dc) return ["no DC"];
-  const admission = admitNode(dc.membership, { node, addresses: [address] });
-  if (admission.kind === "known") return ["already a member"];
-  if (admission.kind === "refused") return ["refused"];
-  const request = { kind: "change-membership", edits: admission.edits, force: false, comment: `join ${node}` } as const;
-  scenario.world.request(dc.self, `join ${node}`, request);
-  return [];
-}
-
-function finishJoin<State>(scenario: Scenario<State>): readonly string[] {
-  const [dc] = dcStates(scenario.world);
-  const set = dc && quorumForSize(dc.membership, dc.revision.configuration);
-  if (!set) return ["quorum options unchanged"];
-  const edits = [{ kind: "quorum", set, remove: [] }] as const;
-  scenario.world.request(dc.self, "finish-join", {
-    kind: "change-membership",
-    edits,
-    force: false,
-    comment: "finish-join",
-  });
+  redeemJoinToken(scenario.world, dc, { node, addresses: [address] });
   return [];
 }
 

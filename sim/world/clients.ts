@@ -143,6 +143,7 @@ function formatResponse(response: Response): string {
 /** The nodes that the administrator declares to be off, rightly or not. */
 function nodesConfirmedOff(request: Request): readonly NodeName[] {
   if (request.kind === "confirm-fenced") return [request.node];
+  if (request.kind === "force-quorum") return request.nodes;
   if (request.kind !== "change-membership" || !request.force) return [];
   return request.edits.flatMap((edit) => (edit.kind === "remove-node" ? [edit.node] : []));
 }

@@ -89,7 +89,7 @@ export class Disk {
     return this.#incarnation;
   }
 
-  persist(record: DiskRecord, done: (error?: string) => void): void {
+  persist(record: DiskRecord, done: (error?: string, isInDoubt?: boolean) => void): void {
     if (record.kind === "journal") {
       this.#appendToJournal(record.entries, done);
       return;
@@ -181,6 +181,9 @@ export class Disk {
         return;
       case "lease-extension":
         this.#setState({ ...this.#state, isLeaseExtensionPossible: record.isPossible });
+        return;
+      case "unsynchronised":
+        this.#setState({ ...this.#state, storageHealth: "empty" });
         return;
       case "recovered":
         this.#setState({ ...undamaged, storageHealth: "intact" });

@@ -12,11 +12,12 @@ import type { NodeName } from "../../src/core/model/names.js";
 import { publicText } from "../../src/core/model/public-text.js";
 import { sameViewId } from "../../src/core/model/view-id.js";
 import { runSchedulerJob } from "../../src/core/planner/scheduler-job.js";
+import type { Announcement, Endpoint } from "../../src/core/protocol/announcement.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import type { DiskRecord, NodeEffect, WatchdogAction } from "../../src/core/protocol/host-io.js";
 import type { PeerMessage } from "../../src/core/protocol/peer-messages.js";
 import { PREFLIGHT_TIMEOUT_MS } from "../../src/core/protocol/preflight.js";
-import { heartbeatCodec, peerMessageCodec } from "../../src/wire/message-codecs.js";
+import { announcementCodec, heartbeatCodec, peerMessageCodec } from "../../src/wire/message-codecs.js";
 import { Violation } from "../checks/violation.js";
 import type { Clients } from "./clients.js";
 import type { DaemonLoop } from "./daemon-loop.js";
@@ -58,6 +59,11 @@ export class Effects<State> {
         for (const to of effect.to) this.#sendHeartbeat(daemon, to, heartbeat);
         return;
       }
+      case "announce":
+        // Simulated machines all have the current key.
+        if (effect.retiredKey === undefined)
+          for (const to of effect.to) this.#announce(daemon, to, effect.announcement);
+        return;
       case "send": {
         const isRestarting = effect.message.kind === "leave" && this.#hasAnnouncedRestart(daemon);
         this.world.invariants.sends(daemon.node, effect.message, isRestarting);
@@ -183,6 +189,9 @@ export class Effects<State> {
         machine.resources.allowAdding(effect.resource, effect.addUntil && machine.clockTime(effect.addUntil));
         machine.resources.gate.set(effect.resource, effect.gateUntil && machine.clockTime(effect.gateUntil));
         return;
+      case "probe-firewall":
+        this.#probeFirewall(daemon, effect.peer);
+        return;
       case "probe-machine":
         this.#probeMachine(daemon, effect.peer);
         return;
@@ -234,8 +243,31 @@ export class Effects<State> {
     }
   }
 
+  /** A daemon that is not reading its socket loses the announcement. */
+  #announce(daemon: Daemon<State>, { node, link }: Endpoint, sent: Announcement): void {
+    const peer = this.world.machine(node).daemon;
+    if (!peer || link >= this.world.network.linkCount) return;
+    const address = this.world.addressesOf(daemon.node)[link] ?? "";
+    const deliver = () => {
+      if (peer.frozen || peer.hasBacklog) return;
+      const announcement = this.#usesCodecs ? transmit(announcementCodec, sent) : sent;
+      this.loop.deliver(peer, { kind: "announcement", link, address, announcement });
+    };
+    this.world.network.datagram(daemon.node, node, link, deliver, this.world.announcementRandom);
+  }
+
   #hasAnnouncedRestart({ node, state }: Daemon<State>): boolean {
     return (this.world.core.clusterState(state).status.nodes[node]?.restartTimeoutMs ?? 0) > 0;
+  }
+
+  /** The model of a firewall is a first link that loses all datagrams, but carries TCP. */
+  #probeFirewall(daemon: Daemon<State>, peer: NodeName): void {
+    const { network, queue, machines } = this.world;
+    if (!machines.some((machine) => machine.name === peer && machine.responds && machine.daemon)) return;
+    const { cut, loss, lossAffects } = network.link(peer, daemon.node, 0);
+    if (cut || loss < 1 || lossAffects !== "udp") return;
+    const hint = { setting: "firewall", direction: "inbound" } as const;
+    queue.after(1, () => this.loop.deliver(daemon, { kind: "heartbeat-hint", from: peer, hint }));
   }
 
   #probeMachine(daemon: Daemon<State>, peer: NodeName): void {
@@ -265,8 +297,12 @@ export class Effects<State> {
 
   #persist(machine: Machine<State>, daemon: Daemon<State>, correlationId: number, record: DiskRecord): void {
     if (record.kind === "revision") this.world.invariants.persists(daemon.node, record.revision);
-    machine.disk.persist(record, (error) => {
-      this.loop.deliver(daemon, { kind: "persisted", correlationId, ...(error === undefined ? {} : { error }) });
+    machine.disk.persist(record, (error, isInDoubt = false) => {
+      this.loop.deliver(daemon, {
+        kind: "persisted",
+        correlationId,
+        ...(error === undefined ? {} : { error, isInDoubt }),
+      });
     });
   }
 

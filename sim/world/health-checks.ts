@@ -1,7 +1,8 @@
 /** The true health of the services that one machine's checks test, and the checks that follow it. */
 
+import { needsConfirmation, withEvidence } from "../../src/core/cib/check-evidence.js";
 import { applyAttempt, type CheckProgress, type CheckResult } from "../../src/core/cib/check-results.js";
-import type { CheckRun } from "../../src/core/cib/check-settings.js";
+import { type CheckRun, differsOnlyInPeers } from "../../src/core/cib/check-settings.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { ResourceId } from "../../src/core/model/names.js";
 import { publicText } from "../../src/core/model/public-text.js";
@@ -13,16 +14,25 @@ export type Health = (typeof HEALTH_STATES)[number];
 
 const ATTEMPT_MS = 5;
 
+/** The name under which the health of a proxy's only backend is set. */
+export function serversOf(proxy: ResourceId): string {
+  return `${proxy}.app`;
+}
+
 interface Loop {
-  readonly run: CheckRun;
+  run: CheckRun;
   readonly wall: () => number;
   readonly report: (result: CheckResult) => void;
   reported?: CheckResult | undefined;
   isScheduled: boolean;
+  /** Counts the scheduled attempts. Each replaces the one before. */
+  generation: number;
 }
 
 export class HealthChecks {
   readonly #health = new Map<ResourceId, Health>();
+  /** Follows `#health` with a delay, as the view that a proxy has of its servers does. */
+  readonly #noticed = new Map<ResourceId, Health>();
   readonly #loops = new Map<ResourceId, Loop>();
   /** As in the run directory, this outlives the daemon. */
   readonly #progress = new Map<ResourceId, CheckProgress>();
@@ -39,10 +49,19 @@ export class HealthChecks {
     return [...this.#loops.values()].some(({ isScheduled }) => isScheduled);
   }
 
-  setHealth(check: ResourceId, health: Health): void {
+  /** The number of servers that the proxy believes to be up. Undefined until their health has been set. */
+  serversUp(proxy: ResourceId): number | undefined {
+    const health = this.#noticed.get(serversOf(proxy));
+    return health && Number(health === "passes");
+  }
+
+  /** `lagMs` is the time until the next attempt. By default a check takes a whole interval, and a proxy no time. */
+  setHealth(check: ResourceId, health: Health, lagMs?: number): void {
     this.#health.set(check, health);
+    if (lagMs === undefined) this.#noticed.set(check, health);
+    else this.clock.after(lagMs, () => this.#noticed.set(check, health));
     const loop = this.#loops.get(check);
-    if (loop && !loop.isScheduled) this.#schedule(loop, loop.run.settings.intervalMs);
+    if (loop && !loop.isScheduled) this.#schedule(loop, lagMs ?? loop.run.settings.intervalMs);
   }
 
   healAll(): void {
@@ -54,8 +73,14 @@ export class HealthChecks {
   }
 
   start(run: CheckRun, resumes: boolean, host: Pick<Loop, "wall" | "report">): void {
+    const previous = this.#loops.get(run.resource);
+    if (previous && differsOnlyInPeers(previous.run, run)) {
+      previous.run = run;
+      this.#confirm(previous);
+      return;
+    }
     if (!resumes && !this.#loops.has(run.resource)) this.#progress.delete(run.resource);
-    const loop = { run, ...host, isScheduled: false };
+    const loop = { run, ...host, isScheduled: false, generation: 0 };
     this.#loops.set(run.resource, loop);
     this.#schedule(loop, ATTEMPT_MS);
   }
@@ -69,18 +94,25 @@ export class HealthChecks {
     this.#loops.clear();
   }
 
+  #confirm(loop: Loop): void {
+    const progress = this.#progress.get(loop.run.resource);
+    if (progress && !loop.run.isPaused && needsConfirmation(progress, loop.run.peers)) this.#schedule(loop, ATTEMPT_MS);
+  }
+
   /** Attempts that would change nothing are left out, so that a cluster can become idle. */
   #schedule(loop: Loop, delayMs: number): void {
     const { resource, settings, isPaused } = loop.run;
     loop.isScheduled = true;
+    const generation = ++loop.generation;
     this.clock.after(delayMs, () => {
-      if (this.#loops.get(resource) !== loop) return;
+      if (this.#loops.get(resource) !== loop || loop.generation !== generation) return;
       loop.isScheduled = false;
       const hasPassed = this.isSound(resource);
       const reason = hasPassed ? publicText`simulated success` : publicText`simulated failure`;
       const before = this.#progress.get(resource) ?? { startedAt: loop.wall() };
       const attempt = { hasPassed, reason, answers: Number(hasPassed) };
-      const progress = isPaused ? before : applyAttempt(before, attempt, loop.wall(), settings);
+      const applied = applyAttempt(before, attempt, loop.wall(), settings);
+      const progress = isPaused ? before : withEvidence(before, applied, loop.wall(), loop.run.peers);
       this.#progress.set(resource, progress);
       if (progress.result && !deepEqual(progress.result, loop.reported)) loop.report(progress.result);
       loop.reported = progress.result;

@@ -167,11 +167,11 @@ export class Network {
     }
   }
 
-  datagram(from: NodeName, to: NodeName, number: number, deliver: () => void): void {
+  datagram(from: NodeName, to: NodeName, number: number, deliver: () => void, random = this.random): void {
     const link = this.link(from, to, number);
-    if (link.cut || (this.random.chance(link.loss) && link.lossAffects !== "tcp")) return;
-    this.#sendDatagram(link, deliver);
-    if (this.random.chance(link.duplication)) this.#sendDatagram(link, deliver);
+    if (link.cut || (random.chance(link.loss) && link.lossAffects !== "tcp")) return;
+    this.queue.after(this.#transitTime(link, random), deliver);
+    if (random.chance(link.duplication)) this.queue.after(this.#transitTime(link, random), deliver);
   }
 
   /** The number of keepalives received: one per token timeout while the connection works. Computed on demand. */
@@ -351,11 +351,7 @@ export class Network {
     return this.queue.now >= stream.brokenSince + timeoutMs;
   }
 
-  #sendDatagram(link: Link, deliver: () => void): void {
-    this.queue.after(this.#transitTime(link), deliver);
-  }
-
-  #transitTime(link: Link): Millis {
-    return link.delayMs + this.random.between(0, link.jitterMs);
+  #transitTime(link: Link, random = this.random): Millis {
+    return link.delayMs + random.between(0, link.jitterMs);
   }
 }

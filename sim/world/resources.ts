@@ -6,7 +6,7 @@
  * promotion until a demotion or stop succeeds. The operations of one resource run in sequence, and are killed with
  * their daemon.
  *
- * Agents of type `Reloadable` support reload. Agents of type `Stateful` set a promotion score through their daemon, and
+ * Agents of type `Reloadable` and `vip` reload. Agents of type `Stateful` set a promotion score through their daemon, and
  * exit when the daemon has answered. With `score=monitor`, a start sets none.
  * Agents of type `vip` and `Checked` have a `ready` action; the others only have `validate-all`.
  *
@@ -15,7 +15,8 @@
  * address follows `routed-vip`: `migrate_from` adds it, and it stays on the source until the stop.
  */
 
-import { isRoutedAddress } from "../../src/core/cib/address-agents.js";
+import { changesAddresses } from "../../src/core/cib/address-operations.js";
+import { isRoutedAddress } from "../../src/core/cib/agent-traits.js";
 import type { OperationSpec } from "../../src/core/cib/operation-spec.js";
 import { AGENT_WAIT_MS } from "../../src/core/lease/timing.js";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -24,7 +25,7 @@ import { describeExitCode, type ExitCode, OcfRc } from "../../src/core/model/ocf
 import type { OperationResult, ReadinessResult } from "../../src/core/protocol/host-io.js";
 import type { Clock } from "./clock.js";
 import { Files } from "./files.js";
-import { HealthChecks } from "./health-checks.js";
+import { HealthChecks, serversOf } from "./health-checks.js";
 import { LeaseGate } from "./lease-gate.js";
 
 export type Activity = "starting" | "started" | "stopping";
@@ -75,7 +76,11 @@ const STATEFUL = "Stateful";
 const HAS_READY_ACTION: readonly string[] = ["vip", "routed-vip", "Checked"];
 const CHECK_DURATION_MS = 20;
 /** Can reload all its parameters except `file`. */
-const RELOADABLE = "Reloadable";
+/** For the agents that support a reload: the parameters that their metadata does not call reloadable. */
+const RESTART_NAMES = new Map([
+  ["Reloadable", ["file"]],
+  ["vip", ["ip", "cidr_netmask", "nic", "label"]],
+]);
 
 /** The callbacks through which agents affect the rest of the world. */
 export interface AgentHooks {
@@ -296,14 +301,25 @@ export class Resources {
         queued.shift();
         this.#begin(queued);
         const times = { execMs: this.clock.now - beganAt, queueMs: beganAt - job.queuedAt };
-        const reloadable = spec.agent.type === RELOADABLE ? { restartNames: ["file"] } : {};
-        job.done({ ...outcome, ...times, ...reloadable });
+        const restartNames = RESTART_NAMES.get(spec.agent.type);
+        job.done({ ...outcome, ...times, ...(restartNames && { restartNames }) });
       };
+      this.#reportServers(spec.resource);
       const promotion = spec.agent.type === STATEFUL && !killed ? this.#promotionScore(spec) : undefined;
       if (promotion) this.hooks.setAttribute(`master-${spec.resource}`, promotion.score, complete);
       else complete();
     };
     this.clock.after(killed ? spec.timeoutMs : workMs, end);
+  }
+
+  /** One server is always down, so that a single attribute decides whether the backend is empty. */
+  #reportServers(proxy: ResourceId): void {
+    const up = this.checks.serversUp(proxy);
+    if (up === undefined) return;
+    for (const [state, count] of Object.entries({ up, down: 1 })) {
+      const value = this.#active.has(proxy) ? String(count) : undefined;
+      this.hooks.setAttribute(`servers-${state}.${serversOf(proxy)}`, value, () => undefined);
+    }
   }
 
   /**
@@ -483,6 +499,8 @@ function isLeased({ params }: OperationSpec): boolean {
 /** Whether the operation makes the resource active on this machine. */
 function activatesResource(spec: OperationSpec): boolean {
   return (
-    spec.operation === "start" || (spec.operation === "migrate_from" && (isLeased(spec) || isRoutedAddress(spec.agent)))
+    spec.operation === "start" ||
+    changesAddresses(spec) ||
+    (spec.operation === "migrate_from" && (isLeased(spec) || isRoutedAddress(spec.agent)))
   );
 }

@@ -28,13 +28,15 @@ export class WorldState<State> {
   readonly trace: TraceLine[];
   readonly etcd: Etcd;
   readonly random: Random;
+  /** Separate, so that announcements do not change the fate of heartbeats and messages. */
+  readonly announcementRandom: Random;
   readonly network: Network;
   readonly witness: Witness;
   readonly invariants: Invariants;
   /** The membership configuration in the quorate.yaml of the initial nodes. */
   readonly membership: MembershipConfig;
   /** The nodes whose quorate.yaml a scenario has replaced. A daemon reads it when it starts. */
-  readonly nodeFiles = new Map<NodeName, { readonly membership: MembershipConfig; readonly content: FileContent }>();
+  readonly nodeFiles = new Map<NodeName, { readonly membership: MembershipConfig; readonly content?: FileContent }>();
   /** The number of running fence agents, and of scheduled boots and daemon restarts. */
   pendingTasks = 0;
   /** Whether a daemon has been asked to restart or to shut down, for which the nodes may extend their leases. */
@@ -54,11 +56,13 @@ export class WorldState<State> {
     this.trace = environment.trace;
     this.etcd = environment.etcd;
     this.random = new Random(seed, "world");
+    this.announcementRandom = new Random(seed, "announcements");
     this.#allNodes = membershipConfig(options, nodes);
     this.membership = membershipConfig(options, options.initialNodes ?? nodes);
     this.network = new Network(this.queue, new Random(seed, "network"), nodes, options.links, options.tokenMs);
     this.witness = new Witness(this.queue, nodes, (event) => this.record("witness", event));
     const truth: GroundTruth = {
+      now: () => this.now,
       nodes,
       active: (node) => this.machine(node).resources.active.keys(),
       answers: (node, resource) => this.machine(node).resources.isExposed(resource),
@@ -139,9 +143,9 @@ export class WorldState<State> {
     this.environment.lastActivity = this.queue.now;
   }
 
-  /** Appends an event to the trace. Events above the debug level count as activity. */
+  /** Appends an event to the trace. Notable events count as activity. */
   record(node: NodeName, { name, level, fields, text }: Omit<TraceLine, "at" | "node">): void {
-    if (level !== "debug") this.markActivity();
+    if (isNotable({ name, level })) this.markActivity();
     this.trace.push({ at: this.queue.now, node, name, level, fields, text });
   }
 
@@ -160,4 +164,9 @@ export class WorldState<State> {
     const { daemon } = this.machine(node);
     return daemon !== undefined && (daemon.frozen || daemon.timerDue);
   }
+}
+
+/** Whether scenarios show the event. `local` events only repeat on each node what other events say. */
+export function isNotable({ name, level }: Pick<TraceLine, "name" | "level">): boolean {
+  return level !== "debug" && !name.startsWith("local.");
 }

@@ -30,8 +30,7 @@ import type { GateCondition } from "./lease-gate.js";
 import { Lifecycle } from "./lifecycle.js";
 import { Machine } from "./machine.js";
 import type { WorldOptions } from "./options.js";
-import type { Precondition } from "./resources.js";
-import { type AgentFault, Resources } from "./resources.js";
+import { type AgentFault, type Precondition, Resources } from "./resources.js";
 import { WorldState } from "./state.js";
 import { Watchdog } from "./watchdog.js";
 
@@ -253,7 +252,8 @@ export class World<State> extends WorldState<State> {
 
   /** Sends a request to the node's daemon. The result appears in the trace under `label`. */
   request(node: NodeName, label: string, request: Request): void {
-    this.#clients.request(node, label, request, this.clientsRetry);
+    // The fuzzer boots nodes without waiting for the command, which would turn a late retry into a false confirmation.
+    this.#clients.request(node, label, request, this.clientsRetry && request.kind !== "force-quorum");
   }
 
   /** Whether an administrator has let a deleted resource keep running on the node, outside the cluster. */

@@ -5,8 +5,13 @@
  * An agent without readable metadata may still work, so its parameters are accepted with a warning. Call `lookUpAgents`
  * once, which runs the agents, and pass the result to `checkAgainstAgents`.
  */
-import type { AgentName, Configuration, Primitive } from "../core/cib/configuration.js";
-import { allResources, formatAgent } from "../core/cib/configuration.js";
+import {
+  type AgentName,
+  allResources,
+  type Configuration,
+  formatAgent,
+  type Primitive,
+} from "../core/cib/configuration.js";
 import { definedNames, possibleValues } from "../core/cib/options/attribute-sets.js";
 import { FENCE_DEVICE_PARAMS } from "../core/cib/options/registry.js";
 import type { Path } from "../core/cib/path.js";

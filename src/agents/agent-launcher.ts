@@ -21,6 +21,9 @@ const PROGRAM = join(PACKAGE_ROOT, "bin", "agent-launcher");
 const START_TIMEOUT_MS: Millis = 10_000;
 /** Longer than the interval of readiness checks, so that a standby node keeps it if its agents are programs. */
 const IDLE_MS: Millis = 65_000;
+/** The limits of `limitsLeftovers`: the programs whose output stays open after their exit, and the bytes from each. */
+const MAX_LEFTOVERS = 16;
+const MAX_LEFTOVER_BYTES = 16 * 1024 * 1024;
 
 export interface LaunchRequest {
   readonly path: string;
@@ -29,7 +32,11 @@ export interface LaunchRequest {
   readonly input: string;
   /** The highest file descriptor whose output is captured: 2 or 3. */
   readonly descriptors: number;
-  readonly user?: { readonly uid: number; readonly gid: number };
+  /**
+   * Closes the output of the processes that the program leaves behind, if they are too many or print too much. A program
+   * that runs again and again could otherwise use up the launcher's descriptors or time, and then no stop could run.
+   */
+  readonly limitsLeftovers?: boolean | undefined;
 }
 
 export type ExitStatus = { readonly rc: number } | { readonly signal: NodeJS.Signals; readonly launcherDied?: true };
@@ -74,6 +81,7 @@ let lockFile: string | undefined;
 
 interface Run {
   readonly events: LaunchEvents;
+  readonly limitsLeftovers: boolean;
   /** The process group, while the agent runs. */
   group?: number;
   isClosed?: true;
@@ -83,6 +91,8 @@ interface Run {
 
 class Launcher {
   private readonly runs = new Map<number, Run>();
+  /** The bytes that each run with `limitsLeftovers` has printed since its exit, oldest run first. */
+  private readonly leftovers = new Map<number, number>();
   private lastId = 0;
   private runningCount = 0;
   private readonly frames = new FrameReader();
@@ -99,17 +109,19 @@ class Launcher {
     (this.child.stdin as Socket).unref();
   }
 
-  start({ path, args, environment, input, descriptors, user }: LaunchRequest, events: LaunchEvents): void {
+  start(
+    { path, args, environment, input, descriptors, limitsLeftovers = false }: LaunchRequest,
+    events: LaunchEvents,
+  ): void {
     const id = ++this.lastId;
-    const run: Run = { events };
+    const run: Run = { events, limitsLeftovers };
     // Deferred, so that a daemon that was paused first reads the events that arrived in the meantime.
     const killLauncher = () => setImmediate(() => run.startTimer && this.child.kill("SIGKILL"));
     run.startTimer = setTimeout(killLauncher, START_TIMEOUT_MS).unref();
     this.runs.set(id, run);
     this.runningCount++;
     const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-    const ids = user ? [user.uid, user.gid] : ["", ""];
-    this.send([id, path, input, descriptors, ...ids, variables.length, ...variables, ...args]);
+    this.send([id, path, input, descriptors, variables.length, ...variables, ...args]);
     this.keepAlive();
   }
 
@@ -160,16 +172,37 @@ class Launcher {
         this.runningCount--;
         delete run.group;
         if (run.isClosed) this.runs.delete(id);
+        else if (run.limitsLeftovers) this.addLeftover(id);
         events.exited(decodeWaitStatus(content.readUInt32BE(0)));
         return;
       case "c":
         run.isClosed = true;
+        this.leftovers.delete(id);
         if (run.group === undefined) this.runs.delete(id);
         events.closed();
         return;
       default:
         events.output(Number(type), content);
+        this.countLeftoverOutput(id, content.length);
     }
+  }
+
+  private addLeftover(id: number): void {
+    const [oldest] = this.leftovers.keys();
+    if (oldest !== undefined && this.leftovers.size >= MAX_LEFTOVERS) this.closeOutput(oldest);
+    this.leftovers.set(id, 0);
+  }
+
+  private countLeftoverOutput(id: number, bytes: number): void {
+    const earlierBytes = this.leftovers.get(id);
+    if (earlierBytes === undefined) return;
+    if (earlierBytes + bytes > MAX_LEFTOVER_BYTES) this.closeOutput(id);
+    else this.leftovers.set(id, earlierBytes + bytes);
+  }
+
+  private closeOutput(id: number): void {
+    this.leftovers.delete(id);
+    this.send([id]);
   }
 
   private handleLauncherExit(code: string): void {

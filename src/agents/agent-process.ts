@@ -8,7 +8,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { timerDelay } from "../core/model/timer-delay.js";
 import type { FailureDetails } from "../core/protocol/host-io.js";
-import { type ExitStatus, type LaunchEvents, launch } from "./agent-launcher.js";
+import { type ExitStatus, type LaunchEvents, type LaunchRequest, launch } from "./agent-launcher.js";
 import { BoundedOutput } from "./bounded-output.js";
 import { sendSignal } from "./builtin/processes.js";
 
@@ -18,7 +18,7 @@ const DRAIN_MS = 50;
 /** Bytes kept from each end of a shell trace. */
 const TRACE_BYTES = 128 * 1024;
 
-export interface AgentRun {
+export interface AgentRun extends Pick<LaunchRequest, "limitsLeftovers"> {
   readonly path: string;
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
@@ -28,8 +28,6 @@ export interface AgentRun {
   readonly keptBytes?: number;
   /** Also capture descriptor 3, which carries the shell trace. */
   readonly captureTrace?: true;
-  /** Defaults to the daemon's user. */
-  readonly user?: { readonly uid: number; readonly gid: number };
 }
 
 export interface AgentOutput {
@@ -89,8 +87,8 @@ function shouldRetry({ args }: AgentRun, result: AgentResult): boolean {
 }
 
 function runOnce(run: AgentRun): Promise<AgentResult> {
-  const { path, args, environment, input, user, captureTrace } = run;
-  const request = { path, args, environment, input, descriptors: captureTrace ? 3 : 2, ...(user ? { user } : {}) };
+  const { path, args, environment, input, limitsLeftovers, captureTrace } = run;
+  const request = { path, args, environment, input, limitsLeftovers, descriptors: captureTrace ? 3 : 2 };
   return new Promise((resolve) => launch(request, new RunningAgent(run, resolve)));
 }
 

@@ -26,7 +26,8 @@ export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<Ru
   return new Promise((resolve) => {
     const child = trySpawn(() => spawn(path, args, { detached: true, stdio: ["ignore", "pipe", "pipe"], env }));
     if (child instanceof Error) return resolve({ kind: "failed", reason: `cannot run the agent: ${child.message}` });
-    const [output, errors]: [Buffer[], Buffer[]] = [[], []];
+    const output: Buffer[] = [];
+    const errors: Buffer[] = [];
     let size = 0;
     // Only the first call takes effect.
     const finish = (result: RunResult) => {

@@ -5,8 +5,8 @@ import { unlessThrown } from "../core/model/invariant.js";
 import { compilePattern } from "../core/model/pattern.js";
 import type { ReadScript } from "../formats/keepalived/script-analysis.js";
 import type { TextFile } from "../formats/keepalived/statements.js";
-import { findUntrustedComponent } from "../linux/root-controlled.js";
 import { SEARCH_PATH } from "./host-programs.js";
+import { findUntrustedComponent } from "./trusted-path.js";
 
 const MAX_FILE_BYTES = 1024 * 1024;
 
@@ -28,6 +28,10 @@ export class CopiedFiles {
   };
 
   readonly readScript: ReadScript = (command, configFile) => readScript(command, this.rootOf(configFile));
+
+  includedFiles(): string[] {
+    return [...this.roots.keys()];
+  }
 
   private rootOf(file: string): string {
     return this.roots.get(file) ?? dirname(file);

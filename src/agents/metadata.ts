@@ -103,7 +103,8 @@ function isTrue(text = ""): boolean {
 function readAction(item: XmlElement): AgentAction[] {
   const name = attribute(item, "name");
   if (!name) return [];
-  const [timeout, interval] = [attribute(item, "timeout"), attribute(item, "interval")];
+  const timeout = attribute(item, "timeout");
+  const interval = attribute(item, "interval");
   return [{ name, ...(timeout === undefined ? {} : { timeout }), ...(interval === undefined ? {} : { interval }) }];
 }
 

@@ -8,13 +8,11 @@
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
 import { unlessCode } from "../linux/errors.js";
+import { hasTrustedOwner, isProtected, isSharedDirectory, isTrusted, MAX_LINKS } from "./trusted-path.js";
 
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_WRONLY } = fs.constants;
 /** From asm-generic/fcntl.h. Opens a directory without permission to read it. */
 const O_PATH = 0o10000000;
-const WRITABLE_BY_OTHERS = 0o022;
-const STICKY = 0o1000;
-const MAX_LINKS = 40;
 
 interface PathOptions {
   /** Also resolve the last component if it is a symbolic link. */
@@ -37,7 +35,8 @@ export function withPinnedPath<T>(path: string, options: PathOptions, use: (pinn
       const isLast = names.length === 0;
       const stats = fs.lstatSync(entry, { throwIfNoEntry: false });
       if (stats?.isSymbolicLink() && (options.follow || !isLast)) {
-        if (!isTrusted(stats) || !protectsEntries(fs.fstatSync(directory)))
+        // Users other than root follow any link, as every program does.
+        if (isRoot() && !(isTrusted(stats) && isProtected(fs.fstatSync(directory))))
           throw new Error(`${name} is a symbolic link that another user controls: specify the real path`);
         if (++links > MAX_LINKS) throw new Error("too many symbolic links");
         if (!isKernelLink(stats)) {
@@ -144,8 +143,8 @@ function makeDirectory(path: string, mode: number): void {
 }
 
 function refusePlanted(file: fs.Stats, directory: fs.Stats): void {
-  if (!isRoot() || (isTrusted(directory) && (directory.mode & WRITABLE_BY_OTHERS) === 0)) return;
-  if (directory.mode & STICKY && !isTrusted(file) && file.uid !== directory.uid)
+  if (!isRoot() || isTrusted(directory)) return;
+  if (isSharedDirectory(directory) && !hasTrustedOwner(file) && file.uid !== directory.uid)
     throw new Error("the file belongs to another user and is in a shared directory: choose another name");
   if (file.isFIFO())
     throw new Error("the file is a FIFO in a directory that other users can change: choose another name");
@@ -164,15 +163,4 @@ function noFollow(stats: fs.Stats | undefined): number {
 
 function isRoot(): boolean {
   return process.geteuid?.() === 0;
-}
-
-/** In a user namespace, the owner of / is not uid 0. Users other than root follow any link, as every program does. */
-function isTrusted({ uid }: fs.Stats): boolean {
-  return !isRoot() || uid === 0 || uid === fs.statSync("/").uid;
-}
-
-/** Others can add entries to a sticky directory, but cannot replace root's. */
-function protectsEntries(directory: fs.Stats): boolean {
-  const isWritable = (directory.mode & WRITABLE_BY_OTHERS) !== 0 && (directory.mode & STICKY) === 0;
-  return !isRoot() || (isTrusted(directory) && !isWritable);
 }

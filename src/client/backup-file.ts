@@ -144,7 +144,8 @@ function checksumLine(text: string): string {
 }
 
 function encrypt(content: string, passphrase: string): readonly [EncryptionHeader, string] {
-  const [salt, nonce] = [randomBytes(16), randomBytes(12)];
+  const salt = randomBytes(16);
+  const nonce = randomBytes(12);
   const cipher = createCipheriv("aes-256-gcm", deriveKey(passphrase, salt), nonce);
   const body = Buffer.concat([cipher.update(content, "utf8"), cipher.final(), cipher.getAuthTag()]);
   return [

@@ -2,7 +2,7 @@
  * Tests UDP and TCP in both directions between a joining machine and every online member. The member that issued
  * the token names the others.
  *
- * Without UDP the join would succeed, and the cluster would count the vote of a node that never comes online. Both ends
+ * Without the test, a blocked port would show only as a join that times out, after it has written its files. Both ends
  * use the addresses and the port of the real traffic, so a firewall treats the test like that traffic.
  */
 import { randomBytes } from "node:crypto";

@@ -2,8 +2,15 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { RevisionVersion } from "../core/cib/revision.js";
-import type { AttemptResult, Submission } from "../core/client/retry.js";
-import { afterAttempt, nextAttempt, RETRY_PAUSE_MS, RETRY_WINDOW_MS, responseTimeout } from "../core/client/retry.js";
+import {
+  type AttemptResult,
+  afterAttempt,
+  nextAttempt,
+  RETRY_PAUSE_MS,
+  RETRY_WINDOW_MS,
+  responseTimeout,
+  type Submission,
+} from "../core/client/retry.js";
 import type { Request, Response } from "../core/protocol/client-api.js";
 import { type ClusterClient, NotConnected } from "./cluster-client.js";
 

@@ -18,6 +18,7 @@ import { KeyFile, type LinkKeys, toLinkKeys } from "./config/cluster-key.js";
 import { COROSYNC_DIRECTORY, CorosyncConfFile, replacesPacemaker } from "./config/corosync-conf-file.js";
 import { NodeFile, type StartupFile } from "./config/node-file.js";
 import { waitForOwnAddress } from "./config/own-address.js";
+import { saveRestartCopies } from "./config/previous-settings.js";
 import { EtcdProxy } from "./etcd/etcd-proxy.js";
 import { readActiveResources } from "./executor/active-resources.js";
 import { ExecutorProxy } from "./executor/executor-proxy.js";
@@ -28,9 +29,9 @@ import { IpcProxy, type IpcProxyHost } from "./ipc/ipc-proxy.js";
 import { socketPath } from "./ipc/ipc-sockets.js";
 import { CarrierWatch } from "./links/carrier-watch.js";
 import type { DeliverHint } from "./links/heartbeat-hints.js";
-import { HeartbeatLinks } from "./links/heartbeat-links.js";
+import { HeartbeatLinks, type HeartbeatLinksSettings } from "./links/heartbeat-links.js";
 import { JoinServer, newToken } from "./links/join-server.js";
-import { probeMachine } from "./links/machine-probe.js";
+import { mayBeBehindFirewall, probeMachine } from "./links/machine-probe.js";
 import { PeerLinks } from "./links/peer-links.js";
 import { runPreflight } from "./links/preflight.js";
 import type { ListenerHost } from "./links/psk-listener.js";
@@ -125,6 +126,9 @@ export class Daemon {
       await StoreProxy.open({ stateDir: config.stateDir, owner }, this.logger, this.callbacks.onFatal),
     );
     await ensurePrivateDirectory(config.runDir, 0o755);
+    await saveRestartCopies(this.settings.file, this.settings.clusterKey).catch(({ message }: Error) =>
+      this.logger.warn(`cannot keep a copy of the settings for a restart: ${message}`),
+    );
     const watchdog = config.watchdog && WatchdogDevice.prepare(config.watchdog, config.runDir, this.logger);
     const repair = await readAddressRepair(config.stateDir);
     const activeResources = readActiveResources(config.runDir, (message) => this.logger.warn(message));
@@ -141,7 +145,7 @@ export class Daemon {
     );
     const links = await this.openLinks(loop, store.incarnation);
     const leases = this.openLeases(loop);
-    const executor = this.startExecutor(loop, leases, async (set, remove) => {
+    const executor = this.startExecutor(loop, notifier, leases, async (set, remove) => {
       const response = await ipc.request("quorated", { kind: "set-status-attributes", node: self, set, remove });
       return response.kind === "done";
     });
@@ -214,12 +218,19 @@ export class Daemon {
   /** Agents run in a worker process. Lease renewals are as urgent as heartbeats, so they stay in the main process. */
   private startExecutor(
     loop: Loop,
+    notifier: ServiceNotifier,
     { lifetimes, gate }: Pick<Components, "lifetimes" | "gate">,
     writeAttributes: ExecutorEvents["writeAttributes"],
   ): ExecutorProxy {
     const events: ExecutorEvents = {
       writeAttributes,
       checkChanged: (resource, result) => loop.input({ kind: "check-changed", resource, result }),
+      alertFinished: (result) => loop.input({ kind: "alert-finished", result }),
+      checkRestarted: (resource) => loop.input({ kind: "check-restarted", resource }),
+      operationExtended: (resource) => {
+        notifier.extendStopTimeout();
+        loop.input({ kind: "operation-extended", resource });
+      },
       processGone: (resource) => loop.input({ kind: "process-exited", resource }),
       addressGone: (resource, description) => loop.input({ kind: "address-removed", resource, description }),
       carrierLost: (resource) => loop.input({ kind: "address-lost-carrier", resource }),
@@ -245,6 +256,7 @@ export class Daemon {
     return {
       ...{ cluster, self, version, membership, incarnation, tokenMs },
       clusterKey: this.settings.clusterKey.toString("hex"),
+      port: config.port,
       bootId: readBootId(),
       ...(watchdog ? { watchdog: watchdog.settings } : {}),
       ...(addressRepair ? { addressRepair } : {}),
@@ -282,8 +294,12 @@ export class Daemon {
       ),
     );
     const onHint: DeliverHint = (from, hint) => loop.input({ kind: "heartbeat-hint", from, hint });
+    const announcements: HeartbeatLinksSettings["announcements"] = {
+      retiredKeys: () => loop.credentials().keys?.retired ?? [],
+      deliver: (sealed, link, address) => loop.input({ kind: "announcement", link, address, ...sealed }),
+    };
     const heartbeats = this.register(
-      await HeartbeatLinks.open({ ...common, onHint }, this.logger, (from, link, heartbeat) => {
+      await HeartbeatLinks.open({ ...common, onHint, announcements }, this.logger, (from, link, heartbeat) => {
         messages.onHeartbeat(from, heartbeat.incarnation);
         loop.input({ kind: "heartbeat", from, link, heartbeat, connection: messages.sample(from) });
       }),
@@ -300,16 +316,17 @@ export class Daemon {
     const { store, messages, heartbeats, carriers, executor, lifetimes, gate, ipc, witness, watchdog } = components;
     const { config, clusterKey, self } = this.settings;
     const keyFile = this.register(new KeyFile(config.keyFile, clusterKey, this.logger));
-    keyFile.watch((key) => loop.input({ kind: "key-file", ...(key ? { key } : {}) }));
+    keyFile.watch((content) => loop.input({ kind: "key-file", path: config.keyFile, content }));
     const corosyncConf = this.openCorosyncConf(loop);
     const etcd = this.register(new EtcdProxy(this.logger));
     return {
       ...executor.effects,
       heartbeat: ({ to, heartbeat }) => heartbeats.send(to, heartbeat),
+      announce: (effect) => heartbeats.announce(effect.to, effect),
       send: ({ to, message }) => messages.send(to, message),
       reply: ({ id, response }) => ipc.reply(id, response),
       persist: ({ correlationId, record }) =>
-        store.persist(record).then((error) => ({ kind: "persisted", correlationId, error })),
+        store.persist(record).then((failure) => ({ kind: "persisted", correlationId, ...failure })),
       "run-operation": ({ correlationId, operation }) =>
         gate
           .around(operation, () => executor.runOperation(operation))
@@ -355,6 +372,12 @@ export class Daemon {
         if (config.reboot) rebootMachine(config.reboot, this.logger);
       },
       route: ({ peer, links }) => messages.route(peer, links),
+      "probe-firewall": ({ peer, addresses }) => {
+        const hint = { setting: "firewall", direction: "inbound" } as const;
+        void mayBeBehindFirewall(addresses, config.port).then((isSuspected) => {
+          if (isSuspected) loop.input({ kind: "heartbeat-hint", from: peer, hint });
+        });
+      },
       "probe-machine": ({ peer, addresses }) =>
         probeMachine(addresses, config.port, () => loop.input({ kind: "machine-responded", peer })),
       lease: ({ resource, seconds, gateUntil, addUntil }) => {

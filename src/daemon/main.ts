@@ -1,7 +1,6 @@
 /** The `quorated` program: reads the configuration and runs one node. Exit codes are in program.ts. */
 
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
 import { formatProblem } from "../formats/common/problem.js";
@@ -9,16 +8,25 @@ import { DEFAULT_PATHS, type QuorateConfig } from "../formats/node-config/quorat
 import { parseQuorateYaml } from "../formats/node-config/quorate-yaml.js";
 import { releaseFreeMemoryRegularly } from "../linux/process.js";
 import { processStartTime } from "../linux/process-start-time.js";
+import { withAnnouncedNodes } from "./config/announced-nodes.js";
 import { readClusterKey } from "./config/cluster-key.js";
 import { findLocalNode, thisMachine, withStoredIdentity } from "./config/local-node.js";
-import { checkNode, checkResources, repairAddresses } from "./config/offline-commands.js";
+import { checkNode, checkResources, listUnits, repairAddresses } from "./config/offline-commands.js";
 import { waitUntilRecognized } from "./config/own-address.js";
-import { choosePort, readPreviousSettings } from "./config/previous-settings.js";
+import {
+  choosePort,
+  hasRunBefore,
+  readKeyOrCopy,
+  readPreviousSettings,
+  removeRestartCopies,
+  type ValidSettings,
+} from "./config/previous-settings.js";
 import { Daemon, type DaemonSettings } from "./daemon.js";
 import { openLog } from "./log.js";
 import {
   ExitCode,
   failStop,
+  findTrustProblem,
   handleUncaught,
   programVersion,
   readConfigFile,
@@ -29,6 +37,7 @@ import { StateFormatError } from "./store/state-format.js";
 import { findLockHolder, StateDirectoryInUse } from "./store/state-lock.js";
 import { StateDirectoryError } from "./store/state-owner.js";
 import { lockProgram, setRealtimePriority } from "./system/priority.js";
+import { checkPrivateDirectory } from "./system/private-directory.js";
 import { witnessKey } from "./witness/tls.js";
 
 const DEFAULT_CONFIG = DEFAULT_PATHS.configFile;
@@ -36,6 +45,7 @@ interface Options {
   readonly config: string;
   readonly check?: boolean;
   readonly repairAddresses?: boolean;
+  readonly listUnits?: boolean;
   readonly witnessKey?: boolean;
   readonly stop?: boolean;
   readonly restart?: boolean;
@@ -57,6 +67,7 @@ export async function quorated(argv: readonly string[]): Promise<number> {
       "--repair-addresses",
       "While the daemon is stopped: use the file's node addresses instead of the stored ones.",
     )
+    .option("--list-units", "Print the systemd units that the cluster starts or replaces, then exit.")
     .option("--witness-key", "Print the key that quorate-witness needs for this cluster, then exit.")
     .option("--stop", "Stop the running daemon and wait until it has moved its resources away.")
     .option(
@@ -69,6 +80,7 @@ export async function quorated(argv: readonly string[]): Promise<number> {
     const settings = await readSettings(options, startsDaemon);
     if (options.check) await printResult(settings, checkNode);
     else if (options.repairAddresses) await printResult(settings, repairAddresses);
+    else if (options.listUnits) await printResult(settings, listUnits);
     else if (options.witnessKey) process.stdout.write(`${formatWitnessKey(settings)}\n`);
     else if (options.stop) await stopRunningDaemon(settings.config, "SIGTERM");
     else if (options.restart) await stopRunningDaemon(settings.config, RESTART_SIGNAL);
@@ -81,7 +93,7 @@ async function printResult(settings: DaemonSettings, command: typeof checkNode):
   const lines = await command(settings).catch((error: Error) => {
     throw error instanceof StartupError ? error : toStartupError(settings.config, error);
   });
-  process.stdout.write(`${lines.join("\n")}\n`);
+  process.stdout.write(lines.map((line) => `${line}\n`).join(""));
 }
 
 async function stopRunningDaemon({ stateDir }: QuorateConfig, signal: NodeJS.Signals): Promise<void> {
@@ -96,34 +108,61 @@ function formatWitnessKey({ config, clusterKey }: DaemonSettings): string {
   return witnessKey(config.cluster, clusterKey).toString("hex");
 }
 
-async function readSettings(options: Options, mayWait: boolean): Promise<DaemonSettings> {
-  const file = options.config;
+type FileResult = ({ readonly ok: true } & ValidSettings) | { readonly ok: false; readonly reason: string };
+
+async function readNodeFile({ config: file, check }: Options): Promise<FileResult> {
+  const trustProblem = await findTrustProblem(PROGRAM, file);
+  // Ansible, for one, has a draft checked in its user's home before it installs it.
+  const isDraft = check && resolve(file) !== DEFAULT_CONFIG;
+  if (trustProblem && !isDraft) return { ok: false, reason: trustProblem };
+  if (trustProblem) process.stderr.write(`warning: ${trustProblem}\n`);
   const advice = "create a cluster with `crm cluster init`, or join one with `crm cluster join`";
   const text = await readConfigFile(PROGRAM, file, advice);
   const parsed = parseQuorateYaml(text, file);
-  const previous = options.check || options.repairAddresses ? undefined : await readPreviousSettings(file);
-  const written = parsed.kind === "ok" ? parsed.config : previous;
-  const problems = parsed.kind === "ok" ? [] : parsed.problems.map(formatProblem);
-  if (!written) throw new StartupError(ExitCode.configuration, problems.join("\n"));
-  const config = await withStoredIdentity(written);
+  if (parsed.kind === "ok") return { ok: true, text, config: parsed.config };
+  return { ok: false, reason: parsed.problems.map(formatProblem).join("\n") };
+}
+
+function chooseVersion(current: FileResult, previous: ValidSettings | undefined): ValidSettings {
+  if (current.ok) return current;
+  if (previous) return previous;
+  throw new StartupError(ExitCode.configuration, current.reason);
+}
+
+async function readSettings(options: Options, mayWait: boolean): Promise<DaemonSettings> {
+  const file = options.config;
+  const mayFallBack = !options.check && !options.repairAddresses;
+  const current = await readNodeFile(options);
+  const previous = mayFallBack ? await readPreviousSettings(file) : undefined;
+  const { text, config: written } = chooseVersion(current, previous);
+  if (!options.stop && !options.crash) await checkDirectories(written);
+  const stored = await withStoredIdentity(written);
+  const key = await (mayFallBack ? readKeyOrCopy(stored) : readClusterKey(stored.keyFile));
+  const config = mayWait && key.ok ? await withAnnouncedNodes(stored, key.key, thisMachine()) : stored;
   if (mayWait) await waitUntilRecognized(config);
   const self = findLocalNode(config, thisMachine());
-  const key = await readClusterKey(config.keyFile);
   const errors = [self, key].flatMap((each) => (each.ok ? [] : [`${file}: ${each.reason}`]));
   if (!self.ok || !key.ok) throw new StartupError(ExitCode.configuration, errors.join("\n"));
-  const port = await choosePort(config, self.name, previous?.port);
+  const port = await choosePort(config, self.name, previous?.config.port);
   return {
     config: { ...config, port },
-    file: { path: file, text, config: written, port, isValid: parsed.kind === "ok" },
+    file: { path: file, text, config: written, port, isValid: current.ok },
     self: self.name,
     clusterKey: key.key,
     version: await programVersion(),
   };
 }
 
+/** Also precedes a restart, so that a daemon does not exit if its successor would refuse to start. */
+async function checkDirectories(config: QuorateConfig): Promise<void> {
+  await Promise.all([config.stateDir, config.runDir].map(checkPrivateDirectory)).catch((error: Error) => {
+    throw toStartupError(config, error);
+  });
+}
+
 async function run(settings: DaemonSettings): Promise<void> {
   // A node that has run before may have resources to look after. It starts anyway, and reports the problem.
-  if (!existsSync(join(settings.config.stateDir, "epoch"))) await checkResources(settings);
+  if (!hasRunBefore(settings.config)) await checkResources(settings);
   const log = openLog(settings.config.logLevel, { node: settings.self });
   const onFatal = (error: unknown) => failStop(log, error);
   handleUncaught(log.logger, onFatal);
@@ -133,6 +172,7 @@ async function run(settings: DaemonSettings): Promise<void> {
   const onExit = (reason: string, final: boolean) => {
     log.logger[final ? "error" : "info"](`quorated exiting: ${reason}`);
     log.flush();
+    if (stopRequested || final) removeRestartCopies(settings.config);
     // The unit has Restart=on-failure, so only a requested stop may exit with 0.
     process.exit(final ? ExitCode.doNotRespawn : stopRequested ? ExitCode.ok : ExitCode.restart);
   };

@@ -1,6 +1,7 @@
 /** Code shared by `quorated` and `quorate-witness`: option parsing, exit codes and fatal errors. */
 import { readFile } from "node:fs/promises";
 import { type Command, CommanderError, type OptionValues } from "commander";
+import { describeUntrusted, examinePath } from "../agents/trusted-path.js";
 import { refuseRepeatedOptions } from "../formats/common/repeated-options.js";
 import { type Log, type Logger, RateLimitedLog } from "./log.js";
 
@@ -60,6 +61,14 @@ export async function runProgram<Options extends OptionValues>(
     process.stderr.write(`${error.message}\n`);
     return error.exitCode;
   }
+}
+
+/** Returns the message that refuses a file which another user can change. Throws StartupError if that is unknown. */
+export async function findTrustProblem(program: string, file: string): Promise<string | undefined> {
+  const { untrusted } = await examinePath(file).catch(({ message }: Error) => {
+    throw new StartupError(ExitCode.noInput, `${program}: cannot read ${file}: ${message}`);
+  });
+  return untrusted && `${program} does not use ${file}, because ${describeUntrusted(untrusted)}`;
 }
 
 /** Throws StartupError if the file cannot be read. `adviceIfMissing` tells the user how to create it. */

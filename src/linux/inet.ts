@@ -40,7 +40,8 @@ export function addressText(bytes: Buffer): string {
 }
 
 export function isInNetwork(address: string, network: string, prefix: number): boolean {
-  const [own, other] = [addressBytes(address), addressBytes(network)];
+  const own = addressBytes(address);
+  const other = addressBytes(network);
   const mask = (index: number) => 0xff00 >> Math.min(8, Math.max(0, prefix - 8 * index));
   return (
     own.length === other.length && own.every((byte, index) => ((byte ^ other.readUInt8(index)) & mask(index)) === 0)
@@ -48,7 +49,7 @@ export function isInNetwork(address: string, network: string, prefix: number): b
 }
 
 /** A sockaddr_in or sockaddr_in6 without a port. `index` is the interface of a link-local address. */
-export function socketAddress(address: string, index: number): Buffer {
+function socketAddress(address: string, index: number): Buffer {
   const family = familyOf(address);
   const result = Buffer.alloc(family === AF_INET ? 16 : 28);
   result.writeUInt16LE(family);

@@ -45,15 +45,13 @@ export function systemCall<Args extends readonly unknown[]>(prototype: string): 
 }
 
 /** Like `systemCall`, but the function returns undefined if the call would have had to wait. */
-export function nonBlockingCall<Args extends readonly unknown[]>(
-  prototype: string,
-): (...args: Args) => number | undefined {
+function nonBlockingCall<Args extends readonly unknown[]>(prototype: string): (...args: Args) => number | undefined {
   const call = libc.func(prototype);
   return (...args) => {
     const result: number = call(...args);
     if (result >= 0) return result;
     // This is the normal case, and creating an error object would cost more than the call.
-    if (koffi.errno() === EAGAIN || koffi.errno() === EINPROGRESS) return undefined;
+    if (koffi.errno() === EAGAIN) return undefined;
     throw new SystemError(koffi.errno());
   };
 }
@@ -82,7 +80,6 @@ export function setSocketOption(fd: number, level: number, name: number, value: 
 }
 
 const EAGAIN = 11;
-const EINPROGRESS = 115;
 const MSG_TRUNC = 0x20;
 
 /** Receives a datagram without waiting. Returns its full length, which may exceed the buffer, or undefined if none. */
@@ -100,17 +97,10 @@ export interface DescriptorWatch {
  * alive.
  */
 export function watchReadable(fd: number, onReadable: () => void): DescriptorWatch {
-  return watchDescriptor(fd, { readable: true }, onReadable);
-}
-
-export function watchDescriptor(
-  fd: number,
-  events: { readable: true } | { writable: true },
-  onReady: () => void,
-): DescriptorWatch {
+  const events = { readable: true };
   let isOpen = true;
   const callback = () => {
-    onReady();
+    onReadable();
     // libuv stops polling a descriptor that has reported an error, as a netlink socket does when it overflows.
     if (isOpen) handle.start(events, callback);
   };

@@ -1,10 +1,17 @@
 /** ARP and NDP: finds out whether another host has an address, and announces that this host has it. */
 import { setTimeout as delay } from "node:timers/promises";
-import { AF_INET, AF_INET6, addressBytes, familyOf, RawSocket } from "./inet.js";
+import { AF_INET, AF_INET6, addressBytes, addressText, familyOf, RawSocket } from "./inet.js";
 import { MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_DGRAM, sendto, setSocketOption, socket } from "./libc.js";
-import type { Link, LinkHardware } from "./netlink/links.js";
-import type { Neighbour, NeighbourEntry } from "./netlink/neighbours.js";
-import { NEIGHBOURS, removeNeighbour, setNeighbourState, useNeighbour } from "./netlink/neighbours.js";
+import { ADDRESSES } from "./netlink/addresses.js";
+import { LINKS, type Link, type LinkHardware } from "./netlink/links.js";
+import {
+  NEIGHBOURS,
+  type Neighbour,
+  type NeighbourEntry,
+  removeNeighbour,
+  setNeighbourState,
+  useNeighbour,
+} from "./netlink/neighbours.js";
 import { NETLINK_ROUTE, sharedSocket } from "./netlink/socket.js";
 import { readSetting } from "./sysctl.js";
 
@@ -22,6 +29,7 @@ export async function probeNeighbours(
   // This probe resets entries that a running one has yet to read.
   if (runningProbes.size > 0) collectAnswers();
   kernel.request(targets.flatMap((target) => [setNeighbourState(target, "failed"), useNeighbour(target)]));
+  solicitWithoutLinkLocal(targets);
   const probe: RunningProbe = { wanted: new Set(targets.map(keyOf)), answers: new Map() };
   runningProbes.add(probe);
   try {
@@ -54,6 +62,31 @@ const ANSWERED: readonly NeighbourEntry["state"][] = ["reachable", "delay"];
 const keyOf = ({ index, address }: Neighbour) => `${index} ${address}`;
 
 /**
+ * Sends the neighbour solicitations that the kernel omits on an interface without an IPv6 link-local address. There, it
+ * resolves a neighbour only for a packet from one of the interface's addresses: not for a probe, a forwarded packet or
+ * a drained connection. It does accept the answer, if the neighbour has an entry. Other neighbours are ignored.
+ */
+export function solicitWithoutLinkLocal(neighbours: readonly Neighbour[]): void {
+  const ipv6 = neighbours.filter(isIpv6);
+  if (ipv6.length === 0) return;
+  const kernel = sharedSocket(NETLINK_ROUTE);
+  const linkLocal = kernel.dump(ADDRESSES).filter((each) => each.isLinkLocal && isIpv6(each));
+  const omitted = ipv6.filter(({ index }) => !linkLocal.some((each) => each.index === index));
+  if (omitted.length === 0) return;
+  const links = kernel.dump(LINKS);
+  for (const { index, address } of omitted) {
+    const hardware = links.find((link) => link.index === index)?.hardware;
+    try {
+      if (hardware) sendNdp(index, solicitedNodeAddress(address), neighbourSolicitation(hardware, address));
+    } catch {
+      // The interface is down or has no IPv6 address, so the neighbour stays unresolved.
+    }
+  }
+}
+
+const isIpv6 = ({ address }: Neighbour) => familyOf(address) === AF_INET6;
+
+/**
  * Tells the hosts on the link that the addresses are on this interface. Does nothing if the interface does not resolve
  * addresses. Tries every address, and returns the errors. Needs CAP_NET_RAW.
  */
@@ -67,7 +100,7 @@ export function announceAddresses(link: Link, addresses: readonly string[]): unk
       if (familyOf(address) === AF_INET) sendGratuitousArp(index, hardware, address);
       else {
         isRouter ??= (readSetting(`net/ipv6/conf/${name}/forwarding`) ?? 0) !== 0;
-        sendAdvertisement(index, address, neighbourAdvertisement(hardware, address, isRouter));
+        sendNdp(index, ALL_NODES, neighbourAdvertisement(hardware, address, isRouter), address);
       }
     } catch (error) {
       errors.push(error);
@@ -114,21 +147,30 @@ const IPV6_MULTICAST_LOOP = 19;
 const ALL_NODES = "ff02::1";
 
 /** The kernel fills in the checksum. Receivers require a hop limit of 255 (RFC 4861, section 7.1.2). */
-function sendAdvertisement(index: number, address: string, packet: Buffer): void {
+function sendNdp(index: number, group: string, packet: Buffer, source?: string): void {
   const raw = new RawSocket(AF_INET6, IPPROTO_ICMPV6);
   try {
     setSocketOption(raw.fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, 255);
     setSocketOption(raw.fd, IPPROTO_IPV6, IPV6_MULTICAST_LOOP, 0);
-    raw.bind(address, index);
-    raw.send(packet, ALL_NODES, index);
+    if (source) raw.bind(source, index);
+    raw.send(packet, group, index);
   } finally {
     raw.close();
   }
 }
 
+/** RFC 4291, section 2.7.1. */
+function solicitedNodeAddress(target: string): string {
+  return addressText(
+    Buffer.concat([addressBytes("ff02::1:ff00:0").subarray(0, 13), addressBytes(target).subarray(13)]),
+  );
+}
+
+const SOLICITATION = 135;
 const ADVERTISEMENT = 136;
 const ROUTER = 0x80;
 const OVERRIDE = 0x20;
+const SOURCE_LINK_LAYER_ADDRESS = 1;
 const TARGET_LINK_LAYER_ADDRESS = 2;
 const ARPHRD_INFINIBAND = 32;
 
@@ -136,12 +178,22 @@ const ARPHRD_INFINIBAND = 32;
  * RFC 4861, section 4.4. A host that receives an advertisement without the Router flag deletes its routes through that
  * address (section 7.2.5).
  */
-function neighbourAdvertisement({ type, address }: LinkHardware, target: string, isRouter: boolean): Buffer {
+function neighbourAdvertisement(hardware: LinkHardware, target: string, isRouter: boolean): Buffer {
+  const header = Buffer.from([ADVERTISEMENT, 0, 0, 0, OVERRIDE | (isRouter ? ROUTER : 0), 0, 0, 0]);
+  return Buffer.concat([header, addressBytes(target), linkLayerOption(TARGET_LINK_LAYER_ADDRESS, hardware)]);
+}
+
+/** RFC 4861, section 4.3. */
+function neighbourSolicitation(hardware: LinkHardware, target: string): Buffer {
+  const header = Buffer.from([SOLICITATION, 0, 0, 0, 0, 0, 0, 0]);
+  return Buffer.concat([header, addressBytes(target), linkLayerOption(SOURCE_LINK_LAYER_ADDRESS, hardware)]);
+}
+
+function linkLayerOption(optionType: number, { type, address }: LinkHardware): Buffer {
   // RFC 4391, section 9.3, puts two reserved bytes before an InfiniBand address.
   const start = type === ARPHRD_INFINIBAND ? 4 : 2;
   const option = Buffer.alloc(Math.ceil((start + address.length) / 8) * 8);
-  option.set([TARGET_LINK_LAYER_ADDRESS, option.length / 8]);
+  option.set([optionType, option.length / 8]);
   option.set(address, start);
-  const header = Buffer.from([ADVERTISEMENT, 0, 0, 0, OVERRIDE | (isRouter ? ROUTER : 0), 0, 0, 0]);
-  return Buffer.concat([header, addressBytes(target), option]);
+  return option;
 }

@@ -5,6 +5,8 @@ import { receive, watchReadable } from "./libc.js";
 
 const IPV4 = { protocol: 1, request: 8, reply: 0 };
 const IPV6 = { protocol: 58, request: 128, reply: 129 };
+/** A flood of ICMP packets must not keep the caller from its other work. */
+const MAX_PACKETS_PER_TURN = 512;
 
 /**
  * Resolves with true if the host answers within `waitMs`. `index` is the interface of a link-local address. Throws if
@@ -22,8 +24,11 @@ export function ping(address: string, index: number, waitMs: number): Promise<bo
 
   /** IPv4 packets arrive with their IP header, so the reply is found from the end. */
   const hasReply = () => {
-    for (let end = receive(raw.fd, buffer); end !== undefined; end = receive(raw.fd, buffer))
+    for (let count = 0; count < MAX_PACKETS_PER_TURN; count++) {
+      const end = receive(raw.fd, buffer);
+      if (end === undefined) break;
       if (buffer[end - packet.length] === reply && token.equals(buffer.subarray(end - token.length, end))) return true;
+    }
     return false;
   };
 

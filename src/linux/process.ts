@@ -1,17 +1,22 @@
-/** The exit and the group of other processes, the parent-death signal, and this process's memory. */
-import { readFileSync } from "node:fs";
+/** The exit and the group of other processes, the parent-death signal, and this process's memory and descriptors. */
+import { readdirSync, readFileSync } from "node:fs";
+import { unlessCode } from "./errors.js";
 import { close, systemCall, watchReadable } from "./libc.js";
 
 /** The same on every architecture. glibc has a wrapper only since 2.36. */
 const SYS_PIDFD_OPEN = 434;
 const PR_SET_PDEATHSIG = 1;
 const SIGKILL = 9;
+const F_SETFD = 2;
+const FD_CLOEXEC = 1;
 const MLOCK_ONFAULT = 1;
-const [FIRST_TRIM_MS, TRIM_INTERVAL_MS] = [5000, 30_000];
+const FIRST_TRIM_MS = 5000;
+const TRIM_INTERVAL_MS = 30_000;
 
-// The first two are variadic. On x86-64 and arm64 Linux, integer arguments are passed as to any other function.
+// The first three are variadic. On x86-64 and arm64 Linux, integer arguments are passed as to any other function.
 const syscall = systemCall<[number: number, first: number, second: number]>("long syscall(long, long, long)");
 const prctl = systemCall<[option: number, value: number, 0, 0, 0]>("int prctl(int, ulong, ulong, ulong, ulong)");
+const fcntl = systemCall<[fd: number, command: number, value: number]>("int fcntl(int, int, int)");
 const getpgid = systemCall<[pid: number]>("int getpgid(int)");
 const mallocTrim = systemCall<[pad: number]>("int malloc_trim(size_t)");
 const mlock2 = systemCall<[address: bigint, length: bigint, flags: number]>("int mlock2(uintptr_t, size_t, uint)");
@@ -34,6 +39,13 @@ export function watchExit(pid: number, onExit: () => void): () => void {
     onExit();
   });
   return cancel;
+}
+
+/** Keeps inherited descriptors, except the standard streams, from child processes. Node.js does so only for low numbers. */
+export function closeDescriptorsOnExec(): void {
+  // The list includes the descriptor with which it was read.
+  for (const fd of readdirSync("/proc/self/fd").map(Number))
+    if (fd > 2) unlessCode(["EBADF"], () => fcntl(fd, F_SETFD, FD_CLOEXEC));
 }
 
 /** Undefined if there is no such process. */

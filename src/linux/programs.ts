@@ -5,7 +5,7 @@
  * executable and the real user id together prove what a process is. Neither read can be made to wait, whereas
  * /proc/PID/cmdline can: read that only after `runsProgram`.
  */
-import { readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
+import { opendirSync, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename } from "node:path";
 
 const SET_USER_ID = 0o4000;
@@ -80,11 +80,29 @@ export function sharesNamespace(pid: number, kind: "pid" | "net"): boolean {
 
 /** The inodes of the sockets among the first 4,096 descriptors of a process. */
 export function socketsOf(pid: number): Set<number> {
-  const descriptors = (unlessGone(() => readdirSync(`/proc/${pid}/fd`)) ?? []).map(Number).sort((a, b) => a - b);
-  const inodes = descriptors
-    .slice(0, MAX_DESCRIPTORS)
-    .map((descriptor) => /^socket:\[(\d+)\]$/.exec(readLink(pid, `fd/${descriptor}`) ?? "")?.[1]);
-  return new Set(inodes.filter((inode) => inode !== undefined).map(Number));
+  return new Set(listDescriptors(pid).flatMap((descriptor) => socketAt(pid, descriptor) ?? []));
+}
+
+/** The first 4,096 descriptors of a process. It may have a million, so the rest of the directory is not read. */
+export function listDescriptors(pid: number): number[] {
+  const directory = unlessGone(() => opendirSync(`/proc/${pid}/fd`));
+  const descriptors: number[] = [];
+  try {
+    while (descriptors.length < MAX_DESCRIPTORS) {
+      const entry = unlessGone(() => directory?.readSync());
+      if (!entry) break;
+      descriptors.push(Number(entry.name));
+    }
+  } finally {
+    directory?.closeSync();
+  }
+  return descriptors;
+}
+
+/** The inode of the socket that a descriptor refers to. Undefined for any other file. */
+export function socketAt(pid: number, descriptor: number): number | undefined {
+  const inode = /^socket:\[(\d+)\]$/.exec(readLink(pid, `fd/${descriptor}`) ?? "")?.[1];
+  return inode === undefined ? undefined : Number(inode);
 }
 
 /**

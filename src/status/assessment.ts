@@ -4,7 +4,7 @@ import { listNames } from "../core/impact/faults.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { isUnreachable } from "./membership.js";
 import type { StatusModel } from "./model.js";
-import type { ServiceRow, Verdict } from "./overview/schema.js";
+import type { Verdict } from "./overview/schema.js";
 
 export type Assessment = readonly ServiceAssessment[];
 
@@ -24,10 +24,6 @@ export function assessmentOf({ state, view, now }: StatusModel): Assessment {
 /** The services that decide the verdict. */
 export function essentialServices(services: Assessment): Assessment {
   return services.filter(({ kind, state }) => kind !== "optional" && state !== "passive");
-}
-
-export function serviceRows(services: Assessment): ServiceRow[] {
-  return services.map(({ faults: _, parts, ...service }) => ({ ...service, resources: parts.map(({ id }) => id) }));
 }
 
 /** The services that are not certain to survive the loss of a node. */

@@ -1,8 +1,13 @@
 /** The state of proxy backends, as reported by resource agents. */
 
 import { type Backend, backendsIn } from "../core/cib/backend-attributes.js";
-import type { ServerOverride } from "../core/cib/server-states.js";
-import { haproxyResources, parseServerStates, reportingProxies, serverStatesOf } from "../core/cib/server-states.js";
+import {
+  haproxyResources,
+  parseServerStates,
+  reportingProxies,
+  type ServerOverride,
+  serverStatesOf,
+} from "../core/cib/server-states.js";
 import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../core/model/names.js";
 import type { ProxyInstance } from "../core/protocol/traffic.js";
 import { instanceViews } from "../core/scheduler/current.js";
@@ -10,7 +15,7 @@ import { nodeAttributes } from "./attributes.js";
 import type { StatusModel } from "./model.js";
 
 /** Returns the backends that proxy agents report on a node, or none if the node is offline. */
-export function nodeBackends(name: NodeName, model: StatusModel): Backend[] {
+export function nodeBackends(name: NodeName, model: StatusModel): readonly Backend[] {
   return backendsIn(onlineAttributes(name, model));
 }
 

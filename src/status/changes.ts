@@ -1,9 +1,10 @@
 /** The journal as one line for each change: an incident with its outcome, or a command that led to no incident. */
+import { isBookkeeping } from "../core/journal/bookkeeping.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import { groupEntries } from "./incidents/grouping.js";
 import { describeOutcome } from "./incidents/outcome-text.js";
 import { findIncidents } from "./incidents.js";
-import { describeEntry, type EntryDescription, type FindEntry, isBookkeeping } from "./text/journal-entries.js";
+import { describeEntry, type EntryDescription, type FindEntry } from "./text/journal-entries.js";
 
 export interface Change extends EntryDescription {
   /** Milliseconds since 1970. */

@@ -32,6 +32,8 @@ export interface DisplayOptions {
   readonly timing: boolean;
   readonly detail: boolean;
   readonly brief: boolean;
+  /** The verdict is printed first, so the summary does not repeat its problems. */
+  readonly followsVerdict?: boolean;
   /** 0: no fencing actions; 1: failed and pending ones; 2: the latest of each kind; 3: the full history. */
   readonly fencingLevel: FencingHistoryLevel;
   /** Show only the bans whose constraint id starts with this prefix. */

@@ -7,25 +7,26 @@
  * leased (core/lease) and all other resources are declared safe to run on two nodes.
  */
 
-import { isStateless } from "../core/cib/agent-defaults.js";
+import { isStateless } from "../core/cib/agent-traits.js";
 import { alternativeToDevice, describeUnprotectedPair, describeWaitForDevice } from "../core/cib/validation/fencing.js";
 import { lastConfirmedFencing } from "../core/fencing/summary.js";
 import { groupBy } from "../core/model/collections.js";
 import { formatRoundedDuration } from "../core/model/duration.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../core/model/names.js";
 import type { ClusterView } from "../core/scheduler/current.js";
-import type { Protection, ProtectionScope } from "../core/scheduler/protection.js";
 import {
   allowsFailover,
   describeGap,
   nodeFencing,
+  type Protection,
+  type ProtectionScope,
   pairRemedies,
   protectionOf,
   survivesFencingIfPaused,
 } from "../core/scheduler/protection.js";
 import { needsFencing } from "../core/scheduler/resolve/settings.js";
 import { hasArmedWatchdog } from "./membership.js";
-import type { StatusModel } from "./model.js";
+import { awaitedNodes, type StatusModel } from "./model.js";
 
 export interface FencingReadiness {
   /** `warning`: fencing might not work. `bad`: it cannot work. */
@@ -39,6 +40,7 @@ const MAX_TEST_AGE_MS = 180 * DAY_MS;
 /** Assesses the whole cluster. Returns undefined if every node has a watchdog. */
 export function assessClusterFencing(model: StatusModel): FencingReadiness | undefined {
   const { state, view } = model;
+  if (awaitedNodes(state).length > 0) return undefined;
   if (!view.settings.options["stonith-enabled"]) {
     return isSafeWithoutFencing(view)
       ? { style: "good", text: "off (not needed: addresses are leased)" }
@@ -135,11 +137,11 @@ export function assessNodeFencing(node: NodeName, { state, view, now }: StatusMo
   if (survivesFencingIfPaused(view, node)) return { style: "warning", text: "cannot be fenced while paused" };
   if (hasArmedWatchdog(node, state)) return { style: "good", text: "watchdog armed" };
   const lastTest = lastConfirmedFencing(state.status.fencing, node);
-  if (!lastTest) return { style: "warning", text: "fencing never tested" };
+  if (!lastTest) return { style: "warning", text: "never tested" };
   const ageMs = now - lastTest.time;
   return {
     style: ageMs < MAX_TEST_AGE_MS ? "good" : "warning",
-    text: `fencing tested ${formatRoundedDuration(ageMs)} ago`,
+    text: `tested ${formatRoundedDuration(ageMs)} ago`,
   };
 }
 

@@ -6,6 +6,7 @@
  */
 
 import type { Configuration } from "../core/cib/configuration.js";
+import { expandResourceName } from "../core/cib/resource-names.js";
 import { type InstanceView, instanceViews, type NodeView, type ResourceView } from "../core/scheduler/current.js";
 import type { DisplayOptions } from "./display-options.js";
 import type { BaseStatusModel } from "./model.js";
@@ -17,7 +18,8 @@ export function isNodeShown(node: string, { state }: BaseStatusModel, { onlyNode
 export function filterResources(model: BaseStatusModel, options: DisplayOptions): readonly ResourceView[] {
   const { onlyNode, onlyResource } = options;
   const resources = model.view.resources;
-  const names = onlyResource === undefined ? undefined : expandTag(onlyResource, model.state?.revision.configuration);
+  const names =
+    onlyResource === undefined ? undefined : expandResourceFilter(onlyResource, model.state?.revision.configuration);
   const matchingName = names ? resources.flatMap((resource) => filterByName(resource, names)) : resources;
   if (onlyNode === undefined) return matchingName;
   return matchingName.flatMap((resource) => filterByNode(resource, (node) => isNodeShown(node, model, options)));
@@ -29,6 +31,11 @@ export function isHistoryShown(historyId: string, model: BaseStatusModel, option
   const { onlyNode: _, ...withoutNodeFilter } = options;
   const shown = filterResources(model, withoutNodeFilter);
   return shown.flatMap(instanceViews).some((instance) => instance.historyId === historyId);
+}
+
+function expandResourceFilter(word: string, configuration: Configuration | undefined): readonly string[] {
+  if (!configuration) return [word];
+  return expandTag(word, configuration).flatMap((name) => expandResourceName(configuration, name, "all"));
 }
 
 function expandTag(name: string, configuration: Configuration | undefined): readonly string[] {

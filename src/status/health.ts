@@ -7,15 +7,20 @@
 
 import type { LocationConstraint } from "../core/cib/configuration.js";
 import { expiryTime } from "../core/cib/constraint-expiry.js";
+import { confirmedOffNodes } from "../core/cib/membership-config.js";
 import { isDegraded } from "../core/cib/operation-result.js";
 import { currentFencing } from "../core/fencing/summary.js";
+import { isImpaired } from "../core/impact/assessment.js";
 import { type Fault, listNames } from "../core/impact/faults.js";
 import { passiveResources } from "../core/impact/passive-resources.js";
-import { groupBy } from "../core/model/collections.js";
+import { at, groupBy } from "../core/model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../core/model/names.js";
 import { printable } from "../core/model/printable.js";
-import { describeMissingVotes } from "../core/quorum/missing-votes.js";
+import type { Mismatch } from "../core/protocol/client-api.js";
+import { describeMissingVotes, isKeptApart } from "../core/quorum/missing-votes.js";
 import { type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
+import { primitivesIn } from "../core/scheduler/resolve/settings.js";
+import { alertWarnings } from "./alerts.js";
 import { type Assessment, assessmentOf, describeRedundancy, essentialServices } from "./assessment.js";
 import { backendServers, nodeBackends, serverName } from "./backends.js";
 import { checkRows, describeResult } from "./checks.js";
@@ -25,9 +30,11 @@ import { DEFAULT_DISPLAY } from "./display-options.js";
 import { etcdProblems } from "./etcd.js";
 import { assessClusterFencing } from "./fencing-readiness.js";
 import { fileProblems } from "./files.js";
+import { failureAdvice } from "./findings.js";
 import { type FailureBan, failedActions, failureBans } from "./history.js";
 import { failedLinks, mayRunElsewhere, witnessWarning } from "./membership.js";
-import type { StatusModel } from "./model.js";
+import { distinctMismatches } from "./mismatches.js";
+import { awaitedNodes, type StatusModel } from "./model.js";
 import type { CheckRow, Verdict } from "./overview/schema.js";
 import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "./protection.js";
 import { describeTakeoverProblem, takeoverProblems } from "./readiness.js";
@@ -44,7 +51,32 @@ export interface Health {
   readonly text: string;
 }
 
+/** The headings of `crm cluster health`. */
+export type Topic =
+  | "nodes"
+  | "links"
+  | "clocks"
+  | "fencing"
+  | "readiness"
+  | "services"
+  | "checks"
+  | "files"
+  | "etcd"
+  | "token timeout"
+  | "key"
+  | "quorate.yaml";
+
+const MISMATCH_TOPICS: Partial<Record<Mismatch["setting"], Topic>> = {
+  token: "token timeout",
+  key: "key",
+  "key-file": "key",
+  file: "quorate.yaml",
+  firewall: "links",
+};
+
 export interface HealthProblem {
+  /** Absent for a problem of the cluster as a whole. */
+  readonly topic?: Topic;
   readonly critical: boolean;
   readonly text: string;
   readonly subject?: Subject;
@@ -54,6 +86,10 @@ export interface HealthProblem {
 
 function advise(problem: HealthProblem, advice: string): HealthProblem {
   return { ...problem, advice };
+}
+
+function about(topic: Topic, problems: readonly HealthProblem[]): HealthProblem[] {
+  return problems.map((problem) => ({ topic, ...problem }));
 }
 
 function withExplainAdvice(problem: HealthProblem): HealthProblem {
@@ -78,13 +114,14 @@ export function healthLevel(problems: readonly HealthProblem[], redundancy: Verd
 }
 
 /** Says why a resource is stopped. It runs the scheduler again, so the callers that need no advice omit it. */
-type Explainer = (resource: ResourceId) => string | undefined;
+export type Explainer = (resource: ResourceId) => string | undefined;
 
 const MAX_EXPLAINED = 3;
 
 /** Returns all problems, critical ones first. */
 export function findProblems(model: StatusModel, services = assessmentOf(model), explain?: Explainer): HealthProblem[] {
-  const problems = serviceProblems(model, services, explain);
+  const current = serviceProblems(model, services, explain);
+  const problems = about("services", [...current, ...recoveryWarnings(model, reportedPrimitives(model, current))]);
   const having = (critical: boolean) => problems.filter((problem) => problem.critical === critical);
   return [...criticalProblems(model, having(true)), ...findWarnings(model, having(false))];
 }
@@ -100,23 +137,45 @@ function criticalProblems(model: StatusModel, resourceProblems: readonly HealthP
   return [
     ...(state.quorate || usesAvailabilityMode(model)
       ? []
-      : [{ critical: true, text: `no quorum (${describeMissingVotes(state)})` }]),
+      : about("nodes", [{ critical: true, text: `no quorum (${describeMissingVotes(state)})` }])),
     ...(schedulerError === undefined
       ? []
       : [{ critical: true, text: `scheduler failed: ${schedulerError}`, advice: "run `crm configure verify`" }]),
-    ...unclean.map(({ name }) =>
-      advise(
-        nodeProblem(`unclean node: ${name}`, name, true),
-        `if fencing does not succeed, power it off and run \`crm node clearstate ${name}\``,
+    ...about(
+      "nodes",
+      unclean.map(({ name }) =>
+        !state.quorate && isKeptApart(state, name)
+          ? nodeProblem(`unclean node: ${name}`, name, true)
+          : advise(
+              nodeProblem(`unclean node: ${name}`, name, true),
+              `if fencing does not succeed, power it off and run \`crm node clearstate ${name}\``,
+            ),
       ),
     ),
     ...leftRunningProblems(model).filter(({ critical }) => critical),
-    ...multiplyActive.map(({ id, historyId, on }) =>
-      withExplainAdvice(resourceProblem(`active on ${on.length} nodes: ${id}`, historyId, true)),
+    ...about(
+      "services",
+      multiplyActive.map(({ id, historyId, on }) =>
+        withExplainAdvice(resourceProblem(`active on ${on.length} nodes: ${id}`, historyId, true)),
+      ),
     ),
     ...resourceProblems,
     ...vacantTickets(model),
-    ...managedFileProblems(model).filter(({ critical }) => critical),
+    ...about(
+      "files",
+      managedFileProblems(model).filter(({ critical }) => critical),
+    ),
+  ];
+}
+
+function forcedQuorumWarnings({ state }: StatusModel): HealthProblem[] {
+  const nodes = confirmedOffNodes(state.membership);
+  if (nodes.length === 0 || !state.quorate) return [];
+  return [
+    advise(
+      clusterWarning(`quorum was forced without ${nodes.join(", ")}`),
+      `boot a missing node only when it can reach ${state.self}, or services may run twice`,
+    ),
   ];
 }
 
@@ -125,46 +184,82 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
   const offline = view.nodes.filter((node) => !node.online && node.unclean === undefined);
   return [
     ...(!state.quorate && usesAvailabilityMode(model)
-      ? [clusterWarning(`no quorum (${describeMissingVotes(state)})`)]
+      ? about("nodes", [clusterWarning(`no quorum (${describeMissingVotes(state)})`)])
       : []),
     ...(state.dc === undefined
       ? [advise(clusterWarning("No DC"), "if the election does not end, run `crm cluster health`")]
       : []),
-    ...offline.map(({ name, pending }) => {
-      const cause = currentFencing(state.status, name)?.cause;
-      const text = `${pending ? "pending" : "offline"} node: ${name}${cause ? ` (fenced: ${cause})` : ""}`;
-      // Without quorum, that problem has the advice.
-      if (!state.quorate && !usesAvailabilityMode(model)) return nodeProblem(text, name);
-      return advise(
-        nodeProblem(text, name),
-        pending ? "if it does not join, run `crm cluster health`" : offlineAdvice(name, model),
-      );
-    }),
-    ...leftRunningProblems(model).filter(({ critical }) => !critical),
-    ...(state.mismatches ?? []).map(({ node, message }) => nodeProblem(message, node)),
-    ...(state.faults ?? []).map(({ node, message }) => nodeProblem(message, node)),
-    ...clockSkews(state).map(({ node, text }) => nodeProblem(text, node)),
-    ...etcdProblems(state).map(clusterWarning),
-    ...failedLinks(state).map(({ link, peer }) =>
-      advise(nodeProblem(`failed link: ${link} to ${peer}`, peer), "check the cable, switch and firewall"),
+    ...forcedQuorumWarnings(model),
+    ...about(
+      "nodes",
+      offline.map(({ name, pending }) => {
+        const cause = currentFencing(state.status, name)?.cause;
+        const text = `${pending ? "pending" : "offline"} node: ${name}${cause ? ` (fenced: ${cause})` : ""}`;
+        // The mismatch, or the lack of quorum, has the advice.
+        if (isKeptApart(state, name) || isAwaitedByFile(name, model)) return nodeProblem(text, name);
+        if (!state.quorate && !usesAvailabilityMode(model))
+          return nodeProblem(pending || cause ? text : text + departureNote(name, model), name);
+        return advise(
+          nodeProblem(text, name),
+          pending ? "if it does not join, run `crm cluster health`" : offlineAdvice(name, model),
+        );
+      }),
     ),
-    ...resourceWarnings,
-    ...recoveryWarnings(model),
-    ...readinessWarnings(model),
-    ...ticketProblems(model),
-    ...managedFileProblems(model).filter(({ critical }) => !critical),
-    ...state.stalls.map(({ node, lateMs, tokenMs, suggestedTokenMs }) =>
-      advise(
-        nodeProblem(`stalled node: ${node} (${lateMs} ms, token timeout ${tokenMs} ms)`, node),
-        `reduce its load, or run \`${timingCommand(suggestedTokenMs)}\``,
+    ...leftRunningProblems(model).filter(({ critical }) => !critical),
+    ...distinctMismatches(state).flatMap(({ node, message, setting }) =>
+      about(MISMATCH_TOPICS[setting] ?? "nodes", [nodeProblem(message, node)]),
+    ),
+    ...about(
+      "nodes",
+      (state.faults ?? []).map(({ node, message }) => nodeProblem(message, node)),
+    ),
+    ...about(
+      "clocks",
+      clockSkews(state).map(({ node, text }) => nodeProblem(text, node)),
+    ),
+    ...about("etcd", etcdProblems(state).map(clusterWarning)),
+    ...about(
+      "links",
+      failedLinks(state).map(({ link, peer }) =>
+        advise(nodeProblem(`failed link: ${link} to ${peer}`, peer), "check the cable, switch and firewall"),
       ),
     ),
-    ...keyRotationWarnings(state).map(clusterWarning),
+    ...resourceWarnings,
+    ...readinessWarnings(model),
+    ...alertWarnings(model),
+    ...ticketProblems(model),
+    ...about(
+      "files",
+      managedFileProblems(model).filter(({ critical }) => !critical),
+    ),
+    ...about(
+      "token timeout",
+      state.stalls.map(({ node, lateMs, tokenMs, suggestedTokenMs }) =>
+        advise(
+          nodeProblem(`stalled node: ${node} (${lateMs} ms, token timeout ${tokenMs} ms)`, node),
+          `reduce its load, or run \`${timingCommand(suggestedTokenMs)}\``,
+        ),
+      ),
+    ),
+    ...about("key", keyRotationWarnings(state).map(clusterWarning)),
   ];
+}
+
+/** A node that is to load its quorate.yaml reports what that waits for. */
+function isAwaitedByFile(name: NodeName, { state }: StatusModel): boolean {
+  const hasReport = state.mismatches?.some(({ node, setting }) => node === state.self && setting === "file");
+  return hasReport === true && awaitedNodes(state).includes(name);
+}
+
+function departureNote(node: NodeName, { state }: StatusModel): string {
+  const nodeState = state.status.nodes[node]?.state;
+  if (nodeState === "left") return " (its daemon was stopped)";
+  return nodeState === "lost" ? " (lost without a shutdown)" : "";
 }
 
 function offlineAdvice(node: NodeName, { state }: StatusModel): string {
   const start = "run `crm cluster start` on it";
+  if (awaitedNodes(state).includes(node)) return `the new cluster is waiting for it: ${start}`;
   if (state.status.nodes[node]?.state === "left") return `its daemon was stopped: ${start}`;
   return `check its power and network, and ${start}`;
 }
@@ -174,8 +269,8 @@ function leftRunningProblems({ view }: StatusModel): HealthProblem[] {
 }
 
 /** The problems of resources, backends and checks. One is critical if an essential service needs its subject and is not up. */
-export function serviceProblems(model: StatusModel, services: Assessment, explain?: Explainer): HealthProblem[] {
-  const impaired = essentialServices(services).filter(({ state }) => state !== "up");
+function serviceProblems(model: StatusModel, services: Assessment, explain?: Explainer): HealthProblem[] {
+  const impaired = essentialServices(services).filter(isImpaired);
   const needed = new Set(impaired.flatMap(({ parts }) => parts.map(({ id }) => id)));
   const faults = impaired.flatMap((service) => service.faults);
   const reported = new Set<ResourceId>();
@@ -189,7 +284,11 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
     model.view.resources
       .flatMap(instanceViews)
       .filter(applies)
-      .map((each) => withExplainAdvice(resourceProblem(`${label}: ${each.id}`, each.historyId, isCritical([each]))));
+      .map((each) => {
+        const problem = resourceProblem(`${label}: ${each.id}`, each.historyId, isCritical([each]));
+        const advice = failureAdvice(model, [each.historyId]);
+        return advice === undefined ? withExplainAdvice(problem) : advise(problem, advice);
+      });
   const problems = [
     ...flagged("failed resource", ({ on }) => on.some(({ failed }) => failed)),
     ...flagged("blocked resource", ({ blocked }) => blocked),
@@ -200,12 +299,30 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
     ({ state, faults: [first] }) =>
       state !== "unknown" && first && !("backend" in first) && !reported.has(first.resource),
   );
+  const checks = checkWarnings(model);
+  const checkBehind = ({ faults: [first] }: Assessment[number]) =>
+    checks.find(({ subject }) => first?.kind === "check" && subject?.id === first.resource);
+  const stated = new Set(unexplained.map(checkBehind));
   return [
-    ...unexplained.map(({ id, state, cause, nextStep = "" }) =>
-      advise(resourceProblem(`service ${state}: ${id} (${cause})`, id, true), nextStep),
-    ),
+    ...unexplained.map((service) => {
+      const { id, state, cause, nextStep = "" } = service;
+      // The problem of the check has all its nodes, and its output.
+      const check = checkBehind(service);
+      return advise(
+        resourceProblem(`service ${state}: ${id} (${check?.text ?? cause})`, id, true),
+        check?.advice ??
+          failureAdvice(
+            model,
+            service.faults.map(({ resource }) => resource),
+          ) ??
+          nextStep,
+      );
+    }),
     ...problems,
-    ...checkWarnings(model),
+    ...about(
+      "checks",
+      checks.filter((check) => !stated.has(check)),
+    ),
     ...serverWarnings(model),
   ];
 }
@@ -216,17 +333,24 @@ function stoppedResources(
   explain: Explainer | undefined,
 ): HealthProblem[] {
   const { stopped: passive } = passiveResources(model.state, model.now);
+  const banned = new Set(failureBans(model).flatMap(({ resource, isConflict }) => (isConflict ? [] : resource)));
+  const stopped = model.view.resources.flatMap((resource) => {
+    const missing = missingInstances(resource, passive);
+    return missing.length > 0 ? { id: resource.id, missing } : [];
+  });
   const label = mayRunElsewhere(model) ? "not running in this partition" : "stopped resource";
-  return model.view.resources
-    .flatMap((resource) => {
-      const missing = missingInstances(resource, passive);
-      return missing.length > 0 ? resourceProblem(`${label}: ${resource.id}`, resource.id, isCritical(missing)) : [];
-    })
-    .map((problem, index) => {
-      if (!model.state.quorate && !usesAvailabilityMode(model)) return problem;
-      const advice = problem.critical && index < MAX_EXPLAINED ? explain?.(problem.subject?.id ?? "") : undefined;
-      return advice === undefined ? withExplainAdvice(problem) : advise(problem, advice);
-    });
+  // The lack of quorum is their common cause, and has the advice.
+  if (stopped[0] && !model.state.quorate && !usesAvailabilityMode(model)) {
+    const text = `${label}: ${listNames(stopped.map(({ id }) => id))}`;
+    return [resourceProblem(text, stopped[0].id, isCritical(stopped.flatMap(({ missing }) => missing)))];
+  }
+  return stopped.map(({ id, missing }, index) => {
+    const problem = resourceProblem(`${label}: ${id}`, id, isCritical(missing));
+    const failed = missing.map(({ historyId }) => historyId).filter((each) => banned.has(each));
+    const advice =
+      failureAdvice(model, failed) ?? (problem.critical && index < MAX_EXPLAINED ? explain?.(id) : undefined);
+    return advice === undefined ? withExplainAdvice(problem) : advise(problem, advice);
+  });
 }
 
 /** Reports proxy backends in which every server is down. */
@@ -236,20 +360,25 @@ function downBackends(model: StatusModel, faults: readonly Fault[]): HealthProbl
   );
   return [...groupBy(down, ({ backend }) => backend)].map(([backend, reports]) => {
     const nodes = reports.map(({ node }) => node);
+    const proxy = model.view.settings.primitives.find(({ id }) => backend.startsWith(`${id}.`));
     const critical = faults.some((fault) => "backend" in fault && `${fault.resource}.${fault.backend}` === backend);
     return advise(
       nodeProblem(`no server up: ${backend} on ${nodes.join(" ")}`, nodes[0] ?? "", critical),
-      "`crm backend list` shows which servers to repair or enable",
+      `\`crm why ${proxy?.id ?? backend}\` shows which servers to repair or enable`,
     );
   });
 }
 
-/** A server that an administrator has taken out of service is not a problem. */
+/** A server that an administrator has taken out of service is not a problem. `downBackends` covers a whole backend. */
 function serverWarnings(model: StatusModel): HealthProblem[] {
-  const down = backendServers(model).filter(
-    ({ state, health }) => state === "ready" && (health === "down" || health === "partial"),
-  );
-  const advice = "the health check fails: repair the server, or run `crm backend disable`";
+  const hasNoServer = (name: string, node: NodeName) =>
+    nodeBackends(node, model).some(({ backend, up, down }) => backend === name && up === 0 && down > 0);
+  const down = backendServers(model)
+    .filter(({ state, health }) => state === "ready" && (health === "down" || health === "partial"))
+    .filter(({ resource, backend, reports }) =>
+      reports.some(({ node, health }) => health === "down" && !hasNoServer(`${resource}.${backend}`, node)),
+    );
+  const advice = `the health check fails: repair the server, or run \`crm backend disable\`; \`crm why ${down[0]?.resource}\` has the result`;
   return down.length > 0 ? [advise(clusterWarning(`server down: ${listNames(down.map(serverName))}`), advice)] : [];
 }
 
@@ -265,37 +394,59 @@ function checkWarnings(model: StatusModel): HealthProblem[] {
       );
     return advise(
       resourceProblem(`failing check: ${id} on ${nodes}`, id),
-      `${describeResult(first)}; after the repair, run \`crm resource check ${id}\``,
+      `${describeResult(first)}; run \`crm why ${id}\``,
     );
   });
 }
 
-function describeBan({ resource, node, isConflict }: FailureBan): HealthProblem {
+/** The bans have the same resource and kind. */
+function describeBans(model: StatusModel, bans: readonly FailureBan[]): HealthProblem {
+  const { resource, isConflict } = at(bans, 0);
+  const nodes = bans.map((ban) => ban.node).join(" ");
   return isConflict
     ? advise(
-        resourceProblem(`address conflict: ${resource} on ${node}`, resource),
+        resourceProblem(`address conflict: ${resource} on ${nodes}`, resource),
         "remove the address from the other host that answers for it; the cluster tries again by itself. " +
           `If that is a router with proxy ARP, run \`crm resource param ${primitiveId(resource)} set conflict_wait 0\``,
       )
     : advise(
-        resourceProblem(`banned resource: ${resource} on ${node}`, resource),
-        `it has failed there; after the repair, run \`crm resource cleanup ${primitiveId(resource)} ${node}\``,
+        resourceProblem(`banned resource: ${resource} on ${nodes}`, resource),
+        failureAdvice(model, [resource]) ?? `it has failed there; run \`crm why ${primitiveId(resource)}\``,
       );
 }
 
-/** Reports past failures and settings that restrict recovery. */
-function recoveryWarnings(model: StatusModel): HealthProblem[] {
+/** The primitives that these problems report as failed or stopped. */
+function reportedPrimitives({ view }: StatusModel, problems: readonly HealthProblem[]): Set<ResourceId> {
+  const resources = problems.flatMap(({ subject, topic }) =>
+    subject?.kind === "resource" && topic !== "checks"
+      ? (view.settings.resourcesById.get(primitiveId(subject.id)) ?? [])
+      : [],
+  );
+  return new Set(resources.flatMap(primitivesIn).map(({ id }) => id));
+}
+
+/** Reports past failures, unless their primitive is `reported` already, and settings that restrict recovery. */
+function recoveryWarnings(model: StatusModel, reported: ReadonlySet<ResourceId>): HealthProblem[] {
+  const bans = failureBans(model).filter(
+    ({ resource, isConflict }) => isConflict || !reported.has(primitiveId(resource)),
+  );
+  const bansByResource = groupBy(bans, ({ resource, isConflict }) => `${resource} ${isConflict}`);
+  const isNews = (resource: ResourceId, node: NodeName) =>
+    !reported.has(primitiveId(resource)) && !bans.some((ban) => ban.resource === resource && ban.node === node);
   // An address conflict is a problem only while it lasts, and its ban reports that.
   const actions = failedActions(model, DEFAULT_DISPLAY).filter(({ record }) => !record.isAddressConflict);
   const degraded = actions.filter(({ record }) => isDegraded(record));
-  const failureCount = actions.length - degraded.length;
+  const failures = actions.filter(({ node, record }) => !isDegraded(record) && isNews(record.resource, node));
   const cliConstraints = activeCliConstraints(model).filter(isPermanent);
   return [
-    ...(failureCount > 0
+    ...(failures.length > 0
       ? [
           advise(
-            clusterWarning(pluralize(failureCount, "failed resource action")),
-            "see `crm history events`, and run `crm resource cleanup` after the repair",
+            clusterWarning(pluralize(failures.length, "failed resource action")),
+            failureAdvice(
+              model,
+              failures.map(({ record }) => record.resource),
+            ) ?? "see `crm history events`",
           ),
         ]
       : []),
@@ -313,7 +464,7 @@ function recoveryWarnings(model: StatusModel): HealthProblem[] {
           ),
         ]
       : []),
-    ...failureBans(model).map(describeBan),
+    ...[...bansByResource.values()].map((each) => describeBans(model, each)),
     ...cliConstraints.map(({ resource, node, score }) =>
       advise(
         resourceProblem(`${score < 0 ? "ban constraint" : "pinned resource"}: ${resource} on ${node}`, resource),
@@ -328,9 +479,15 @@ function readinessWarnings(model: StatusModel): HealthProblem[] {
   const fencing = assessClusterFencing(model);
   const witness = witnessWarning(model.state);
   return [
-    ...takeoverProblems(model.view).map((problem) => nodeProblem(describeTakeoverProblem(problem), problem.node)),
-    ...(fencing === undefined || fencing.style === "good" ? [] : [clusterWarning(`fencing: ${fencing.text}`)]),
-    ...protectionWarnings(model.view).map(clusterWarning),
+    ...about(
+      "readiness",
+      takeoverProblems(model.view).map((problem) => nodeProblem(describeTakeoverProblem(problem), problem.node)),
+    ),
+    ...about(
+      "fencing",
+      fencing === undefined || fencing.style === "good" ? [] : [clusterWarning(`fencing: ${fencing.text}`)],
+    ),
+    ...about("fencing", protectionWarnings(model.view).map(clusterWarning)),
     ...twoNodeWarnings(model).map(clusterWarning),
     ...(witness === undefined ? [] : [clusterWarning(`witness: ${witness}`)]),
   ];

@@ -5,10 +5,10 @@
 import { entryKey, formatEntryId, type JournalEntry } from "../core/journal/entry.js";
 import { groupEntries } from "./incidents/grouping.js";
 import type { EntryGroup, Incident, IncidentEvent } from "./incidents/incident.js";
-import { assignOutages, outageIncidents, withOutages } from "./incidents/outages.js";
+import { assignOutages, outageIncidents, withBackendCause, withOutages } from "./incidents/outages.js";
 import { findPhases } from "./incidents/phases.js";
 import { describeRollout } from "./incidents/rollouts.js";
-import { summarize } from "./incidents/summary.js";
+import { type Summary, summarize } from "./incidents/summary.js";
 import { findOutages } from "./outages.js";
 import { describeEntry, type FindEntry } from "./text/journal-entries.js";
 
@@ -25,23 +25,28 @@ export function findIncidents(entries: readonly JournalEntry[]): Incident[] {
   const findEntry: FindEntry = (id) => byId.get(entryKey(id));
   const groups = groupEntries(entries);
   const { byGroup, unexplained } = assignOutages(groups, findOutages(entries).outages);
-  const incidents = groups.map((group) => withOutages(toIncident(group, findEntry), byGroup.get(group) ?? []));
+  const incidents = groups.map((group) => {
+    const outages = byGroup.get(group) ?? [];
+    return withOutages(withBackendCause(toIncident(group, findEntry, entries), outages), outages);
+  });
   // The journal's order is independent of the nodes' clocks, so only the incidents without entries are placed by time.
   for (const outage of outageIncidents(unexplained))
     incidents.splice(incidents.findLastIndex(({ time }) => time <= outage.time) + 1, 0, outage);
   return incidents.reverse();
 }
 
-function toIncident(group: EntryGroup, findEntry: FindEntry): Incident {
+function toIncident(group: EntryGroup, findEntry: FindEntry, journal: readonly JournalEntry[]): Incident {
   const { first, kind, entries } = group;
   const rollout = kind === "rollout" ? describeRollout(group) : undefined;
   const phases = rollout?.phases ?? findPhases(group);
   const time = Math.min(first.time, ...phases.map(({ start }) => start));
-  const { title, result, severity, outcome } = rollout ?? summarize(group, phases, findEntry);
+  const { title, result, severity, outcome, recoveredAt }: Summary =
+    rollout ?? summarize(group, phases, findEntry, journal);
   // Fencing may end long after a leased address has moved, so the duration ends with the last resource action.
   const actions = phases.filter((phase) => phase.kind !== "fencing" && phase.kind !== "detection");
   const ends = (actions.length > 0 ? actions : phases).flatMap(({ end }) => end ?? []);
   if (group.quorumRegainedAt !== undefined) ends.push(group.quorumRegainedAt);
+  if (recoveredAt !== undefined) ends.push(recoveredAt);
   const events = entries.filter(({ event }) => event.kind !== "ordered");
   return {
     id: formatEntryId(first.id),

@@ -1,9 +1,9 @@
 /** The shape of the JSON status (json.ts). `quorate-web` publishes it in its OpenAPI document. */
 import { z } from "zod";
-import { CHECK_ROW, SERVICE_ROW } from "./overview/schema.js";
 import type { Shape } from "./shape.js";
 
 export type StatusJson = Shape<typeof STATUS>;
+export type LabelJson = Shape<typeof LABEL>;
 export type InstanceJson = Shape<typeof INSTANCE>;
 export type GroupJson = Shape<typeof GROUP>;
 
@@ -11,6 +11,107 @@ const STRINGS = z.array(z.string());
 const VALUES = z.record(z.string(), z.string());
 const TIME = z.iso.datetime();
 const NODE_MESSAGE = z.object({ node: z.string(), message: z.string() });
+
+/** A state in words. The text is sufficient without the tone. */
+const LABEL = z.object({
+  text: z.string(),
+  tone: z
+    .enum(["good", "warning", "bad", "quiet"])
+    .describe("`quiet` needs no attention and is not active either, such as a disabled resource."),
+});
+
+const VERDICT = z.object({
+  level: z.enum(["ok", "warning", "critical"]).describe("As in `crm_mon -s`."),
+  service: LABEL.extend({
+    state: z
+      .enum(["up", "degraded", "down", "unknown", "not monitored", "none"])
+      .describe("`degraded`: some services are down. `unknown`: another partition may run them."),
+  }),
+  redundancy: LABEL.extend({ survives: z.boolean().describe("The services would survive the loss of any one node.") }),
+  problems: z
+    .array(
+      z.object({
+        critical: z.boolean(),
+        text: z.string(),
+        advice: z.string().optional().describe("The cause and the next step, unless `text` has them."),
+        subject: z.object({ kind: z.enum(["node", "resource"]), id: z.string() }).optional(),
+      }),
+    )
+    .describe("Critical ones first."),
+});
+
+const NODE_LOSS = z.object({
+  node: z.string(),
+  outcome: z
+    .enum(["survives", "fails", "conditional", "unknown"])
+    .describe("`conditional`: it depends on the service's own failover, or on its agent."),
+  nodes: STRINGS.optional().describe("Where the service would survive."),
+  reason: z.string().optional(),
+  unmanaged: z.boolean().optional().describe("The service would fail because it is in maintenance."),
+});
+
+/** A `ServiceAssessment` (core/impact/assessment.ts). */
+const SERVICE = z.object({
+  id: z.string().describe("A top-level resource."),
+  kind: z
+    .enum(["main", "background", "optional"])
+    .describe("`background`: an ordinary clone that no main service needs. `optional`: it has `critical=false`."),
+  resources: STRINGS.describe("The primitives that the service needs."),
+  state: z
+    .enum(["up", "degraded", "down", "unknown", "passive", "starting", "not monitored"])
+    .describe("As its clients see it. `unknown`: another partition may run it. `passive`: it only lacks a ticket."),
+  nodes: STRINGS.describe("The nodes that serve clients."),
+  cause: z.string().optional(),
+  nextStep: z.string().optional(),
+  losses: z
+    .array(NODE_LOSS)
+    .describe("What the loss of each online node would do. Empty unless a node serves clients."),
+});
+
+const CHECK = z.object({
+  id: z.string().describe("A check, or a managed resource that has one."),
+  description: z.string().describe("What it tests."),
+  node: z.string(),
+  state: z.enum(["passing", "failing"]),
+  status: LABEL.describe("The state, and whether it is a problem. Some checks pass on one node by design."),
+  since: TIME,
+  reason: z.string().describe("For example `HTTP status 503`."),
+  output: z.string().optional().describe("The end of a failing command's output. Absent in the public view."),
+});
+
+const BACKEND = z.object({
+  resource: z.string(),
+  name: z.string(),
+  nodes: STRINGS.describe("The nodes whose proxies see the backend this way. Nodes that disagree have separate rows."),
+  up: z.number(),
+  total: z.number(),
+  state: LABEL.describe("For example `2/3 up`."),
+});
+
+const SERVER_STATE = z.enum(["ready", "drain", "maint"]);
+
+/** A `BackendServer` (status/backends.ts) with a label. */
+const SERVER = z.object({
+  resource: z.string(),
+  backend: z.string(),
+  server: z.string(),
+  state: SERVER_STATE,
+  health: z.enum(["up", "down", "unchecked", "partial", "missing", "unknown"]),
+  weight: z.number().optional(),
+  sessions: z.number().optional(),
+  override: z.object({ state: SERVER_STATE.exclude(["ready"]).optional(), weight: z.number().optional() }),
+  pendingOn: STRINGS.describe("The nodes on which the override from `crm backend` is not in force yet."),
+  reports: z.array(
+    z.object({
+      node: z.string(),
+      state: SERVER_STATE,
+      health: z.enum(["up", "down", "unchecked"]),
+      weight: z.number(),
+      sessions: z.number().optional(),
+    }),
+  ),
+  status: LABEL.describe("Combines `state` and `health`, for example `up`, `down on lb2`, `draining` or `disabled`."),
+});
 
 const SUMMARY = z.object({
   stack: z.string(),
@@ -82,6 +183,7 @@ const NODE = z.object({
   standby: z.boolean(),
   maintenance: z.boolean(),
   shutdown: z.boolean(),
+  holds: STRINGS.describe("The service addresses that the node answers for."),
   attributes: VALUES,
   operations: z.array(OPERATION),
 });
@@ -217,10 +319,12 @@ const FENCING = z.object({
   time: TIME,
   until: z.number().optional().describe("When the watchdog will have reset the target, in milliseconds since 1970."),
   tookMs: z.number().optional(),
+  cause: z.string().optional().describe("Why the node is fenced."),
+  interrupted: z.boolean().optional().describe("It failed only because the view changed before its result arrived."),
 });
 
 const MISMATCH = NODE_MESSAGE.extend({
-  setting: z.enum(["token", "key", "key-file", "cluster", "protocol", "address", "file"]),
+  setting: z.enum(["token", "key", "key-file", "cluster", "protocol", "address", "file", "node-list", "firewall"]),
 });
 
 const STALL = z.object({
@@ -237,6 +341,7 @@ export const STATUS = z.object({
   health: z
     .object({ exitCode: z.literal([0, 1, 2]), text: z.string() })
     .describe("The result of `crm_mon -s`: 0 OK, 1 WARN, 2 CRIT."),
+  verdict: VERDICT,
   summary: SUMMARY,
   quorum: QUORUM,
   nodes: z.array(NODE),
@@ -260,8 +365,10 @@ export const STATUS = z.object({
   cliConstraints: z.array(LOCATION).describe("The unexpired location constraints created by move and ban."),
   bans: z.array(LOCATION),
   failureBans: z.array(FAILURE_BAN),
-  services: z.array(SERVICE_ROW),
-  checks: z.array(CHECK_ROW.extend({ since: TIME })).describe("The results of the health checks on the online nodes."),
+  services: z.array(SERVICE),
+  checks: z.array(CHECK).describe("The results of the health checks on the online nodes."),
+  backends: z.array(BACKEND),
+  servers: z.array(SERVER).describe("The servers of HAProxy and LVS. Other proxies report only `backends`."),
   readiness: z.array(READINESS_PROBLEM).describe("The problems that the readiness checks of online nodes have found."),
   files: z
     .object({

@@ -1,5 +1,6 @@
 /**
- * Renders the status as JSON, as described by json-schema.ts. Times are ISO 8601 in UTC.
+ * Renders the status as JSON, as described by json-schema.ts. Times are ISO 8601 in UTC. The commands and the HTTP API
+ * all publish this one document.
  *
  * `format` must change with every incompatible change. Adding a field is compatible.
  */
@@ -9,38 +10,55 @@ import { quorumValues } from "../core/cib/options/quorum-options.js";
 import { formatVersion } from "../core/cib/revision.js";
 import { isLastFailureKey, type OperationRecord } from "../core/cib/status.js";
 import { visibleFencingHistory } from "../core/fencing/summary.js";
+import { assessServices } from "../core/impact/assessment.js";
 import { memberNames } from "../core/membership/view.js";
 import { sortedKeys, sortedNames } from "../core/model/names.js";
 import { describeExitCode } from "../core/model/ocf.js";
 import { formatViewId } from "../core/model/view-id.js";
 import type { ClusterState, WitnessStatus } from "../core/protocol/client-api.js";
-import { votersOf } from "../core/quorum/quorum.js";
+import { votersOf, votingConfig } from "../core/quorum/quorum.js";
 import type { GroupView, InstanceView, NodeView, ResourceView } from "../core/scheduler/current.js";
-import { assessmentOf, serviceRows } from "./assessment.js";
+import { type Assessment, assessmentOf } from "./assessment.js";
 import { nodeAttributes } from "./attributes.js";
 import { checkRows } from "./checks.js";
 import { clusterName } from "./cluster-name.js";
 import { activeCliConstraints, negativeConstraints } from "./constraints.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";
 import { describeRolloutStep, fileProblems, fileRows } from "./files.js";
-import { checkHealth } from "./health.js";
+import { checkHealth, type Explainer } from "./health.js";
 import { type FailureBan, failedActions, failureBans } from "./history.js";
 import type { GroupJson, InstanceJson, StatusJson } from "./json-schema.js";
 import { voteCounts } from "./membership.js";
 import type { StatusModel } from "./model.js";
+import { backendRows, serverRows } from "./overview/backend-rows.js";
+import { addressesHeldBy } from "./overview/node-rows.js";
+import { resourceRows } from "./overview/resource-rows.js";
+import { buildVerdict, stopExplainer } from "./overview/verdict.js";
 import { takeoverProblems } from "./readiness.js";
 import { type TicketView, ticketViews } from "./tickets.js";
 
-export function statusJson(model: StatusModel, services = assessmentOf(model)): StatusJson {
+/** Runs the scheduler, to simulate the losses of nodes and to explain stopped resources. */
+export function statusJson(model: StatusModel): StatusJson {
+  return buildStatus(model, assessmentOf(model), stopExplainer(model));
+}
+
+/** The losses that need a simulation are `unknown`, and the advice is general. */
+export function statusJsonWithoutScheduler(model: StatusModel): StatusJson {
+  return buildStatus(model, assessServices(model.state, model.view, { maxSize: 0 }), undefined);
+}
+
+function buildStatus(model: StatusModel, services: Assessment, explain: Explainer | undefined): StatusJson {
   const { state, view } = model;
+  const rows = resourceRows(model, services);
   const tickets = ticketViews(state);
   return {
     format: "quorate-status/1",
     time: isoTime(model.now),
     health: checkHealth(model, services),
+    verdict: buildVerdict(model, rows, services, explain),
     summary: summaryJson(model),
     quorum: quorumJson(state),
-    nodes: view.nodes.map((node) => nodeJson(node, model)),
+    nodes: view.nodes.map((node) => nodeJson(node, addressesHeldBy(node.name, rows), model)),
     witness: state.witness ? witnessJson(state.witness) : null,
     ...(state.etcd
       ? { etcd: { endpoints: state.membership.etcd?.endpoints ?? [], problems: state.etcd.problems } }
@@ -54,8 +72,13 @@ export function statusJson(model: StatusModel, services = assessmentOf(model)): 
     cliConstraints: activeCliConstraints(model),
     bans: negativeConstraints(model),
     failureBans: failureBans(model).map(failureBanJson),
-    services: serviceRows(services),
+    services: services.map(({ faults: _, parts, ...service }) => ({
+      ...service,
+      resources: parts.map(({ id }) => id),
+    })),
     checks: checkRows(model).map((check) => ({ ...check, since: isoTime(check.since) })),
+    backends: backendRows(model),
+    servers: serverRows(model),
     readiness: takeoverProblems(view).map((problem) => ({ ...problem, since: isoTime(problem.since * 1000) })),
     ...(state.revision.files ? { files: filesJson(model) } : {}),
     ...(tickets.length > 0 ? { tickets: tickets.map(ticketJson) } : {}),
@@ -91,7 +114,7 @@ function summaryJson({ state, view }: StatusModel) {
 function quorumJson(state: ClusterState) {
   const { membership, revision, quorate, quorumNote: note } = state;
   const options = quorumValues(membership.quorum);
-  const voters = sortedNames(votersOf(membership));
+  const voters = sortedNames(votersOf(votingConfig(membership)));
   const { votes, expected, requiredVotes: needed } = voteCounts(state);
   return {
     quorate,
@@ -148,7 +171,7 @@ function failureBanJson({ resource, node, why: reason, until, retryAt }: Failure
   };
 }
 
-function nodeJson(node: NodeView, model: StatusModel) {
+function nodeJson(node: NodeView, holds: readonly string[], model: StatusModel) {
   const { state } = model;
   const attributes = nodeAttributes(node.name, model);
   const operations = state.status.nodes[node.name]?.operations ?? {};
@@ -166,6 +189,7 @@ function nodeJson(node: NodeView, model: StatusModel) {
     standby: node.standby,
     maintenance: node.maintenance,
     shutdown: node.shutdown,
+    holds,
     attributes,
     operations: sortedKeys(operations).flatMap((key) => {
       const record = operations[key];

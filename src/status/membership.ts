@@ -6,7 +6,7 @@ import type { LinkStatus } from "../core/links/links.js";
 import type { NodeName } from "../core/model/names.js";
 import { printable } from "../core/model/printable.js";
 import type { ClusterState, WitnessStatus } from "../core/protocol/client-api.js";
-import { expectedVotes, majority, maxWitnessVotes } from "../core/quorum/quorum.js";
+import { expectedVotes, majority, maxWitnessVotes, votingConfig } from "../core/quorum/quorum.js";
 import type { NodeView } from "../core/scheduler/current.js";
 import type { StatusModel } from "./model.js";
 
@@ -33,7 +33,8 @@ export function voteCounts({ membership, status, view, quorate }: ClusterState):
   ) {
     return { votes: published.votes, expected: published.expected, requiredVotes: published.requiredVotes };
   }
-  const expected = expectedVotes(membership) + maxWitnessVotes(membership);
+  const voting = votingConfig(membership);
+  const expected = expectedVotes(voting) + maxWitnessVotes(voting);
   return { votes: 0, expected, requiredVotes: membership.quorum.twoNode ? 1 : majority(expected) };
 }
 

@@ -6,8 +6,11 @@
  */
 
 import { EMPTY_CONFIGURATION } from "../core/cib/configuration.js";
+import { isEmptyVersion } from "../core/cib/history.js";
+import { NEW_NODE_STATUS } from "../core/cib/status.js";
 import { extractSchedulerInput } from "../core/client/scheduler-input.js";
 import { errorSummary } from "../core/model/invariant.js";
+import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { checkedView } from "../core/scheduler/checked-view.js";
 import { type ClusterView, currentView } from "../core/scheduler/current.js";
@@ -26,7 +29,7 @@ export interface StatusModel extends BaseStatusModel {
 
 /** If the scheduler cannot read the configuration, the model has the nodes and the error, but no resources. */
 export function buildStatusModel(state: ClusterState, now: number): StatusModel {
-  const input = extractSchedulerInput(state, now);
+  const input = extractSchedulerInput(withAwaitedNodesOffline(state), now);
   try {
     const view = checkedView(input);
     return { state, now, view };
@@ -37,4 +40,17 @@ export function buildStatusModel(state: ClusterState, now: number): StatusModel 
     const view = currentView({ ...input, status, configuration });
     return { state: { ...state, status }, now, view };
   }
+}
+
+/** The absent nodes, if this node has never had a configuration. A CIB file has no revision, but has a configuration. */
+export function awaitedNodes({ self, revision, membership, status }: ClusterState): readonly NodeName[] {
+  if (!isEmptyVersion(revision.version) || status.imported || revision.configuration.resources.length > 0) return [];
+  return sortedKeys(membership.nodes).filter((node) => node !== self && status.nodes[node]?.state !== "member");
+}
+
+/** Without a configuration there is no resource and no fence device, so no node is unclean. */
+function withAwaitedNodesOffline(state: ClusterState): ClusterState {
+  const offline = awaitedNodes(state).map((node) => [node, { ...NEW_NODE_STATUS, state: "left" }] as const);
+  if (offline.length === 0) return state;
+  return { ...state, status: { ...state.status, nodes: { ...state.status.nodes, ...Object.fromEntries(offline) } } };
 }

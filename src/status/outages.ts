@@ -4,16 +4,20 @@
  *
  * Times are in milliseconds since 1970, by the clocks of several nodes. Clock skew between them enters the result.
  */
+
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { ServingEnd, ServingPeriod } from "../core/journal/event.js";
 import { append } from "../core/model/collections.js";
 import type { NodeName, ResourceId } from "../core/model/names.js";
+import { isolatedSince } from "./isolation.js";
 
 export interface Outage {
   readonly service: ResourceId;
   readonly start: number;
   /** Omitted while no node is known to provide the service. */
   readonly end?: number;
+  /** Set if the outage has no end: this node has been cut off since then, so the service may be up elsewhere. */
+  readonly unknownSince?: number;
   /** The node that provided the service until `start`. */
   readonly node: NodeName;
   readonly cause: OutageCause;
@@ -52,11 +56,13 @@ export function findOutages(entries: readonly JournalEntry[]): ServiceRecord {
   const sorted = entries.toSorted((a, b) => a.time - b.time);
   const absences = sorted.filter((entry): entry is Absence => ["view", "awaited"].includes(entry.event.kind));
   const journalStart = sorted[0]?.time ?? 0;
+  const unknownSince = isolatedSince(entries);
   const outages: Outage[] = [];
   const since = new Map<ResourceId, number>();
   for (const [service, reports] of reportsByService(sorted)) {
     since.set(service, Math.max(journalStart, reports[0]?.since ?? 0));
-    outages.push(...findGaps(reports, absences));
+    for (const gap of findGaps(reports, absences))
+      outages.push(gap.end === undefined && unknownSince !== undefined ? { ...gap, unknownSince } : gap);
   }
   return { outages: outages.sort((a, b) => a.start - b.start), since };
 }
@@ -137,11 +143,11 @@ function faultTime(viewTime: number, silentMs = 0): number {
   return viewTime - 0.9 * silentMs;
 }
 
-/** Returns the time for which any of the outages lasted, in milliseconds. Overlapping time counts once. */
-export function totalOutageMs(outages: readonly Pick<Outage, "start" | "end">[], now: number): number {
+/** Returns the time for which any outage is known to have lasted, in milliseconds. Overlapping time counts once. */
+export function totalOutageMs(outages: readonly Pick<Outage, "start" | "end" | "unknownSince">[], now: number): number {
   let total = 0;
   let coveredUntil = Number.NEGATIVE_INFINITY;
-  for (const { start, end = now } of outages.toSorted((a, b) => a.start - b.start)) {
+  for (const { start, unknownSince, end = unknownSince ?? now } of outages.toSorted((a, b) => a.start - b.start)) {
     total += Math.max(0, end - Math.max(start, coveredUntil));
     coveredUntil = Math.max(coveredUntil, end);
   }

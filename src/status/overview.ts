@@ -1,12 +1,12 @@
 /**
- * The overview: a verdict and tables of services, checks, nodes, links, resources and backends, as plain JSON data.
+ * The overview: a verdict and tables of services, checks, nodes, links, resources and backends, as plain data.
  *
  * The live screen and the web dashboard both render it and infer nothing themselves. Times are in milliseconds since
  * the epoch. Texts can come from agents and peers, so every renderer must escape them.
  */
 
 import { formatVersion } from "../core/cib/revision.js";
-import { assessmentOf, serviceRows } from "./assessment.js";
+import { assessmentOf } from "./assessment.js";
 import { checkRows } from "./checks.js";
 import { clusterName } from "./cluster-name.js";
 import type { StatusModel } from "./model.js";
@@ -15,8 +15,9 @@ import { fileRows } from "./overview/file-rows.js";
 import { linkRows, nodeRows } from "./overview/node-rows.js";
 import { resourceRows } from "./overview/resource-rows.js";
 import type { Overview } from "./overview/schema.js";
+import { serviceRows } from "./overview/service-rows.js";
 import { ticketRows } from "./overview/ticket-rows.js";
-import { buildVerdict } from "./overview/verdict.js";
+import { buildVerdict, stopExplainer } from "./overview/verdict.js";
 
 export type * from "./overview/schema.js";
 
@@ -33,8 +34,8 @@ export function buildOverview(model: StatusModel): Overview {
     quorum: state.quorumNote,
     revision: formatVersion(state.revision.version),
     time: now,
-    verdict: buildVerdict(model, resources, services),
-    services: serviceRows(services),
+    verdict: buildVerdict(model, resources, services, stopExplainer(model)),
+    services: serviceRows(model, resources, services),
     checks: checkRows(model),
     nodes: nodeRows(model, resources),
     links: linkRows(model),

@@ -87,7 +87,8 @@ function keyBar(model: LiveModel): Line {
 
 function keyHints({ page }: LiveModel, isFiltered: boolean): Hint[] {
   if (page?.kind === "status") return [["v", "tables"]];
-  if (page) return [["Esc", "back"], ...(/^(node|resource|server) /.test(page.id) ? [["a", "actions"] as const] : [])];
+  if (page)
+    return [["Esc", "back"], ...(/^(service|node|resource|server) /.test(page.id) ? [["a", "actions"] as const] : [])];
   return [
     ...(isFiltered ? [["Esc", "clear"] as const] : []),
     ["Enter", "details"],

@@ -2,8 +2,15 @@
  * Key handling of the live screen. Pure: a key that acts on the cluster returns a `crm` command for screen.ts to run.
  */
 import { getOwn } from "../core/model/records.js";
-import type { DisplayOptions, FencingHistoryLevel, Section } from "../status/display-options.js";
-import { SUMMARY_SECTIONS, toggleSections, withFencingLevel, withSections } from "../status/display-options.js";
+import {
+  type DisplayOptions,
+  type FencingHistoryLevel,
+  type Section,
+  SUMMARY_SECTIONS,
+  toggleSections,
+  withFencingLevel,
+  withSections,
+} from "../status/display-options.js";
 import { availableActions, type CrmCommand } from "./actions.js";
 import { bodyHeight, lastPageTop } from "./frame.js";
 import { findItem, type LiveModel, type Page, rebuildTables, selectableItems } from "./model.js";
@@ -80,7 +87,8 @@ const SECTION_KEYS: Readonly<Record<string, readonly Section[]>> = {
 };
 
 function toggleDisplay(display: DisplayOptions, key: string): DisplayOptions | undefined {
-  const [layout, sections] = [getOwn(LAYOUT_KEYS, key), getOwn(SECTION_KEYS, key)];
+  const layout = getOwn(LAYOUT_KEYS, key);
+  const sections = getOwn(SECTION_KEYS, key);
   if (layout) return { ...display, [layout]: !display[layout] };
   if (sections) return toggleSections(display, sections);
   if (key === "m") return withFencingLevel(display, ((display.fencingLevel + 1) % 4) as FencingHistoryLevel);
@@ -93,7 +101,8 @@ function showDetails(model: LiveModel): KeyResult {
   if (!item) return { model };
   const page: Page = { kind: "details", id: item.key, top: 0 };
   if (item.target.kind !== "resource") return { model: { ...model, page } };
-  const crm = ["explain", item.target.resource.id];
+  const { service, resource } = item.target;
+  const crm = ["why", service ?? resource.id];
   return { model: { ...model, page: { ...page, output: [`Running crm ${crm.join(" ")}...`] } }, crm };
 }
 

@@ -1,7 +1,8 @@
 /** The pages that replace the tables: details of the selection, the classic status, all problems, help and output. */
 import { formatScore } from "../core/model/score.js";
+import { type Assessment, assessmentOf } from "../status/assessment.js";
 import { DEFAULT_DISPLAY, withSections } from "../status/display-options.js";
-import type { FileRow, NodeRow, Overview, ResourceRow, ServerRow } from "../status/overview.js";
+import type { FileRow, NodeRow, ResourceRow, ServerRow } from "../status/overview.js";
 import { formatDate } from "../status/text/date.js";
 import { statusText } from "../status/text/status-text.js";
 import { problemSpan } from "./header.js";
@@ -129,7 +130,7 @@ function nodeLines(node: NodeRow, { overview, status }: ClusterData): Line[] {
         return [`Link ${link}`, labelSpan({ text, tone: up ? "good" : "bad" })] as const;
       }),
       ["Runs", node.resources.join(" ") || "nothing"],
-      ...takeovers(node, overview).map((text, index) => [index === 0 ? "If it fails" : "", text] as const),
+      ...takeovers(node, assessmentOf(status)).map((text, index) => [index === 0 ? "If it fails" : "", text] as const),
     ),
     [],
     ...statusText(status, { ...display, fencingLevel: 3, onlyNode: node.name }),
@@ -137,14 +138,14 @@ function nodeLines(node: NodeRow, { overview, status }: ClusterData): Line[] {
 }
 
 /** Omits the services that do not notice the loss. */
-function takeovers({ name }: NodeRow, { services }: Overview): Span[] {
+function takeovers({ name }: NodeRow, services: Assessment): Span[] {
   return services.flatMap(({ id, nodes, losses }) => {
     const loss = losses.find(({ node }) => node === name);
     if (loss?.outcome === "fails") return labelSpan({ text: `${id} stops: ${loss.reason}`, tone: "warning" });
     if (!loss || !nodes.includes(name)) return [];
     if (loss.outcome === "unknown") return labelSpan({ text: `${id}: ${loss.reason}`, tone: "quiet" });
-    if (loss.outcome === "conditional") return labelSpan({ text: `${id} moves if ${loss.reason}`, tone: "quiet" });
-    const outcome = nodes.length > 1 ? "keeps running elsewhere" : `moves to ${loss.nodes?.join(" ")}`;
+    if (loss.outcome !== "survives") return labelSpan({ text: `${id} moves if ${loss.reason}`, tone: "quiet" });
+    const outcome = nodes.length > 1 ? "keeps running elsewhere" : `moves to ${loss.nodes.join(" ")}`;
     return labelSpan({ text: `${id} ${outcome}`, tone: "good" });
   });
 }

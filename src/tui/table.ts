@@ -6,7 +6,7 @@ import { fit, formatAge, type Line, lineWidth, type Span, span } from "./text.js
 /** What a selectable row stands for. */
 export type Target =
   | { readonly kind: "node"; readonly node: NodeRow }
-  | { readonly kind: "resource"; readonly resource: ResourceRow }
+  | { readonly kind: "resource"; readonly resource: ResourceRow; readonly service?: string }
   | { readonly kind: "server"; readonly server: ServerRow }
   | { readonly kind: "file"; readonly file: FileRow }
   | { readonly kind: "incident"; readonly incident: Incident };
@@ -39,7 +39,7 @@ const AGE_WIDTH = 4;
 export const MARGIN = 1;
 
 export interface Table {
-  readonly name: "nodes" | "resources" | "checks" | "backends" | "files" | "incidents";
+  readonly name: "services" | "nodes" | "resources" | "checks" | "backends" | "files" | "incidents";
   readonly columns: readonly Column[];
   readonly items: readonly Item[];
   /** The width that each column needs, or 0 if all its cells are empty. */

@@ -44,13 +44,22 @@ function stackedRows(model: LiveModel, height: number, now: number): Row[] {
   });
 }
 
-/** Deals out rows in turn. If not every table gets any, the one with the selection comes first, then the resources. */
+/**
+ * The services take their rows first, and the other tables get the rest in turn. If not every table gets any, the one with
+ * the selection comes first, then those with a problem.
+ */
 function shareRows(tables: readonly Table[], needed: readonly number[], height: number, selected = ""): number[] {
-  const priorities = tables.map(({ name, items }) =>
-    items.some(({ key }) => key === selected) ? 2 : Number(name === "resources"),
+  const priorities = tables.map(({ items }) =>
+    items.some(({ key }) => key === selected) ? 2 : Number(items.some(({ hasProblem }) => hasProblem)),
   );
   const order = [...tables.keys()].sort((a, b) => (priorities[b] ?? 0) - (priorities[a] ?? 0));
-  const heights = tables.map(() => 0);
+  const heights = tables.map(({ name, items }, index) => {
+    if (name !== "services") return 0;
+    const room = items.some(({ key }) => key === selected) ? height : height - MIN_TABLE_ROWS;
+    const rows = needed[index] ?? 0;
+    // A list that must scroll in any case gets only its share.
+    return rows <= room ? rows : 0;
+  });
   for (let dealt = -1; dealt !== sum(heights); ) {
     dealt = sum(heights);
     for (const index of order) {

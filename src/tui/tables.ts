@@ -9,6 +9,7 @@ import type { DisplayOptions } from "../status/display-options.js";
 import { filterResources, isNodeShown } from "../status/filter.js";
 import type { Incident } from "../status/incidents.js";
 import type { StatusModel } from "../status/model.js";
+import { abbreviateAddresses } from "../status/overview/service-rows.js";
 import type {
   BackendRow,
   CheckRow,
@@ -18,6 +19,7 @@ import type {
   Overview,
   ResourceRow,
   ServerRow,
+  ServiceRow,
 } from "../status/overview.js";
 import { describeTraffic, serverSessions } from "../status/traffic.js";
 import { buildTable, type Column, type Item, OPTIONAL, type Table } from "./table.js";
@@ -32,6 +34,14 @@ export interface TableFilter {
   readonly rows: number;
   readonly traffic: readonly CurrentTraffic[];
 }
+
+const SERVICE_COLUMNS: readonly Column[] = [
+  { title: "SERVICE", rank: 0, min: 12 },
+  { title: "ADDRESS", rank: 2, min: 15 },
+  { title: "STATE", rank: 0 },
+  { title: "ON", rank: 1, min: 8 },
+  { title: "IF THAT NODE FAILS", rank: 3, min: 18 },
+];
 
 const NODE_COLUMNS: readonly Column[] = [
   { title: "NODE", rank: 0, min: 12 },
@@ -82,8 +92,8 @@ const FILE_COLUMNS: readonly Column[] = [
   { title: "USED BY", rank: OPTIONAL },
 ];
 
-/** Shorter terminals list a managed file only if it needs attention or matches the filter. */
-const MIN_ROWS_FOR_FILES = 30;
+/** Shorter terminals list a check or a managed file only if it needs attention or matches the filter. */
+const MIN_ROWS_FOR_DETAILS = 30;
 /** In a longer list, resources with problems come first, because the rest may be off the screen. */
 const MAX_UNSORTED_RESOURCES = 15;
 /** Long names in one table must not push the columns of the others off the screen. */
@@ -107,19 +117,23 @@ export function buildTables(
   );
   const backendItems = serverless.flatMap((backend) => backendItem(backend, resources));
   const checks = overview.checks.filter(({ node }) => nodes.some(({ name }) => name === node));
+  const isWorthRow = (item: Item) => item.hasProblem || query !== "" || options.rows >= MIN_ROWS_FOR_DETAILS;
   const tables = [
+    buildTable("services", SERVICE_COLUMNS, keep(serviceItems(overview.services, resources))),
     buildTable("nodes", NODE_COLUMNS, keep(nodes.map((node) => nodeItem(node, overview, options.traffic)))),
     buildTable("resources", RESOURCE_COLUMNS, keep(resourceItems(resources, query !== "" || options.onlyProblems))),
-    buildTable("checks", CHECK_COLUMNS, keep(checks.flatMap((check) => checkItem(check, resources)))),
+    buildTable(
+      "checks",
+      CHECK_COLUMNS,
+      keep(checks.flatMap((check) => checkItem(check, resources)).filter(isWorthRow)),
+    ),
     buildTable(
       "backends",
       BACKEND_COLUMNS,
       keep([...servers.map((server) => serverItem(server, options.traffic)), ...backendItems]),
     ),
   ];
-  const files = overview.files
-    .map(fileItem)
-    .filter((item) => item.hasProblem || query || options.rows >= MIN_ROWS_FOR_FILES);
+  const files = overview.files.map(fileItem).filter(isWorthRow);
   return [
     ...alignFirstColumns(tables),
     buildTable("files", FILE_COLUMNS, keep(files)),
@@ -155,6 +169,32 @@ function noteCell(label: Label | undefined): Line {
 
 function isProblem(label: Label | undefined): boolean {
   return label?.tone === "bad" || label?.tone === "warning";
+}
+
+function serviceItems(services: readonly ServiceRow[], resources: readonly ResourceRow[]): Item[] {
+  const byId = new Map(resources.map((row) => [row.id, row]));
+  const byState = (a: ServiceRow, b: ServiceRow) => Number(isProblem(b.state)) - Number(isProblem(a.state));
+  const rows = services.length > MAX_UNSORTED_RESOURCES ? services.toSorted(byState) : services;
+  return rows.flatMap((service) => {
+    const resource = byId.get(service.resource);
+    return resource ? serviceItem(service, resource) : [];
+  });
+}
+
+function serviceItem(service: ServiceRow, resource: ResourceRow): Item {
+  const { name, state, nodes, failover } = service;
+  return {
+    key: `service ${name}`,
+    target: { kind: "resource", resource, service: name },
+    hasProblem: [state, failover].some(isProblem),
+    cells: [
+      cell(name, "heading"),
+      cell(abbreviateAddresses(service)),
+      [labelSpan(state)],
+      nodes.length > 0 ? cell(nodes.join(" ")) : cell("-", "quiet"),
+      failover ? noteCell(failover) : cell("-", "quiet"),
+    ],
+  };
 }
 
 function nodeItem(node: NodeRow, { self }: Overview, traffic: readonly CurrentTraffic[]): Item {

@@ -13,13 +13,14 @@ import type { ScheduleInput } from "../core/scheduler/input.js";
 import { runScheduler } from "../core/scheduler/pipeline.js";
 import { type Action, nodeActions, resourceActions } from "../status/actions.js";
 import { assessmentOf, risksOfLosing } from "../status/assessment.js";
+import { statusJson } from "../status/json.js";
 import { buildStatusModel } from "../status/model.js";
 import { buildOverview } from "../status/overview.js";
 import { formatChange } from "../status/text/journal-entries.js";
 
 export interface AnalysisJob {
-  readonly kind: "assessment" | "overview" | "explanation" | "failure-simulation";
-  /** A resource id or a node name, which the caller has checked. Empty for the assessment and the overview. */
+  readonly kind: "assessment" | "status" | "overview" | "explanation" | "failure-simulation";
+  /** A resource id or a node name, which the caller has checked. Empty for a job about the whole cluster. */
   readonly subject: string;
   readonly state: ClusterState;
   readonly time: number;
@@ -35,6 +36,7 @@ function analyse({ kind, subject, state, time }: AnalysisJob): object {
   if (isLarge(state.revision.configuration)) setFlagsFromString("--opt");
   const model = buildStatusModel(state, time);
   if (kind === "assessment") return assessmentOf(model);
+  if (kind === "status") return statusJson(model);
   if (kind === "overview") return buildOverview(model);
   const input = buildSchedulerInput(state, time);
   if (kind === "explanation")
@@ -62,7 +64,7 @@ function explain(input: ScheduleInput, resource: string) {
       points: points.map(({ text, command }) => ({ text, command })),
     }),
   );
-  return { resource, command: `crm explain ${resource}`, paragraphs };
+  return { resource, command: `crm why ${resource}`, paragraphs };
 }
 
 function simulateFailure(input: ScheduleInput, state: ClusterState, node: string) {

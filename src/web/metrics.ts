@@ -31,7 +31,7 @@ interface Metric {
 }
 
 const NODE_STATES = ["online", "standby", "maintenance", "pending", "unclean"] as const;
-const SERVICE_STATES = ["up", "degraded", "down", "unknown", "passive"] as const;
+const SERVICE_STATES = ["up", "degraded", "down", "unknown", "passive", "starting", "not monitored"] as const;
 const SERVER_STATES = ["ready", "drain", "maint"] as const;
 const FILE_STATES = ["current", "candidate", "drifted", "outdated", "offline"] as const;
 const FENCING_STATES = ["pending", "succeeded", "failed"] as const;

@@ -3,9 +3,8 @@ import { z } from "zod";
 import { assessServices } from "../core/impact/assessment.js";
 import type { Assessment } from "../status/assessment.js";
 import { INCIDENT } from "../status/incidents/incident.js";
-import { statusJson } from "../status/json.js";
+import { statusJsonWithoutScheduler } from "../status/json.js";
 import { STATUS } from "../status/json-schema.js";
-import { OVERVIEW } from "../status/overview/schema.js";
 import type { Analyst } from "./analysis.js";
 import { availabilityOf, eventsOf, incidentsOf } from "./documents.js";
 import { type Feed, JOURNAL_ENTRIES } from "./feed.js";
@@ -95,6 +94,13 @@ function statusRoutes({ feed, overviews, streams }: Services): Route[] {
       return assessServices(snapshot.model.state, snapshot.model.view, { maxSize: 0 });
     }
   };
+  const renderStatus = async (snapshot: Snapshot): Promise<string> => {
+    try {
+      return await overviews.analyse(snapshot, "status");
+    } catch {
+      return JSON.stringify(statusJsonWithoutScheduler(snapshot.model));
+    }
+  };
   const document = (name: string, summary: string, response: Route["response"], build: (from: Snapshot) => unknown) =>
     route({
       path: `/api/v1/${name}`,
@@ -121,15 +127,15 @@ function statusRoutes({ feed, overviews, streams }: Services): Route[] {
         );
       },
     }),
-    document("status", "The status, as from `crm_mon --output-as=json`", STATUS, async (snapshot) =>
-      statusJson(snapshot.model, await assess(snapshot)),
-    ),
     route({
-      path: "/api/v1/overview",
-      summary: "The verdict and the tables of the dashboard",
-      response: OVERVIEW,
-      errors: ANALYSIS_ERRORS,
-      handle: () => overviews.analyse(requireSnapshot(feed), "overview"),
+      path: "/api/v1/status",
+      summary: "The status and the verdict, as from `crm status --json`",
+      response: STATUS,
+      errors: NO_DAEMON,
+      handle: () => {
+        const snapshot = requireSnapshot(feed);
+        return snapshot.cached("status.json", async () => Buffer.from(await renderStatus(snapshot)));
+      },
     }),
     document("events", `The newest ${JOURNAL_ENTRIES} journal entries, oldest first`, EVENTS, eventsOf),
     document("incidents", "The events, grouped into failovers and other incidents", z.array(INCIDENT), incidentsOf),
@@ -148,7 +154,7 @@ function statusRoutes({ feed, overviews, streams }: Services): Route[] {
     }),
     route({
       path: "/api/v1/stream",
-      summary: "Server-sent events with `{connected, error, overview, incidents}`, on every change and every 5 seconds",
+      summary: "Server-sent events for the dashboard. Their content can change with any release",
       contentType: "text/event-stream",
       response: z.string(),
       errors: { 429: `${MAX_STREAMS} streams are open already.` },

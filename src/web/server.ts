@@ -57,7 +57,8 @@ export async function startServer(options: ServerOptions): Promise<() => void> {
   guardRequests(app, options, closeConnections);
   const feed = new Feed(options);
   // Overviews have a thread of their own, so that simulations cannot hold up the dashboard.
-  const [analyst, overviews] = [new Analyst(), new Analyst()];
+  const analyst = new Analyst();
+  const overviews = new Analyst();
   addRoutes(app, apiRoutes({ feed, analyst, overviews, streams: new Streams(feed, overviews), version }));
   addDashboard(app);
   app.setNotFoundHandler(() => {

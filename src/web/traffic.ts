@@ -1,7 +1,12 @@
 /** The traffic of the last hour. All clients share one query, and the history of a lost node is kept. */
 import { TrafficPoller } from "../client/traffic-poller.js";
-import type { CurrentTraffic, ProxyInstance, TrafficSample } from "../core/protocol/traffic.js";
-import { TRAFFIC_HISTORY_MS, TRAFFIC_POLL_MS } from "../core/protocol/traffic.js";
+import {
+  type CurrentTraffic,
+  type ProxyInstance,
+  TRAFFIC_HISTORY_MS,
+  TRAFFIC_POLL_MS,
+  type TrafficSample,
+} from "../core/protocol/traffic.js";
 import { runningProxies } from "../status/backends.js";
 import type { Feed } from "./feed.js";
 import type { Snapshot } from "./snapshot.js";

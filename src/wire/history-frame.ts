@@ -6,7 +6,9 @@ import { revision } from "./codecs/revision.js";
 import { MAX_FRAME_BYTES } from "./framing.js";
 
 /** Tags of length-delimited fields in proto/: ServerFrame.response, ServerResponse.response and Response.history. */
-const [FRAME_RESPONSE_TAG, RESPONSE_BODY_TAG, HISTORY_TAG] = [(1 << 3) | 2, (2 << 3) | 2, (3 << 3) | 2];
+const FRAME_RESPONSE_TAG = (1 << 3) | 2;
+const RESPONSE_BODY_TAG = (2 << 3) | 2;
+const HISTORY_TAG = (3 << 3) | 2;
 const ENVELOPE_BYTES = 64;
 
 export class HistoryFrameEncoder {

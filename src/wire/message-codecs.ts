@@ -6,6 +6,7 @@ import protobuf from "protobufjs/minimal.js";
 import { type GeneratedMessage, quorate } from "#messages";
 import { errorMessage } from "../core/model/invariant.js";
 import { type Codec, DecodeError } from "./codec.js";
+import { announcement } from "./codecs/announcement.js";
 import { heartbeat } from "./codecs/heartbeat.js";
 import { joinFrame, joinToken } from "./codecs/join.js";
 import { peerMessage } from "./codecs/peer.js";
@@ -28,6 +29,7 @@ export interface MessageCodec<T> {
 }
 
 export const heartbeatCodec = messageCodec(quorate.Heartbeat, heartbeat);
+export const announcementCodec = messageCodec(quorate.Announcement, announcement);
 export const peerMessageCodec = messageCodec(quorate.PeerMessage, peerMessage);
 export const peerFrameCodec = messageCodec(quorate.PeerFrame, peerFrame);
 export const clientFrameCodec = messageCodec(quorate.ClientFrame, clientFrame, MAX_CLIENT_FIELDS);

@@ -53,7 +53,8 @@ const CIB = `<cib validate-with="pacemaker-3.9" admin_epoch="1" epoch="5" num_up
 `;
 
 const directory = fs.mkdtempSync(join(tmpdir(), "quorate-cib-file-"));
-const [file, socket] = [join(directory, "cib.xml"), join(directory, "socket")];
+const file = join(directory, "cib.xml");
+const socket = join(directory, "socket");
 let connections = 0;
 const daemon = createServer((connection) => {
   connections++;

@@ -212,10 +212,10 @@ fencing_topology lb1: fence-lb1
 property stonith-enabled=true
 `;
 
-test("plan shows the differences, actions and downtime, and apply checks the base version", async () => {
+test("a dry run shows the differences, actions and downtime, and apply checks the base version", async () => {
   await expectTranscript(
     `
-$ crm -F configure plan -
+$ crm -F configure apply - --prune --dry-run
 Changes to the configuration (1.4):
   - primitive d (ocf:quorate:Dummy)
   + cl-api: meta clone-max: 2
@@ -229,12 +229,17 @@ Planned actions:
 
 Expected downtime:
   g-web: about 0.0 s
+This was a dry run; nothing was changed.
 $ crm -F configure apply - --base 1.3
-! ERROR: configure.apply: the configuration changed from version 1.3 to 1.4; to preview the change again, run: crm configure plan -
+! ERROR: configure.apply: the configuration changed from version 1.3 to 1.4; to preview the change again, run: crm configure apply - --dry-run
 exit 103
-$ crm -F configure apply - --base 1.4
+$ crm -F configure apply - --base 1.4 --prune
+Changes to the configuration:
+  - primitive d (ocf:quorate:Dummy)
+  + cl-api: meta clone-max: 2
+  ~ constraint l-web: location g-web 100 on lb1 -> location g-web INFINITY on lb2
 ! WARNING: vip, haproxy will move from lb1 to lb2; sessions will end
-> crm configure apply - --base 1.4
+> crm configure apply - --base 1.4 --prune
 > - primitive d (ocf:quorate:Dummy)
 > + cl-api: meta clone-max: 2
 > ~ constraint l-web: location g-web 100 on lb1 -> location g-web INFINITY on lb2

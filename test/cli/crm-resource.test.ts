@@ -183,7 +183,7 @@ $ crm_resource stray
 ! crm_resource: unexpected argument 'stray'
 exit 64
 $ crm_resource --digests -r vip
-! crm_resource: --digests is not supported: use \`crm explain RSC\` to see why a resource is restarted
+! crm_resource: --digests is not supported: use \`crm why RSC\` to see why a resource is restarted
 exit 3
 $ crm_resource --output-as=yaml -L
 ! crm_resource: unknown output format 'yaml': use text or xml

@@ -17,7 +17,7 @@ import {
   stopped,
   VIP,
 } from "../unit/status/cluster-states.js";
-import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
+import { type CannedDaemon, cannedDaemon, doneResponse } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 
 let daemon: CannedDaemon;
@@ -44,7 +44,7 @@ before(async () => {
       lb2: member(stopped(FENCE, VIP, HAPROXY, API)),
     },
   });
-  daemon = await cannedDaemon(state);
+  daemon = await cannedDaemon(state, () => doneResponse("[]"));
 });
 
 after(() => daemon.close());
@@ -60,19 +60,24 @@ fence-lb1 is running on lb1 and stays there.
   [
     "crm resource why g-web",
     `
+g-web is up on lb1.
+
+Problems:
+  * haproxy failed on lb1: not running (TIME ago)
+
 vip is running on lb1 and will move to lb3.
   * haproxy failed once on lb1 (migration-threshold=1)
-      to change that: crm resource cleanup haproxy lb1
   * haproxy follows vip in group g-web
   * no other node can run vip
   * lb2 is in standby
       to change that: crm node online lb2
 haproxy is running on lb1 and will move to lb3.
-  * haproxy failed once on lb1 (migration-threshold=1)
-      to change that: crm resource cleanup haproxy lb1
   * haproxy is in group g-web after vip, which will run on lb3
 Protection of vip: fence device fence-lb1.
 Protection of haproxy: not needed (may run on several nodes).
+
+What to do:
+  * Repair what made haproxy fail. Then, to try again at once: crm resource cleanup haproxy
 `,
   ],
   [
@@ -80,7 +85,7 @@ Protection of haproxy: not needed (may run on several nodes).
     `
 haproxy is running on lb1 and will move to lb3.
   * haproxy failed once on lb1 (migration-threshold=1)
-      to change that: crm resource cleanup haproxy lb1
+      after the repair: crm resource cleanup haproxy lb1
   * haproxy is in group g-web after vip, which will run on lb3
   * no other node can run vip
   * haproxy follows vip in group g-web
@@ -88,7 +93,7 @@ haproxy is running on lb1 and will move to lb3.
       to change that: crm node online lb2
 haproxy is not placed on lb1:
   * haproxy failed once on lb1 (migration-threshold=1)
-      to change that: crm resource cleanup haproxy lb1
+      after the repair: crm resource cleanup haproxy lb1
 haproxy is not placed on lb2:
   * lb2 is in standby
       to change that: crm node online lb2
@@ -124,13 +129,6 @@ exit 105
 exit 105
 `,
   ],
-  [
-    "crm why",
-    `
-! ERROR: why: missing required argument 'rsc'
-exit 64
-`,
-  ],
 ];
 
 for (const [command, expected] of TRANSCRIPTS) {
@@ -138,7 +136,12 @@ for (const [command, expected] of TRANSCRIPTS) {
     const [, ...argv] = command.split(" ");
     const { stdout, stderr, exitCode } = await runTool("crm", argv, daemon.socket);
     const errors = stderr && `! ${stderr}`;
-    assert.equal(`\n${stdout}${errors}${exitCode === 0 ? "" : `exit ${exitCode}\n`}`, expected);
-    assert.deepEqual(daemon.requests, [], "the command only reads the state");
+    const output = stdout.replace(/\([^(]* ago\)/g, "(TIME ago)");
+    assert.equal(`\n${output}${errors}${exitCode === 0 ? "" : `exit ${exitCode}\n`}`, expected);
+    assert.deepEqual(
+      daemon.requests.filter(({ kind }) => kind !== "inspect-host" && kind !== "get-journal"),
+      [],
+      "the command changes nothing",
+    );
   });
 }

@@ -129,3 +129,15 @@ exit 78
     text.replace("198.18.0.12", "198.18.0.11"),
   );
 });
+
+test("a command in an option that Pacemaker ignores is not applied", async () => {
+  await expectTranscript(
+    `
+$ crm --yes configure import - --apply
+! ERROR: configure.import: ip: Pacemaker ignores check=command:id, but Quorate acts on it as root
+! ERROR: configure.import: nothing was changed; remove that from Pacemaker's configuration, or accept it with --force
+exit 107
+`,
+    "primitive ip ocf:heartbeat:IPaddr2 params ip=198.18.0.100 meta check=command:id op monitor interval=10s\n",
+  );
+});

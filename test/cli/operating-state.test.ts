@@ -29,7 +29,9 @@ const state = () => describeOperatingState(cluster.state.revision.configuration)
 
 async function crm(line: string, file = FILE): Promise<string> {
   writeFileSync(join(runner.folder, "web.crm"), file);
-  const { exitCode, stdout, stderr } = await runner.run("crm", ["--force", ...line.split(" ")]);
+  // Each comment suggests the opposite of what the command does.
+  const comment = line.includes("web.crm") ? "by hand" : "crm configure apply web.crm";
+  const { exitCode, stdout, stderr } = await runner.run("crm", ["--force", "--comment", comment, ...line.split(" ")]);
   assert.equal(exitCode, 0, stderr);
   cluster.settle();
   return stdout + stderr;

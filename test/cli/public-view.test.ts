@@ -262,7 +262,7 @@ test("quorate-web serves no marker, even as root with --show-details", async (co
   for (const options of [[], ["--show-details"]]) {
     const web = await startWeb(context, cluster.socket, "--stale-after", "600", ...options);
     const { paths } = JSON.parse((await web.get("/api/v1/openapi.json")).body);
-    // The stream never ends, and repeats the other documents.
+    assertNoMarker(await web.firstEvent(), "the stream");
     for (const route of Object.keys(paths).filter((path) => !path.endsWith("/stream"))) {
       const { status, body } = await web.get(route.replace("{id}", "db").replace("{name}", "lb1"));
       assert.ok(status === 200 || route.startsWith("/health"), `${route}: ${body}`);

@@ -1,6 +1,7 @@
 /** A standby that cannot take over is reported everywhere, and planned work does not send a service there. */
 
 import assert from "node:assert/strict";
+import { chmodSync, writeFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { activeNodeNames } from "../../src/core/scheduler/current.js";
@@ -10,6 +11,7 @@ import { failedActions } from "../../src/status/history.js";
 import { statusJson } from "../../src/status/json.js";
 import { buildStatusModel } from "../../src/status/model.js";
 import { renderMetrics } from "../../src/web/metrics.js";
+import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
 import { CommandRunner } from "./support/command-runner.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 
@@ -94,4 +96,26 @@ test("a failure for want of a precondition is shown only while that lasts", asyn
   await delay(2000);
   await recheckWith("missing");
   assert.deepEqual(failures(), []);
+});
+
+test("a privileged program that other users can create needs --force, once", async () => {
+  const refused = await crm("--yes configure alert page /tmp/absent/page");
+  assert.equal(refused.exitCode, 107, refused.stderr);
+  assert.match(refused.stderr, /use a directory that is not shared/);
+  const { exitCode, stderr } = await crm("--force configure alert page /tmp/absent/page");
+  assert.equal(exitCode, 0, stderr);
+  assert.equal(stderr.match(/page gives root access to whoever can change/g)?.length, 1);
+  assert.doesNotMatch((await crm("configure property batch-limit=7")).stderr, /root access/);
+});
+
+test("an import warns root of an include that other users can change", {
+  skip: process.geteuid?.() !== 0,
+}, async (context) => {
+  const directory = temporaryDirectory(context);
+  writeFileSync(`${directory}/main`, "include part\n");
+  writeFileSync(`${directory}/part`, "global_defs {\n}\n");
+  const command = `configure import lb1=${directory}/main`;
+  assert.doesNotMatch((await crm(command)).stderr, /another user/);
+  chmodSync(`${directory}/part`, 0o666);
+  assert.match((await crm(command)).stderr, /another user can change \S+part,/);
 });

@@ -5,11 +5,14 @@ import { after, before, test } from "node:test";
 import { readConfiguration } from "../../sim/scenario/configuration-text.js";
 import { refuseStandby } from "../../src/cli/crm/setup/hosts.js";
 import { describeMode } from "../../src/cli/crm/setup/mode.js";
+import { suitsFastTiming } from "../../src/cli/crm/setup/result.js";
+import { NO_CONDITIONS } from "../../src/core/cib/conditions.js";
 import { EMPTY_CONFIGURATION } from "../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../src/core/cib/membership-config.js";
 import { idleStatus } from "../../src/core/cib/status.js";
 import { applySetup } from "../../src/formats/setups/configuration.js";
 import { parseSetup } from "../../src/formats/setups/options.js";
+import { clusterState, member } from "../unit/status/cluster-states.js";
 import { CommandRunner } from "./support/command-runner.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 
@@ -61,12 +64,25 @@ test("a check that fails on another node changes nothing", async () => {
 
 test("the plan is applied only when it is confirmed", async () => {
   await expectNoChange(
-    `${SETUP} --dry-run --yes`,
+    `${SETUP} --dry-run --yes --show-resources`,
     0,
     /Mode: leases.*property two-node-mode.*auto.*\+ primitive lb-vip/s,
   );
   await expectNoChange(SETUP, 107, /confirmation required/);
   await expectNoChange(`${SETUP} --no`, 1, /cancelled/);
+});
+
+test("the plan uses the words of the options", async () => {
+  const { stdout } = await crm(`${SETUP} --dry-run`);
+  assert.match(stdout, /Plan: create lb .*\n {2}\+ serve 198.18.0.100 .*\n {2}\+ run haproxy on every node/);
+  assert.match(stdout, /set two-node-mode to auto/);
+  assert.doesNotMatch(stdout, /clone|constraint|primitive/);
+});
+
+test("the fast profile is not recommended if any node is a virtual machine", () => {
+  const lb3 = member([], { conditions: { ...NO_CONDITIONS, machine: { virtual: true } } });
+  assert.equal(suitsFastTiming(clusterState()), true);
+  assert.equal(suitsFastTiming(clusterState({ nodes: { lb3 } })), false);
 });
 
 test("a second run changes nothing, and other options keep the administrator's changes", async () => {
@@ -97,9 +113,25 @@ test("an address follows its checks beside the load balancer, and is removed wit
   await expectNoChange(`${address} --prefer lb9`, 105, /lb9/);
   await expectNoChange(`${address} --name lb`, 78, /lb was created by crm setup load-balancer/);
   const { stdout } = await crm(`${address} --vip fd00::53 --check tcp://127.0.0.1:53 --prefer lb3 --yes`);
-  assert.match(stdout, /Start +address-vip +\( lb3 \).*lb3 serves 198.18.0.53, fd00::53\./s);
-  assert.match((await crm(`${address} --prefer lb2 --yes`)).stdout, /lb2 serves 198.18.0.53\./);
-  await expectNoChange(`${address} --prefer lb2`, 0, /already up to date/);
+  assert.match(stdout, /\+ return to lb3 .*\+ check tcp:.*lb3 serves 198.18.0.53, fd00::53\./s);
+  assert.match((await crm(`${address} --prefer lb2 --yes`)).stdout, /moves to lb2.*lb2 serves 198.18.0.53\./s);
+  await expectNoChange("setup address --prefer lb2", 0, /already up to date/);
+  await expectNoChange(
+    "setup list",
+    0,
+    /^lb +load-balancer +198.18.0.101 +nginx +lb\d\naddress +address +198.18.0.53 +- +lb2$/m,
+  );
+  await expectNoChange("setup show address", 0, /^setup:\n {2}- address: .*prefer: lb2, check: dns:\S+ }\n$/);
+  await expectNoChange("setup show lb", 0, /lb has edits .* `crm configure show lb-vip`/);
+  await expectNoChange(
+    "setup address --unset prefer --dry-run",
+    0,
+    /Plan: change address .*\n {2}- return to lb2 whenever it can serve\n\n/,
+  );
+  await expectNoChange("setup address --unset vip", 64, /cannot remove 'vip': use nic, prefer/);
+  await expectNoChange("setup address --unset prefer --prefer lb1", 64, /contradicts/);
+  await expectNoChange("setup address --name adress --prefer lb1", 64, /use --name with one of address/);
+  await expectNoChange("resource meta address-vip set crm-setup dns", 78, /must be KIND:NAME/);
   const operations = () =>
     Object.values(cluster.state.status.nodes.lb2?.operations ?? {}).filter((each) => each.resource === "address-vip");
   const earlier = operations();
@@ -109,7 +141,7 @@ test("an address follows its checks beside the load balancer, and is removed wit
   assert.deepEqual(operations(), earlier, "a new check does not restart the address");
   await expectNoChange("setup address --vip 198.18.0.54 --yes", 64, /add another with --name NAME/);
   await expectNoChange("setup remove dns --yes", 105, /the cluster has lb, address/);
-  await expectNoChange("setup remove address --dry-run", 0, /- primitive address-vip.*dry run/s);
+  await expectNoChange("setup remove address --dry-run", 0, /Plan: remove address.*- serve 198.18.0.53 .*dry run/s);
   await crm("resource maintenance address-vip on");
   await expectNoChange("setup remove address --yes", 107, /run `crm resource maintenance address-vip off` first/);
   await crm("resource maintenance address-vip off");
@@ -176,6 +208,9 @@ test("the first set-up of a cluster that was never configured brings the default
   const empty = await SimulatedCluster.open("node lb1", { mapConfiguration: () => EMPTY_CONFIGURATION });
   const commands = await CommandRunner.start(empty.socket);
   context.after(() => commands.close().then(() => empty.close()));
-  const { stdout, stderr } = await commands.run("crm", "--dry-run setup address --vip 198.18.0.100".split(" "));
+  const { stdout, stderr } = await commands.run(
+    "crm",
+    "--dry-run setup address --vip 198.18.0.100 --show-resources".split(" "),
+  );
   assert.match(stdout, /migration-threshold: 3/, stderr);
 });

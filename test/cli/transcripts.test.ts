@@ -514,7 +514,7 @@ exit 3
 $ crm cluster quorum unset expected_votes
 > {"kind":"change-membership","edits":[{"kind":"quorum","set":{},"remove":["expected_votes"]}],"force":false,"comment":"crm cluster quorum unset expected_votes"}
 $ crm cluster quorum lower
-! ERROR: cluster.quorum: unknown action 'lower': use show, set, unset or cancel-wait
+! ERROR: cluster.quorum: unknown action 'lower': use show, set, unset, force or cancel-wait
 exit 64
 $ crm cluster quorum cancel-wait -F
 ! ERROR: cluster.quorum: wait_for_all is off

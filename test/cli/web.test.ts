@@ -154,14 +154,14 @@ test("values that the daemon shows to root are not served, and exit reasons only
     comment: "crm resource param vip set a LEAK4",
     secrets: { vip: { stashed: "LEAK2" } },
   };
-  const paths = ["status", "overview", "resources/vip/explanation", "nodes/lb1/failure-simulation"];
+  const paths = ["status", "resources/vip/explanation", "nodes/lb1/failure-simulation"];
   for (const args of [[], ["--show-details"]]) {
-    const { get } = await serve(context, { ...state, revision }, ...args);
+    const { get, firstEvent } = await serve(context, { ...state, revision }, ...args);
     const responses = await Promise.all(
       ["/metrics", ...paths.map((path) => `/api/v1/${path}`)].map((path) => get(path)),
     );
     assert.ok(responses.every(({ status }) => status === 200));
-    const text = responses.map(({ body }) => body).join();
+    const text = [...responses.map(({ body }) => body), await firstEvent()].join();
     assert.doesNotMatch(text, /LEAK/);
     assert.equal(text.includes("cannot log in"), args.length > 0);
   }

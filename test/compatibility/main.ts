@@ -82,7 +82,8 @@ function freezeWire(output: string): void {
 const version = await packageVersion();
 if (insideLab()) {
   const work = mkdtempSync(join(tmpdir(), "quorate-fixtures-"));
-  const [staged, output] = [join(work, "output"), join(FIXTURES, version)];
+  const staged = join(work, "output");
+  const output = join(FIXTURES, version);
   await freezeNode(work, staged);
   await freezeWitness(join(staged, "witness"));
   freezeWire(staged);

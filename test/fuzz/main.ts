@@ -5,7 +5,8 @@ import { fuzz } from "./run.js";
 const { values } = parseArgs({
   options: { count: { type: "string", default: "10000000" }, seed: { type: "string", default: "1" } },
 });
-const [count, seed] = [Number(values.count), Number(values.seed)];
+const count = Number(values.count);
+const seed = Number(values.seed);
 if (!Number.isSafeInteger(count) || count < 1 || !Number.isSafeInteger(seed)) {
   process.stderr.write("usage: npm run fuzz -- [--count NUMBER] [--seed NUMBER]\n");
   process.exit(64);

@@ -22,7 +22,8 @@ await inLab(import.meta.url, () => {
     }
 
     beforeEach(async () => {
-      [warnings, now] = [[], 0];
+      warnings = [];
+      now = 0;
       lifetimes = new AddressLifetimes({ now: () => now, warn: (message) => warnings.push(message) });
       await ip("link add name front type veth peer name back");
       await ip("address add 198.19.0.100/24 dev front");

@@ -46,7 +46,8 @@ await inLab(import.meta.url, () => {
 
   test("set-up", async () => {
     cluster = await Cluster.start(lab());
-    [lb1, lb3] = [cluster.node("lb1"), cluster.node("lb3")];
+    lb1 = cluster.node("lb1");
+    lb3 = cluster.node("lb3");
     await cluster.waitUntilSettled();
     const params = `switch=${lab().powerDirectory} pcmk_host_list="lb1 lb2 lb3"`;
     await cluster.load(`primitive power stonith:fence_lab params ${params}\n`, "cluster.crm");
@@ -133,7 +134,7 @@ await inLab(import.meta.url, () => {
     const keyFile = join(lb3.machine.disk, "key");
     const key = readFileSync(keyFile);
     writeFileSync(keyFile, "ab".repeat(32));
-    await waitForMismatch(lb1, /the key file on lb3 does not hold the cluster key/);
+    await waitForMismatch(lb1, /lb3 may not rejoin after a restart: its key file \S+ does not hold the cluster key/);
     await lb3.stopDaemon();
     lb3.startDaemon();
     for (const node of [lb1, lb3]) await waitForMismatch(node, /different cluster keys; copy .* from lb1 to lb3/);

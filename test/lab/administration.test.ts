@@ -62,7 +62,12 @@ await inLab(import.meta.url, () => {
   });
 
   test("a drill reports the outage of each service, and the client is served again", { skip }, async (context) => {
-    const prober = lab().startProber({ machine: await lab().startClient("client"), host: "198.18.0.100", port: 80 });
+    const prober = lab().startProber({
+      machine: await lab().startClient("client"),
+      host: "198.18.0.100",
+      port: 80,
+      rate: 50,
+    });
     assert.ok(await prober.firstSuccess(0, 60_000));
     const fromMs = monotonicMs();
     const output = await crm("--yes", "cluster", "drill");
@@ -82,9 +87,23 @@ await inLab(import.meta.url, () => {
     );
   });
 
-  test("a user can do what their roles allow, and a refusal names the missing permission", {
+  const AS_NOBODY = {
     skip: skip || (!switchUserArgv && "other users cannot run this checkout as members of haclient"),
-  }, async () => {
+  };
+
+  test("beside a Pacemaker with ACLs, the group haclient grants nothing", AS_NOBODY, async () => {
+    const { machine } = cluster.nodes[0] ?? assert.fail();
+    const cib = '<crm_config><nvpair name="enable-acl" value="true"/></crm_config>';
+    const save =
+      'mount -t tmpfs tmpfs /var/lib && mkdir -p /var/lib/pacemaker/cib && echo "$0" >/var/lib/pacemaker/cib/cib.xml';
+    await machine.runOrFail(["sh", "-c", save, cib]);
+    const { stderr } = await asNobody("resource", "stop", "d");
+    await machine.runOrFail(["umount", "/var/lib"]);
+    assert.match(stderr, /Pacemaker on this node has ACLs/);
+    assert.equal((await asNobody("configure", "show")).code, 0);
+  });
+
+  test("a user can do what their roles allow, and a refusal names the missing permission", AS_NOBODY, async () => {
     await crm("configure", "property", "enable-acl=true");
     assert.deepEqual(await asNobody("resource", "stop", "d"), { code: 0, stdout: "", stderr: "" });
     const refused = await asNobody("resource", "stop", "haproxy");

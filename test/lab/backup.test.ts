@@ -27,8 +27,10 @@ await inLab(import.meta.url, () => {
   const runJoin = (machine: Machine, output: string) => crm(machine, output.replace(/^crm /, ""));
 
   test("a restored cluster serves, with its secrets, managed files and backend states", async () => {
-    const [lb1, lb2] = [await startMachine("lb1"), await startMachine("lb2")];
-    const [new1, new2] = [await startMachine("new1"), await startMachine("new2")];
+    const lb1 = await startMachine("lb1");
+    const lb2 = await startMachine("lb2");
+    const new1 = await startMachine("new1");
+    const new2 = await startMachine("new2");
     await Promise.all(["web1", "web2"].map((name) => lab().startWebServer(name)));
     const client = await lab().startClient("client");
     const fetchPage = async () => (await client.run(["curl", "-sfm1", "http://198.18.0.100/"])).stdout;

@@ -14,7 +14,8 @@ import { inLab, openLabForFile } from "./support/in-lab.js";
 
 /** The index of the scheduling policy in /proc/PID/stat, and its values (proc(5), sched(7)). */
 const SCHEDULING_POLICY = 40;
-const [SCHED_OTHER, SCHED_RR] = ["0", "2"];
+const SCHED_OTHER = "0";
+const SCHED_RR = "2";
 /** Some containers have no real-time CPU budget. */
 const noRealTime =
   spawnSync("chrt", ["--rr", "1", "true"]).status !== 0 && "real-time scheduling is not permitted on this host";

@@ -45,7 +45,7 @@ async function tabTo(page: Page, locator: Locator): Promise<void> {
 
 /** Opens an object's dialog and copies a command with the keyboard, and then runs the command in a shell on `node`. */
 async function copyAndRun(page: Page, node: LabNode, object: string, command: string): Promise<void> {
-  const opener = page.getByRole("button", { name: object, exact: true });
+  const opener = page.getByRole("button", { name: object, exact: true }).first();
   await opener.focus();
   await page.keyboard.press("Enter");
   await tabTo(page, page.getByRole("region", { name: "Commands" }).getByRole("button", { name: `Copy ${command}` }));
@@ -93,7 +93,7 @@ await inLab(import.meta.url, () => {
     const problems = watchForProblems(page);
     const section = (name: string) => page.getByRole("region", { name, exact: true });
     const verdict = (text: string) => section("Verdict").getByText(text).first().waitFor();
-    const vip = page.getByRole("button", { name: "vip", exact: true });
+    const vip = section("Services").getByRole("button", { name: "vip", exact: true });
     await page.goto(DASHBOARD_URL);
 
     await context.test("the commands that it shows work", async () => {

@@ -18,7 +18,8 @@ await inLab(import.meta.url, () => {
       await machine.powerOn();
       return Etcd.start({ directory: join(machine.disk, "etcd"), members: [machine] });
     };
-    const [etcd, other] = [await start("etcd1"), await start("etcd2")];
+    const etcd = await start("etcd1");
+    const other = await start("etcd2");
     const cluster = await Cluster.start(lab(), { size: 2 });
     await cluster.waitUntilSettled();
     const node = cluster.node("lb1");

@@ -67,6 +67,44 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(lab().powerSwitch.history, []);
   });
 
+  test("a silent client on the new holder is reset, and so is its server", { skip }, async () => {
+    const origin = await holder();
+    const { machine } = cluster.node(otherNode(origin));
+    const server = cluster
+      .node(origin)
+      .machine.spawn(
+        [process.execPath, "-e", "net.createServer((s) => s.on('error', () => 0).resume()).listen(81)"],
+        "ignore",
+      );
+    const countSockets = async (state: string) => {
+      const lines = await cluster.node(origin).machine.runOrFail(["ss", "-Htn", "state", state, "sport = :81"]);
+      return lines.split("\n").filter(Boolean).length;
+    };
+    await eventually("the server listens", async () => (await countSockets("listening")) === 1);
+    const sessions = HOSTS.map((host) => machine.spawn(["bash", "-c", `cat </dev/tcp/${host}/81`], "ignore"));
+    await eventually("the sessions are open", async () => (await countSockets("established")) === HOSTS.length);
+    await move();
+    await eventually("the clients are reset", () => sessions.every(({ exitCode }) => exitCode !== null));
+    await eventually("the server is reset", async () => (await countSockets("established")) === 0);
+    server.kill();
+  });
+
+  test("without link-local addresses, a move keeps its IPv6 connections", { skip }, async (context) => {
+    for (const [index, { machine }] of cluster.nodes.entries()) {
+      await machine.runOrFail(["ip", "-6", "addr", "flush", "dev", "eth0", "scope", "link"]);
+      context.after(() => machine.runOrFail(["ip", "addr", "add", `fe80::${index + 1}/64`, "dev", "eth0", "nodad"]));
+    }
+    const origin = cluster.node(await holder());
+    const connections = await HeldConnections.open(client, 2, 80, [IPV6_ADDRESS]);
+    context.after(() => connections.close());
+    await move();
+    // The old holder must also be able to resolve the client again.
+    await origin.machine.runOrFail(["ip", "-6", "neigh", "flush", "dev", "eth0"]);
+    // Long enough for the new holder to give up a next hop whose probes fail.
+    await delay(7000);
+    assert.equal(await connections.countResponding(30_000), 2, await cluster.crm("history", "log"));
+  });
+
   test("moving the address and moving it back fails no request and breaks no connection", { skip }, async (context) => {
     firstConnections = await HeldConnections.open(client, CONNECTION_COUNT, 80, HOSTS);
     const loads = HOSTS.map((host) => startLoad({ machine: client, host, port: 80, rate: 100, keepAlive: 0 }));

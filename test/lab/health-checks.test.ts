@@ -9,6 +9,8 @@ const CONFIGURATION = `property stonith-enabled=false
 primitive web ocf:quorate:Dummy
 primitive uplink ocf:quorate:check params target=interface:eth1 interval=1h
 primitive flag ocf:quorate:check params command="! ls /run/broken" interval=200ms
+primitive slow ocf:quorate:check params command="if rm /run/hang; then sleep 60; fi" timeout=90s fall=9
+clone slows slow
 clone uplinks uplink
 clone flags flag
 location web-needs-uplink web rule -inf: not_defined uplink or uplink eq 0
@@ -50,6 +52,16 @@ await inLab(import.meta.url, () => {
     });
     assert.deepEqual(resultOf(restarted, "uplink"), resultOf(initial, "uplink"));
     assert.deepEqual(resultOf(restarted, "flag"), resultOf(failed, "flag"));
+
+    await cluster.waitFor("slow passes", (status) => resultOf(status, "slow")?.state === "passing");
+    await node.machine.runOrFail(["sh", "-c", "touch /run/hang; while [ -e /run/hang ]; do sleep 0.1; done"]);
+    const frozen = node.machine.processes().find(({ command }) => command.includes("executor"));
+    assert.ok(frozen);
+    process.kill(frozen.pid, "SIGSTOP");
+    const hung = await cluster.waitFor("slow fails", (status) => resultOf(status, "slow")?.state === "failing");
+    assert.equal(resultOf(hung, "slow")?.reason, "the executor hung or crashed during an attempt");
+    assert.deepEqual(resultOf(hung, "uplink"), resultOf(initial, "uplink"));
+    await cluster.waitFor("slow resumes", (status) => resultOf(status, "slow")?.state === "passing");
 
     await node.machine.runOrFail(["ip", "link", "set", "eth1", "down"]);
     const moved = await cluster.waitFor(

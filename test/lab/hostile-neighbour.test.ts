@@ -69,7 +69,8 @@ await inLab(import.meta.url, () => {
     const crowded = await runRounds(cluster);
 
     for (const [name, durations] of alone) {
-      const [before, after] = [median(durations), median(crowded.get(name) ?? [])];
+      const before = median(durations);
+      const after = median(crowded.get(name) ?? []);
       context.diagnostic(
         `${name}: ${before} ms alone, ${after} ms with the neighbour (${(after / before).toFixed(2)}x)`,
       );

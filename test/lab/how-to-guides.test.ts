@@ -124,7 +124,6 @@ function commandsOf({ guide, heading }: Section): string {
     .replace("meta:web:", "meta:lb-vip:")
     .replace(/(?<= )(web|vip)(?=\s|$|\.monitor)/g, "lb-vip")
     .replaceAll(" app/", " servers/")
-    .replace(/vip_monitor_1000/g, "lb-vip_monitor_2000")
     .replace(/ 7\.[34]\b/g, () => ` "$(crm configure history | grep -Eo '[0-9]+\\.[0-9]+' | head -n 1)"`);
 }
 

@@ -122,7 +122,8 @@ await inSystemdLab(import.meta.url, () => {
     });
 
     test("the cluster is created with the nodes' own addresses", async () => {
-      const [first, second] = [cluster.node("lb1"), cluster.node("lb2")];
+      const first = cluster.node("lb1");
+      const second = cluster.node("lb2");
       const refused = await first.command("crm", "cluster", "init", "--yes", "--interface", ADDRESS);
       assert.match(refused.stderr, /is a virtual address of keepalived/);
       await first.sh("ip address add 198.18.0.77/32 dev eth0");

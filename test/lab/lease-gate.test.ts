@@ -15,7 +15,9 @@ import { LeaseGate } from "../../src/daemon/gate/lease-gate.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-const [OWN, VIP4, VIP6] = ["198.18.0.2", "198.18.0.100", "fd00:18::100"];
+const OWN = "198.18.0.2";
+const VIP4 = "198.18.0.100";
+const VIP6 = "fd00:18::100";
 const SUCCESS: OperationResult = { kind: "exited", rc: 0, exitReason: "", execMs: 0, queueMs: 0 };
 const LONG_MS = 600_000;
 

@@ -2,16 +2,22 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
+import { join } from "node:path";
 import { before, describe, type TestContext, test } from "node:test";
 import { runOrFail } from "../../lab/common/command.js";
 import { isRealRoot } from "../../lab/common/debian-package.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
+import { removeOrphanedDrains } from "../../src/agents/builtin/vip/handover/leftovers.js";
+import { addRoutes } from "../../src/agents/builtin/vip/handover/routes.js";
+import { relayRules } from "../../src/agents/builtin/vip/handover/rules.js";
 import {
   listBusyListeners,
   listListeners,
   listSockets,
   listTranslated,
+  resetConnections,
 } from "../../src/agents/builtin/vip/handover/sockets.js";
 import { Network } from "../../src/agents/builtin/vip/network.js";
 import { NetworkProber } from "../../src/daemon/executor/network-probe.js";
@@ -19,6 +25,7 @@ import { AF_INET, AF_INET6 } from "../../src/linux/inet.js";
 import { type NetworkChange, NetworkMonitor } from "../../src/linux/netlink/network-monitor.js";
 import { NETLINK_SOCK_DIAG, sharedSocket } from "../../src/linux/netlink/socket.js";
 import { type SocketQuery, tcpSockets } from "../../src/linux/netlink/tcp-sockets.js";
+import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
@@ -195,6 +202,37 @@ await inLab(import.meta.url, () => {
         "198.18.0.2 8001 198.19.9.2 4002",
       ]);
       assert.deepEqual(listTranslated(["198.18.0.2"]), ["198.18.0.2 80 198.19.9.2 4002"]);
+      assert.ok(listBusyListeners(["198.18.0.2"]).includes("198.18.0.2 80"));
+      for (const socket of [...clients, ...accepted]) socket.on("error", () => undefined);
+      // A container's socket cannot be aborted, so connection tracking sees no reset.
+      await runOrFail([
+        "nft",
+        "table ip mute { chain out { type filter hook output priority raw; tcp flags rst drop; }; }",
+      ]);
+      resetConnections(["198.18.0.2"]);
+      assert.deepEqual(listTranslated(["198.18.0.2"]), []);
+    });
+
+    test("the routes and rules of a drain are removed once its state is lost", (context) => {
+      const timing = { since: 0, deadline: 300_000, round: 0, baseline: 0 };
+      const holds = ["198.18.0.77", "2001:2::77"].map((address, index) => ({
+        ...timing,
+        id: `lost_${index}`,
+        address,
+        nic: "front",
+      }));
+      const script = "nft list tables; ip rule; ip -6 rule; ip -br address show lo; ip route show table all dev lo";
+      const describeKernel = () => String(execFileSync("sh", ["-c", script]));
+      const clean = describeKernel();
+      addRoutes(holds, new Network(), 0);
+      execFileSync("nft", [holds.map(relayRules).join("")]);
+      const draining = describeKernel();
+      const directory = temporaryDirectory(context);
+      writeFileSync(join(directory, "vip-web.handover"), "");
+      removeOrphanedDrains(directory);
+      assert.equal(describeKernel(), draining);
+      removeOrphanedDrains(temporaryDirectory(context));
+      assert.equal(describeKernel(), clean);
     });
   });
 });

@@ -16,7 +16,8 @@ await inLab(import.meta.url, () => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-screen-"));
     const demo = await DemoEnvironment.build(directory);
     const { cluster } = demo;
-    const [observer, victim] = [cluster.node("lb1"), cluster.node("lb3")];
+    const observer = cluster.node("lb1");
+    const victim = cluster.node("lb3");
     const command = `QUORATE_SOCKET=${observer.socket} ${programArgv("crm_mon").join(" ")}`;
     const terminal = new Tmux(join(directory, "tmux"), command);
     context.after(async () => {

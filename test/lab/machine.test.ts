@@ -61,7 +61,8 @@ await inLab(import.meta.url, () => {
   });
 
   test("a process is killed by name or by pid file, and only on its machine", async () => {
-    const [one, other] = [lab().addMachine("one", "node"), lab().addMachine("other", "node")];
+    const one = lab().addMachine("one", "node");
+    const other = lab().addMachine("other", "node");
     for (const machine of [one, other]) {
       await machine.powerOn();
       machine.spawn(["sh", "-c", "tail -f /dev/null & echo $! >/run/tail.pid; wait"], "ignore");

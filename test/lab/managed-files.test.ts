@@ -15,7 +15,8 @@ import { missing } from "../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const VIP = "198.18.0.100";
-const [CONF, PEM] = ["/run/proxy/haproxy.cfg", "/run/proxy/tls/site.pem"];
+const CONF = "/run/proxy/haproxy.cfg";
+const PEM = "/run/proxy/tls/site.pem";
 const CONFIGURATION = `defaults
   mode http
   option idle-close-on-response

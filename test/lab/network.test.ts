@@ -20,7 +20,9 @@ async function expectOutput(child: ChildProcess, expected: string): Promise<void
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
   const machines: Machine[] = [];
-  const [a, b, c] = [() => machines[0] as Machine, () => machines[1] as Machine, () => machines[2] as Machine];
+  const a = () => machines[0] as Machine;
+  const b = () => machines[1] as Machine;
+  const c = () => machines[2] as Machine;
 
   test("machines on the switch reach each other", async () => {
     for (const name of ["a", "b", "c"]) {

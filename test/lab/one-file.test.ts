@@ -57,7 +57,7 @@ setup:
 
     const edited = text.replace("0.100", "0.101");
     for (const node of nodes) write(node, edited);
-    await waitForSummary(ns1, /quorate.yaml on ns2 differs .*crm configure apply/);
+    await waitForSummary(ns1, /quorate.yaml on ns1, ns2 differs .*newer.*crm configure apply/);
     await crm(ns1, "--force", "configure", "apply", FILE);
     await waitForAddress(ns1, "198.18.0.101");
     await waitForSummary(ns1, /^CLUSTER OK/);

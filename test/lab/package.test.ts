@@ -30,6 +30,6 @@ await inLab(import.meta.url, () => {
     // The package contains the Node.js that runs this test.
     const isDevelopmentBuild = !process.versions.node.startsWith("24.");
     assert.equal(version.includes("~dev"), isDevelopmentBuild, version);
-    assert.equal(/^BAD +runtime: this is a development build/m.test(health), isDevelopmentBuild, health);
+    assert.equal(/^note +runtime: this is a development build/m.test(health), isDevelopmentBuild, health);
   });
 });

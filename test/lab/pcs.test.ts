@@ -31,7 +31,8 @@ await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
   test("pcs builds a web cluster, moves the site and sees it fail over", { skip }, async () => {
-    const [lb1, lb2] = [lab().addMachine("lb1", "node"), lab().addMachine("lb2", "node")];
+    const lb1 = lab().addMachine("lb1", "node");
+    const lb2 = lab().addMachine("lb2", "node");
     await installCluster([lb1, lb2]);
     const client = await lab().startClient("client");
     const pcs = (line: string) => sh(lb1, `pcs ${line}`);
@@ -100,7 +101,8 @@ await inLab(import.meta.url, () => {
 
 /** Installs both packages in place of Pacemaker, if the host has that, and waits until all nodes are online. */
 async function installCluster(nodes: readonly Machine[]): Promise<void> {
-  const [main, compat] = [await makePackage(), await makePackage("compat")];
+  const main = await makePackage();
+  const compat = await makePackage("compat");
   const members = nodes.map(({ name, address }, index) => ({ name, id: index + 1, address }));
   const settings = JSON.stringify({ cluster: "web", token: "5s", nodes: members, quorum: { two_node: true } });
   const key = randomBytes(32).toString("hex");

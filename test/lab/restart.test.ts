@@ -6,8 +6,10 @@ import { readDispatchedActions } from "../../lab/bench/dispatched-actions.js";
 import { killAndWait, pickVictim } from "../../lab/bench/restart.js";
 import { ViewWatch } from "../../lab/bench/view-watch.js";
 import { activeNode, Cluster } from "../../lab/cluster/cluster.js";
-import { monotonicMs } from "../../lab/common/monotonic.js";
+import { startLoad } from "../../lab/measure/load.js";
+import type { Machine } from "../../lab/namespaces/machine.js";
 import { fenceCount, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/services/site.js";
+import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const TIMEOUT_MS = 60_000;
@@ -28,6 +30,13 @@ const CASES: readonly Case[] = [
   { timing: "after the token timeout", tokenMs: 10_000, restartMs: 10_100, prefix: "web" },
 ];
 
+async function countSynRetransmissions(machine: Machine): Promise<number> {
+  const output = await machine.runOrFail(["nstat", "--ignore", "--noupdate", "--zeros", "TcpExtTCPSynRetrans"]);
+  const count = /SynRetrans\s+(\d+)/.exec(output)?.[1];
+  assert.ok(count, output);
+  return Number(count);
+}
+
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
@@ -43,10 +52,10 @@ await inLab(import.meta.url, () => {
         await watch.close();
         await Promise.all([client, ...machines].map((machine) => machine.cutPower()));
       });
-      const prober = lab().startProber({ machine: client, host: SITE_ADDRESS, port: SITE_PORT });
       await watch.waitForAll(TIMEOUT_MS);
       await cluster.load(siteConfiguration(lab(), names));
-      await prober.firstSuccess(0, TIMEOUT_MS);
+      const isServed = async () => (await client.run(["curl", "-fm1", `${SITE_ADDRESS}:${SITE_PORT}`])).code === 0;
+      await eventually("the site is served", isServed);
 
       const serving = activeNode(await cluster.waitUntilSettled(TIMEOUT_MS), "web") ?? "";
       const webServerPids = () => {
@@ -55,7 +64,10 @@ await inLab(import.meta.url, () => {
       };
       const before = { pids: webServerPids(), actions: readDispatchedActions(["vip", "web"], cluster.nodes) };
       const addressWatch = lab().watchAddress(SITE_ADDRESS, machines);
-      const fromMs = monotonicMs();
+      const synRetransmissions = await countSynRetransmissions(client);
+      // A busy host answers late. A request that was dropped for a while shows in the retransmissions instead.
+      const target = { machine: client, host: SITE_ADDRESS, port: SITE_PORT };
+      const stopLoad = startLoad({ ...target, rate: 20, keepAlive: 0, timeoutMs: TIMEOUT_MS });
       const killed = new Set<string>();
       for (let round = 0; round < 3; round++) {
         const victim = pickVictim(await cluster.waitUntilSettled(TIMEOUT_MS), round);
@@ -63,7 +75,7 @@ await inLab(import.meta.url, () => {
         killed.add(victim);
       }
       const after = await cluster.waitUntilSettled(TIMEOUT_MS);
-      const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
+      const load = await stopLoad();
 
       assert.ok(killed.has(serving) && killed.size >= 2, `killed: ${[...killed].join(" ")}`);
       assert.equal(cluster.unexpectedExits.length, 3);
@@ -77,8 +89,9 @@ await inLab(import.meta.url, () => {
       );
       assert.deepEqual([...new Set(addressWatch.holderChanges.map((each) => each.holder))], [serving]);
       for (const name of names) assert.equal(fenceCount(after, name), 0, name);
-      assert.equal(outage.failed, 0, outage.firstError);
-      assert.ok(outage.requests > 0);
+      assert.equal(load.failed, 0, load.firstError);
+      assert.ok(load.sent > 0);
+      assert.equal(await countSynRetransmissions(client), synRetransmissions, "no connection attempt was dropped");
     });
   }
 

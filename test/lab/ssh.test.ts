@@ -92,7 +92,8 @@ await inLab(import.meta.url, () => {
   });
 
   test("join -c fetches a token from a member over SSH", { skip }, async () => {
-    const [member, machine] = [getMachine("lb1"), getMachine("lb4")];
+    const member = getMachine("lb1");
+    const machine = getMachine("lb4");
     await acceptKey(member, await makeKey(machine));
     await machine.runOrFail(["sh", "-c", "echo StrictHostKeyChecking accept-new >/root/.ssh/config"]);
     const { code, stderr } = await crm("lb4", "join", "-c", `root@${member.address}`);

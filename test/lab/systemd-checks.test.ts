@@ -51,6 +51,11 @@ await inSystemdLab(import.meta.url, () => {
 
     await expectReason("proxy", "HTTP status 200");
     assert.doesNotMatch(await node.sh("crm status full || true"), /outside the cluster's control/);
+    await node.sh(`mkdir -p /etc/systemd/system/haproxy.service.d
+      printf '[Service]\\nExecStartPre=/bin/sleep 2\\n' >/etc/systemd/system/haproxy.service.d/slow.conf
+      systemctl daemon-reload && systemctl restart haproxy`);
+    await expectReason("proxy", "HTTP status 200");
+    assert.doesNotMatch(await node.sh("crm status full || true"), /Failed Resource Actions/);
     await cluster.node("lb2").sh("systemctl start app");
     await node.sh("systemctl kill --signal=STOP haproxy");
     await expectStatus(/the health check failed: timed out after 1 s/);

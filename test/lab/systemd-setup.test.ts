@@ -41,7 +41,8 @@ await inSystemdLab(import.meta.url, () => {
   describe("a pair without a fence device", () => {
     before(async () => {
       const cluster = await SystemdCluster.boot(lab(), 2);
-      [lb1, lb2] = [cluster.node("lb1"), cluster.node("lb2")];
+      lb1 = cluster.node("lb1");
+      lb2 = cluster.node("lb2");
       await cluster.form();
       await Promise.all(cluster.nodes.map((node) => node.sh(INSTALL_UNITS)));
     });

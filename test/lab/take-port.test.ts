@@ -1,10 +1,15 @@
 /** Another user holds the daemon's port. */
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
+import { mkdtempSync, writeFileSync } from "node:fs";
 import { connect, createServer, isIPv6 } from "node:net";
+import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { runOrFail } from "../../lab/common/command.js";
+import { programArgv } from "../../lab/common/project.js";
 import { takePort } from "../../src/daemon/links/take-port.js";
 import { logLines } from "../unit/daemon/log-lines.js";
 import { eventually } from "./support/eventually.js";
@@ -74,6 +79,26 @@ await inLab(import.meta.url, () => {
     );
     context.after(() => server.close());
     assert.equal((await connect(5403, "127.0.0.1").toArray()).join(""), "daemon");
+  });
+
+  test("the port is taken without the right to bind a privileged one", async (context) => {
+    await hold(context, NOBODY, 'net.createServer((s) => s.end("intruder")).listen(5404, "::", ready)');
+    const server = await takePort({ protocol: "tcp", address: "127.0.0.1", port: 5404 }, logger, (each) =>
+      each > 0 && each < 1024 ? Promise.reject(new Error("EACCES")) : listen("127.0.0.1", each),
+    );
+    context.after(() => server.close());
+    assert.equal((await connect(5404, "127.0.0.1").toArray()).join(""), "daemon");
+  });
+
+  test("quorated --check accepts a port that the daemon can take", async (context) => {
+    await hold(context, NOBODY, 'net.createServer().listen(5410, "::", ready)');
+    const directory = mkdtempSync("/run/quorate-");
+    const paths = { key: join(directory, "key"), state: join(directory, "state"), run: join(directory, "run") };
+    const nodes = [{ name: "a", id: 1, address: "127.0.0.1" }];
+    const file = join(directory, "quorate.yaml");
+    writeFileSync(paths.key, randomBytes(32).toString("hex"), { mode: 0o600 });
+    writeFileSync(file, JSON.stringify({ cluster: "lab", port: 5410, nodes, ...paths }));
+    assert.match(await runOrFail([...programArgv("quorated"), "--check", "--config", file]), /: valid;/);
   });
 
   test("a port that root has bound is left alone", async (context) => {

@@ -18,6 +18,7 @@ await inLab(import.meta.url, () => {
       machine: await lab().startClient("client"),
       host: SITE_ADDRESS,
       port: SITE_PORT,
+      rate: 20,
     });
     await cluster.waitFor("both are members", (model) => names.every((name) => isMember(model, name)));
     await cluster.load(siteConfiguration(lab(), names));

@@ -9,6 +9,7 @@ import { monotonicMs } from "../../lab/common/monotonic.js";
 import { whyEtcdUnavailable } from "../../lab/services/etcd.js";
 import { runFault, switchover } from "../../lab/sites/faults.js";
 import { arbitration, TICKET, TIMEOUT_MS, TwoSites } from "../../lab/sites/two-sites.js";
+import { isSampleRun } from "../runner/sample.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 await inLab(import.meta.url, () => {
@@ -29,6 +30,8 @@ await inLab(import.meta.url, () => {
       await sites.waitUntilSettled();
       assert.deepEqual(watch.changes.slice(length), []);
     });
+
+    if (isSampleRun()) return;
 
     await context.test("a second cluster with the name of the holder does not get its ticket", async () => {
       const { length } = watch.changes;

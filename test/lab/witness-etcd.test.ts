@@ -60,7 +60,8 @@ await inLab(import.meta.url, () => {
     await lab().network.partition([["lb1"], ["lb2", "etcd1"]]);
     await eventually("lb2 has the vote", async () => {
       // Read lb2 first: lb1 must have lost the vote before lb2 gets it.
-      const [lb2, lb1] = [(await readState("lb2"))?.quorate, (await readState("lb1"))?.quorate];
+      const lb2 = (await readState("lb2"))?.quorate;
+      const lb1 = (await readState("lb1"))?.quorate;
       assert.ok(!(lb1 && lb2), "both are quorate");
       return lb2 === true;
     });

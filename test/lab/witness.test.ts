@@ -48,7 +48,8 @@ await inLab(import.meta.url, () => {
     });
     await witness.start(cluster.node("lb1"));
     await eventually("both are members, with the vote of the witness", async () => {
-      const [lb1, lb2] = [await readState("lb1"), await readState("lb2")];
+      const lb1 = await readState("lb1");
+      const lb2 = await readState("lb2");
       return [lb1, lb2].every((state) => state.quorate && state.quorumNote === "3 of 3 votes (1 from the witness)");
     });
     const { stdout } = await cluster.node("lb2").command("crm", "corosync", "status", "qdevice");
@@ -79,7 +80,8 @@ await inLab(import.meta.url, () => {
     await lab().network.partition([["lb1"], ["lb2", "witness"]]);
     await eventually("lb2 has the vote", async () => {
       // Read lb2 first: lb1 must have lost the vote before lb2 gets it.
-      const [lb2, lb1] = [(await readState("lb2")).quorate, (await readState("lb1")).quorate];
+      const lb2 = (await readState("lb2")).quorate;
+      const lb1 = (await readState("lb1")).quorate;
       assert.ok(!(lb1 && lb2), "both are quorate");
       return lb2;
     });
@@ -98,7 +100,8 @@ await inLab(import.meta.url, () => {
     await eventually("lb2 is quorate alone", () => isOnlyMember("lb2", true));
     context.diagnostic(`quorate ${Math.round(monotonicMs() - cutAt)} ms after the power cut (token 1000 ms)`);
     const log = readFileSync(cluster.node("lb2").logFile, "utf8");
-    const [viewAt, quorateAt] = [loggedAt(log, /^view .*@lb2: lb2 /), loggedAt(log, /^quorate: 2 of 3 votes \(1 from/)];
+    const viewAt = loggedAt(log, /^view .*@lb2: lb2 /);
+    const quorateAt = loggedAt(log, /^quorate: 2 of 3 votes \(1 from/);
     assert.ok(viewAt <= quorateAt, "the votes are those of the new view");
     context.diagnostic(`the vote came ${quorateAt - viewAt} ms after the view`);
     await cluster.waitFor("lb1 fenced, and everything on lb2", (model) => {

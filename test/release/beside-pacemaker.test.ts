@@ -36,7 +36,8 @@ function defineTests(): void {
 
   test("installing the package changes none of Pacemaker's processes, files and commands", async () => {
     cluster = await SystemdCluster.boot(lab(), 2);
-    [lb1, lb2] = [cluster.node("lb1"), cluster.node("lb2")];
+    lb1 = cluster.node("lb1");
+    lb2 = cluster.node("lb2");
     for (const node of cluster.nodes) {
       await node.writeFile("/etc/corosync/corosync.conf", corosyncConf(cluster.nodes));
       await node.writeFile("/usr/lib/ocf/resource.d/lab/caller", AGENT);

@@ -43,7 +43,10 @@ if (!insideLab()) buildImage();
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
   let nodes: Machine[];
-  let [lb1, lb2, lb3, client] = [] as unknown as [Machine, Machine, Machine, Machine];
+  let lb1: Machine;
+  let lb2: Machine;
+  let lb3: Machine;
+  let client: Machine;
 
   const sh = (machine: Machine, script: string, input = "") =>
     machine.runOrFail(["sh", "-ec", script], { input, timeoutMs: TIMEOUT_MS });
@@ -99,10 +102,10 @@ await inLab(import.meta.url, () => {
   test("the one file makes a cluster, whose address follows the check", async () => {
     for (const node of nodes) await startService(node);
     await lb1.runOrFail(["podman", "run", "--detach", ...composeArguments()]);
-    for (const node of [lb2, lb3]) await sh(node, `podman kube play ${POD}`);
+    for (const node of [lb2, lb3]) await sh(node, `grep -v kubernetes-ca ${POD} | podman kube play -`);
     await servedBy("lb1");
-    // NET_ADMIN, NET_RAW, IPC_LOCK and SYS_NICE.
-    for (const node of [lb1, lb2]) assert.match(await inContainer(node, "cat /proc/1/status"), /^CapEff:\s+0+807000$/m);
+    // NET_BIND_SERVICE, NET_ADMIN, NET_RAW, IPC_LOCK and SYS_NICE.
+    for (const node of [lb1, lb2]) assert.match(await inContainer(node, "cat /proc/1/status"), /^CapEff:\s+0+807400$/m);
 
     await sh(lb1, "kill $(cat /run/health.pid)");
     await servedBy("lb2", "lb3");

@@ -110,7 +110,8 @@ function defineTests(): void {
   step("Pacemaker runs an address, HAProxy and a promotable clone", async () => {
     client = await lab().startClient("client");
     cluster = await SystemdCluster.boot(lab(), 2);
-    [lb1, lb2] = [cluster.node("lb1"), cluster.node("lb2")];
+    lb1 = cluster.node("lb1");
+    lb2 = cluster.node("lb2");
     for (const node of cluster.nodes) {
       await node.writeFile("/etc/corosync/corosync.conf", corosyncConf(cluster.nodes));
       await node.writeFile("/etc/haproxy/haproxy.cfg", HAPROXY_CONFIG);

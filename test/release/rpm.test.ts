@@ -29,7 +29,7 @@ await inLab(import.meta.url, () => {
       install: `${RPM} --install /tmp/${first.version}.rpm`,
       upgrade: `${RPM} --upgrade /tmp/${second.version}.rpm && crm --version | grep -F "crm ${second.version}"`,
       remove: `${RPM} --erase quorate`,
-      purge: "rm -r /etc/quorate /var/lib/quorate",
+      purge: "rm -r /etc/quorate /var/lib/quorate /run/quorate",
     });
     assert.match(health, /^ok +runtime: /m);
   });

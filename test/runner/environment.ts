@@ -2,8 +2,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { constants, getPriority, setPriority, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { isComputation, suiteOf } from "./suites.js";
+import { isComputation, isLabTest, suiteOf } from "./suites.js";
 
+/** Leaves a file a third of a core that a lab wants too. */
+const NICENESS_BESIDE_LABS = 3;
 /** Leaves a computation a quarter of a busy core. At the lowest priority, any other load would stall `npm test`. */
 const FAST_COMPUTATION_NICENESS = 5;
 /** Leaves a computation of the full suite a tenth of a core that a lab wants too. */
@@ -17,6 +19,7 @@ export async function prepareTestFile(file: string): Promise<void> {
   // The runner overlaps computations with all other files, which must not be delayed by them.
   if (isComputation(file) && isFast) setPriority(Math.max(getPriority(), FAST_COMPUTATION_NICENESS));
   else if (isComputation(file)) await giveWayToLabs();
+  else if (!isLabTest(file)) setPriority(Math.max(getPriority(), NICENESS_BESIDE_LABS));
   if (/^test\/(unit|cli)\//.test(file)) hideHost();
 }
 

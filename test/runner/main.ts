@@ -5,18 +5,22 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { run } from "node:test";
 import { fileURLToPath } from "node:url";
-import { Argument } from "commander";
+import { Argument, InvalidArgumentError } from "commander";
 import { createCommand, parseOrExit } from "../../lab/common/command-line.js";
 import { prepareVmLab } from "../../lab/vm/image.js";
 import { prepareReleases } from "../release/support/releases.js";
+import { SAMPLED } from "./file-lists.js";
 import { Report } from "./report.js";
+import { SAMPLE_ONLY } from "./sample.js";
 import {
   canShareProcess,
   compiledPath,
+  filesOfShard,
+  isClusterLab,
   isComputation,
-  isLabTest,
   QUEUE,
   QUEUE_LIST,
+  type Shard,
   SUITES,
   type Suite,
   suiteFiles,
@@ -31,14 +35,20 @@ const COMPUTATION_TIMEOUT_MS = 7_200_000;
 const CORES = availableParallelism();
 /** Labs have real token timeouts, so each needs a core at times. */
 const CONCURRENT_LABS = Math.min(Math.max(CORES, 2), 4);
+/** The remaining files wait for processes and sockets for about half of their time. */
+const CONCURRENT_FILES = Math.min(CORES + 1, 8);
 const SHARED_PROCESS = fileURLToPath(new URL("./shared-process.js", import.meta.url));
 
 const command = createCommand("scripts/test.sh", "Run a test suite, or only the given test files.")
   .addArgument(new Argument("<suite>", "the suite to run").choices(SUITES))
-  .argument("[file...]", "test sources to run instead of the whole suite");
+  .argument("[file...]", "test sources to run instead of the whole suite")
+  .option("--shard <I/N>", "run only part I of N", parseShard, { index: 1, count: 1 });
 parseOrExit((args) => command.parse(args, { from: "user" }));
 const [suite, named] = command.processedArgs as [Suite, string[]];
-const files = named.length > 0 ? named.map((file) => relative(".", file)) : suiteFiles(suite);
+const selected = named.length > 0 ? named.map((file) => relative(".", file)) : suiteFiles(suite);
+if (named.length === 0 && (suite === "fast" || suite === "full")) process.env[SAMPLE_ONLY] = "1";
+if (named.length === 0 && suite === "nightly") selected.push(...SAMPLED);
+const files = filesOfShard(selected, command.opts<{ shard: Shard }>().shard);
 const report = new Report(console.log, !["", "0", "false"].includes(process.env.CI ?? ""));
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-test-run-"));
@@ -58,6 +68,14 @@ const interruption = new AbortController();
 setMaxListeners(Number.POSITIVE_INFINITY, interruption.signal);
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => interruption.abort());
 
+function parseShard(text: string): Shard {
+  const match = /^(\d+)\/(\d+)$/.exec(text);
+  const index = Number(match?.[1]);
+  const count = Number(match?.[2]);
+  if (index >= 1 && index <= count) return { index, count };
+  throw new InvalidArgumentError("Use I/N with I from 1 to N, such as 2/3.");
+}
+
 async function runProcesses(paths: readonly string[], concurrency: number, timeout: number): Promise<void> {
   const { signal } = interruption;
   if (paths.length === 0 || signal.aborted) return;
@@ -70,7 +88,6 @@ function runFiles(sources: readonly string[], concurrency: number, timeout = FIL
   return runProcesses(sources.map(compiledPath), concurrency, timeout);
 }
 
-/** These run at a low priority (environment.ts), and so use the time in which the other tests wait. */
 async function runComputations(sources: readonly string[]): Promise<void> {
   const sharing = sources.filter(canShareProcess);
   const separate = sources.filter((file) => !sharing.includes(file));
@@ -78,18 +95,6 @@ async function runComputations(sources: readonly string[]): Promise<void> {
   writeFileSync(join(directory, QUEUE_LIST), JSON.stringify(sharing));
   const processes = sharing.slice(0, CORES);
   await Promise.all(processes.map(() => runProcesses([SHARED_PROCESS], 1, COMPUTATION_TIMEOUT_MS)));
-}
-
-/**
- * Labs run real daemons with real token timeouts, so they do not compete with other tests of the same priority. They
- * come first, while there are computations to fill their idle time.
- */
-async function runTestsThatWait(sources: readonly string[]): Promise<void> {
-  await runFiles(sources.filter(isLabTest), CONCURRENT_LABS);
-  await runFiles(
-    sources.filter((file) => !isLabTest(file)),
-    Math.min(2 * CORES, 8),
-  );
 }
 
 console.log(`Running ${files.length} test files on ${CORES} cores`);
@@ -100,9 +105,12 @@ const progress = setInterval(
 const vmFiles = files.filter((file) => suiteOf(file) === "vm");
 const releaseFiles = files.filter((file) => suiteOf(file) === "release");
 const others = files.filter((file) => !vmFiles.includes(file) && !releaseFiles.includes(file));
+const ordinaryFiles = others.filter((file) => !isClusterLab(file) && !isComputation(file));
+// Each kind has a lower priority than the one before it (environment.ts), and so uses the time in which that one waits.
 await Promise.all([
+  runFiles(others.filter(isClusterLab), CONCURRENT_LABS),
+  runFiles(ordinaryFiles, CONCURRENT_FILES),
   runComputations(others.filter(isComputation)),
-  runTestsThatWait(others.filter((file) => !isComputation(file))),
 ]);
 // The files share one image. They run one at a time, because each emulated node takes a whole core.
 if (vmFiles.length > 0) await prepareVmLab();

@@ -8,6 +8,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { prepareTestFile } from "./environment.js";
+import { requireExit } from "./exit-deadline.js";
 import { END_OF_FILE } from "./report.js";
 import { compiledPath, QUEUE, QUEUE_LIST } from "./suites.js";
 import { recordUsage } from "./usage.js";
@@ -33,3 +34,4 @@ for (const [index, file] of files.entries()) {
   // Tests run in order, so this one waits for those of the file.
   await test(END_OF_FILE, () => recordUsage(file));
 }
+requireExit();

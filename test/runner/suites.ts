@@ -1,79 +1,26 @@
 /** Assigns every test file to exactly one suite. Paths are those of the sources, relative to the repository root. */
 import { readdirSync, readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
-
-const FAST = ["test/unit/", "test/cli/", "test/lab/cluster.test.ts", "test/lab/two-node.test.ts"];
-
-/** Files in those folders that are too slow for `npm test`: most commands on a simulated cluster, and long searches. */
-const SLOW = [
-  "test/cli/agent-tools.test.ts",
-  "test/cli/automatic-tickets.test.ts",
-  "test/cli/backend.test.ts",
-  "test/cli/changes.test.ts",
-  "test/cli/cib-file.test.ts",
-  "test/cli/cibadmin.test.ts",
-  "test/cli/confirmations.test.ts",
-  "test/cli/crm-mon-background.test.ts",
-  "test/cli/crm-resource.test.ts",
-  "test/cli/etcd.test.ts",
-  "test/cli/file.test.ts",
-  "test/cli/ha-cluster-role.test.ts",
-  "test/cli/history.test.ts",
-  "test/cli/hostile-text.test.ts",
-  "test/cli/import-placement.test.ts",
-  "test/cli/legacy-options.test.ts",
-  "test/cli/levels.test.ts",
-  "test/cli/pcs-tools.test.ts",
-  "test/cli/protection.test.ts",
-  "test/cli/public-view.test.ts",
-  "test/cli/readiness.test.ts",
-  "test/cli/repeated-options.test.ts",
-  "test/cli/secret.test.ts",
-  "test/cli/setup.test.ts",
-  "test/cli/shell.test.ts",
-  "test/cli/small-tools.test.ts",
-  "test/cli/third-party-calls.test.ts",
-  "test/cli/tickets.test.ts",
-  "test/cli/tool-server.test.ts",
-  "test/cli/web.test.ts",
-  "test/cli/write-results.test.ts",
-  "test/unit/core/cib/options/quorum-options.test.ts",
-  "test/unit/core/impact/predict.test.ts",
-  "test/unit/core/membership/bad-node.test.ts",
-  "test/unit/core/node/config/credentials.test.ts",
-  "test/unit/core/node/peers/compatibility.test.ts",
-  "test/unit/core/node/requests/containment.test.ts",
-  "test/unit/core/quorum/disjoint.test.ts",
-  "test/unit/core/scheduler/any-cib.test.ts",
-  "test/unit/core/scheduler/properties.test.ts",
-  "test/unit/core/scheduler/solve/solve.test.ts",
-  "test/unit/core/scheduler/verify/mutants.test.ts",
-  "test/unit/daemon/ipc/delegation.test.ts",
-  "test/unit/formats/cluster-yaml/parser.test.ts",
-  "test/unit/formats/crm/parser.test.ts",
-  "test/unit/formats/keepalived/failback.test.ts",
-  "test/unit/formats/keepalived/translation.test.ts",
-  "test/unit/formats/node-config/quorate-yaml.test.ts",
-  "test/unit/formats/round-trip.test.ts",
-  "test/unit/project/compatibility.test.ts",
-  "test/unit/project/runner.test.ts",
-  "test/unit/resource-agents/meta-data.test.ts",
-  "test/unit/sim/fuzz/shrink.test.ts",
-  "test/unit/status/incidents.test.ts",
-  "test/unit/status/outages.test.ts",
-  "test/unit/wire/message-codecs.test.ts",
-];
+import { FAST, LABS_WITHOUT_CLUSTER, NIGHTLY, SLOW } from "./file-lists.js";
 
 /** These start first, so that a run does not end with one long file and an idle core. */
 const LONGEST =
-  /\/(scenarios|ansible|examples|life-cycles|handover-failures|systemd-maintenance|sbd|two-sites[a-z-]*)\.test\.ts$/;
+  /\/((long-)?scenarios|mutants|setup|transcripts|tutorials|ansible[a-z-]*|containers|others|life-cycles|handover-failures|systemd-maintenance|sbd|two-sites[a-z-]*)\.test\.ts$/;
 
 /** These only compute. They wait for no process, socket or timer, so a slow run cannot make them fail. */
 const COMPUTATIONS = [
+  "test/unit/agents/builtin/servers/",
+  "test/unit/agents/builtin/vip/",
   "test/unit/cli/crm/",
   "test/unit/cli/crm-mon/",
   "test/unit/cli/stonith-admin/",
+  "test/unit/cli/transcripts/",
   "test/unit/core/",
+  "test/unit/daemon/config/local-node.test.ts",
+  "test/unit/daemon/etcd/failures.test.ts",
+  "test/unit/daemon/gate/address-lifetimes.test.ts",
+  "test/unit/daemon/gate/rules.test.ts",
+  "test/unit/daemon/links/outgoing-stream.test.ts",
   "test/unit/formats/",
   "test/unit/sim/",
   "test/unit/status/",
@@ -90,7 +37,7 @@ const GLOBAL_EFFECT = /^(before|after)(Each)?\(|delete process\.env|process\.env
 export const QUEUE = "QUORATE_TEST_QUEUE";
 export const QUEUE_LIST = "files.json";
 
-export const SUITES = ["fast", "full", "vm", "release"] as const;
+export const SUITES = ["fast", "full", "nightly", "vm", "release"] as const;
 export type Suite = (typeof SUITES)[number];
 
 export function suiteFiles(suite: Suite): string[] {
@@ -104,15 +51,36 @@ export function suiteFiles(suite: Suite): string[] {
 export function suiteOf(file: string): Suite {
   if (file.startsWith("test/vm/")) return "vm";
   if (file.startsWith("test/release/")) return "release";
-  return FAST.some((prefix) => file.startsWith(prefix)) && !SLOW.includes(file) ? "fast" : "full";
+  if (isListed(NIGHTLY, file)) return "nightly";
+  return isListed(FAST, file) && !isListed(SLOW, file) ? "fast" : "full";
+}
+
+function isListed(list: readonly string[], file: string): boolean {
+  return list.some((entry) => file.startsWith(entry));
+}
+
+/** One of `count` parts of a run. `index` starts at 1. */
+export interface Shard {
+  readonly index: number;
+  readonly count: number;
+}
+
+/** Deals the files out in turn. Neighbours have similar costs, so the shards take similar times. */
+export function filesOfShard(files: readonly string[], { index, count }: Shard): string[] {
+  return files.filter((_, position) => position % count === index - 1);
 }
 
 export function isLabTest(file: string): boolean {
   return file.startsWith("test/lab/");
 }
 
+/** Whether the file runs daemons with real token timeouts. */
+export function isClusterLab(file: string): boolean {
+  return isLabTest(file) && !isListed(LABS_WITHOUT_CLUSTER, file);
+}
+
 export function isComputation(file: string): boolean {
-  return COMPUTATIONS.some((prefix) => file.startsWith(prefix));
+  return isListed(COMPUTATIONS, file);
 }
 
 /** Most unit tests take less time than loading the modules that they test. */

@@ -16,8 +16,11 @@ import { inVmLab, SLOW_OPERATIONS, waitUntil } from "./support/in-vm-lab.js";
 
 const ADDRESS = "198.18.0.100";
 const GATEWAY = "198.18.1.100";
-const [WEB1, WEB2, DIRECT] = ["198.18.1.21", "198.18.1.22", "198.18.0.23"];
-const [NAT_ECHO_PORT, DIRECT_ECHO_PORT] = [7, 9];
+const WEB1 = "198.18.1.21";
+const WEB2 = "198.18.1.22";
+const DIRECT = "198.18.0.23";
+const NAT_ECHO_PORT = 7;
+const DIRECT_ECHO_PORT = 9;
 const FILE = "/etc/keepalived/lvs.conf";
 
 const webServer = (address: string) => `

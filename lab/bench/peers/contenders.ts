@@ -22,6 +22,9 @@ export const QUORATE: Contender = { name: "Quorate", stack: "quorate", timing: "
 export const QUORATE_FAST: Contender = { name: "Quorate, fast profile", stack: "quorate", timing: "fast" };
 export const QUORATE_PHASES: Contender = { ...QUORATE_FAST, name: "Quorate, 3 nodes, fast profile", logsPhases: true };
 export const QUORATE_MANY: Contender = { ...QUORATE, name: "Quorate, 250 addresses", hasManyAddresses: true };
+/** corosync's default for three nodes: `token` plus one `token_coefficient` (corosync.conf(5)). */
+export const COROSYNC_TOKEN_MS: Millis = 3650;
+export const QUORATE_EQUAL_TOKEN = quorateWithToken(COROSYNC_TOKEN_MS);
 export const PACEMAKER: Contender = { name: "Pacemaker", stack: "pacemaker" };
 export const KEEPALIVED: Contender = { name: "keepalived", stack: "keepalived", advertSeconds: 1 };
 export const KEEPALIVED_TUNED: Contender = { ...KEEPALIVED, name: "keepalived, 0.1 s adverts", advertSeconds: 0.1 };

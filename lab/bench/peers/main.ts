@@ -26,6 +26,7 @@ import {
   KEEPALIVED_TUNED_HTTP,
   PACEMAKER,
   QUORATE,
+  QUORATE_EQUAL_TOKEN,
   QUORATE_FAST,
   QUORATE_HTTP,
   QUORATE_MANY,
@@ -52,7 +53,7 @@ import { simulateFailover } from "./simulated.js";
 
 const BATCH_PROGRAM = fileURLToPath(new URL("./batch.js", import.meta.url));
 /** No run starts after this time, so that the benchmark ends within 20 minutes. */
-const TIME_LIMIT_MS = 16 * 60_000;
+const TIME_LIMIT_MS = 18 * 60_000;
 const FAULTS: readonly ScenarioName[] = ["planned-move", "proxy-crash", "power-cut"];
 const REAL_SIZES = [3, 8, 16];
 const SIMULATED_SIZES = [...REAL_SIZES, 32];
@@ -73,7 +74,9 @@ async function compare(): Promise<void> {
   await runStage([QUORATE], repeat(FAULTS));
   await runStage([KEEPALIVED_TUNED], repeat(FAULTS));
   for (const each of [QUORATE_FAST, KEEPALIVED_LIMIT, QUORATE_MANY]) await runStage([each], repeat(["power-cut"]));
-  await runStage([PACEMAKER, QUORATE, QUORATE_FAST, KEEPALIVED, KEEPALIVED_TUNED], repeat(["idle"]));
+  for (const each of [QUORATE_HTTP, KEEPALIVED_HTTP]) await runStage([each], repeat(["crash-between-checks"]));
+  const idlers = [PACEMAKER, QUORATE, QUORATE_EQUAL_TOKEN, QUORATE_FAST, KEEPALIVED, KEEPALIVED_TUNED];
+  await runStage(idlers, repeat(["idle"]));
   await runStage([PACEMAKER, KEEPALIVED], repeat(FAULTS));
 }
 
@@ -184,7 +187,12 @@ async function main(): Promise<number> {
   const { section, tables } = await measure();
   console.log(`\n${origin}\n\n${tables}\n\nFinished after ${Math.round((monotonicMs() - beganMs) / 1000)} s.`);
   if (options.publish) publishSection("benchmarks/README.md", section, `${origin}\n\n${tables}`);
-  if (options.publish && section === "comparison") publishSection("README.md", "overview", formatOverview(outcomes));
+  if (options.publish && section === "comparison")
+    publishSection(
+      "README.md",
+      "overview",
+      `${formatOverview(outcomes)}\n\nQuorate ran on Node.js ${process.versions.node}.`,
+    );
   return outcomes.some(({ error }) => error !== undefined) ? 1 : 0;
 }
 

@@ -109,7 +109,8 @@ export class Pacemaker implements Stack {
 
   private async installAgents(): Promise<void> {
     const agents = join(this.settings.lab.settings.directory, "agents");
-    const [fence, ocf] = [join(agents, "fence"), join(agents, "ocf")];
+    const fence = join(agents, "fence");
+    const ocf = join(agents, "ocf");
     for (const folder of [fence, join(ocf, "bench")]) mkdirSync(folder, { recursive: true });
     symlinkSync(join(PROJECT, "resource-agents", "fence_lab"), join(fence, "fence_lab"));
     symlinkSync(join(PROJECT, "lab/bench/peers/haproxy-agent"), join(ocf, "bench", "haproxy"));

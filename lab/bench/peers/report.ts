@@ -1,6 +1,7 @@
 /** Formats the outcomes as Markdown tables, and checks them against the project's goals. Pure. */
 import { formatMarkdownTable, type Summary, summarize } from "../series.js";
 import {
+  COROSYNC_TOKEN_MS,
   type Contender,
   KEEPALIVED,
   KEEPALIVED_HTTP,
@@ -10,13 +11,12 @@ import {
   KEEPALIVED_TUNED_HTTP,
   PACEMAKER,
   QUORATE,
+  QUORATE_EQUAL_TOKEN,
   QUORATE_FAST,
   QUORATE_HTTP,
   QUORATE_MANY,
-  QUORATE_NO_CHECK,
   QUORATE_PAIR,
   QUORATE_PROCESS,
-  QUORATE_TEN_CHECKS,
 } from "./contenders.js";
 import { type Metrics, type Outcome, PAIR_FAULTS, type PairFault, type ScenarioName } from "./outcome.js";
 import type { SimulatedFailover } from "./simulated.js";
@@ -66,6 +66,8 @@ const TUNED_MOVE = outage(KEEPALIVED_TUNED, "planned-move");
 
 /** A description, a figure, the figure that it is divided by, and the highest acceptable result. */
 const GOALS: readonly (readonly [string, Figure, Figure | undefined, number])[] = [
+  ["Power cut, ms: the token timeout plus 40", outage(QUORATE, "power-cut"), undefined, 1040],
+  ["HAProxy killed, ms", outage(QUORATE, "proxy-crash"), undefined, 40],
   [
     "Power cut: fast profile / keepalived with 0.1 s adverts",
     outage(QUORATE_FAST, "power-cut"),
@@ -98,6 +100,7 @@ export function formatComparison(outcomes: Outcomes): string {
     formatMarkdownTable(GOAL_HEADER, [...checkGoals(outcomes), ...checkConflicts(outcomes)]),
     formatScenario(outcomes, "power-cut", "Power cut of the holder", FAULT_COLUMNS),
     formatScenario(outcomes, "proxy-crash", "HAProxy killed on the holder", FAULT_COLUMNS),
+    formatScenario(outcomes, "crash-between-checks", "A checked service killed on the holder", FAULT_COLUMNS),
     formatScenario(outcomes, "planned-move", "Planned move", {
       ...FAULT_COLUMNS,
       brokenConnections: "Broken connections, of 10",
@@ -110,11 +113,12 @@ export function formatComparison(outcomes: Outcomes): string {
 export function formatCheckComparison(outcomes: Outcomes): string {
   const ratioTo = (theirs: Contender) =>
     divide(outcomes, outage(QUORATE_HTTP, "crash-between-checks"), outage(theirs, "crash-between-checks"));
-  const [withChecks, without] = [QUORATE_TEN_CHECKS, QUORATE_NO_CHECK].map(
-    (each) => summarizeFigure(outcomes, [each, "idle", "holderCpu"])?.median,
-  );
-  const addedCpu = withChecks === undefined || without === undefined ? undefined : withChecks - without;
   const goals = [
+    formatGoal(
+      "Outage with an HTTP check, ms",
+      summarizeFigure(outcomes, outage(QUORATE_HTTP, "crash-between-checks"))?.median,
+      200,
+    ),
     formatGoal("Outage with an HTTP check / keepalived's", ratioTo(KEEPALIVED_HTTP), 0.6),
     formatGoal("The same / keepalived's with 0.1 s adverts", ratioTo(KEEPALIVED_TUNED_HTTP), 0.6),
     formatGoal(
@@ -122,7 +126,6 @@ export function formatCheckComparison(outcomes: Outcomes): string {
       summarizeFigure(outcomes, outage(QUORATE_PROCESS, "proxy-crash"))?.median,
       150,
     ),
-    formatGoal("CPU that ten HTTP checks per second add to the holder, ms/s", addedCpu, 10),
   ];
   // The process check has no phase, so its runs belong to another scenario.
   const crashes = outcomes.map((each) =>
@@ -160,6 +163,8 @@ export function formatOverview(outcomes: Outcomes): string {
     [QUORATE, PACEMAKER, KEEPALIVED].map((each) => cell(outage(each, scenario), "ms"));
   const idle = (metric: keyof Metrics, unit: string) =>
     [QUORATE, PACEMAKER, KEEPALIVED].map((each) => cell([each, "idle", metric], unit));
+  const checked = (each: Contender) => cell(outage(each, "crash-between-checks"), "ms");
+  const holderCpu = (each: Contender) => cell([each, "idle", "holderCpu"], "ms/s");
   const tuned = (each: Contender) => cell(outage(each, "power-cut"), "ms");
   return formatMarkdownTable(
     ["", "Quorate", "Pacemaker and corosync", "keepalived"],
@@ -172,6 +177,7 @@ export function formatOverview(outcomes: Outcomes): string {
         `${tuned(KEEPALIVED_TUNED)} (0.1 s adverts), ${tuned(KEEPALIVED_LIMIT)} (0.01 s)`,
       ],
       ["Outage after HAProxy crashes", ...outages("proxy-crash")],
+      ["Outage after a service with an HTTP check crashes", checked(QUORATE_HTTP), "", checked(KEEPALIVED_HTTP)],
       ["Longest delay in a planned move", ...outages("planned-move")],
       [
         "Connections that the move breaks",
@@ -179,6 +185,12 @@ export function formatOverview(outcomes: Outcomes): string {
       ],
       ["Memory of a node", ...idle("memoryMiB", "MiB")],
       ["CPU of the idle holder", ...idle("holderCpu", "ms/s")],
+      [
+        `The same, with corosync's token timeout of ${COROSYNC_TOKEN_MS} ms`,
+        holderCpu(QUORATE_EQUAL_TOKEN),
+        holderCpu(PACEMAKER),
+        "",
+      ],
     ],
   );
 }
@@ -188,7 +200,8 @@ export function formatPairComparison(outcomes: Outcomes): string {
   const rows = (Object.keys(PAIR_FAULTS) as PairFault[]).map((fault) => {
     const both = (metric: keyof Metrics) =>
       [QUORATE_PAIR, KEEPALIVED_PAIR].map((each) => summarizeFigure(outcomes, [each, fault, metric]));
-    const [[ours, theirs], failed] = [both("outageMs"), both("failedRequests")];
+    const [ours, theirs] = both("outageMs");
+    const failed = both("failedRequests");
     const result = ours && theirs ? verdict(ours.median <= theirs.median || failed[0]?.max === 0) : "not measured";
     return [PAIR_FAULTS[fault], ...[ours, theirs, ...failed].map(formatRange), result];
   });

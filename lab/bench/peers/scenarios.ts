@@ -44,7 +44,7 @@ export const SCENARIOS: Record<ScenarioName, (testbed: Testbed, settings: RunSet
 };
 
 /**
- * Kills HAProxy at a given phase of the HTTP check's interval. The wait for the next check is most of the outage, so a
+ * Kills HAProxy at a given phase of the HTTP check's interval. The wait for the next check is most of keepalived's outage, so a
  * few runs at random phases would compare the luck of the contenders.
  */
 function crashBetweenChecks(testbed: Testbed, { phase }: RunSettings): Promise<Metrics> {

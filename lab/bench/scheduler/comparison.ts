@@ -42,13 +42,15 @@ export function medianCost(costs: readonly Cost[], metric: Metric): Measured | u
 
 /** Returns Pacemaker's cost divided by ours. */
 export function costRatio({ ours, theirs }: Row, metric: Metric): Measured | undefined {
-  const [ourCost, theirCost] = [medianCost(ours, metric), medianCost(theirs, metric)];
+  const ourCost = medianCost(ours, metric);
+  const theirCost = medianCost(theirs, metric);
   if (!ourCost || !theirCost || ourCost.isLowerBound) return undefined;
   return { value: theirCost.value / ourCost.value, isLowerBound: theirCost.isLowerBound };
 }
 
 /** Returns the time of our command minus Node.js start-up, in milliseconds. */
 export function timeWithoutStartup({ node, ours }: Row): number | undefined {
-  const [startup, total] = [medianCost(node, "ms"), medianCost(ours, "ms")];
+  const startup = medianCost(node, "ms");
+  const total = medianCost(ours, "ms");
   return startup && total && !total.isLowerBound ? total.value - startup.value : undefined;
 }

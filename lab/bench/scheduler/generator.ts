@@ -80,7 +80,8 @@ function constraintsBetween(ids: readonly string[], nodes: readonly string[], co
   const random = new Lcg();
   return Array.from({ length: count }, (_, index) => {
     const dependentIndex = 1 + random.below(ids.length - 1);
-    const [rsc, other] = [ids[dependentIndex], ids[random.below(dependentIndex)]];
+    const rsc = ids[dependentIndex];
+    const other = ids[random.below(dependentIndex)];
     switch (index % 3) {
       case 0:
         return `<rsc_location id="l${index}" rsc="${rsc}" node="${nodes[random.below(nodes.length)]}" score="${random.below(1000)}"/>`;

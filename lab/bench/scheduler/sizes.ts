@@ -50,7 +50,8 @@ export function growthExponent(
     const time = times[index];
     return time === undefined ? [] : [{ n: size[dimension], time }];
   });
-  const [first, last] = [points[0], points.at(-1)];
+  const first = points[0];
+  const last = points.at(-1);
   if (!first || !last || first === last) return undefined;
   return Math.log(last.time / first.time) / Math.log(last.n / first.n);
 }

@@ -3,7 +3,18 @@
  * exit codes, but it runs within the caller's process: the executor, or the launcher in main.ts.
  */
 
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Values } from "../../core/cib/configuration.js";
@@ -212,6 +223,18 @@ export async function waitUntil(
 /** Whether the error is a shortage in this process or the kernel, which says nothing about the resource. */
 export function isShortage(error: unknown): boolean {
   return ["EMFILE", "ENFILE", "ENOMEM", "ENOBUFS", "EAGAIN"].includes((error as NodeJS.ErrnoException).code ?? "");
+}
+
+/** For a file that another program has written. Empty if it does not exist. */
+export function readFileStart(file: string, maxBytes: number): string {
+  const descriptor = unlessCode(["ENOENT"], () => openSync(file, "r"));
+  if (descriptor === undefined) return "";
+  try {
+    const buffer = Buffer.alloc(Math.min(fstatSync(descriptor).size, maxBytes));
+    return buffer.toString("utf8", 0, readSync(descriptor, buffer));
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 /** Empty if the file does not exist. */

@@ -8,8 +8,15 @@ import { timerDelay } from "../../core/model/timer-delay.js";
 import type { FailureDetails } from "../../core/protocol/host-io.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import { OWN_PROVIDER } from "../agent-files.js";
-import type { AgentHost, BuiltInAgent, Environment } from "./agent.js";
-import { AgentCall, AgentFailure, isShortage, notConfigured } from "./agent.js";
+import {
+  AgentCall,
+  AgentFailure,
+  type AgentHost,
+  type BuiltInAgent,
+  type Environment,
+  isShortage,
+  notConfigured,
+} from "./agent.js";
 import { CHECK_AGENT } from "./checks/check-agent.js";
 import { actionsOf } from "./description.js";
 import { builtInDescription } from "./descriptions.js";

@@ -1,10 +1,23 @@
 /** Reads single processes in /proc (proc(5)). Their owners choose their names, which may contain any character. */
 
-import { closeSync, constants, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
+import {
+  closeSync,
+  constants,
+  existsSync,
+  fstatSync,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+} from "node:fs";
 import { constants as osConstants } from "node:os";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { unlessCode } from "../../linux/errors.js";
 import { executableOf, listPids, runsProgram } from "../../linux/programs.js";
+import { withPinnedPath } from "../safe-path.js";
+import { isTrusted } from "../trusted-path.js";
+import { isShortage } from "./agent.js";
 
 export interface ServerProcess {
   readonly pid: number;
@@ -38,21 +51,33 @@ export function readProcessFile(pid: number, name: string): string {
   return unlessGone(() => readFileSync(`/proc/${pid}/${name}`, "utf8")) ?? "";
 }
 
-/** Undefined if the file is missing or invalid. Another user may have replaced it with a FIFO or a huge file. */
+/**
+ * Undefined if the file is missing or invalid, or if another user can have written it or linked to it. Throws only a
+ * shortage: that user can cause many other errors, and a failed stop gets the node fenced.
+ */
 export function readPidFile(path: string): number | undefined {
-  return unlessGone(() => {
-    if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return undefined;
-    const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
-    try {
-      const buffer = Buffer.alloc(64);
-      const pid = Number(
-        /^[ \t]*(\d{1,9})[ \t]*(\n|$)/.exec(buffer.toString("latin1", 0, readSync(file, buffer)))?.[1],
-      );
-      return pid > 1 ? pid : undefined;
-    } finally {
-      closeSync(file);
-    }
-  });
+  try {
+    // EAGAIN is no shortage here: the file's owner holds a lease on it (fcntl(2)).
+    const text = unlessCode(["EAGAIN"], () => withPinnedPath(path, { follow: true }, readStartIfTrusted)) ?? "";
+    const pid = Number(/^[ \t]*(\d{1,9})[ \t]*(\n|$)/.exec(text)?.[1]);
+    return pid > 1 ? pid : undefined;
+  } catch (error) {
+    if (isShortage(error)) throw error;
+    return undefined;
+  }
+}
+
+function readStartIfTrusted(path: string): string {
+  if (!lstatSync(path, { throwIfNoEntry: false })?.isFile()) return "";
+  const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY | constants.O_NOFOLLOW);
+  try {
+    const stats = fstatSync(file);
+    if (!stats.isFile() || !isTrusted(stats) || stats.nlink > 1) return "";
+    const buffer = Buffer.alloc(64);
+    return buffer.toString("latin1", 0, readSync(file, buffer));
+  } finally {
+    closeSync(file);
+  }
 }
 
 /** Most kernels list each thread's children (CONFIG_PROC_CHILDREN). Otherwise all processes have to be read. */

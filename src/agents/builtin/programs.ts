@@ -9,9 +9,11 @@ import { once } from "node:events";
 import { constants } from "node:os";
 import { join } from "node:path";
 import type { Millis } from "../../core/model/duration.js";
+import { pick } from "../../core/model/records.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import { PACKAGE_ROOT, SEARCH_PATH } from "../agent-files.js";
 import { type AgentResult, runAgent } from "../agent-process.js";
+import { asUser, type Program, type User } from "../as-user.js";
 import { trySpawn } from "../try-spawn.js";
 import type { AgentCall, Environment } from "./agent.js";
 
@@ -23,6 +25,9 @@ export const DISK_PROBLEM = 2;
 /** A program that is blocked in the kernel survives SIGKILL. It is abandoned this long after its timeout. */
 const ABANDON_MS: Millis = 2000;
 
+/** All that another user's program inherits. The rest has the resource's parameters, which may be secrets. */
+const INHERITED_VARIABLES = ["PATH", "LANG", "TZ", "OCF_RESOURCE_INSTANCE", "QUORATE_SOCKET"];
+
 /** The action, or the background work, that runs a program. An AgentCall fits. */
 export interface Caller {
   readonly environment: Environment;
@@ -31,12 +36,19 @@ export interface Caller {
   trace?(text: string): void;
 }
 
-export interface ProgramOptions {
+export interface StartOptions {
+  /** Changes to the inherited environment. `undefined` removes a variable. */
+  readonly environment?: Environment;
+  /** Defaults to the caller's user. */
+  readonly user?: User | undefined;
+  /** A command that opens files for the program, as the caller's user, and then executes its further arguments. */
+  readonly wrapper?: readonly string[];
+}
+
+export interface ProgramOptions extends StartOptions {
   /** Capped at the caller's remaining time. */
   readonly timeoutMs?: Millis;
   readonly input?: string;
-  /** Changes to the caller's environment. `undefined` removes a variable. */
-  readonly environment?: Environment;
   /**
    * Replaces this file with the standard output and error. A server that daemonises itself needs this: it would keep our
    * pipes, and get SIGPIPE after quorated has exited. No other user may control the path.
@@ -44,6 +56,8 @@ export interface ProgramOptions {
   readonly outputFile?: string;
   /** Bytes kept from the start of standard output. The default is enough for messages. */
   readonly keptBytes?: number;
+  /** See `LaunchRequest`. */
+  readonly limitsLeftovers?: boolean;
 }
 
 export interface ProgramResult {
@@ -62,25 +76,20 @@ export interface ProgramResult {
 export async function runProgram(
   caller: Caller,
   command: readonly string[],
-  {
-    timeoutMs: limitMs = Number.POSITIVE_INFINITY,
-    input = "",
-    environment,
-    outputFile,
-    keptBytes,
-  }: ProgramOptions = {},
+  { timeoutMs: limitMs = Number.POSITIVE_INFINITY, input = "", outputFile, keptBytes, ...options }: ProgramOptions = {},
 ): Promise<ProgramResult> {
   caller.signal?.throwIfAborted();
   caller.trace?.(`running ${command.join(" ")}`);
+  const program = prepare(caller, command, options);
   const [path = "", ...args] = outputFile
-    ? ["/bin/sh", "-c", 'umask go-w; exec "$@" >"$0" 2>&1', outputFile, ...command]
-    : command;
+    ? ["/bin/sh", "-c", 'umask go-w; exec "$@" >"$0" 2>&1', outputFile, ...program.command]
+    : program.command;
   const timeoutMs = Math.ceil(Math.min(limitMs, caller.remainingMs));
-  const run = { path, args, input, timeoutMs, environment: variables(caller, environment) };
+  const run = { path, args, input, timeoutMs, environment: program.environment };
   const result = await new Promise<AgentResult>((resolve) => {
     const abandon = () => resolve({ kind: "timed-out", stdout: "", stderr: "" });
     const timer = setTimeout(() => setImmediate(abandon), timerDelay(timeoutMs + ABANDON_MS));
-    void runAgent({ ...run, ...(keptBytes && { keptBytes }) })
+    void runAgent({ ...run, limitsLeftovers: options.limitsLeftovers, ...(keptBytes && { keptBytes }) })
       .then(resolve)
       .finally(() => clearTimeout(timer));
   });
@@ -102,14 +111,14 @@ export async function runProgram(
 export async function startDetached(
   caller: Caller,
   command: readonly string[],
-  environment: Environment,
+  options: StartOptions,
   record?: (pid: number) => void | Promise<void>,
 ): Promise<{ readonly pid: number; exitCode(): number | undefined }> {
   caller.trace?.(`starting ${command.join(" ")}`);
-  const args = ["-c", 'read -r _ && exec "$@" </dev/null', "sh", ...command];
-  const env = variables(caller, environment);
+  const program = prepare(caller, command, options);
+  const args = ["-c", 'read -r _ && exec "$@" </dev/null', "sh", ...program.command];
   const child = trySpawn(() =>
-    spawn("/bin/sh", args, { cwd: "/", env, detached: true, stdio: ["pipe", "ignore", "ignore"] }),
+    spawn("/bin/sh", args, { cwd: "/", env: program.environment, detached: true, stdio: ["pipe", "ignore", "ignore"] }),
   );
   if (child instanceof Error) throw child;
   child.stdin.on("error", () => undefined);
@@ -146,14 +155,6 @@ export async function setPromotionScore(call: AgentCall, ...change: readonly str
     call.log("cannot change the promotion score");
 }
 
-export interface User {
-  readonly name: string;
-  readonly uid: number;
-  /** A name or a number. */
-  readonly group: string;
-  readonly home: string;
-}
-
 /** Looks up `USER[:GROUP]`. Undefined if the user does not exist. */
 export async function findUser(caller: Caller, specification: string): Promise<User | undefined> {
   const [user = "", group] = specification.split(":");
@@ -162,16 +163,19 @@ export async function findUser(caller: Caller, specification: string): Promise<U
   return name ? { name, uid: Number(uid), group: group || gid, home } : undefined;
 }
 
-/** Wraps a command so that it runs with the user's groups and home. Without a user, it runs as the caller's. */
-export function asUser(user: User | undefined, command: readonly string[]): string[] {
-  if (!user) return [...command];
-  const { name, uid, group, home } = user;
-  const identity = ["/usr/bin/env", `USER=${name}`, `LOGNAME=${name}`, `HOME=${home}`];
-  return ["setpriv", "--reuid", String(uid), "--regid", group, "--init-groups", ...identity, ...command];
+function prepare(
+  caller: Caller,
+  command: readonly string[],
+  { user, environment, wrapper = [] }: StartOptions,
+): Program {
+  const inherited = user ? pick(caller.environment, ...INHERITED_VARIABLES) : caller.environment;
+  const own = { command, environment: variables(inherited, environment) };
+  const program = user ? asUser(user, own) : own;
+  return { ...program, command: [...wrapper, ...program.command] };
 }
 
 /** A manual run may have a PATH without sbin. Messages are parsed, so they must not be translated. */
-function variables({ environment }: Caller, changes: Environment = {}): Record<string, string> {
+function variables(environment: Environment, changes: Environment = {}): Record<string, string> {
   const path = new Set([environment.PATH, SEARCH_PATH].flatMap((list) => list?.split(":") ?? []));
   const all = { ...environment, PATH: [...path].join(":"), LC_ALL: "C", ...changes };
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));

@@ -32,6 +32,20 @@ export class JobOrder {
     return predecessors.length > 0;
   }
 
+  /** The units whose jobs this one waits for, directly or not. The daemon's job waits for us, so it is left out. */
+  async awaitedUnits(id: number): Promise<readonly string[]> {
+    const ids = new Set([id]);
+    const units = new Set<string>();
+    for (const each of ids) {
+      for (const job of await this.predecessors(each)) {
+        if (job.unit === DAEMON_UNIT) continue;
+        ids.add(job.id);
+        units.add(job.unit);
+      }
+    }
+    return [...units];
+  }
+
   private async needsDaemonExit(job: Job, visited: Set<number>): Promise<boolean> {
     if (job.unit === DAEMON_UNIT) return job.type === "stop" || job.type === "restart";
     if (visited.has(job.id)) return false;

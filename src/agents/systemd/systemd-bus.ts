@@ -1,13 +1,18 @@
 /**
- * Calls systemd over the system bus (D-Bus Specification 0.42; org.freedesktop.systemd1(5)).
+ * Calls systemd over D-Bus (D-Bus Specification 0.42; org.freedesktop.systemd1(5)).
+ *
+ * Like systemctl, root connects to systemd's private socket. On the system bus, any user can send signals to any connection:
+ * forged ones, or ones so large that the connection is lost in the middle of a stop.
  *
  * The connection is opened on demand, and reopened by the next call after a loss. Every call returns or rejects with a
  * BusFailure by its deadline (in `performance.now` time). `DBUS_SYSTEM_BUS_ADDRESS` selects another bus.
  */
+import { existsSync } from "node:fs";
 import type { Message, MessageBus } from "dbus-native";
 import { timerDelay } from "../../core/model/timer-delay.js";
 
 const SYSTEM_BUS = "unix:path=/var/run/dbus/system_bus_socket";
+const PRIVATE_SOCKET = "/run/systemd/private";
 const SYSTEMD = "org.freedesktop.systemd1";
 const MANAGER = { path: "/org/freedesktop/systemd1", interface: `${SYSTEMD}.Manager` };
 const JOB_REMOVED = `type='signal',sender='${SYSTEMD}',interface='${MANAGER.interface}',member='JobRemoved'`;
@@ -17,6 +22,7 @@ const SIGNAL = 4;
 const NO_AUTO_START = 2;
 /** Generous: connecting to a healthy bus takes about a millisecond. */
 const CONNECT_TIMEOUT_MS = 5000;
+const PING_INTERVAL_MS = 20;
 /** The properties of one unit take some tens of kilobytes. */
 const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 
@@ -44,27 +50,36 @@ export interface Method {
 export interface BusEvents {
   /** Called for the jobs of all units. */
   readonly jobRemoved: (unit: string, result: string) => void;
-  /** Called when the state of a unit has changed, after `watchUnit`. Any client of the bus can cause this. */
+  /** Called when the state of a unit has changed, after `watchUnit`. Any client of the system bus can cause this. */
   readonly unitChanged?: () => void;
   /** The connection was lost, possibly while idle. */
   readonly lost: () => void;
 }
 
+interface Connection {
+  readonly bus: MessageBus;
+  /** systemd itself is the peer. It sends all its signals, without match rules. */
+  readonly isPrivate: boolean;
+}
+
 export class SystemdBus {
-  private opened: Promise<MessageBus> | undefined;
+  private opened: Promise<Connection> | undefined;
+  private readonly watchedPaths = new Set<string>();
 
   constructor(private readonly events: BusEvents) {}
 
   /** Resolves with systemd's reply. Rejects only with a BusFailure. */
   async call(method: Method, deadline: number): Promise<unknown> {
-    const bus = await withDeadline(this.connection(), deadline);
+    const { bus } = await withDeadline(this.connection(), deadline);
     return callSystemd(bus, method, deadline);
   }
 
   /** Subscribes to the changes of a unit for as long as the connection lasts. Resolves with the unit's object path. */
   async watchUnit(unit: string, deadline: number): Promise<string> {
-    const bus = await withDeadline(this.connection(), deadline);
+    const { bus, isPrivate } = await withDeadline(this.connection(), deadline);
     const path = String(await callSystemd(bus, { member: "LoadUnit", signature: "s", body: [unit] }, deadline));
+    this.watchedPaths.add(path);
+    if (isPrivate) return path;
     const rule = `type='signal',sender='${SYSTEMD}',member='PropertiesChanged',path='${path}',arg0='${SYSTEMD}.Unit'`;
     const added = bus.invokeDbus({ member: "AddMatch", signature: "s", body: [rule] }, { timeout: CONNECT_TIMEOUT_MS });
     await withDeadline(
@@ -75,16 +90,19 @@ export class SystemdBus {
   }
 
   close(): void {
-    this.opened?.then(disconnect, () => undefined);
+    this.opened?.then(
+      ({ bus }) => disconnect(bus),
+      () => undefined,
+    );
     this.opened = undefined;
   }
 
-  private connection(): Promise<MessageBus> {
+  private connection(): Promise<Connection> {
     this.opened ??= this.open();
     return this.opened;
   }
 
-  private open(): Promise<MessageBus> {
+  private open(): Promise<Connection> {
     const onLost = () => {
       if (this.opened !== opening) return;
       this.opened = undefined;
@@ -95,17 +113,19 @@ export class SystemdBus {
     return opening;
   }
 
-  private handleMessage({ type, member, interface: from, body = [] }: Message): void {
-    if (type === SIGNAL && member === "PropertiesChanged") this.events.unitChanged?.();
+  private handleMessage({ type, member, interface: from, path = "", body = [] }: Message): void {
+    if (type === SIGNAL && member === "PropertiesChanged" && this.watchedPaths.has(path)) this.events.unitChanged?.();
     const [, , unit, result] = body;
     const isJobRemoved = type === SIGNAL && member === "JobRemoved" && from === MANAGER.interface;
     if (isJobRemoved && typeof unit === "string" && typeof result === "string") this.events.jobRemoved(unit, result);
   }
 }
 
-async function connect(onMessage: (message: Message) => void, onLost: () => void): Promise<MessageBus> {
+async function connect(onMessage: (message: Message) => void, onLost: () => void): Promise<Connection> {
   const { createClient } = await import("dbus-native");
-  const busAddress = process.env.DBUS_SYSTEM_BUS_ADDRESS || SYSTEM_BUS;
+  const selected = process.env.DBUS_SYSTEM_BUS_ADDRESS;
+  const isPrivate = !selected && process.geteuid?.() === 0 && existsSync(PRIVATE_SOCKET);
+  const busAddress = isPrivate ? `unix:path=${PRIVATE_SOCKET}` : selected || SYSTEM_BUS;
   // Without `direct` the library sends Hello itself, and an error reply would be an uncaught exception.
   const options = { direct: true, plainValues: true, returnBigInt: true, maxMessageSize: MAX_MESSAGE_BYTES };
   let bus: MessageBus;
@@ -125,12 +145,20 @@ async function connect(onMessage: (message: Message) => void, onLost: () => void
   });
   connection.on("message", onMessage);
   try {
-    await Promise.race([subscribe(bus), closed]);
-    return bus;
+    await Promise.race([isPrivate ? awaitFirstReply(bus) : subscribe(bus), closed]);
+    return { bus, isPrivate };
   } catch (error) {
     disconnect(bus);
     throw unreachable(error);
   }
+}
+
+/** systemd can overlook a message that arrives together with the end of the authentication, until another one follows. */
+async function awaitFirstReply(bus: MessageBus): Promise<void> {
+  const deadline = performance.now() + CONNECT_TIMEOUT_MS;
+  const ping = () => callSystemd(bus, { member: "Ping", interface: "org.freedesktop.DBus.Peer" }, deadline);
+  const timer = setInterval(() => ping().catch(() => undefined), PING_INTERVAL_MS);
+  await ping().finally(() => clearInterval(timer));
 }
 
 /** Subscribes to job signals. A refused subscription is tolerated, because callers also poll. */
@@ -173,7 +201,7 @@ function toBusFailure(error: unknown): BusFailure {
 function unreachable(cause: unknown): BusFailure {
   if (cause instanceof BusFailure && cause.kind === "unreachable") return cause;
   const reason = cause instanceof Error ? cause.message : "the connection was closed";
-  return new BusFailure("unreachable", `systemd cannot be reached over the system bus: ${reason}`);
+  return new BusFailure("unreachable", `systemd cannot be reached over D-Bus: ${reason}`);
 }
 
 function timedOut(): BusFailure {

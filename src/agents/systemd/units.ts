@@ -4,11 +4,16 @@
  * A job counts as finished only when the unit has no job and is not in a transitional state. The JobRemoved signal
  * merely triggers an immediate check, and the state is polled every second anyway. So a lost or forged signal cannot
  * produce a wrong result.
+ *
+ * systemd applies TimeoutStartSec and TimeoutStopSec to each step of a job, and a service may ask for more time
+ * (systemd.service(5)). So the total cannot be computed. Instead, a wait lasts for as long as systemd works on the unit.
  */
 import { EventEmitter } from "node:events";
+import type { Millis } from "../../core/model/duration.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import { DAEMON_UNIT, JobOrder } from "./job-order.js";
-import { SystemdBus, withDeadline } from "./systemd-bus.js";
+import { BusFailure, SystemdBus, withDeadline } from "./systemd-bus.js";
+import type { TimeLimit } from "./time-limit.js";
 
 const SIGKILL = 9;
 const POLL_INTERVAL_MS = 1000;
@@ -16,6 +21,9 @@ const POLL_INTERVAL_MS = 1000;
 const RELOAD_TIMEOUT_MS = 90_000;
 /** Bounds the loop if the unit's files keep changing. */
 const MAX_RELOADS = 3;
+/** The substates in which the unit has had its time, or has failed already. */
+const GIVEN_UP = /sigkill|auto-restart/;
+const INFINITE_MICROSECONDS = 2n ** 64n - 1n;
 
 export interface UnitState {
   readonly path: string;
@@ -38,6 +46,8 @@ export interface UnitState {
   readonly dependents: readonly string[];
   /** The unit's files have changed since systemd read them. */
   readonly needsReload: boolean;
+  /** When the unit last became active, in microseconds since the boot. A reload does not change it. */
+  readonly activatedAt: number;
 }
 
 export interface JobOutcome {
@@ -54,10 +64,17 @@ export interface ServiceState {
   readonly mainPid: number;
   /** `success`, `exit-code`, `signal`, `timeout`, `start-limit-hit`... */
   readonly result: string;
+  /** A stop is meant to leave other processes than the main one running (KillMode). */
+  readonly leavesProcesses: boolean;
+  /** Infinity if there is no limit. `startMs` is absent if that is merely the default of Type=oneshot. */
+  readonly timeouts?: { readonly startMs?: Millis; readonly stopMs: Millis };
 }
 
+/** A TimeLimit, or a deadline that nothing extends. */
+type Limit = Pick<TimeLimit, "deadline"> & Partial<TimeLimit>;
+
 /** Whether the unit is neither activating nor deactivating. A job may still be queued. */
-export function isSteady({ active }: UnitState): boolean {
+function isSteady({ active }: UnitState): boolean {
   return active !== "activating" && active !== "deactivating";
 }
 
@@ -96,49 +113,69 @@ export class SystemdUnits {
       before: list("Before"),
       dependents: ["RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf"].flatMap(list),
       needsReload: properties.NeedDaemonReload === true,
+      activatedAt: Number(properties.ActiveEnterTimestampMonotonic ?? 0),
     };
   }
 
   async service({ path }: UnitState, deadline: number): Promise<ServiceState> {
-    if (!path.endsWith("_2eservice")) return { mainPid: 0, result: "" };
-    const { MainPID, Result } = await this.properties(path, "Service", deadline);
-    return { mainPid: Number(MainPID ?? 0), result: String(Result ?? "") };
+    if (!path.endsWith("_2eservice")) return { mainPid: 0, result: "", leavesProcesses: true };
+    const properties = await this.properties(path, "Service", deadline);
+    const startMs = toMillis(properties.TimeoutStartUSec);
+    const declaresStart = properties.Type !== "oneshot" || startMs !== Infinity;
+    return {
+      mainPid: Number(properties.MainPID ?? 0),
+      result: String(properties.Result ?? ""),
+      leavesProcesses: properties.KillMode === "process" || properties.KillMode === "none",
+      timeouts: { ...(declaresStart && { startMs }), stopMs: toMillis(properties.TimeoutStopUSec) },
+    };
   }
 
-  /** Waits until the unit is steady or the deadline passes, and returns its state. */
-  async steadyState(unit: string, deadline: number): Promise<UnitState> {
-    return (await this.wait(unit, isSteady, deadline)).state;
+  /** The pids in the unit's control group. */
+  async processes(unit: string, deadline: number): Promise<readonly number[]> {
+    try {
+      const rows = await this.bus.call({ member: "GetUnitProcesses", signature: "s", body: [unit] }, deadline);
+      return (rows as [string, number][]).map(([, pid]) => pid);
+    } catch (error) {
+      // systemd has unloaded the unit, which it does only once the group is empty.
+      if (error instanceof BusFailure && error.errorName.endsWith(".NoSuchUnit")) return [];
+      throw error;
+    }
+  }
+
+  /** Waits for the end of a transition that somebody else has begun. Halfway through a restart, the unit is inactive. */
+  settle(unit: string, limit: Limit): Promise<JobOutcome> {
+    const isFinished = (state: UnitState) =>
+      state.active === "inactive" || state.active === "failed" ? this.hasFinishedJob(state, limit) : isSteady(state);
+    return this.wait(unit, isFinished, limit);
   }
 
   /** Waits until the job finishes or the deadline passes. Like `systemctl start`, replaces a conflicting job. */
-  start(unit: string, deadline: number): Promise<JobOutcome> {
-    // A shutdown replaces the start job by a stop job, which does not run until the cluster stops the unit.
-    const isFinished = async (state: UnitState) =>
-      isSteady(state) && (!state.hasJob || (await this.isDeadlocked(state, deadline)));
-    return this.wait(unit, isFinished, deadline, "StartUnit");
+  start(unit: string, limit: Limit): Promise<JobOutcome> {
+    return this.wait(unit, (state) => this.hasFinishedJob(state, limit), limit, "StartUnit");
   }
 
-  stop(unit: string, deadline: number): Promise<JobOutcome> {
+  stop(unit: string, limit: Limit): Promise<JobOutcome> {
     const isFinished = async (state: UnitState) => {
-      await this.unblockStop(unit, state, deadline);
+      await this.unblockStop(unit, state, limit);
       return isIdle(state);
     };
-    return this.wait(unit, isFinished, deadline, "StopUnit");
+    return this.wait(unit, isFinished, limit, "StopUnit");
   }
 
-  /** Kills the unit's processes after half of the time. systemd would wait 90 s by default, and the stop would fail. */
-  async stopOrKill(unit: string, deadline: number): Promise<JobOutcome> {
-    const outcome = await this.stop(unit, (performance.now() + deadline) / 2).catch(() => undefined);
+  /** For a unit that may hang: kills its processes after half of the time, however long systemd would wait. */
+  async stopOrKill(unit: string, limit: Limit): Promise<JobOutcome> {
+    const halfTime = { deadline: (performance.now() + limit.deadline) / 2 };
+    const outcome = await this.stop(unit, halfTime).catch(() => undefined);
     if (outcome?.finished) return outcome;
     // systemd refuses if the last process has just exited. The second stop shows the result in any case.
     const kill = { member: "KillUnit", signature: "ssi", body: [unit, "all", SIGKILL] };
-    await this.bus.call(kill, deadline).catch(() => undefined);
-    return this.stop(unit, deadline);
+    await this.bus.call(kill, limit.deadline).catch(() => undefined);
+    return this.stop(unit, { deadline: limit.deadline });
   }
 
   /** Like `systemctl reload`. Rejects if the unit has no reload command. */
-  reload(unit: string, deadline: number): Promise<JobOutcome> {
-    return this.wait(unit, isIdle, deadline, "ReloadUnit");
+  reload(unit: string, limit: Limit): Promise<JobOutcome> {
+    return this.wait(unit, isIdle, limit, "ReloadUnit");
   }
 
   /** Whether the unit is ordered after the daemon, directly or through other units. */
@@ -162,35 +199,57 @@ export class SystemdUnits {
     }
   }
 
+  /** A shutdown replaces any job by a stop job, which does not run until the cluster stops the unit. */
+  private async hasFinishedJob(state: UnitState, { deadline }: Limit): Promise<boolean> {
+    return isSteady(state) && (!state.hasJob || (await this.isDeadlocked(state, deadline)));
+  }
+
+  /** Whether the unit's job is running within the unit's own timeouts, or waits for one that is. */
+  private async isProgressing(state: UnitState, deadline: number): Promise<boolean> {
+    if (!state.hasJob) return false;
+    if (await this.isWithinOwnTimeout(state, deadline)) return true;
+    for (const other of await new JobOrder(this.bus, deadline).awaitedUnits(state.jobId))
+      if (await this.isWithinOwnTimeout(await this.state(other, deadline), deadline)) return true;
+    return false;
+  }
+
+  private async isWithinOwnTimeout(state: UnitState, deadline: number): Promise<boolean> {
+    if (GIVEN_UP.test(state.sub)) return false;
+    if (state.active !== "activating" && state.active !== "reloading") return state.active === "deactivating";
+    const { timeouts } = await this.service(state, deadline);
+    return timeouts === undefined || timeouts.startMs !== undefined;
+  }
+
   private async isDeadlocked(state: UnitState, deadline: number): Promise<boolean> {
     return state.hasJob && (await new JobOrder(this.bus, deadline).isDeadlocked(state.jobId));
   }
 
   /** Runs a deadlocked stop job. As in any other stop, the units that depend on this one are stopped first. */
-  private async unblockStop(unit: string, state: UnitState, deadline: number): Promise<void> {
-    if (!(await this.isDeadlocked(state, deadline))) return;
+  private async unblockStop(unit: string, state: UnitState, limit: Limit): Promise<void> {
+    if (!(await this.isDeadlocked(state, limit.deadline))) return;
     // Stopping a target such as local-fs.target would release the jobs of unrelated units.
     const dependents = state.dependents.filter(
       (other) => state.before.includes(other) && other !== DAEMON_UNIT && !other.endsWith(".target"),
     );
-    await Promise.all(dependents.map((other) => this.stop(other, deadline)));
-    await this.bus.call({ member: "StopUnit", signature: "ss", body: [unit, "ignore-dependencies"] }, deadline);
+    await Promise.all(dependents.map((other) => this.stop(other, limit)));
+    await this.bus.call({ member: "StopUnit", signature: "ss", body: [unit, "ignore-dependencies"] }, limit.deadline);
   }
 
   private async wait(
     unit: string,
     isFinished: (state: UnitState) => boolean | Promise<boolean>,
-    deadline: number,
+    limit: Limit,
     job?: string,
   ): Promise<JobOutcome> {
     const listener = new UnitListener(this.events, `removed ${unit}`);
     try {
-      if (job) await this.bus.call({ member: job, signature: "ss", body: [unit, "replace"] }, deadline);
+      if (job) await this.bus.call({ member: job, signature: "ss", body: [unit, "replace"] }, limit.deadline);
       for (;;) {
         const countBefore = listener.count;
-        const state = await this.state(unit, deadline);
+        const state = await this.state(unit, limit.deadline);
         if (await isFinished(state)) return { state, finished: true, result: listener.result };
-        const remainingMs = deadline - performance.now();
+        if (limit.extend && (await this.isProgressing(state, limit.deadline))) limit.extend();
+        const remainingMs = limit.deadline - performance.now();
         const woken = listener.count !== countBefore || (await listener.next(Math.min(remainingMs, POLL_INTERVAL_MS)));
         if (!woken && remainingMs <= POLL_INTERVAL_MS) return { state, finished: false, result: listener.result };
       }
@@ -204,6 +263,10 @@ export class SystemdUnits {
     const method = { member: "GetAll", interface: "org.freedesktop.DBus.Properties", path, signature: "s", body };
     return Object(await this.bus.call(method, deadline));
   }
+}
+
+function toMillis(microseconds: unknown): Millis {
+  return microseconds === INFINITE_MICROSECONDS ? Infinity : Math.round(Number(microseconds) / 1000);
 }
 
 /** Collects the events that call for an immediate check: a job of the unit was removed, or the bus was lost. */

@@ -62,11 +62,15 @@ export const ExitCode = {
   ok: 0,
   error: 1,
   invalidParameter: 2,
+  /** Only with `--detailed-exit-code`: the configuration has changed, or would. */
+  changed: 2,
   unimplemented: 3,
   notPermitted: 4,
   usage: 64,
   data: 65,
   noInput: 66,
+  /** The change took a service down, and was undone (CRM_EX_UNAVAILABLE). */
+  undone: 69,
   internal: 70,
   cannotCreate: 73,
   inputOutput: 74,

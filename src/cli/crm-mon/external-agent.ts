@@ -43,7 +43,8 @@ export class ExternalAgent {
   }
 }
 
-function eventsBetween(before: ClusterState, after: ClusterState): readonly AlertEvent[] {
+/** The operation and fencing results that are new in `after`. */
+export function eventsBetween(before: ClusterState, after: ClusterState): readonly AlertEvent[] {
   const operations = Object.entries(after.status.nodes).flatMap(([node, { operations }]) =>
     Object.entries(operations)
       .filter(

@@ -3,12 +3,14 @@
 import { parseDuration } from "../../core/model/duration.js";
 import { suggestName } from "../../core/model/nearest-name.js";
 import { defined } from "../../formats/common/defined.js";
-import type { DisplayOptions, FencingHistoryLevel, Section } from "../../status/display-options.js";
 import {
   DEFAULT_DISPLAY,
+  type DisplayOptions,
+  type FencingHistoryLevel,
   FULL_DISPLAY,
   SECTION_GROUPS,
   SECTIONS,
+  type Section,
   SUMMARY_SECTIONS,
   withFencingLevel,
   withoutSections,
@@ -16,8 +18,14 @@ import {
 } from "../../status/display-options.js";
 import type { PageOptions } from "../../status/html.js";
 import { usageError } from "../common/command-error.js";
-import type { ParsedOptions, ProgramSpec } from "../common/command-line.js";
-import { HELP_OPTION, parseOptions, refuseUnsupportedOptions, VERSION_OPTION } from "../common/command-line.js";
+import {
+  HELP_OPTION,
+  type ParsedOptions,
+  type ProgramSpec,
+  parseOptions,
+  refuseUnsupportedOptions,
+  VERSION_OPTION,
+} from "../common/command-line.js";
 import type { StatusForm } from "../operations/render-status.js";
 import type { AgentOptions } from "./external-agent.js";
 

@@ -4,7 +4,7 @@ import { parseDuration } from "../../core/model/duration.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { CommandOutput } from "../common/output.js";
-import { cleanupRequest, failureOperationKey } from "../operations/fail-counts.js";
+import { cleanupRequests, failureOperationKey } from "../operations/fail-counts.js";
 import { requireNode, requireResource } from "../operations/object-names.js";
 import type { ValueKind } from "../operations/resource-values.js";
 import type { ResourceInvocation } from "./invocation.js";
@@ -77,9 +77,9 @@ export const COMMANDS = {
     const node = options.get("node");
     if (!node) throw usageError("no node given: add --node NAME");
     const state = await session.state();
-    requireResource(state, resource);
+    const id = requireResource(state, resource);
     requireNode(state, node);
-    session.info(await session.request({ kind: "fail", resource, node }));
+    session.info(await session.request({ kind: "fail", resource: id, node }));
     return ExitCode.ok;
   },
   delete: async (invocation) => (await import("./deletion.js")).deleteResource(invocation),
@@ -119,7 +119,8 @@ async function showConstraints(invocation: ResourceInvocation, recursive: boolea
 async function clearHistory({ options, session }: ResourceInvocation, kind: "cleanup" | "refresh"): Promise<number> {
   const operation = failureOperationKey(options.get("operation"), options.get("interval"));
   const scope = { resource: options.get("resource"), node: options.get("node"), operation };
-  session.info(await session.request(cleanupRequest(kind, scope, await session.state())));
+  for (const request of cleanupRequests(kind, scope, await session.state()))
+    session.info(await session.request(request));
   return ExitCode.ok;
 }
 

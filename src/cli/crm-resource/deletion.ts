@@ -25,5 +25,5 @@ export async function deleteResource({ session, options, resource, line }: Resou
   const id = requireResource(state, resource);
   const configured = definitionOf(state, id);
   if (configured && configured.kind !== kind) throw usageError(`${id} is a ${configured.kind}, not a ${kind}`);
-  return runCrmCommand("configure", "delete", { args: [id], options: {}, line, session });
+  return runCrmCommand("configure", "delete", { args: [resource], options: {}, line, session });
 }

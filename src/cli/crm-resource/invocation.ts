@@ -1,5 +1,6 @@
 /** The state that all commands of `crm_resource` share. */
 
+import { parseIpAddress } from "../../core/model/ip-address.js";
 import { primitiveId } from "../../core/model/names.js";
 import { usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
@@ -22,7 +23,7 @@ export class ResourceInvocation {
 
   /** `resource` without an instance number. The agent of a unique clone passes its instance, such as `vm:1`. */
   get configuredResource(): string {
-    return primitiveId(this.resource);
+    return parseIpAddress(this.resource) ? this.resource : primitiveId(this.resource);
   }
 
   /** Runs `crm resource NAME` with these arguments and options. */

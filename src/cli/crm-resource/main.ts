@@ -4,15 +4,15 @@ import { usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import type { CommandOutput } from "../common/output.js";
 import type { Session } from "../operations/session.js";
-import { runTool } from "../operations/tool.js";
+import { type Caller, runTool } from "../operations/tool.js";
 import type { CommandName } from "./commands.js";
 import { ResourceInvocation } from "./invocation.js";
 import { COMMANDS_BY_OPTION, CRM_RESOURCE } from "./options.js";
 
 /** Returns the exit code. */
-export function crmResource(argv: readonly string[]): Promise<number> {
+export function crmResource(argv: readonly string[], caller?: Caller): Promise<number> {
   const line = ["crm_resource", ...argv].join(" ");
-  return runTool({ ...CRM_RESOURCE, run: (options, session) => run(options, session, line) }, argv);
+  return runTool({ ...CRM_RESOURCE, run: (options, session) => run(options, session, line) }, argv, caller);
 }
 
 async function run(options: ParsedOptions, session: Session, line: string): Promise<CommandOutput | number> {

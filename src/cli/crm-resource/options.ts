@@ -83,7 +83,7 @@ export const CRM_RESOURCE: ProgramSpec = {
     ],
   },
   unsupported: [
-    ["--digests", "use `crm explain RSC` to see why a resource is restarted"],
+    ["--digests", "use `crm why RSC` to see why a resource is restarted"],
     ["-s, --set-name <set>", "omit it to change the set that contains the parameter"],
     ["-i, --nvpair <id>", "omit it to change the set that contains the parameter"],
   ],

@@ -10,7 +10,7 @@ import { alreadyExists, CommandError, usageError } from "../common/command-error
 import { ExitCode } from "../common/exit-codes.js";
 import { ShadowCib, shadowNames } from "../operations/backends/shadow.js";
 import { formatChanges } from "../operations/change-lines.js";
-import { readText } from "../operations/configuration-text.js";
+import { readInput } from "../operations/configuration-text.js";
 import type { Session } from "../operations/session.js";
 import type { Commands, Invocation } from "./command.js";
 import { readConfiguration } from "./configure/reader.js";
@@ -138,7 +138,7 @@ async function importFile({ args, session }: Invocation): Promise<void> {
   await checkNameIsFree(name, session, false);
   const live = await session.liveState();
   const readOptions = { file, method: "replace", checkAgents: false, dropInvalid: session.options.force } as const;
-  const { configuration, warnings } = await readConfiguration(await readText(file), live, readOptions);
+  const { configuration, warnings } = await readConfiguration(await readInput(session, file), live, readOptions);
   for (const warning of warnings) session.warn(warning);
   await session.approveLocal(`create the shadow CIB ${name}`);
   await new ShadowCib(name, session).create(configuration, live);

@@ -1,4 +1,5 @@
 /** The types that define a `crm` command and its invocation. */
+import { groupBy } from "../../core/model/collections.js";
 import { usageError } from "../common/command-error.js";
 import type { Session } from "../operations/session.js";
 
@@ -7,6 +8,8 @@ export interface Command {
   readonly arguments?: string;
   readonly summary: string;
   readonly options?: readonly CommandOption[];
+  /** The command that the help and the manual teach instead. This one remains for compatibility. */
+  readonly supersededBy?: string;
   /** Returns the exit code, or nothing for success. Throws CommandError on failure. */
   run(call: Invocation): Promise<number> | Promise<void>;
 }
@@ -15,7 +18,14 @@ export interface CommandOption {
   /** For example `--for <lifetime>`. An option such as `--log <file...>` may be repeated (see `effectiveOption`). */
   readonly flags: string;
   readonly summary: string;
+  /** An option of crmsh that is ignored or refused. The help lists these separately. */
+  readonly isInapplicable?: boolean;
 }
+
+export const NO_UNDO: CommandOption = {
+  flags: "--no-undo",
+  summary: "Keep the change even if a service goes down. --force implies this.",
+};
 
 export interface Invocation {
   readonly args: readonly string[];
@@ -26,6 +36,8 @@ export interface Invocation {
   /** The parsed options, keyed by their long names in camel case. */
   readonly options: Readonly<Record<string, unknown>>;
   readonly session: Session;
+  /** Whether changes wait for `commit`, as at the `configure` level of the shell. */
+  readonly isStaged?: boolean;
 }
 
 export type Commands = Readonly<Record<string, Command>>;
@@ -33,6 +45,14 @@ export type Commands = Readonly<Record<string, Command>>;
 /** The full name of a command, such as `crm node fence` or `crm status`. */
 export function commandName(level: string | undefined, name: string): string {
   return ["crm", level, name].filter(Boolean).join(" ");
+}
+
+/** One sentence that names the superseded commands of a level, or nothing if it has none. */
+export function describeSuperseded(commands: Commands): string[] {
+  const superseded = Object.keys(commands).filter((name) => commands[name]?.supersededBy);
+  const groups = [...groupBy(superseded, (name) => commands[name]?.supersededBy)];
+  const texts = groups.map(([successor, names]) => `${names.join(", ")} (use \`${successor}\`)`);
+  return texts.length > 0 ? [`For compatibility: ${texts.join("; ")}.`] : [];
 }
 
 /** Reads the `--output-as` option. Throws CommandError unless it is text or json. */

@@ -1,4 +1,7 @@
-/** `crm status`: shows the verdict and then the same as `crm_mon -1`, with keywords instead of options. */
+/**
+ * `crm status`: one line for each service. In a pipe or with a keyword, it shows the verdict and then the same as
+ * `crm_mon -1`, because scripts parse that format.
+ */
 
 import {
   DEFAULT_DISPLAY,
@@ -45,9 +48,10 @@ export interface StatusArguments {
   readonly form: StatusForm;
 }
 
-export function parseStatusArguments(args: readonly string[]): StatusArguments {
+export function parseStatusArguments(args: readonly string[], isScreen = false): StatusArguments {
   const keywords = args.map(parseKeyword);
-  const form = keywords.find((meaning) => typeof meaning === "string") ?? "text";
+  const defaultForm = isScreen && args.length === 0 ? "services" : "text";
+  const form = keywords.find((meaning) => typeof meaning === "string") ?? defaultForm;
   const initialDisplay =
     form === "xml" ? FULL_DISPLAY : withSections({ ...DEFAULT_DISPLAY, inactive: args.length === 0 }, ["protection"]);
   const display = keywords.reduce<DisplayOptions>(
@@ -69,7 +73,7 @@ function parseKeyword(word: string): DisplayChange | StatusForm {
 }
 
 async function status({ args, options, session }: Invocation): Promise<number> {
-  const { display, form } = parseStatusArguments(args);
+  const { display, form } = parseStatusArguments(args, session.options.isScreen);
   if (options.json && args.length > 0) throw usageError("--json always has the whole status, so it takes no arguments");
   const withVerdict = SUMMARY_SECTIONS.some((section) => display.sections.has(section));
   const request = { display, form: options.json ? "json" : form, colour: session.options.colour, withVerdict } as const;
@@ -82,7 +86,7 @@ async function status({ args, options, session }: Invocation): Promise<number> {
 
 export const STATUS: Command = {
   arguments: `[${[...KEYWORDS.keys()].join("|")}...]`,
-  summary: "Show whether the services are up, and the status of nodes and resources.",
+  summary: "Show the services and their problems. A pipe or any keyword gets Pacemaker's format.",
   options: [{ flags: "--json", summary: "Print the status and the verdict as JSON." }],
   run: status,
 };

@@ -1,7 +1,11 @@
 /** Reads a configuration file and detects its format: YAML, crm syntax or CIB XML. */
 import { isUtf8 } from "node:buffer";
-import { readFile, stat } from "node:fs/promises";
+import { readFile, realpath, stat } from "node:fs/promises";
+import { resolve } from "node:path";
+import { findExposure } from "../../agents/path-audit.js";
+import { requireTrustedPath } from "../../agents/trusted-path.js";
 import { errorMessage } from "../../core/model/invariant.js";
+import { DEFAULT_PATHS } from "../../formats/node-config/quorate-config.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
@@ -20,6 +24,7 @@ export function detectFormat(text: string): TextFormat {
 export async function readText(file: string): Promise<string> {
   try {
     if (file === "-") return decode(await readStandardInput());
+    if (await isNodeFile(file)) await requireTrustedPath(file);
     const { size } = await stat(file);
     if (size > MAX_BYTES)
       throw new CommandError(ExitCode.noInput, `${file} is too large for a configuration (the limit is 128 MiB)`);
@@ -28,6 +33,44 @@ export async function readText(file: string): Promise<string> {
     if (error instanceof CommandError) throw error;
     throw new CommandError(ExitCode.noInput, `cannot read ${file}: ${errorMessage(error)}`);
   }
+}
+
+interface WarningOutput {
+  warn(message: string): void;
+}
+
+/** Like `readText`, for a file that decides what root runs. */
+export async function readInput(session: WarningOutput, file: string): Promise<string> {
+  const text = await readText(file);
+  await warnOfUntrustedInput(session, [file]);
+  return text;
+}
+
+/** Warns root if another user can change one of the files. The administrator who has called sudo may own them. */
+export async function warnOfUntrustedInput(session: WarningOutput, files: readonly string[]): Promise<void> {
+  if (process.geteuid?.() !== 0) return;
+  const paths = new Set<string>();
+  for (const file of files.filter((each) => !isDescriptor(each))) {
+    const entry = await findExposure(file);
+    const isAdministrators = entry?.stats.uid !== 0 && String(entry?.stats.uid) === process.env.SUDO_UID;
+    if (entry && !isAdministrators) paths.add(entry.path);
+  }
+  for (const path of paths)
+    session.warn(`another user can change ${path}, and so what root runs: use a checked copy in a directory of root`);
+}
+
+/** Whether the name stands for a file that the caller has opened. */
+export function isDescriptor(file: string): boolean {
+  return /^(-|\/dev\/stdin|\/dev\/fd\/\d+)$/.test(file);
+}
+
+/** The daemon refuses its quorate.yaml if another user can change it, so a command must not load it either. */
+async function isNodeFile(file: string): Promise<boolean> {
+  const nodeFile = (process.env.QUORATE_NODE_ROOT ?? "") + DEFAULT_PATHS.configFile;
+  return (
+    resolve(file) === nodeFile ||
+    (await realpath(file).catch(() => file)) === (await realpath(nodeFile).catch(() => nodeFile))
+  );
 }
 
 /** Throws Error if the bytes are not UTF-8. Decoding would otherwise corrupt values such as passwords. */

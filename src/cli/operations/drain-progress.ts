@@ -19,7 +19,8 @@ export function drainReporter(session: Pick<SessionServices, "info">): (state: C
   const printed = new Map<string, string>();
   return (state) => {
     for (const drain of awaitedDrains(state)) {
-      const [key, text] = [`${drain.node} ${drain.address}`, describeDrain(drain)];
+      const key = `${drain.node} ${drain.address}`;
+      const text = describeDrain(drain);
       if (printed.get(key) !== text) session.info(text);
       if (!printed.has(key))
         session.info(`to close them sooner, run: crm resource param ${drain.address} set drain_timeout SECONDS`);

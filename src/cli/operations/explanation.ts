@@ -46,7 +46,9 @@ export function explanationLines(paragraphs: readonly Paragraph[]): string[] {
     heading,
     ...points.flatMap((point) => [
       `  * ${fullText(point)}`,
-      ...(point.command === undefined ? [] : [`      to change that: ${point.command}`]),
+      ...(point.command === undefined
+        ? []
+        : [`      ${point.needsRepair ? "after the repair" : "to change that"}: ${point.command}`]),
     ]),
   ]);
 }

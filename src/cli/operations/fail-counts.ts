@@ -1,11 +1,12 @@
 /** Reads and clears the fail counts of resources. */
 
 import { totalFailCount } from "../../core/cib/failure-attributes.js";
+import { expandResourceName } from "../../core/cib/resource-names.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { formatScore } from "../../core/model/score.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { usageError } from "../common/command-error.js";
-import { primitivesIn, requireNode, requireResourceOrHistory } from "./object-names.js";
+import { definitionOf, primitivesIn, requireNode, requireResourceOrHistory, taggedResources } from "./object-names.js";
 
 /** Resolves `id` to the primitive whose failures are counted. Throws a usage error if it contains several. */
 export function resolveFailCountResource(state: ClusterState, id: string): string {
@@ -38,7 +39,18 @@ export interface CleanupScope {
   readonly operation?: string | undefined;
 }
 
-export function cleanupRequest(
+/** One request, or one for each primitive of a set-up. */
+export function cleanupRequests(kind: "cleanup" | "refresh", scope: CleanupScope, state: ClusterState): Request[] {
+  if (scope.resource === undefined) return [cleanupRequest(kind, scope, state)];
+  const ids =
+    taggedResources(state, scope.resource) ??
+    expandResourceName(state.revision.configuration, scope.resource, "all").filter(
+      (id) => id === scope.resource || definitionOf(state, id)?.kind === "primitive",
+    );
+  return ids.map((resource) => cleanupRequest(kind, { ...scope, resource }, state));
+}
+
+function cleanupRequest(
   kind: "cleanup" | "refresh",
   { resource, node, operation }: CleanupScope,
   state: ClusterState,

@@ -1,6 +1,11 @@
 /** Moves the contents of managed files between a command and its daemon. Requests name them only by hash. */
-import type { ContentRef, FileData, ManagedFile } from "../../core/cib/managed-files.js";
-import { allVersions, NO_FILES } from "../../core/cib/managed-files.js";
+import {
+  allVersions,
+  type ContentRef,
+  type FileData,
+  type ManagedFile,
+  NO_FILES,
+} from "../../core/cib/managed-files.js";
 import type { Request, Response } from "../../core/protocol/client-api.js";
 import { batchChunks, chunksOf } from "../../core/protocol/content-chunks.js";
 import { chunkOf, contentHash, toFileData } from "../../formats/managed-files/content.js";

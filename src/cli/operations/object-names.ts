@@ -1,22 +1,61 @@
 /** Validates the names that a user typed. An unknown name throws CommandError (exit code 105) with a suggestion. */
 
-import type { Primitive, Resource } from "../../core/cib/configuration.js";
-import { allResources, type Configuration, primitivesOf } from "../../core/cib/configuration.js";
+import {
+  allResources,
+  type Configuration,
+  type Primitive,
+  primitivesOf,
+  type Resource,
+} from "../../core/cib/configuration.js";
+import { expandResourceName, resourceNames, type SetupPart } from "../../core/cib/resource-names.js";
+import { addressesOf, listSetups, type StoredSetup } from "../../core/cib/setups.js";
 import { type FenceDevice, fenceDevices } from "../../core/fencing/device.js";
+import { at } from "../../core/model/collections.js";
+import { canonicalAddress } from "../../core/model/ip-address.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
 import { suggestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { type CommandError, noSuchObject } from "../common/command-error.js";
+import { type CommandError, noSuchObject, usageError } from "../common/command-error.js";
 
 export function requireNode(state: ClusterState, name: string): NodeName {
   if (Object.hasOwn(state.membership.nodes, name)) return name;
   throw notFoundError(`Node "${name}" is not a cluster node`, name, sortedKeys(state.membership.nodes));
 }
 
-export function requireResource(state: ClusterState, id: string): ResourceId {
-  const ids = allResources(state.revision.configuration).map((resource) => resource.id);
-  if (ids.includes(id)) return id;
-  throw notFoundError(`Resource '${id}' not found`, id, ids);
+/** `word` is an id, the name of a set-up, or an address. Throws a usage error if several resources have that address. */
+export function requireResource(state: ClusterState, word: string, part: SetupPart = "address"): ResourceId {
+  const ids = requireResources(state, word, part);
+  if (ids.length > 1) throw usageError(`${word} is ambiguous: specify one of ${ids.join(", ")}`);
+  return at(ids, 0);
+}
+
+/** Like `requireResource`, for a command that can act on several resources. A tag stands for its resources. */
+export function requireResources(state: ClusterState, word: string, part: SetupPart): ResourceId[] {
+  const { configuration } = state.revision;
+  const ids = taggedResources(state, word) ?? expandResourceName(configuration, word, part);
+  if (definitionOf(state, ids[0])) return ids;
+  throw notFoundError(`Resource '${word}' not found`, word, resourceNames(configuration));
+}
+
+/** Undefined unless the word is a tag. Throws if the tag has only other objects, such as constraints. */
+export function taggedResources(state: ClusterState, word: string): ResourceId[] | undefined {
+  const tag = state.revision.configuration.tags?.find(({ id }) => id === word);
+  const resources = tag?.members.filter((id) => definitionOf(state, id));
+  if (resources?.length === 0) throw noSuchObject(`the tag ${word} contains no resource`);
+  return resources;
+}
+
+/** `word` is the name of the set-up, or one of its addresses. */
+export function requireSetup({ revision }: ClusterState, word: string): StoredSetup {
+  const setups = listSetups(revision.configuration);
+  const found = setups.find(
+    ({ name, vips }) => name === word || vips.flatMap(addressesOf).includes(canonicalAddress(word)),
+  );
+  if (found) return found;
+  const names = setups.map(({ name }) => name);
+  throw noSuchObject(
+    `there is no set-up named ${word}${suggestName(word, names)}; the cluster has ${names.join(", ") || "none"}`,
+  );
 }
 
 /** The definition of a resource at any depth. Undefined for an unknown id. */
@@ -39,9 +78,9 @@ export function requireDevice({ revision }: ClusterState, id: string): FenceDevi
 }
 
 /** Also accepts a deleted resource that still has an operation history. */
-export function requireResourceOrHistory(state: ClusterState, id: string): ResourceId {
+export function requireResourceOrHistory(state: ClusterState, id: string, part?: SetupPart): ResourceId {
   const records = Object.values(state.status.nodes).flatMap((node) => Object.values(node.operations));
-  return records.some((record) => record.resource === id) ? id : requireResource(state, id);
+  return records.some((record) => record.resource === id) ? id : requireResource(state, id, part);
 }
 
 /** The IDs of all named objects in the configuration, including ACL users. */

@@ -10,6 +10,7 @@ import { commandFailed } from "../common/command-error.js";
 
 /** Tests hide the host's Pacemaker by setting `QUORATE_NODE_ROOT` to an empty directory. */
 const DIRECTORY = `${process.env.QUORATE_NODE_ROOT ?? ""}/usr/sbin`;
+const MAX_OUTPUT_BYTES = 256 * 1024 * 1024;
 const TIMEOUT_MS = 90_000;
 const MAX_TRANSITIONS = 5;
 const CHANGE = /Resource action: (\S+)\s+(start|stop|promote|demote|migrate_to) on (\S+)/g;
@@ -25,7 +26,7 @@ export function runPacemakerTool(
   { input = "", file }: { readonly input?: string; readonly file?: string } = {},
 ): string {
   const env = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C", CIB_file: file };
-  const options = { input, env, encoding: "utf8", timeout: TIMEOUT_MS, maxBuffer: Number.POSITIVE_INFINITY } as const;
+  const options = { input, env, encoding: "utf8", timeout: TIMEOUT_MS, maxBuffer: MAX_OUTPUT_BYTES } as const;
   const { status, signal, stdout, stderr, error } = spawnSync(join(DIRECTORY, tool), args, options);
   if (status === 0) return stdout;
   const reason = error?.message ?? signal ?? (stderr.trim() || stdout.trim().split("\n").at(-1));

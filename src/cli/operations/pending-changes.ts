@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../core/cib/configuration.js";
 import { threeWayMerge } from "../../core/cib/editing/three-way-merge.js";
 import { formatPath } from "../../core/cib/path.js";
-import { compareVersions, formatVersion } from "../../core/cib/revision.js";
+import { type AppliedFile, compareVersions, formatVersion } from "../../core/cib/revision.js";
 import { type ClusterState, confirmationRequest, type Request } from "../../core/protocol/client-api.js";
 import { CommandEnded, CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -22,6 +22,8 @@ export interface Confirmation {
   /** Without the question mark. */
   readonly question: string;
   readonly notice?: readonly string[];
+  /** The command has described the changes to the configuration, so a dry run does not list them. */
+  readonly hasShownChanges?: boolean;
 }
 
 /** The part of a session that pending changes need. */
@@ -34,6 +36,7 @@ export class PendingChanges {
   /** The committed state on which the changes are based. */
   private base: ClusterState | undefined;
   private configuration: Configuration | undefined;
+  private applied: AppliedFile | undefined;
   private readonly comments: string[] = [];
   /** Whether the changes replace the whole configuration, which rules out merging. */
   private whole = false;
@@ -47,8 +50,8 @@ export class PendingChanges {
   /** The cluster state with the pending changes applied. */
   async state(): Promise<ClusterState> {
     const state = this.base ?? (await this.cluster.state());
-    const { configuration = state.revision.configuration } = this;
-    return { ...state, revision: { ...state.revision, configuration } };
+    const { configuration = state.revision.configuration, applied } = this;
+    return { ...state, revision: { ...state.revision, configuration, ...(applied && { applied }) } };
   }
 
   /** The configuration without the pending changes. */
@@ -67,6 +70,11 @@ export class PendingChanges {
     this.comments.push(comment);
   }
 
+  /** Adds the record of a file to the staged configuration. */
+  stageAppliedFile(applied: AppliedFile): void {
+    this.applied = applied;
+  }
+
   /**
    * Records that a command found nothing to change in `state`. That state may be stale or uncommitted, so `commit` asks
    * the cluster to confirm it.
@@ -76,9 +84,10 @@ export class PendingChanges {
   }
 
   get hasChanges(): boolean {
-    return (
-      this.configuration !== undefined && !isDeepStrictEqual(this.configuration, this.base?.revision.configuration)
-    );
+    if (!this.base || !this.configuration) return false;
+    const { configuration, applied } = this.base.revision;
+    const isOtherFile = this.applied !== undefined && this.applied.digests[0] !== applied?.digests[0];
+    return isOtherFile || !isDeepStrictEqual(this.configuration, configuration);
   }
 
   /** Commits atomically. Throws CommandError if the cluster refuses; the changes then stay pending. */
@@ -103,11 +112,14 @@ export class PendingChanges {
 
   private async write(confirmation: Confirmation | undefined): Promise<void> {
     for (let attempt = 1; this.base && this.configuration && this.hasChanges; attempt++) {
-      const { configuration, base } = this;
+      const { configuration, base, applied } = this;
       const comment = this.comments.join("; ");
       try {
         const request = { kind: "replace-configuration", configuration, base: base.revision.version, comment } as const;
-        await this.cluster.request(request, attempt === 1 ? confirmation : undefined);
+        await this.cluster.request(
+          { ...request, ...(applied && { applied }) },
+          attempt === 1 ? confirmation : undefined,
+        );
         return;
       } catch (error) {
         if (!(error instanceof CommandError) || error.exitCode !== ExitCode.outdated || attempt === MAX_ATTEMPTS)
@@ -146,6 +158,7 @@ export class PendingChanges {
   discard(): void {
     this.base = undefined;
     this.configuration = undefined;
+    this.applied = undefined;
     this.comments.length = 0;
     this.whole = false;
     this.unchanged = undefined;

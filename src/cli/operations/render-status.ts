@@ -1,6 +1,6 @@
 /** Renders the cluster status once, in the requested output format. */
 
-import { allResources } from "../../core/cib/configuration.js";
+import { resourceNames } from "../../core/cib/resource-names.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { suggestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -12,6 +12,7 @@ import { statusJson } from "../../status/json.js";
 import { buildStatusModel, type StatusModel } from "../../status/model.js";
 import { buildOverview } from "../../status/overview.js";
 import { joinSections, plainText } from "../../status/text/lines.js";
+import { serviceLines } from "../../status/text/service-lines.js";
 import { statusText } from "../../status/text/status-text.js";
 import { verdictLines } from "../../status/text/verdict-lines.js";
 import { legacyStatusXml, statusXml } from "../../status/xml/status-xml.js";
@@ -20,7 +21,7 @@ import { multiLine, type Output } from "../common/output.js";
 
 const DEFAULT_REFRESH_MS = 5000;
 
-export type StatusForm = "text" | "html" | "json" | "xml" | "legacy-xml" | "simple" | "none";
+export type StatusForm = "services" | "text" | "html" | "json" | "xml" | "legacy-xml" | "simple" | "none";
 
 export interface StatusRequest {
   readonly display: DisplayOptions;
@@ -29,7 +30,7 @@ export interface StatusRequest {
   readonly page?: PageOptions;
   /** Reload interval of the HTML page. */
   readonly refreshMs?: number;
-  /** Whether the text begins with the verdict, and the JSON includes it. */
+  /** Whether the text begins with the verdict. */
   readonly withVerdict?: boolean;
 }
 
@@ -53,19 +54,20 @@ export function renderStatus(state: ClusterState, now: number, request: StatusRe
 
 function statusLines(model: StatusModel, request: StatusRequest): readonly Output[] {
   const { display, form, colour, page = DEFAULT_PAGE, refreshMs = DEFAULT_REFRESH_MS } = request;
-  const verdict = () => (request.withVerdict ? buildOverview(model).verdict : undefined);
   switch (form) {
     case "json":
-      return [multiLine(JSON.stringify({ ...statusJson(model), verdict: verdict() }, undefined, 2))];
+      return [multiLine(JSON.stringify(statusJson(model), undefined, 2))];
     case "xml":
       return [multiLine(statusXml(model, display))];
     case "legacy-xml":
       return [multiLine(legacyStatusXml(model, display))];
     case "html":
       return [multiLine(statusHtml(statusText(model, display), checkHealth(model), page, refreshMs))];
+    case "services":
+      return serviceLines(model).map((line) => (colour ? line : plainText(line)));
     case "text": {
-      const shown = verdict();
-      const lines = joinSections([shown ? verdictLines(shown) : [], statusText(model, display)]);
+      const verdict = request.withVerdict ? verdictLines(buildOverview(model).verdict) : [];
+      const lines = joinSections([verdict, statusText(model, { ...display, followsVerdict: verdict.length > 0 })]);
       return lines.map((line) => (colour ? line : plainText(line)));
     }
     default:
@@ -81,10 +83,7 @@ function checkFilters(model: StatusModel, options: DisplayOptions): void {
   if (onlyNode !== undefined && !model.view.nodes.some(({ name }) => isNodeShown(name, model, options)))
     throw unknownNameError("node", onlyNode, [...sortedKeys(membership.nodes), ...tags]);
   if (onlyResource !== undefined && filterResources(model, { ...DEFAULT_DISPLAY, onlyResource }).length === 0)
-    throw unknownNameError("resource", onlyResource, [
-      ...allResources(revision.configuration).map(({ id }) => id),
-      ...tags,
-    ]);
+    throw unknownNameError("resource", onlyResource, [...resourceNames(revision.configuration), ...tags]);
 }
 
 function unknownNameError(kind: string, name: string, known: readonly string[]): CommandError {

@@ -68,11 +68,9 @@ function operationsOn(
 function describeOperation({ instance, node, operation }: ListedOperation): { line: string; xml: XmlElement } {
   const { historyId: rsc, resource, active } = instance;
   const { callId: call, rc, lastRcChange, execMs } = operation;
-  const [op, status, agent] = [
-    operation.imported?.xml.id ?? operation.id,
-    statusName(operation),
-    formatAgent(resource.agent),
-  ];
+  const op = operation.imported?.xml.id ?? operation.id;
+  const status = statusName(operation);
+  const agent = formatAgent(resource.agent);
   const changed = lastRcChange === 0 ? undefined : formatDate(lastRcChange);
   const details = `node=${node.name}, call=${call}, rc=${rc}${changed ? `, last-rc-change='${changed}'` : ""}`;
   const attributes = { op, node: node.name, call, rc, status, rsc, agent };

@@ -13,6 +13,8 @@ export interface CommonOptions {
   /** Wait until the cluster is idle before returning. */
   readonly wait: boolean;
   readonly colour: boolean;
+  /** Whether standard output is a terminal, so that no script parses it. */
+  readonly isScreen?: boolean;
   /** Replaces the command line as the comment in the configuration history. */
   readonly comment?: string;
   /** The shadow CIB to work on instead of the live configuration. */

@@ -17,8 +17,13 @@ import type { JournalEntry } from "../../core/journal/entry.js";
 import { errorMessage } from "../../core/model/invariant.js";
 import type { Pattern } from "../../core/model/pattern.js";
 import { printable } from "../../core/model/printable.js";
-import type { ClusterState, Request, RequestOf, Response } from "../../core/protocol/client-api.js";
-import { REQUEST_CLASSES } from "../../core/protocol/client-api.js";
+import {
+  type ClusterState,
+  REQUEST_CLASSES,
+  type Request,
+  type RequestOf,
+  type Response,
+} from "../../core/protocol/client-api.js";
 import type { NodeFile } from "../../core/protocol/file-tasks.js";
 import { problemText } from "../../formats/common/problem.js";
 import type { XmlElement } from "../../formats/xml/element.js";
@@ -180,6 +185,11 @@ export class Session implements SessionServices {
     this.changed = true;
   }
 
+  /** Records that this command has taken back all that it committed. */
+  noteUndone(): void {
+    this.changed = false;
+  }
+
   /**
    * Validates changes, predicts their combined impact, and reports it or asks (changes/review.ts). Throws CommandError
    * unless they may be made. A command calls this itself only for several requests that belong together, for a change
@@ -194,7 +204,7 @@ export class Session implements SessionServices {
    * end result. `explained` are the primitives for which the command has shown its own plan, so that the prediction
    * covers only the others. Returns the function that sends the steps' requests, which are not reviewed again.
    */
-  async approveSteps(changes: readonly Request[], explained: readonly string[], confirmation: Confirmation) {
+  async approveSteps(changes: readonly Request[], explained: readonly string[], confirmation?: Confirmation) {
     for (const change of changes) await this.validate(change);
     await this.review(changes, true, confirmation, explained);
     return (request: Request): Promise<string> => {

@@ -9,7 +9,7 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { problemText } from "../../formats/common/problem.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { requireValid, translateEdited } from "./configuration-issues.js";
-import type { CommandContext } from "./session.js";
+import type { CommandContext, Session } from "./session.js";
 
 /**
  * Validates and stages `after`. Throws CommandError with all new errors. `before` is the state that `after` was derived
@@ -34,15 +34,25 @@ export async function stageChange(
   warnings: readonly string[],
   replaceAll = false,
 ): Promise<number> {
+  await warnOfChange(session, before, after, warnings);
+  if (isDeepStrictEqual(after, before.revision.configuration)) {
+    session.pendingChanges.confirmUnchanged(before);
+    session.info("the configuration is already up to date; nothing was changed");
+  } else session.pendingChanges.stage(before, after, line, replaceAll);
+  return ExitCode.ok;
+}
+
+/** Prints `warnings`, and any new one about the quorum of a pair. */
+export async function warnOfChange(
+  session: Session,
+  before: ClusterState,
+  after: Configuration,
+  warnings: readonly string[],
+): Promise<void> {
   for (const warning of warnings) session.warn(warning);
   if (before.membership.quorum.twoNode) {
     const { pairWarning } = await import("./pair-quorum.js");
     const warning = pairWarning(before, after);
     if (warning && warning !== pairWarning(before, before.revision.configuration)) session.warn(warning);
   }
-  if (isDeepStrictEqual(after, before.revision.configuration)) {
-    session.pendingChanges.confirmUnchanged(before);
-    session.info("the configuration is already up to date; nothing was changed");
-  } else session.pendingChanges.stage(before, after, line, replaceAll);
-  return ExitCode.ok;
 }

@@ -8,11 +8,13 @@
 import { writeFileSync } from "node:fs";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { asCommandError, type CommandError, errorLines, failingAs, usageError } from "../common/command-error.js";
-import type { OptionSpec, ParsedOptions, ProgramSpec } from "../common/command-line.js";
 import {
   formatHelp,
   HELP_OPTION,
+  type OptionSpec,
   optionName,
+  type ParsedOptions,
+  type ProgramSpec,
   parseOptions,
   refuseUnsupportedOptions,
   VERSION_OPTION,

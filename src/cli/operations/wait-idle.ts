@@ -5,6 +5,7 @@
  * Some work never finishes, such as fencing an unreachable node, so the wait times out and names that work.
  */
 
+import { mayBeUnit } from "../../core/cib/agent-traits.js";
 import { isProbe } from "../../core/cib/operation-result.js";
 import { describeSchedulerError } from "../../core/cib/status.js";
 import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
@@ -64,6 +65,13 @@ function pendingOperation(state: ClusterState): string | undefined {
   return undefined;
 }
 
+/** Whether a member is starting or stopping a systemd unit, which may take as long as the unit allows. */
+export function awaitsUnit({ status }: ClusterState): boolean {
+  return Object.values(status.nodes)
+    .flatMap(({ state, operations }) => (state === "member" ? Object.values(operations) : []))
+    .some(({ outcome, agent }) => outcome === "pending" && mayBeUnit(agent));
+}
+
 export async function waitUntilIdle(session: SessionServices, timeoutMs?: number): Promise<void> {
   await waitUntilQuiet(session, describeActivity, timeoutMs);
 }
@@ -71,7 +79,7 @@ export async function waitUntilIdle(session: SessionServices, timeoutMs?: number
 /**
  * Watches the cluster until `describeWork` has returned undefined for QUIET_MS, and returns the last state.
  * `describeWork` is called once per state, in order. Throws CommandError (exit code 124) after `timeoutMs`.
- * A drain has its own deadline, so the default timeout starts only when that has passed.
+ * A drain or a unit has its own deadline, so the default timeout starts only when that has passed.
  */
 export async function waitUntilQuiet(
   session: SessionServices,
@@ -90,6 +98,10 @@ export async function waitUntilQuiet(
     const wakeAtMs = idleSinceMs === undefined ? deadline : idleSinceMs + QUIET_MS;
     const result = await withTimeout(nextState, wakeAtMs - performance.now());
     if (result === "timed-out" && lastState && idleSinceMs !== undefined) return lastState;
+    if (timeoutMs === undefined && lastState && awaitsUnit(lastState)) {
+      deadline = Math.max(deadline, performance.now() + TIMEOUT_MS);
+      if (result === "timed-out") continue;
+    }
     if (result === "timed-out")
       throw new CommandError(
         ExitCode.timeout,

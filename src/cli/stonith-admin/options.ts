@@ -3,10 +3,11 @@
 import type { FencingAction } from "../../core/cib/status.js";
 import { type Millis, parseDuration } from "../../core/model/duration.js";
 import { notSupported, usageError } from "../common/command-error.js";
-import type { ParsedOptions, ProgramSpec } from "../common/command-line.js";
 import {
   formatHelp,
   HELP_OPTION,
+  type ParsedOptions,
+  type ProgramSpec,
   parseOptions,
   refuseUnsupportedOptions,
   selectCommand,

@@ -69,7 +69,7 @@ function findRule(cib: XmlElement, id: string): Rule {
 function checkRule(rule: Rule, now: number): { readonly code: number; readonly text: string } {
   const periods = requiredPeriods(rule);
   if (periods.length === 0) {
-    const reason = "it requires no single period of time; `crm explain RSC NODE` shows which rules apply";
+    const reason = "it requires no single period of time; `crm why RSC NODE` shows which rules apply";
     throw new CommandError(ExitCode.unimplemented, `cannot tell whether rule ${rule.id} is in effect: ${reason}`);
   }
   if (periods.every((condition) => dateHolds(condition, now))) return IN_EFFECT;

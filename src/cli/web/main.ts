@@ -3,8 +3,14 @@
 import { isLoopback } from "../../web/connections.js";
 import type { ServerOptions } from "../../web/server.js";
 import { asCommandError, commandFailed, usageError } from "../common/command-error.js";
-import type { ParsedOptions, ProgramSpec } from "../common/command-line.js";
-import { formatHelp, HELP_OPTION, parseOptions, VERSION_OPTION } from "../common/command-line.js";
+import {
+  formatHelp,
+  HELP_OPTION,
+  type ParsedOptions,
+  type ProgramSpec,
+  parseOptions,
+  VERSION_OPTION,
+} from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
 import { multiLine } from "../common/output.js";

@@ -26,7 +26,8 @@ function collectDifferences(
     lostValues.set(path.join("."), model);
     return;
   }
-  const [modelFields, readBackFields] = [normalize(model ?? {}), normalize(readBack ?? {})];
+  const modelFields = normalize(model ?? {});
+  const readBackFields = normalize(readBack ?? {});
   for (const key of new Set([...Object.keys(modelFields), ...Object.keys(readBackFields)])) {
     // Conversion to a CIB generates missing ids.
     if (key === "id" && !modelFields.id) continue;

@@ -45,7 +45,8 @@ export function findPrivilegedChange(
   before: CibElement,
   after: CibElement,
 ): PrivilegedChange | undefined {
-  const [oldChains, newChains] = [allChains([before]), allChains([after])];
+  const oldChains = allChains([before]);
+  const newChains = allChains([after]);
   const revealed = findRevealedAttribute(oldChains, newChains);
   if (revealed !== undefined && !canReadAll(permissions))
     return { action: `test the node attribute ${revealed} while a part of the CIB is hidden`, permission: "read cib" };
@@ -54,10 +55,8 @@ export function findPrivilegedChange(
   // A resource takes its settings with it when it is deleted.
   const remaining = new Set(newChains.map(resourceOf));
   const keptChains = oldChains.filter((chain) => remaining.has(resourceOf(chain)));
-  const [oldSettings, newSettings] = [
-    privilegedSettings(keptChains, attributeAccess),
-    privilegedSettings(newChains, attributeAccess),
-  ];
+  const oldSettings = privilegedSettings(keptChains, attributeAccess);
+  const newSettings = privilegedSettings(newChains, attributeAccess);
   for (const name of new Set([...oldSettings.keys(), ...newSettings.keys()])) {
     const sides = [oldSettings.get(name) ?? [], newSettings.get(name) ?? []];
     const [oldContent, newContent] = sides.map((entries) => entries.map(({ content }) => content));

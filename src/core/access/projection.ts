@@ -108,7 +108,7 @@ export function projectState(state: ClusterState, projection: Projection): Publi
     reports.map((report) => ({ node: report.node, ...projectMessage(report, projection) }));
   return {
     ...pick(state, "cluster", "self", "version", "view", "dc", "quorate", "quorumNote", "fileTokenMs"),
-    ...pick(state, "links", "stalls", "peers", "mismatches", "keyRotation"),
+    ...pick(state, "links", "stalls", "peers", "mismatches", "isJoining", "keyRotation"),
     ...(faults && { faults: projectFaults(faults) }),
     ...(etcd && { etcd: { ...pick(etcd, "checked", "otherOwner"), problems: projectFaults(etcd.problems) } }),
     ...(witness && { witness: { ...witness, reason: projection.output(witness.reason) } }),
@@ -186,13 +186,20 @@ function projectConditions(conditions: NodeConditions, { output }: Projection): 
     reason: output(problem.reason),
   });
   return {
-    ...pick(conditions, "addresses", "installing"),
+    ...pick(conditions, "addresses", "installing", "backends"),
     checks: mapValues(conditions.checks, (result) => {
       const shown = output(result.output ?? "", EMPTY);
-      return { ...pick(result, "state", "since", "reason", "attribute"), ...(shown && { output: shown }) };
+      return {
+        ...pick(result, "state", "since", "reason", "attribute"),
+        ...(result.evidence && { evidence: assumePublic(result.evidence) }),
+        ...(shown && { output: shown }),
+      };
     }),
     readiness: mapValues(conditions.readiness, projectProblem),
     outdated: mapValues(conditions.outdated, projectProblem),
+    ...(conditions.alerts && {
+      alerts: conditions.alerts.map(({ alert, reason }) => ({ alert: output(alert, EMPTY), reason: output(reason) })),
+    }),
     // The paths of sbd's disks are public, as in the configuration.
     ...(conditions.machine && { machine: assumePublic(conditions.machine) }),
     ...(conditions.files && { files: projectFileReport(conditions.files, output) }),
@@ -224,7 +231,7 @@ function projectOperation(record: OperationRecord, { output }: Projection): Publ
 function projectFencing(record: FencingRecord, { output }: Projection): Public<FencingRecord> {
   return {
     ...pick(record, "id", "target", "action", "origin", "delegate", "device"),
-    ...pick(record, "state", "cause", "time", "until", "tookMs", "seen"),
+    ...pick(record, "state", "cause", "time", "until", "tookMs", "seen", "interrupted"),
     reason: output(record.reason),
     progress: output(record.progress),
   };
@@ -268,7 +275,10 @@ function projectEvent(event: JournalEvent, projection: Projection): Public<Journ
     case "transition-ended":
       return { ...pick(event, "kind", "transition", "how", "uneventfulMonitors"), why: output(event.why) };
     case "revision":
-      return { ...pick(event, "kind", "version", "author", "time", "orphaned"), comment: comment(event.comment) };
+      return {
+        ...pick(event, "kind", "version", "author", "time", "orphaned", "deleted"),
+        comment: comment(event.comment),
+      };
     case "fencing":
       return { kind: "fencing", record: projectFencing(event.record, projection) };
     case "command": {

@@ -4,7 +4,7 @@
  * The result is built from allow-lists, so a field or option that is added later is hidden until listed here.
  */
 
-import { ADDRESS_AGENTS } from "../cib/address-agents.js";
+import { traitsOf } from "../cib/agent-traits.js";
 import { checkAgentType } from "../cib/check-settings.js";
 import type {
   Configuration,
@@ -60,7 +60,7 @@ const operationOptions = keepOnly(OPERATION_OPTIONS.map(({ name }) => name).filt
 
 /** Node attributes that the scheduler or the status display interprets. */
 const INTERPRETED_ATTRIBUTE =
-  /^(?:(?:standby|maintenance|shutdown|terminate|pingd|#node-unfenced)$|#health|master-|(?:servers-(?:up|down|changed)|held-connections|drain-deadline)\.)/;
+  /^(?:(?:standby|maintenance|shutdown|terminate|pingd|#node-unfenced)$|#health|master-|(?:servers-(?:up|down|changed|interval)|held-connections|drain-deadline)\.)/;
 /** The values that mean something there. Agents can store any text under those names. */
 const NUMBERS = /^[-+]?(?:[\d., ]+|INFINITY)$/i;
 const KEYWORD = /^(?:true|false|on|off|yes|no|y|n|red|yellow|green|probing|free|in-use|yielding|(?:un)?reachable)$/i;
@@ -70,7 +70,6 @@ const SERVER_REPORTS = /^\S+(?: [\w.:-]+(?:,(?:ready|drain|maint|up|down|uncheck
 const utilization = obscureUnless((_name, value) => NUMBERS.test(value));
 
 /** Every local user can see these with `ip address` anyway. */
-const ADDRESS_PARAMS = ["ip", "cidr_netmask", "nic"];
 
 export const publicConfiguration = memoize((configuration: Configuration): Public<Configuration> => {
   const { nodes, resources, templates } = configuration;
@@ -155,20 +154,16 @@ function publicParamNames({ agent }: Primitive | Template): readonly string[] {
     const disks = SBD_DISKS_PARAMETER.get(agent.type);
     return [...FENCE_DEVICE_PARAMS.map(({ name }) => name), ...(disks ? [disks] : [])];
   }
-  if (checkAgentType(agent)) return ["name", "passes_on", "init_fail"];
+  if (checkAgentType(agent)) return ["name", "passes_on", "strict", "timer"];
   if (isHaproxy({ agent })) return [SERVER_STATES];
-  return ADDRESS_AGENTS.includes(agent.type) ? ADDRESS_PARAMS : [];
-}
-
-/** See `ConfiguredCheck.isTimer`. */
-function isTimerCommand(name: string, value: string): boolean {
-  return name === "command" && value === "true";
+  const { addressParameter } = traitsOf(agent);
+  return addressParameter ? [addressParameter, "cidr_netmask", "nic"] : [];
 }
 
 type ResourceOptions = Pick<Group, "id" | "params" | "meta">;
 
 function publicOptions(owner: ResourceOptions, paramNames: readonly string[]): Public<ResourceOptions> {
-  const params = obscureUnless((name, value) => paramNames.includes(name) || isTimerCommand(name, value));
+  const params = obscureUnless((name) => paramNames.includes(name));
   return {
     id: owner.id,
     ...(owner.params && { params: filterSets(owner.params, params) }),

@@ -70,6 +70,7 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
     case "read-node-file":
     case "get-join-tokens":
     case "switch-ticket":
+    case "force-quorum":
     case "cancel-wait-for-all":
       return "cib";
   }

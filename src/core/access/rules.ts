@@ -14,7 +14,7 @@ import { clusterProperty } from "../cib/options/registry.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { keyedChildren } from "./cib-element.js";
 
-const UNRESTRICTED_USERS = ["root", "hacluster"];
+export const UNRESTRICTED_USERS = ["root", "hacluster"];
 
 function isAclEnabled(configuration: Configuration): boolean {
   return clusterProperty(configuration, "enable-acl");
@@ -204,7 +204,8 @@ function findDenied(
 
 /** Compares attributes and the relative order of the children that both sides have, but not the children's content. */
 function isShallowEqual(before: CibElement, after: CibElement): boolean {
-  const [oldChildren, newChildren] = [keyedChildren(before.children), keyedChildren(after.children)];
+  const oldChildren = keyedChildren(before.children);
+  const newChildren = keyedChildren(after.children);
   const oldOrder = [...oldChildren.keys()].filter((key) => newChildren.has(key));
   const newOrder = [...newChildren.keys()].filter((key) => oldChildren.has(key));
   return deepEqual(before.attributes, after.attributes) && deepEqual(oldOrder, newOrder);

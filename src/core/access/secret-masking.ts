@@ -9,7 +9,7 @@ import type { Response } from "../protocol/client-api.js";
 
 /** Shorter values occur in ordinary text, which masking would garble while giving the value away. */
 const MIN_MASKED_LENGTH = 4;
-const CREDENTIAL_NAME = /passw|secret|token|community/i;
+export const CREDENTIAL_NAME = /passw|secret|token|community/i;
 
 type Mask = (text: string) => string;
 
@@ -25,14 +25,16 @@ export function valueMask(values: Iterable<string>): Mask {
  * Returns a function that masks the revision's secrets and the parameters that are named like credentials. Masking
  * keeps them out of logs and off administrators' screens. Protection from other users comes from projection.ts instead.
  */
-export const credentialMask = memoize(({ configuration, secrets = {} }: Revision): Mask => {
+export const credentialMask = memoize((revision: Revision): Mask => valueMask(credentialValues(revision)));
+
+export function credentialValues({ configuration, secrets = {} }: Revision): string[] {
   const values = Object.values(secrets).flatMap((each) => Object.values(each));
   mapParams(configuration, (_owner, name, value) => {
     if (CREDENTIAL_NAME.test(name) && value !== SECRET_PLACEHOLDER) values.push(value);
     return value;
   });
-  return valueMask(values);
-});
+  return values;
+}
 
 /** Agents quote their parameters when they fail, and the exit reason goes into the status, the journal and the log. */
 export function maskExitReason<T extends { readonly exitReason: string }>(result: T, revision: Revision): T {

@@ -28,6 +28,8 @@ export type AlertEvent =
 export interface AlertRun {
   readonly alert: string;
   readonly recipient: string;
+  /** The same for events that an agent can be expected to treat alike. */
+  readonly topic: string;
   readonly path: string;
   readonly timeoutMs: Millis;
   /** Wall-clock time of the event in milliseconds. `timestampFormat` is a date(1) format. */
@@ -47,6 +49,8 @@ export interface AlertContext {
   readonly once: boolean;
 }
 
+export const TEST_TOPIC = "test";
+
 const SUBJECTS: Readonly<Record<AlertEvent["kind"], AlertSubject>> = {
   node: "nodes",
   fencing: "fencing",
@@ -59,17 +63,33 @@ const NO_RECIPIENT: AlertRecipient = { value: "", attributes: {}, meta: {} };
 
 /** Returns one agent invocation for each recipient of each enabled alert that selects the event. */
 export function alertRuns(alerts: readonly Alert[], event: AlertEvent, context: AlertContext): readonly AlertRun[] {
-  const runs = alerts
-    .filter((alert) => selectsEvent(alert, event))
-    .flatMap((alert) => {
-      const recipients = alert.recipients.length > 0 ? alert.recipients : [NO_RECIPIENT];
-      return recipients.map((recipient) => ({ alert, recipient, meta: { ...alert.meta, ...recipient.meta } }));
-    })
-    .filter(({ meta }) => readOption(ALERT_META, meta, "enabled"));
   const fields = eventFields(event);
-  return runs.map(({ alert, recipient, meta }, index) => ({
+  const topic = [fields.kind, fields.rsc, fields.task, fields.rc ?? fields.desc, context.once].join(" ");
+  return buildRuns(
+    alerts.filter((alert) => selectsEvent(alert, event)),
+    fields,
+    topic,
+    context,
+  );
+}
+
+/** The runs of `crm alert test`, whatever the alerts select. A test is a node event, because agents ignore unknown kinds. */
+export function testAlertRuns(alerts: readonly Alert[], node: NodeName, context: AlertContext): readonly AlertRun[] {
+  return buildRuns(alerts, { kind: "node", node, desc: "sending a test alert" }, TEST_TOPIC, context);
+}
+
+/** An alert without recipients has one whose value is empty. */
+export function enabledRecipients(alert: Alert) {
+  return (alert.recipients.length > 0 ? alert.recipients : [NO_RECIPIENT])
+    .map((recipient) => ({ alert, recipient, meta: { ...alert.meta, ...recipient.meta } }))
+    .filter(({ meta }) => readOption(ALERT_META, meta, "enabled"));
+}
+
+function buildRuns(alerts: readonly Alert[], fields: Values, topic: string, context: AlertContext): AlertRun[] {
+  return alerts.flatMap(enabledRecipients).map(({ alert, recipient, meta }, index) => ({
     alert: alert.id,
     recipient: recipient.value,
+    topic,
     path: alert.path,
     timeoutMs: readOption(ALERT_META, meta, "timeout"),
     time: context.time,
@@ -77,6 +97,7 @@ export function alertRuns(alerts: readonly Alert[], event: AlertEvent, context: 
     environment: {
       ...alert.attributes,
       ...recipient.attributes,
+      ...(topic === TEST_TOPIC && { QUORATE_ALERT_TEST: "yes" }),
       QUORATE_ALERT_ONCE: context.once ? "yes" : "no",
       ...alertVariables({
         version: context.version,

@@ -4,18 +4,10 @@
  */
 import { canonicalAddress } from "../model/ip-address.js";
 import { sortedKeys } from "../model/names.js";
+import { traitsOf } from "./agent-traits.js";
 import { type Configuration, type Primitive, primitivesOf } from "./configuration.js";
 import type { MembershipConfig } from "./membership-config.js";
 import { effectiveValues, possibleValues } from "./options/attribute-sets.js";
-
-/** The parameter that holds the addresses, by agent type. */
-export const ADDRESS_PARAMETERS = new Map([
-  ["vip", "ip"],
-  ["routed-vip", "ip"],
-  ["IPaddr", "ip"],
-  ["IPaddr2", "ip"],
-  ["IPv6addr", "ipv6addr"],
-]);
 
 /** Returns one message for each conflict. */
 export function findAddressConflicts(configuration: Configuration, { nodes, quorum }: MembershipConfig): string[] {
@@ -38,7 +30,8 @@ export function findAddressConflicts(configuration: Configuration, { nodes, quor
 /** Includes the values that apply only under a rule. */
 function managedAddresses(primitive: Primitive, { templates }: Configuration): readonly string[] {
   const template = templates?.find(({ id }) => id === primitive.template);
-  const parameter = ADDRESS_PARAMETERS.get((template ?? primitive).agent?.type);
+  const { agent } = template ?? primitive;
+  const parameter = agent && traitsOf(agent).addressParameter;
   if (parameter === undefined) return [];
   const isInherited = effectiveValues(primitive.params)[parameter] === undefined;
   const params = [...primitive.params, ...(template?.params ?? []).filter(({ score }) => isInherited || score > 0)];

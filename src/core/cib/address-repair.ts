@@ -29,7 +29,8 @@ export function pendingRepairs(
   repair: AddressRepair | undefined,
   history: readonly Revision[],
 ): readonly RepairedNode[] {
-  const [oldest, newest] = [history[0], history.at(-1)];
+  const oldest = history[0];
+  const newest = history.at(-1);
   if (!repair || !oldest || !newest || compareVersions(oldest.version, repair.since) > 0) return [];
   const later = revisionChain(history, newest).filter(
     ({ version }, index, chain) => compareVersions(version, repair.since) >= 0 && !chain[index - 1]?.revertsParent,

@@ -1,15 +1,20 @@
 /**
  * The node attributes in which proxy agents count the servers of each backend: servers-up.RESOURCE.BACKEND and
  * servers-down.RESOURCE.BACKEND. The attribute servers-changed.RESOURCE says when the proxy lost its last server, or
- * regained its first.
+ * regained its first. servers-interval.RESOURCE.BACKEND is the time between two checks of a server in milliseconds, if that is long.
  */
+
 import type { Millis } from "../model/duration.js";
 import { type ResourceId, sortedKeys } from "../model/names.js";
+import { memoize } from "../model/records.js";
 import type { Values } from "./configuration.js";
 
 const UP_PREFIX = "servers-up.";
 const DOWN_PREFIX = "servers-down.";
 const CHANGED_PREFIX = "servers-changed.";
+const INTERVAL_PREFIX = "servers-interval.";
+/** A shorter interval is not published. */
+const USUAL_INTERVAL_MS: Millis = 2000;
 
 /** A proxy backend, with the number of its servers that are up and down. */
 export interface Backend {
@@ -19,19 +24,41 @@ export interface Backend {
   readonly down: number;
 }
 
-export function backendsIn(attributes: Values): Backend[] {
-  return sortedKeys(attributes).flatMap((key) => {
+/** `up` and `down`: the backend has had a server, or none, for several seconds. `changing`: it was empty within that time. */
+export const BACKEND_TRENDS = ["up", "down", "changing"] as const;
+export type BackendTrend = (typeof BACKEND_TRENDS)[number];
+
+export const backendsIn = memoize((attributes: Values): readonly Backend[] =>
+  sortedKeys(attributes).flatMap((key) => {
     if (!key.startsWith(UP_PREFIX)) return [];
     const backend = key.slice(UP_PREFIX.length);
-    const [up, down] = [parseCount(attributes[key]), parseCount(attributes[DOWN_PREFIX + backend])];
+    const up = parseCount(attributes[key]);
+    const down = parseCount(attributes[DOWN_PREFIX + backend]);
     return up !== undefined && down !== undefined ? [{ backend, up, down }] : [];
-  });
+  }),
+);
+
+export function belongsToProxy(backend: string, proxy: ResourceId): boolean {
+  return backend.startsWith(`${proxy}.`);
+}
+
+export function isEmptyBackend({ up, down }: Backend): boolean {
+  return up === 0 && down > 0;
 }
 
 /** Whether the proxy has servers, and none of them is up in any backend. */
 export function hasNoServerUp(backends: readonly Backend[], proxy: ResourceId): boolean {
-  const own = backends.filter(({ backend }) => backend.startsWith(`${proxy}.`));
+  const own = backends.filter(({ backend }) => belongsToProxy(backend, proxy));
   return own.some(({ down }) => down > 0) && own.every(({ up }) => up === 0);
+}
+
+export function checkIntervalAttribute(backend: string, intervalMs: Millis): Values {
+  return intervalMs > USUAL_INTERVAL_MS ? { [INTERVAL_PREFIX + backend]: String(Math.round(intervalMs)) } : {};
+}
+
+/** The longest time between two checks of a server in the backend. */
+export function checkIntervalOf(attributes: Values, backend: string): Millis {
+  return parseCount(attributes[INTERVAL_PREFIX + backend]) ?? USUAL_INTERVAL_MS;
 }
 
 /** A time in milliseconds since 1970, which may be up to `errorMs` too early or too late. */

@@ -14,6 +14,15 @@ export interface CheckResult {
   readonly output?: string | undefined;
   /** The node attribute that follows the result. The check of a managed resource has none. */
   readonly attribute?: { readonly name: Name; readonly value: number } | undefined;
+  /** Only of a check whose results are compared between nodes (check-evidence.ts). */
+  readonly evidence?: CheckEvidence | undefined;
+}
+
+export interface CheckEvidence {
+  /** Identifies the node's latest series of attempts that agree with the result. Only its equality has a meaning. */
+  readonly series: number;
+  /** The other nodes' series with the opposite outcome that were known when the last of those attempts began. */
+  readonly after: readonly string[];
 }
 
 /** By the id of the primitive. A check that has no result yet, or does not run on the node, has no entry. */
@@ -22,8 +31,12 @@ export type CheckResults = Readonly<Record<string, CheckResult>>;
 /** The outcome of running a check once. */
 export interface CheckAttempt extends Pick<CheckResult, "reason" | "output"> {
   readonly hasPassed: boolean;
+  /** Nothing listens on the port. */
+  readonly isRefused?: boolean;
   /** Of a ping: the number of hosts that have answered. */
   readonly answers?: number;
+  /** The target was not tested, because the user or the program of the check is unusable on this node. */
+  readonly isMisconfigured?: boolean;
 }
 
 export interface CheckProgress {
@@ -31,6 +44,14 @@ export interface CheckProgress {
   readonly result?: CheckResult | undefined;
   /** The latest consecutive attempts that contradict `result`. */
   readonly streak?: { readonly count: number; readonly since: number } | undefined;
+}
+
+/**
+ * Whether two refused connections in quick succession fail the check. A higher `fall` asks for time to restart the service.
+ * So does the check of a managed resource, whose own monitor notices a crash.
+ */
+export function failsOnRefusal({ fall, failsMonitor }: CheckSettings): boolean {
+  return fall <= 2 && !failsMonitor;
 }
 
 /** Applies `rise` and `fall` to an attempt that began at the wall-clock time `at`. Normally the first attempt decides. */
@@ -56,6 +77,17 @@ export function applyAttempt(
   if (attempt.hasPassed) return { startedAt, result: toResult(attempt, at, settings) };
   const hasStarted = Math.abs(at - startedAt) >= settings.startPeriodMs;
   return hasStarted && streak.count >= settings.fall ? reached : { startedAt, streak };
+}
+
+/** Fails a check whose attempt the executor did not survive. `fall` does not apply, because no attempt follows for a while. */
+export function applyInterruption(
+  { startedAt, result, streak }: CheckProgress,
+  at: number,
+  settings: CheckSettings,
+): CheckProgress {
+  const since = result?.state === "failing" ? result.since : (streak?.since ?? at);
+  const reason = publicText`the executor hung or crashed during an attempt`;
+  return { startedAt, result: toResult({ hasPassed: false, reason }, since, settings) };
 }
 
 function toResult(attempt: CheckAttempt, since: number, { attribute }: CheckSettings): CheckResult {

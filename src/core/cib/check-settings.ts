@@ -1,5 +1,7 @@
 /** Reads the settings of a health check. Validation, the core and the agents all use this one parser. */
+
 import { parseBoolean } from "../model/boolean.js";
+import { deepEqual } from "../model/deep-equal.js";
 import { type Millis, parseDuration } from "../model/duration.js";
 import type { Name, ResourceId } from "../model/names.js";
 import { type AgentName, formatAgent, type Values } from "./configuration.js";
@@ -9,7 +11,7 @@ export type CheckOwner = "check" | "ping" | "resource";
 
 const DNS_TYPES = ["A", "AAAA", "CNAME", "MX", "NS", "PTR", "SOA", "SRV", "TXT"] as const;
 
-/** Hosts are names or IP addresses, without brackets. */
+/** Hosts are names or IP addresses, without brackets. The `user` of a port is the one who must listen on it. */
 export type CheckTarget =
   | {
       readonly kind: "http";
@@ -20,8 +22,9 @@ export type CheckTarget =
       readonly host?: string;
       readonly caFile?: string;
       readonly verify: boolean;
+      readonly user?: string;
     }
-  | { readonly kind: "tcp"; readonly host: string; readonly port: number }
+  | { readonly kind: "tcp"; readonly host: string; readonly port: number; readonly user?: string }
   | {
       readonly kind: "dns";
       /** `ADDRESS[:PORT]`, with an IPv6 address in brackets. */
@@ -29,6 +32,7 @@ export type CheckTarget =
       readonly name: string;
       readonly type: (typeof DNS_TYPES)[number];
       readonly expect?: string;
+      readonly user?: string;
     }
   | { readonly kind: "systemd"; readonly unit: string }
   | { readonly kind: "process"; readonly program: string; readonly user?: string }
@@ -63,6 +67,16 @@ export interface CheckRun {
   readonly secrets: readonly string[];
   /** The check keeps its result, and makes no attempts. */
   readonly isPaused: boolean;
+  /** Set if the results are compared between nodes. A change does not restart the check. */
+  readonly peers?: PeerSeries | undefined;
+}
+
+/** The ids of the other members' current series of attempts (check-evidence.ts). */
+export type PeerSeries = Readonly<Record<"passing" | "failing", readonly string[]>>;
+
+export function differsOnlyInPeers(before: CheckRun | undefined, after: CheckRun | undefined): boolean {
+  if (!before?.peers || !after?.peers) return false;
+  return deepEqual({ ...before, peers: after.peers }, after);
 }
 
 /** `parameter` is the name of the setting that is wrong, and `problem` continues a sentence that begins with it. */
@@ -72,6 +86,7 @@ export type ParsedCheck =
 
 const MIN_INTERVAL_MS: Millis = 100;
 const DEFAULT_INTERVAL_MS: Millis = 1000;
+const DEFAULT_PORTS: Readonly<Record<string, number>> = { "http:": 80, "https:": 443, "dns:": 53 };
 const HOST = /^[A-Za-z0-9:_][A-Za-z0-9:%._-]*$/;
 const FORMS =
   "http://HOST[:PORT]/PATH, https://..., tcp://HOST:PORT, dns://ADDRESS[:PORT]/NAME, systemd:UNIT, process:PROGRAM, interface:NAME, ping:HOST or command:COMMAND";
@@ -83,7 +98,7 @@ const KINDS_WITH: Readonly<Record<string, readonly CheckTarget["kind"][]>> = {
   ca_file: ["http"],
   verify: ["http"],
   expect: ["http", "dns"],
-  user: ["command", "process"],
+  user: ["command", "process", "http", "tcp", "dns"],
   secure: ["command"],
   command_timeout: ["command"],
 };
@@ -136,6 +151,7 @@ class CheckReader {
       if (this.params[name] && !kinds.includes(target.kind))
         throw new InvalidSetting(name, `does not apply to a check of the kind ${target.kind}: remove it`);
     if (!["all", "one"].includes(this.params.passes_on || "all")) this.invalid("passes_on", "all or one");
+    this.flag("strict", false);
     const isResource = owner === "resource";
     const defaultIntervalMs = isResource ? DEFAULT_INTERVAL_MS : Math.max(MIN_INTERVAL_MS, monitorMs);
     return {
@@ -144,7 +160,7 @@ class CheckReader {
       timeoutMs: this.duration("timeout", target.kind === "command" ? this.commandTimeout() : 2000, 1),
       rise: this.count("rise", 1, 1),
       fall: this.count("fall", isResource ? 3 : 1, 1),
-      startsFailing: this.flag("init_fail", false),
+      startsFailing: this.flag("timer", false) || this.flag("init_fail", false),
       startPeriodMs: isResource ? this.duration("start_period", 30_000, 0) : 0,
       ...(!isResource && { attribute: this.attribute(owner, id) }),
       failsMonitor: isResource || this.count("failure_score", 0, 0) > 0,
@@ -183,11 +199,15 @@ class CheckReader {
     switch (kind) {
       case "http":
       case "https":
-        return this.http(parseUrl(target, `${kind}://HOST[:PORT]/PATH`));
+        return { ...this.http(parseUrl(target, `${kind}://HOST[:PORT]/PATH`)), ...(user && { user }) };
       case "tcp":
-        return tcpTarget(target);
+        return { ...tcpTarget(target), ...(user && { user }) };
       case "dns":
-        return { ...dnsTarget(target), ...(this.params.expect && { expect: this.params.expect }) };
+        return {
+          ...dnsTarget(target),
+          ...(this.params.expect && { expect: this.params.expect }),
+          ...(user && { user }),
+        };
       case "systemd":
         return { kind, unit: word(/^\w[\w:.@\\-]{0,240}$/, "systemd:UNIT") };
       case "process":
@@ -246,10 +266,36 @@ class CheckReader {
 /** Stricter than `URL`, which repairs missing slashes and removes white space. */
 function parseUrl(text: string, form: string): URL {
   const url = /^[a-z]+:\/\/[^/\s]\S*$/.test(text) && URL.canParse(text) ? new URL(text) : undefined;
-  return url && url.port !== "0" && HOST.test(hostOf(url)) ? url : invalidTarget(form);
+  return url && url.port !== "0" && HOST.test(unbracketedHost(url)) ? url : invalidTarget(form);
 }
 
-function hostOf({ hostname }: URL): string {
+/** The scheme, host and port to which a check with these parameters sends credentials. Undefined if it sends none. */
+export function passwordOrigin({ target = "" }: Values): string | undefined {
+  if (!/^https?:/.test(target) || !URL.canParse(target)) return undefined;
+  const { username, password, origin } = new URL(target);
+  return username || password ? origin : undefined;
+}
+
+export interface CheckPort {
+  readonly host: string;
+  readonly port: number;
+  readonly protocol: "tcp" | "udp";
+}
+
+/** Where an HTTP, TCP or DNS check sends its request. Undefined for the other kinds. */
+export function checkedPort(target: CheckTarget): CheckPort | undefined {
+  if (target.kind === "tcp") return { host: target.host, port: target.port, protocol: "tcp" };
+  if (target.kind !== "http" && target.kind !== "dns") return undefined;
+  const url = new URL(target.kind === "http" ? target.url : `dns://${target.server}`);
+  return { host: unbracketedHost(url), port: urlPort(url), protocol: target.kind === "http" ? "tcp" : "udp" };
+}
+
+/** For the schemes http, https and dns. */
+export function urlPort({ port, protocol }: URL): number {
+  return Number(port || DEFAULT_PORTS[protocol]);
+}
+
+export function unbracketedHost({ hostname }: URL): string {
   return hostname.replace(/^\[|\]$/g, "");
 }
 
@@ -257,7 +303,7 @@ function tcpTarget(text: string): CheckTarget {
   const form = "tcp://HOST:PORT";
   const url = parseUrl(text, form);
   if (!url.port || text.replace(/\/$/, "").toLowerCase() !== `tcp://${url.host}`.toLowerCase()) invalidTarget(form);
-  return { kind: "tcp", host: hostOf(url), port: Number(url.port) };
+  return { kind: "tcp", host: unbracketedHost(url), port: Number(url.port) };
 }
 
 /** The form is that of RFC 4501. */

@@ -1,17 +1,32 @@
 /** The health checks of a configuration, and the resources that depend on them. Works on the public view too. */
+
 import { parseBoolean } from "../model/boolean.js";
 import { type Millis, parseDuration } from "../model/duration.js";
 import type { Name, ResourceId } from "../model/names.js";
 import { compilePattern } from "../model/pattern.js";
-import { memoize } from "../model/records.js";
+import { getOwn, memoize } from "../model/records.js";
 import type { Role } from "../model/role.js";
 import { INFINITY } from "../model/score.js";
+import { isAddressAgent, isRoutedAddress } from "./agent-traits.js";
 import { type CheckOwner, checkAgentType, checkParameters } from "./check-settings.js";
-import type { Condition, Configuration, LocationSubject, Primitive, Resource, Values } from "./configuration.js";
-import { allResources, descendantsOf, primitivesOf } from "./configuration.js";
+import {
+  allResources,
+  type Condition,
+  type Configuration,
+  type Constraint,
+  descendantsOf,
+  type LocationSubject,
+  type Primitive,
+  primitivesOf,
+  type Resource,
+  type Rule,
+  type Values,
+} from "./configuration.js";
 import { effectiveValues, primitiveValues } from "./options/attribute-sets.js";
 import { OBSCURED } from "./passwords.js";
 import { SECRET_PLACEHOLDER } from "./secret-values.js";
+import { KEEPALIVED_TAG } from "./setup-owner.js";
+import { findSetup, setupOf } from "./setups.js";
 
 export interface ConfiguredCheck {
   /** The id of the primitive, which is the key of its results in `NodeConditions.checks`. */
@@ -29,6 +44,8 @@ export interface ConfiguredCheck {
   readonly isPaused: boolean;
   /** Its rules prefer the nodes where it fails, so a failure is no problem, and it has no dependents. */
   readonly isReversed: boolean;
+  /** An address leaves a node where it fails only for one that is confirmed to be better (check-evidence.ts). */
+  readonly isCompared: boolean;
   readonly dependents: readonly CheckDependent[];
   /** The parameters for `parseCheck`, without those that depend on a rule. */
   readonly params: Values;
@@ -41,8 +58,11 @@ export interface ConfiguredCheck {
 /** A primitive with a location rule that reads the check's attribute. The rule may name its group, clone or tag. */
 interface CheckDependent {
   readonly resource: ResourceId;
-  /** `required`: the rule can ban the resource. Otherwise it is a weight. */
-  readonly kind: "required" | "preference";
+  /**
+   * `required`: the rule can ban the resource. `fail-open`: it is the rule of a set-up, which bans only the nodes without a
+   * result, and avoids those where the check fails. `preference`: it is a weight.
+   */
+  readonly kind: "required" | "fail-open" | "preference";
   readonly constraint: Name;
   readonly role: Role | undefined;
 }
@@ -64,6 +84,11 @@ export function isNeededBy(check: ConfiguredCheck, primitive: ResourceId, isProm
   return check.owner === "resource" ? check.id === primitive : !check.isTimer && check.dependents.some(binds);
 }
 
+/** Reads the attribute, as rules do, because a CIB file has no results. */
+export function failsOn({ attribute = "" }: ConfiguredCheck, { attributes }: { readonly attributes: Values }): boolean {
+  return getOwn(attributes, attribute) === "0";
+}
+
 function configuredCheck(configuration: Configuration, top: Resource, primitive: Primitive) {
   const { id } = primitive;
   const own = primitiveValues(primitive, configuration);
@@ -82,16 +107,24 @@ function configuredCheck(configuration: Configuration, top: Resource, primitive:
   const isDisabled =
     monitors.length > 0 && monitors.every(({ options }) => parseBoolean(options.enabled ?? "") === false);
   const metas = [own.meta, ...parents.map(({ meta }) => effectiveValues(meta))];
+  const isTimer = parseBoolean(params.timer ?? "") === true;
+  const isOrdinary = owner === "check" && !isTimer && params.passes_on !== "one";
+  // keepalived gives up an address when a script without a weight fails.
+  const isTakenOver = configuration.tags?.some((tag) => tag.id === KEEPALIVED_TAG && tag.members.includes(top.id));
+  const isStrict = parseBoolean(params.strict ?? "") ?? isTakenOver;
+  const setup = isOrdinary && !isStrict ? setupOf(primitive)?.name : undefined;
+  const dependents = attribute === undefined ? [] : dependentsOf(configuration, attribute, setup);
   return {
     id,
     owner,
     attribute,
     description: describe(owner, params),
     passesOn: params.passes_on === "one" ? "one" : "all",
-    isTimer: params.command === "true" && parseBoolean(params.init_fail ?? "") === true,
+    isTimer,
     isPaused: owner !== "resource" && (isDisabled || metas.some((meta) => parseBoolean(meta.maintenance ?? ""))),
     isReversed: attribute !== undefined && isReversed(configuration, attribute),
-    dependents: attribute === undefined ? [] : dependentsOf(configuration, attribute),
+    isCompared: isOrdinary && dependents.some(({ kind }) => kind !== "required"),
+    dependents,
     params,
     monitorMs: monitors.length > 0 ? Math.min(...monitors.map(({ interval }) => interval)) : undefined,
     dampenMs: owner === "ping" ? (parseDuration(params.dampen || "5") ?? 0) : 0,
@@ -108,13 +141,38 @@ function describe(owner: CheckOwner, { target, command, host_list: hosts }: Valu
   return line.length > MAX_DESCRIPTION ? `${line.slice(0, MAX_DESCRIPTION - 1)}…` : line;
 }
 
-function dependentsOf(configuration: Configuration, attribute: Name): CheckDependent[] {
+/**
+ * The constraints by which a set-up follows one of its checks: for each resource, the first of the form `-inf: CHECK ne 1`.
+ * Any other is the administrator's. A routed address must be withdrawn, because another site may announce it too.
+ */
+function rulesOfSetup(configuration: Configuration, setup: string, attribute: Name): Constraint[] {
+  const isOwnRule = ({ score, conditions: [test, ...others] }: Rule) => {
+    if (score !== -INFINITY || test?.kind !== "attribute" || others.length > 0) return false;
+    return test.attribute === attribute && test.operation === "ne" && test.value === "1";
+  };
+  const candidates = configuration.constraints
+    .filter((constraint) => constraint.kind === "location-rule")
+    .filter(({ rules }) => rules.length === 1 && rules.every(isOwnRule));
+  return (findSetup(configuration, setup)?.resources ?? [])
+    .filter((resource) => primitivesOf(resource).some(({ agent }) => isAddressAgent(agent)))
+    .filter((resource) => !primitivesOf(resource).some(({ agent }) => isRoutedAddress(agent)))
+    .flatMap(({ id }) => candidates.find(({ of }) => of.kind === "resource" && of.id === id) ?? []);
+}
+
+/** The rules of the set-up `lenientSetup` fail open. */
+function dependentsOf(
+  configuration: Configuration,
+  attribute: Name,
+  lenientSetup: string | undefined,
+): CheckDependent[] {
+  const failOpen = lenientSetup === undefined ? [] : rulesOfSetup(configuration, lenientSetup, attribute);
   return configuration.constraints.flatMap((constraint) => {
     if (constraint.kind !== "location-rule") return [];
     return constraint.rules
       .filter((rule) => stance(rule, attribute) === "wants-passing")
       .flatMap(({ score = 0, role = constraint.role }) => {
-        const kind = score <= -INFINITY ? "required" : "preference";
+        const written = score <= -INFINITY ? "required" : "preference";
+        const kind = failOpen.includes(constraint) ? "fail-open" : written;
         const primitives = subjectsOf(configuration, constraint.of).flatMap(primitivesOf);
         return primitives.map(({ id }): CheckDependent => ({ resource: id, kind, constraint: constraint.id, role }));
       });

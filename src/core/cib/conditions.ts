@@ -4,6 +4,7 @@
  */
 
 import type { Name, ResourceId } from "../model/names.js";
+import type { BackendTrend } from "./backend-attributes.js";
 import type { CheckResults } from "./check-results.js";
 import type { Values } from "./configuration.js";
 import type { ReadinessProblems } from "./readiness.js";
@@ -18,11 +19,21 @@ export interface NodeConditions {
   readonly addresses: Readonly<Record<ResourceId, AddressFindings>>;
   /** The results of the health checks that run on the node. */
   readonly checks: CheckResults;
+  /** Set by the DC, by `Backend.backend`. A backend that has just appeared with servers has no entry yet. */
+  readonly backends?: Readonly<Record<string, BackendTrend>>;
   /** Absent until the node has examined its managed files. */
   readonly files?: FileReport;
   /** Set by the DC: the id of the rollout whose files the node is to install. */
   readonly installing?: Name;
   readonly machine?: MachineFacts;
+  /** The alerts whose agents fail on the node. */
+  readonly alerts?: readonly AlertFailure[];
+}
+
+export interface AlertFailure {
+  /** The id of the alert. Empty in the public view. */
+  readonly alert: string;
+  readonly reason: string;
 }
 
 /** The facts about a node's machine on which fencing depends. */

@@ -3,6 +3,7 @@
  * the configuration is. A rollback restores only the configuration, and clients never receive credentials.
  */
 import type { NodeName } from "../model/names.js";
+import type { QuorumOptions } from "./membership-config.js";
 
 /** 64 lower-case hexadecimal digits. */
 export type ClusterKey = string;
@@ -15,6 +16,16 @@ export interface Credentials {
   readonly rotationRequested: boolean;
   /** Offline nodes, or `WITNESS`, that the rotation does not wait for. */
   readonly excluded: readonly string[];
+  /** The joins that are in progress (core/node/config/admissions.ts). Absent if there are none. */
+  readonly admissions?: readonly AdmissionRecord[];
+}
+
+/** A machine that has redeemed a join token, and is not a voting member yet. */
+export interface AdmissionRecord {
+  readonly node: NodeName;
+  readonly addresses: readonly string[];
+  /** Present once the join has added the node: the quorum options to restore if it fails. */
+  readonly quorumBefore?: QuorumOptions;
 }
 
 /** At most one of `next` and `previous` is present. See core/node/config/key-rotation.ts. */
@@ -59,6 +70,17 @@ export const NO_CREDENTIALS: Credentials = { tokens: [], rotationRequested: fals
 /** Also revokes all join tokens: anyone who had the old key may know them, and could use one to get the new key. */
 export function withRotationRequested(credentials: Credentials): Credentials {
   return { ...credentials, tokens: [], rotationRequested: true };
+}
+
+/** Replaces an earlier record of the same node. */
+export function withAdmission(credentials: Credentials, record: AdmissionRecord): Credentials {
+  const others = withoutAdmission(credentials, record.node).admissions ?? [];
+  return { ...credentials, admissions: [...others, record] };
+}
+
+export function withoutAdmission({ admissions = [], ...credentials }: Credentials, node: NodeName): Credentials {
+  const others = admissions.filter((each) => each.node !== node);
+  return others.length > 0 ? { ...credentials, admissions: others } : credentials;
 }
 
 export function isRotating({ keys, rotationRequested }: Credentials): boolean {

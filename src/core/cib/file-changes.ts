@@ -5,13 +5,18 @@ import type { ResourceId } from "../model/names.js";
 import type { Refusal } from "../model/refusal.js";
 import { shellQuote } from "../model/shell.js";
 import { allResources, type Configuration, type Primitive, primitivesOf } from "./configuration.js";
-import type { FileData, FileSettings, FileUpdate, ManagedFile, ManagedFiles, RolloutResult } from "./managed-files.js";
 import {
   FILE_LIMITS,
+  type FileData,
+  type FileSettings,
+  type FileUpdate,
   findFile,
   findTemplateError,
   listPaths,
+  type ManagedFile,
+  type ManagedFiles,
   mapFiles,
+  type RolloutResult,
   resourcesOf,
   withFiles,
 } from "./managed-files.js";

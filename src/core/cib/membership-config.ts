@@ -48,6 +48,12 @@ export interface QuorumAdjustments {
   readonly voters?: readonly NodeName[];
   /** The current tie-breaker if auto_tie_breaker has a node list. If absent, the first node of the list. */
   readonly tieBreaker?: NodeName;
+  /** The nodes that were confirmed as off when quorum was forced, and have not rejoined. Absent if there are none. */
+  readonly confirmedOff?: readonly NodeName[];
+}
+
+export function confirmedOffNodes({ adjustments }: MembershipConfig): readonly NodeName[] {
+  return adjustments?.confirmedOff ?? [];
 }
 
 export interface TicketOptions {

@@ -5,6 +5,14 @@
  * If the source is fenced, restarts or is partitioned away, the target's records for the resource are unreliable.
  * Clearing them makes the scheduler probe the target again. That is unnecessary if the target has since acted on the
  * resource.
+ *
+ * What the target has recorded for the resource since `migrate_to` began decides:
+ *
+ * | Later records of the target                  | Conclusion                           | Test                   |
+ * |----------------------------------------------|--------------------------------------|------------------------|
+ * | None, or only pending ones                   | It has not looked for the resource   | `lacksLaterResult`     |
+ * | Only stops, and monitors that found nothing  | It may have looked too early         | `mayHaveMissedArrival` |
+ * | Any other result                             | Its records are right                |                        |
  */
 import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
@@ -28,24 +36,20 @@ export interface UnconfirmedMigration {
 
 type NodeStatuses = Readonly<Record<NodeName, NodeStatus>>;
 
-/** The migrations from `source` whose target has completed no operation on the resource since. */
-function migrationsWithoutLaterResult(nodes: NodeStatuses, source: NodeStatus): readonly UnconfirmedMigration[] {
-  return Object.values(source.operations).flatMap((migration) => {
-    const target = migration.operation === "migrate_to" ? migration.migrateTarget : undefined;
-    const targetStatus = target === undefined ? undefined : nodes[target];
-    if (target === undefined || !targetStatus) return [];
-    const operations = clearableRecordKeys(targetStatus, migration.resource);
-    const hasActed = (key: string) => completedAfter(migration, targetStatus.operations[key] as OperationRecord);
-    return operations.length === 0 || operations.some(hasActed) ? [] : [{ node: target, operations }];
-  });
+/** A `migrate_to` in the history of its source. */
+interface Migration {
+  readonly resource: ResourceId;
+  readonly target: NodeName;
+  readonly callId: number;
+  readonly isPending: boolean;
 }
+
+/** Whether the target's records are outdated, given those that are newer than the migration. */
+type OutdatedTest = (laterRecords: readonly OperationRecord[]) => boolean;
 
 /** The unconfirmed migrations of a source that will not report again, including those probed before they arrived. */
 export function unconfirmedFromSource(nodes: NodeStatuses, source: NodeStatus): readonly UnconfirmedMigration[] {
-  return [
-    ...migrationsWithoutLaterResult(nodes, source),
-    ...Object.values(source.operations).flatMap((migration) => arrivedAfterProbe(nodes, migration)),
-  ];
+  return unconfirmedWithoutSource(nodes, migrationsFrom(source));
 }
 
 /** Finished migrations that may have arrived while `target` was stopping the resource. */
@@ -55,10 +59,14 @@ export function arrivedDuringStop(
   resource: ResourceId,
 ): readonly UnconfirmedMigration[] {
   const key = operationKey(resource, "migrate_to", 0);
-  const migrations = Object.values(nodes).flatMap(({ operations }) => operations[key] ?? []);
-  return migrations
-    .filter(({ migrateTarget, outcome }) => migrateTarget === target && outcome !== "pending")
-    .flatMap((each) => arrivedAfterProbe(nodes, each));
+  const records = Object.values(nodes).flatMap(({ operations }) => operations[key] ?? []);
+  const finished = migrationsIn(records).filter((migration) => migration.target === target && !migration.isPending);
+  return findUnconfirmed(nodes, finished, mayHaveMissedArrival);
+}
+
+/** For a migration that has just ended: any monitor or stop on the target since it began is outdated. */
+export function unconfirmedOnCompletion(nodes: NodeStatuses, record: OperationRecord): readonly UnconfirmedMigration[] {
+  return findUnconfirmed(nodes, migrationsIn([record]), hasOnlyMonitorsAndStops);
 }
 
 /**
@@ -69,27 +77,22 @@ export function arrivedDuringStop(
  */
 export function unconfirmedAtViewChange(nodes: NodeStatuses): readonly UnconfirmedMigration[] {
   return Object.values(nodes).flatMap((source) => {
-    const sourceRecords = Object.entries(source.operations);
-    // Filter first: few of possibly tens of thousands of records are migrations, and the new view waits for this.
-    const migrations = sourceRecords.filter(([, each]) => each.operation === "migrate_to");
-    const isSuperseded = ([, { resource, callId }]: (typeof migrations)[number]) =>
-      sourceRecords.some(([, other]) => other.resource === resource && other.callId > callId);
-    const superseded = Object.fromEntries(migrations.filter(isSuperseded));
+    const records = recordsOf(source);
+    const migrations = migrationsIn(records);
+    const superseded = migrations.filter((migration) => recordsAfter(migration, records).length > 0);
     // A source outside the view cannot report the result of a pending migration until it rejoins.
     const isOutsideView = source.state !== "member";
-    const ended = migrations.filter(
-      ([key, { outcome }]) => isOutsideView || outcome !== "pending" || Object.hasOwn(superseded, key),
-    );
-    const withoutLaterResult = migrationsWithoutLaterResult(nodes, { ...source, operations: superseded });
-    return [...withoutLaterResult, ...ended.flatMap(([, each]) => arrivedAfterProbe(nodes, each))];
+    const ended = migrations.filter((each) => isOutsideView || !each.isPending || superseded.includes(each));
+    return [
+      ...findUnconfirmed(nodes, superseded, lacksLaterResult),
+      ...findUnconfirmed(nodes, ended, mayHaveMissedArrival),
+    ];
   });
 }
 
 /** The unconfirmed migrations to `target`. Checked before that node leaves the cluster. */
 export function unconfirmedAtTarget(nodes: NodeStatuses, target: NodeName): readonly UnconfirmedMigration[] {
-  return Object.values(nodes).flatMap((source) =>
-    migrationsWithoutLaterResult(nodes, source).filter(({ node }) => node === target),
-  );
+  return findUnconfirmed(nodes, migrationsTo(nodes, target), lacksLaterResult);
 }
 
 /** The unconfirmed migrations to this node. `nodes` must contain this node's own, authoritative records. */
@@ -110,85 +113,31 @@ export function migrationsUnknownToSource(
   target: NodeName,
   incoming: readonly IncomingMigration[],
 ): readonly UnconfirmedMigration[] {
-  const isUnknownToSource = ({ node, incarnation, operations }: IncomingMigration) => {
-    const source = nodes[node];
-    if (source?.incarnation !== incarnation || source.state === "fenced" || source.state === "left") return true;
-    const resources = operations.map((key) => nodes[target]?.operations[key]?.resource);
-    return !Object.values(source.operations).some(({ operation, resource, migrateTarget }) => {
-      return operation === "migrate_to" && migrateTarget === target && resources.includes(resource);
-    });
-  };
-  return incoming.filter(isUnknownToSource).map(({ operations }) => ({ node: target, operations }));
+  return incoming
+    .filter((migration) => !isKnownToSource(nodes, target, migration))
+    .map(({ operations }) => ({ node: target, operations }));
 }
 
-/**
- * For a migration that ended outside this view: the target's later records are outdated if they are all stops, or
- * monitors that did not find the resource, because those may have run before it arrived.
- */
-function arrivedAfterProbe(nodes: NodeStatuses, migration: OperationRecord): readonly UnconfirmedMigration[] {
-  return arrivedAfterRecords(nodes, migration, ({ operation, outcome, rc }) => {
-    return operation === "stop" || (operation === "monitor" && (outcome === "pending" || rc === OcfRc.notRunning));
-  });
-}
-
-/** For a migration that has just ended: any monitor or stop on the target since it began is outdated. */
-export function unconfirmedOnCompletion(
-  nodes: NodeStatuses,
-  migration: OperationRecord,
-): readonly UnconfirmedMigration[] {
-  return arrivedAfterRecords(nodes, migration, ({ operation }) => operation === "monitor" || operation === "stop");
-}
-
-/** Reports the migration if the target has newer records for the resource and all of them are inconclusive. */
-function arrivedAfterRecords(
-  nodes: NodeStatuses,
-  { operation, migrateTarget: target, resource, callId }: OperationRecord,
-  isInconclusive: (operation: OperationRecord) => boolean,
-): readonly UnconfirmedMigration[] {
-  const targetStatus = operation === "migrate_to" && target !== undefined ? nodes[target] : undefined;
-  if (target === undefined || !targetStatus) return [];
-  const operations = clearableRecordKeys(targetStatus, resource);
-  const newerRecords = operations
-    .flatMap((key) => targetStatus.operations[key] ?? [])
-    .filter((each) => each.callId > callId);
-  return newerRecords.length > 0 && newerRecords.every(isInconclusive) ? [{ node: target, operations }] : [];
-}
-
-function migrationsTo(nodes: NodeStatuses, target: NodeName): readonly OperationRecord[] {
-  const isToTarget = (each: OperationRecord) => each.operation === "migrate_to" && each.migrateTarget === target;
-  return Object.values(nodes).flatMap(({ operations }) => Object.values(operations).filter(isToTarget));
+function isKnownToSource(nodes: NodeStatuses, target: NodeName, incoming: IncomingMigration): boolean {
+  const source = nodes[incoming.node];
+  if (source?.incarnation !== incoming.incarnation) return false;
+  if (source.state === "fenced" || source.state === "left") return false;
+  const resources = incoming.operations.map((key) => nodes[target]?.operations[key]?.resource);
+  return migrationsFrom(source).some((each) => each.target === target && resources.includes(each.resource));
 }
 
 /** The resources with a pending migration to `target` that no monitor has found there, including from lost nodes. */
 export function pendingMigrationsTo(nodes: NodeStatuses, target: NodeName): readonly ResourceId[] {
-  const targetRecords = Object.values(nodes[target]?.operations ?? {});
-  const wasFound = ({ resource, callId }: OperationRecord) =>
-    targetRecords.some((each) => {
-      return each.resource === resource && each.callId > callId && each.operation === "monitor" && each.rc === OcfRc.ok;
-    });
+  const records = recordsOf(nodes[target]);
   return migrationsTo(nodes, target)
-    .filter((each) => each.outcome === "pending" && !wasFound(each))
+    .filter((migration) => migration.isPending && !recordsAfter(migration, records).some(foundResource))
     .map(({ resource }) => resource);
 }
 
 /** Whether `target` may be running a migrated resource on which it has completed no operation since. */
 export function mayHaveArrived(nodes: NodeStatuses, target: NodeName): boolean {
-  const targetRecords = Object.values(nodes[target]?.operations ?? {});
-  return migrationsTo(nodes, target).some(
-    (each) => !targetRecords.some((other) => other.resource === each.resource && completedAfter(each, other)),
-  );
-}
-
-/** A pending operation does not count, because its node may never have received it. */
-function completedAfter(migration: OperationRecord, { callId, outcome }: OperationRecord): boolean {
-  return callId > migration.callId && outcome !== "pending";
-}
-
-/** The keys of a node's records for a resource, except pending operations other than monitors. */
-function clearableRecordKeys({ operations }: NodeStatus, resource: ResourceId): readonly string[] {
-  const isClearable = (each: OperationRecord | undefined) =>
-    each?.resource === resource && (each.outcome !== "pending" || each.operation === "monitor");
-  return sortedNames(Object.keys(operations).filter((key) => isClearable(operations[key])));
+  const records = recordsOf(nodes[target]);
+  return migrationsTo(nodes, target).some((migration) => lacksLaterResult(recordsAfter(migration, records)));
 }
 
 /** The status changes that clear the outdated records, so that the scheduler probes the target again. */
@@ -207,9 +156,85 @@ export function forgettingChanges(
 ): readonly StatusChange[] {
   const source = nodes[node];
   if (!source) return [];
-  const erased = records.operations.flatMap((key) =>
-    source.operations[key] ? [[key, source.operations[key]] as const] : [],
-  );
-  const migrations = unconfirmedFromSource(nodes, { ...source, operations: Object.fromEntries(erased) });
-  return [...clearingChanges(node, records), ...migrations.flatMap(reprobeChanges)];
+  const erased = records.operations.flatMap((key) => source.operations[key] ?? []);
+  const unconfirmed = unconfirmedWithoutSource(nodes, migrationsIn(erased));
+  return [...clearingChanges(node, records), ...unconfirmed.flatMap(reprobeChanges)];
+}
+
+/** The migrations that nothing would show once their source's records are gone. */
+function unconfirmedWithoutSource(nodes: NodeStatuses, migrations: readonly Migration[]): UnconfirmedMigration[] {
+  return [
+    ...findUnconfirmed(nodes, migrations, lacksLaterResult),
+    ...findUnconfirmed(nodes, migrations, mayHaveMissedArrival),
+  ];
+}
+
+/** Omits a migration whose target has no record to clear. */
+function findUnconfirmed(
+  nodes: NodeStatuses,
+  migrations: readonly Migration[],
+  isOutdated: OutdatedTest,
+): UnconfirmedMigration[] {
+  return migrations.flatMap((migration) => {
+    const history = nodes[migration.target]?.operations ?? {};
+    const keys = Object.keys(history).filter((key) => isClearable(history[key], migration.resource));
+    const records = keys.flatMap((key) => history[key] ?? []);
+    if (records.length === 0 || !isOutdated(recordsAfter(migration, records))) return [];
+    return { node: migration.target, operations: sortedNames(keys) };
+  });
+}
+
+/** The record of a pending operation must stay, unless it is a monitor. */
+function isClearable(record: OperationRecord | undefined, resource: ResourceId): boolean {
+  return record?.resource === resource && (record.outcome !== "pending" || record.operation === "monitor");
+}
+
+/** A pending operation does not count, because its node may never have received it. */
+function lacksLaterResult(laterRecords: readonly OperationRecord[]): boolean {
+  return laterRecords.every(({ outcome }) => outcome === "pending");
+}
+
+function mayHaveMissedArrival(laterRecords: readonly OperationRecord[]): boolean {
+  return laterRecords.length > 0 && laterRecords.every(mayPrecedeArrival);
+}
+
+function mayPrecedeArrival({ operation, outcome, rc }: OperationRecord): boolean {
+  if (operation === "monitor") return outcome === "pending" || rc === OcfRc.notRunning;
+  return operation === "stop";
+}
+
+function hasOnlyMonitorsAndStops(records: readonly OperationRecord[]): boolean {
+  return records.length > 0 && records.every(({ operation }) => operation === "monitor" || operation === "stop");
+}
+
+function foundResource({ operation, rc }: OperationRecord): boolean {
+  return operation === "monitor" && rc === OcfRc.ok;
+}
+
+/** The records of the migrated resource that are newer than the migration. */
+function recordsAfter(migration: Migration, records: readonly OperationRecord[]): OperationRecord[] {
+  return records.filter(({ resource, callId }) => resource === migration.resource && callId > migration.callId);
+}
+
+function migrationsTo(nodes: NodeStatuses, target: NodeName): Migration[] {
+  return Object.values(nodes)
+    .flatMap(migrationsFrom)
+    .filter((migration) => migration.target === target);
+}
+
+function migrationsFrom(source: NodeStatus): Migration[] {
+  return migrationsIn(recordsOf(source));
+}
+
+function migrationsIn(records: readonly OperationRecord[]): Migration[] {
+  const migrations: Migration[] = [];
+  for (const { operation, migrateTarget: target, resource, callId, outcome } of records) {
+    if (operation === "migrate_to" && target !== undefined)
+      migrations.push({ resource, target, callId, isPending: outcome === "pending" });
+  }
+  return migrations;
+}
+
+function recordsOf(node: NodeStatus | undefined): OperationRecord[] {
+  return Object.values(node?.operations ?? {});
 }

@@ -42,13 +42,14 @@ function ownFields(resource: Resource): object {
 }
 
 /**
- * The paths of the objects that changed, appeared or vanished when `original` was printed and parsed as `parsed`.
+ * The paths of the objects that differ, or that only one configuration has.
  * Ignores what a format may omit: the order of objects, spellings, empty collections, and ids that only one side has.
  */
-export function misreadObjects(original: Configuration, parsed: Configuration): readonly Path[] {
+export function differingObjects(original: Configuration, other: Configuration): readonly Path[] {
   const byPath = (configuration: Configuration) =>
     new Map(configurationObjects(configuration).map((object) => [formatPath(object.path), object]));
-  const [before, after] = [byPath(original), byPath(parsed)];
+  const before = byPath(original);
+  const after = byPath(other);
   return [...new Map([...before, ...after])]
     .filter(([key]) => !isEquivalent(withoutEmpty(before.get(key)?.value), withoutEmpty(after.get(key)?.value)))
     .map(([, { path }]) => path);

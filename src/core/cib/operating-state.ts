@@ -4,15 +4,14 @@
  * them.
  */
 import { parseBoolean } from "../model/boolean.js";
-import { getOwn } from "../model/records.js";
+import { getOwn, mapValues } from "../model/records.js";
 import { isCliConstraint } from "./cli-constraints.js";
 import { allResources, type Configuration, childResources, type Options, type Resource } from "./configuration.js";
 import { mapResources } from "./editing/map-resources.js";
-import { findRevision, NO_REVISION } from "./history.js";
 import { definedNames, effectiveValues, possibleValues } from "./options/attribute-sets.js";
 import { changeUnconditionalSets } from "./options/changes.js";
 import { TRACE, TRACE_DIRECTORY } from "./options/tracing.js";
-import type { Revision } from "./revision.js";
+import type { AppliedFile } from "./revision.js";
 import { isHaproxy, SERVER_STATES } from "./server-states.js";
 
 const STATE_OPTIONS = {
@@ -38,16 +37,11 @@ export interface KeptState {
 /**
  * Adds the operating state of `current` to `wanted`, except where `wanted` names it or lacks its resource.
  *
- * `history` has the stored revisions, ending with that of `current`. State that it traces to an earlier file belongs to
- * the file, and ends when the file no longer names it.
+ * State that the `applied` file declared with the same value belongs to the file, and ends when `wanted` lacks it.
  */
-export function keepOperatingState(
-  current: Configuration,
-  wanted: Configuration,
-  history: readonly Revision[] = [],
-): KeptState {
-  const fromFiles = stateSetByFiles(history);
-  const candidates = settingsOf(current).filter((each) => !fromFiles.has(describe(each)));
+export function keepOperatingState(current: Configuration, wanted: Configuration, applied?: AppliedFile): KeptState {
+  const declared = new Set(applied?.declared);
+  const candidates = settingsOf(current).filter((each) => !declared.has(keyOf(each)));
   const kept: Setting[] = [];
   const keep = (kind: Setting["kind"], owner: string, options: Options): Options => {
     const missing = candidates.filter(
@@ -95,6 +89,30 @@ export function describeOperatingState(configuration: Configuration): string[] {
   return settingsOf(configuration)
     .filter((each) => !isNeutral(each))
     .map(describe);
+}
+
+/** The keys of the operating state in `AppliedFile.declared`. They include the values. */
+export function operatingStateKeys(configuration: Configuration): string[] {
+  return settingsOf(configuration).map(keyOf);
+}
+
+function keyOf({ kind, owner, name, value }: Setting): string {
+  return `state/${kind}/${kind === "property" ? "" : owner}/${name}=${value}`;
+}
+
+export function withoutOperatingState(configuration: Configuration): Configuration {
+  const strip = (kind: keyof typeof STATE_OPTIONS, options: Options) =>
+    changeUnconditionalSets(options, { set: {}, remove: STATE_OPTIONS[kind] });
+  return {
+    ...mapResources(configuration, (resource) => ({
+      ...resource,
+      meta: strip("meta", resource.meta),
+      ...(resource.kind === "primitive" && isHaproxy(resource) && { params: strip("params", resource.params) }),
+    })),
+    properties: strip("property", configuration.properties),
+    nodes: mapValues(configuration.nodes, (node) => ({ ...node, attributes: strip("node", node.attributes) })),
+    constraints: configuration.constraints.filter((each) => !isCliConstraint(each)),
+  };
 }
 
 const CLUSTER = "the cluster";
@@ -149,23 +167,4 @@ function inheritedValues(configuration: Configuration, { owner, name }: Setting)
   };
   const inherited = configuration.resources.map(fromParents).find(Boolean) ?? [];
   return [...possibleValues([...configuration.rscDefaults, ...inherited], name)];
-}
-
-/** The comments of the revisions that load a file. After `--comment` the origin is unknown, and the state is kept. */
-const LOADS_FILE = /^(crm configure (apply|load|import)|load the first configuration) /;
-
-/** Describes the current state whose latest change was made by loading a file. */
-function stateSetByFiles(history: readonly Revision[]): ReadonlySet<string> {
-  const found = new Set<string>();
-  let revision = history.at(-1);
-  let untraced = revision ? settingsOf(revision.configuration).map(describe) : [];
-  while (revision?.parent && untraced.length > 0) {
-    const parent = findRevision([NO_REVISION, ...history], revision.parent);
-    if (!parent) break;
-    const older = new Set(settingsOf(parent.configuration).map(describe));
-    if (LOADS_FILE.test(revision.comment)) for (const each of untraced) if (!older.has(each)) found.add(each);
-    untraced = untraced.filter((each) => older.has(each));
-    revision = parent;
-  }
-  return found;
 }

@@ -14,6 +14,11 @@ export function isSecretName(name: string): boolean {
   return name.startsWith("passw");
 }
 
+/** Whether the configuration contains masked values, as in a report or the output for an unprivileged user. */
+export function isRedacted(configuration: Configuration): boolean {
+  return JSON.stringify(configuration).includes(`:"${OBSCURED}"`);
+}
+
 /** Obscures the parameters whose names satisfy `isSecret`. */
 export function obscureSecrets(configuration: Configuration, isSecret = isSecretName): Configuration {
   const obscured = mapParams(configuration, (_id, name, value) => (isSecret(name) ? OBSCURED : value));

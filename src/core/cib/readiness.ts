@@ -5,6 +5,7 @@
 
 import { type ResourceId, sortedKeys } from "../model/names.js";
 import { getOwn } from "../model/records.js";
+import { isAddressAgent, traitsOf } from "./agent-traits.js";
 import type { AgentName } from "./configuration.js";
 
 /**
@@ -48,23 +49,22 @@ export function preventsStart(problem: ReadinessProblem | undefined): problem is
   return problem !== undefined && problem.state !== "warning";
 }
 
-const ADDRESS_AGENT = /^(vip|routed-vip|IPaddr2?|IPv6addr)$/;
-/** Agents that provide no file or device for a later resource. */
-const NETWORK_SERVICE_AGENT = /^(haproxy|lvs|nginx|httpd|apache|ping|check)$/;
-/** Agents and units that create network interfaces or announce routes. */
+/** Guesses from its name that an agent or unit creates network interfaces or announces routes. */
 const INTERFACE_AGENT = /iface|vlan|bridge|vpn|^wg-|^bird/i;
 const MISSING_INTERFACE = /interface|\bnic\b|device|is down/i;
 const MISSING_NETWORK = /address|gateway|route|reach|connect|bind|\d\.\d+\.\d+\.\d|::/i;
 const MISSING_FILE = /\b(command|program|binary|executable|file|directory)\b/i;
 
-export function isAddress({ type }: AgentName): boolean {
-  return ADDRESS_AGENT.test(type);
+/** Whether the agent provides no file, device or interface for a later resource. */
+function onlyUsesNetwork(agent: AgentName): boolean {
+  const { role } = traitsOf(agent);
+  return role === "proxy" || role === "observer";
 }
 
 /** Whether a resource is known to provide a file, device or interface that the check of a later one may need. */
 export function mayProvideFor(dependency: AgentName, dependent: AgentName): boolean {
-  if (isAddress(dependent)) return INTERFACE_AGENT.test(dependency.type);
-  return !isAddress(dependency) && !NETWORK_SERVICE_AGENT.test(dependency.type);
+  if (isAddressAgent(dependent)) return INTERFACE_AGENT.test(dependency.type);
+  return !isAddressAgent(dependency) && !onlyUsesNetwork(dependency);
 }
 
 /**
@@ -81,7 +81,7 @@ export function mayExplainFailure(
   const isOurs = dependent.provider === "quorate";
   const lacksInterface = isOurs ? failure.lacksInterface === true : MISSING_INTERFACE.test(reason);
   // Any script or unit can create an interface or bring it up, and an address creates the route to its network.
-  if (isAddress(dependent)) return lacksInterface && !NETWORK_SERVICE_AGENT.test(dependency.type);
+  if (isAddressAgent(dependent)) return lacksInterface && !onlyUsesNetwork(dependency);
   // The checks of our own agents are written for standbys. Others may look for an address or a server.
   if (isOurs) return false;
   return isReadyAction ? MISSING_NETWORK.test(reason) : !MISSING_FILE.test(reason);

@@ -55,7 +55,9 @@ export function mergeRevisions(input: MergeInput): MergedRevision {
     compareVersions(preferred.version, other.version) < 0 ? [preferred, other] : [other, preferred];
   // These follow protocols of their own, which rely on the newer revision winning.
   const mergeWhole = <K extends keyof Revision>(...keys: readonly [K, ...K[]]): Pick<Revision, K> => {
-    const [before, first, second] = [base && pick(base, ...keys), pick(older, ...keys), pick(newer, ...keys)];
+    const before = base && pick(base, ...keys);
+    const first = pick(older, ...keys);
+    const second = pick(newer, ...keys);
     if (deepEqual(second, before)) return first;
     if (!deepEqual(first, before) && !deepEqual(first, second)) omitted.push([keys[0]]);
     return second;
@@ -69,10 +71,12 @@ export function mergeRevisions(input: MergeInput): MergedRevision {
   const isNewerIntact = base === older && omitted.length === 0;
   if ([older, newer].some((side) => side.pending && side !== base) && !isNewerIntact) omitted.push(["pending"]);
   const featureLevel = Math.max(older.featureLevel ?? 0, newer.featureLevel ?? 0);
+  const applied = deepEqual(preferred.applied, base?.applied) && base ? other.applied : preferred.applied;
   const content = {
     configuration,
     ...pick(referencedSecrets(configuration, allSecrets), "secrets"),
     ...(files && { files }),
+    ...(applied && { applied }),
     ...cluster,
     ...(isNewerIntact && pick(newer, "pending")),
     ...(featureLevel > 0 && { featureLevel }),
@@ -84,7 +88,8 @@ export function mergeRevisions(input: MergeInput): MergedRevision {
 
 function mergeDocuments({ base, preferred, other, isAcceptable, maxTrials }: MergeInput, omitted: Path[]): Document {
   const nodes = [preferred, other, base ?? other].flatMap(({ configuration }) => Object.keys(configuration.nodes));
-  const [ours, theirs] = [toDocument(preferred, nodes), toDocument(other, nodes)];
+  const ours = toDocument(preferred, nodes);
+  const theirs = toDocument(other, nodes);
   if (!base) {
     omitted.push(...differingParts(ours, theirs));
     return ours;
@@ -98,7 +103,9 @@ function mergeDocuments({ base, preferred, other, isAcceptable, maxTrials }: Mer
   };
   if (deepEqual(merged, ours) || accepts(merged)) return merged;
 
-  let [result, remaining, trials] = [ours, differingParts(ours, merged), maxTrials];
+  let result = ours;
+  let remaining = differingParts(ours, merged);
+  let trials = maxTrials;
   // One part may need another, as a constraint needs its resource, so the search repeats while it makes progress.
   for (let previous: Document | undefined; previous !== result; ) {
     previous = result;
@@ -126,7 +133,9 @@ function keepBackendsUsable(merged: Document, ours: Document, theirs: Document, 
       const proxy = haproxyResources(document).find((each) => each.id === id);
       return parseServerStates(proxy && serverStatesOf(proxy, document));
     };
-    const [own, foreign, both] = [overridesIn(ours), overridesIn(theirs), overridesIn(merged)];
+    const own = overridesIn(ours);
+    const foreign = overridesIn(theirs);
+    const both = overridesIn(merged);
     const out = [...both.keys()].filter((server) => isOut(both, server));
     const backends = out.filter((server) => !isOut(foreign, server)).map(backendOf);
     const restored = out.filter((server) => !isOut(own, server) && backends.includes(backendOf(server)));
@@ -161,7 +170,8 @@ function entriesOf(document: Document, section: string): Readonly<Record<string,
 }
 
 function differingKeys(a: object, b: object): readonly string[] {
-  const [first, second] = [new Map(Object.entries(a)), new Map(Object.entries(b))];
+  const first = new Map(Object.entries(a));
+  const second = new Map(Object.entries(b));
   return [...new Set([...first.keys(), ...second.keys()])].filter((key) => !deepEqual(first.get(key), second.get(key)));
 }
 
@@ -191,7 +201,8 @@ function withValueOf<T extends object>(target: T, source: T, key: string): T {
  * conflict becomes the previous version, which `crm file rollback` validates and restores.
  */
 function mergeFiles({ base, preferred, other }: MergeInput, omitted: Path[]): ManagedFiles {
-  const [ours, theirs] = [preferred.files ?? NO_FILES, other.files ?? NO_FILES];
+  const ours = preferred.files ?? NO_FILES;
+  const theirs = other.files ?? NO_FILES;
   const paths = [...new Set([...ours.current, ...theirs.current].map(({ path }) => path))];
   const isChangedAt = (path: string, file: ManagedFile | undefined) =>
     !base || !deepEqual(file, findFile(base.files?.current ?? [], path));
@@ -203,7 +214,8 @@ function mergeFiles({ base, preferred, other }: MergeInput, omitted: Path[]): Ma
   const current: ManagedFile[] = [];
   const previous: ManagedFile[] = [];
   for (const path of paths) {
-    const [own, foreign] = [findFile(ours.current, path), findFile(theirs.current, path)];
+    const own = findFile(ours.current, path);
+    const foreign = findFile(theirs.current, path);
     const sharesChangedResource = own && foreign?.resources.some((id) => changedResources.includes(id));
     const keepsOwn = isChangedAt(path, own) || sharesChangedResource || !isChangedAt(path, foreign);
     const isConflict = keepsOwn && isChangedAt(path, foreign) && !isSameFile(own, foreign);

@@ -3,6 +3,7 @@
  *
  * Versions are ordered by the epoch of the view that wrote them, then by number. After a partition, the revision from
  * the later view therefore wins, regardless of clocks. Only a pair in availability mode merges the two sides.
+ * Forced quorum begins a new generation, which outranks every epoch of the earlier ones.
  */
 
 import type { Name, ResourceId } from "../model/names.js";
@@ -14,6 +15,8 @@ import type { ManagedFiles } from "./managed-files.js";
 import type { MembershipConfig } from "./membership-config.js";
 
 export interface RevisionVersion {
+  /** Absent until quorum is forced. Then usually the time of that command, in milliseconds since 1970. */
+  readonly generation?: number;
   /** The epoch of the view that acknowledged it; 0 for the empty configuration of a new node. */
   readonly epoch: number;
   readonly number: number;
@@ -34,6 +37,8 @@ export interface Revision {
   readonly credentials?: Credentials;
   /** Absent until a file is registered. */
   readonly files?: ManagedFiles;
+  /** Absent until a configuration file is applied. */
+  readonly applied?: AppliedFile;
   /** The version that was current when this revision was written. Absent for the first revision. */
   readonly parent?: RevisionVersion;
   /**
@@ -63,8 +68,18 @@ export interface Revision {
   readonly pending?: PendingChange;
 }
 
-/** The content of the next revision. `files` is absent if they do not change. */
-export type PendingChange = Pick<Revision, "comment" | "configuration" | "secrets" | "files">;
+/** The record of the configuration file that was applied last (applied-file/). */
+export interface AppliedFile {
+  /** The keys of what the file declared. */
+  readonly declared: readonly string[];
+  /** Of this file and of earlier ones, newest first. They cover passwords, so they are private. */
+  readonly digests: readonly string[];
+  /** When the file was first applied, in milliseconds since 1970. */
+  readonly time: number;
+}
+
+/** The content of the next revision. `files` and `applied` are absent if they do not change. */
+export type PendingChange = Pick<Revision, "comment" | "configuration" | "secrets" | "files" | "applied">;
 
 /** `alone`: written by one node of a pair. `merge`: combines such revisions. `cluster`: any other. */
 export type RevisionOrigin = "cluster" | "alone" | "merge";
@@ -75,7 +90,16 @@ export function originOf({ forkedFrom, merged }: Revision): RevisionOrigin {
 }
 
 export function compareVersions(a: RevisionVersion, b: RevisionVersion): number {
-  return a.epoch - b.epoch || a.number - b.number;
+  return generationOf(a) - generationOf(b) || a.epoch - b.epoch || a.number - b.number;
+}
+
+export function generationOf(version: RevisionVersion): number {
+  return version.generation ?? 0;
+}
+
+/** Identifies a version in a map. Unlike `formatVersion`, it includes the generation. */
+export function versionKey(version: RevisionVersion): string {
+  return version.generation ? `${version.generation}/${formatVersion(version)}` : formatVersion(version);
 }
 
 export function formatVersion(version: RevisionVersion): string {

@@ -13,7 +13,7 @@ import { getOwn } from "../model/records.js";
 import { allResources, type Configuration, type Values } from "./configuration.js";
 import { applyEdit } from "./editing/edits.js";
 import { definedNames, effectiveValues, possibleValues } from "./options/attribute-sets.js";
-import { mapParams } from "./passwords.js";
+import { isSecretName, mapParams, OBSCURED } from "./passwords.js";
 import type { Revision, SecretValues } from "./revision.js";
 import { LIMITS, utf8Length } from "./validation/limits.js";
 
@@ -112,4 +112,12 @@ export function changeSecret(
       if (definition && secret === undefined) return refuse("no-such-object", `${name} of ${resource} is not a secret`);
       return change === "delete" ? editParams({}, [name]) : editParams({ [name]: secret ?? "" });
   }
+}
+
+/** Whether any part of a configuration has a password, also in a URL. `password_script` and the like only name a file. */
+export function containsPassword(part: unknown, name = ""): boolean {
+  if (typeof part === "object" && part !== null)
+    return Object.entries(part).some(([key, value]) => containsPassword(value, key));
+  if (typeof part !== "string" || part === "" || part === OBSCURED || part === SECRET_PLACEHOLDER) return false;
+  return (isSecretName(name) && !/(script|file)$/.test(name)) || /:\/\/[^\s/:]*:[^\s/]+@/.test(part);
 }

@@ -6,7 +6,8 @@
  * current value to every start.
  */
 import { invariant } from "../model/invariant.js";
-import { allResources, type Configuration, formatAgent, type Primitive, type Values } from "./configuration.js";
+import { traitsOf } from "./agent-traits.js";
+import { allResources, type Configuration, type Primitive, type Values } from "./configuration.js";
 import { applyEdit } from "./editing/edits.js";
 import { primitiveValues } from "./options/attribute-sets.js";
 
@@ -56,14 +57,14 @@ export function formatServerStates(overrides: ServerOverrides): string {
 }
 
 export function isHaproxy({ agent }: Pick<Primitive, "agent">): boolean {
-  return agent.class === "ocf" && agent.provider === "quorate" && agent.type === "haproxy";
+  return traitsOf(agent).servers === "controlled";
 }
 
 /** The resources whose agents describe each server. Those of LVS can only be changed in its file. */
 export function reportingProxies(configuration: Configuration): readonly Primitive[] {
   return allResources(configuration)
     .filter((resource) => resource.kind === "primitive")
-    .filter((resource) => isHaproxy(resource) || formatAgent(resource.agent) === "ocf:quorate:lvs");
+    .filter(({ agent }) => traitsOf(agent).servers !== undefined);
 }
 
 /** The resources whose servers the cluster can control. */

@@ -10,16 +10,17 @@ import type { NodeName } from "../model/names.js";
 import { NO_CONDITIONS, type NodeConditions } from "./conditions.js";
 import type { Values } from "./configuration.js";
 import { applyReload, isReload } from "./reload-digests.js";
-import type {
-  ClusterStatus,
-  FencingRecord,
-  LeaseStatus,
-  NodeStatus,
-  OneShotRequest,
-  OperationRecord,
-  QuorumStatus,
+import {
+  type ClusterStatus,
+  type FencingRecord,
+  type LeaseStatus,
+  NEW_NODE_STATUS,
+  type NodeStatus,
+  type OneShotRequest,
+  type OperationRecord,
+  operationKey,
+  type QuorumStatus,
 } from "./status.js";
-import { NEW_NODE_STATUS, operationKey } from "./status.js";
 import type { TicketStatus } from "./tickets.js";
 
 /** The number of fencing records that are kept. */
@@ -146,8 +147,18 @@ export function conditionsChange(
   node: NodeName,
   changes: Partial<NodeConditions>,
 ): StatusChange {
-  const { files, installing, ...others } = { ...(status.nodes[node]?.conditions ?? NO_CONDITIONS), ...changes };
-  const conditions = { ...others, ...(files && { files }), ...(installing !== undefined && { installing }) };
+  const {
+    files,
+    installing,
+    backends = {},
+    ...others
+  } = { ...(status.nodes[node]?.conditions ?? NO_CONDITIONS), ...changes };
+  const conditions = {
+    ...others,
+    ...(files && { files }),
+    ...(installing !== undefined && { installing }),
+    ...(Object.keys(backends).length > 0 && { backends }),
+  };
   return { kind: "conditions", node, conditions };
 }
 

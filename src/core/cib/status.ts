@@ -191,6 +191,8 @@ export interface FencingRecord {
   readonly until?: number;
   /** How long the device took, if fencing succeeded. */
   readonly tookMs?: Millis;
+  /** It is recorded as failed only because the view changed before its result arrived. */
+  readonly interrupted?: boolean;
   /** An administrator has cleared the record. It is hidden from status output but otherwise still applies. */
   readonly seen?: boolean;
 }

@@ -10,8 +10,14 @@
 import type { EtcdOptions } from "../cib/membership-config.js";
 import type { Millis } from "../model/duration.js";
 import { ownerKey } from "./keys.js";
-import type { EtcdEntry, EtcdFailure, EtcdHeader, EtcdRequest, EtcdResult } from "./messages.js";
-import { readRequest } from "./messages.js";
+import {
+  type EtcdEntry,
+  type EtcdFailure,
+  type EtcdHeader,
+  type EtcdRequest,
+  type EtcdResult,
+  readRequest,
+} from "./messages.js";
 
 export const REGISTRATION_TIMEOUT_MS: Millis = 3000;
 const CHECK_INTERVAL_MS: Millis = 10_000;

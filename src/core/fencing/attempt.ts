@@ -30,6 +30,11 @@ import { checkTarget, isOff, isValidAnswer, withAnswer } from "./targets.js";
 import { findTopologyLevels, type LevelStep, planLevel } from "./topology.js";
 import { canUseWatchdog, startWatchdogWait, watchdogUnusableCause } from "./watchdog-wait.js";
 
+interface CommandResult extends FenceAgentResult {
+  /** Set if the command has timed out because the node that was to run it has not answered. */
+  readonly silentNode?: NodeName;
+}
+
 /** Takes the next step of the attempt: plan its levels, query a device, wait, fence, or finish. */
 export function advanceAttempt(context: FencerContext, attempt: FencingAttempt): void {
   const planned = attempt.levels ? attempt : planLevels(context, attempt);
@@ -153,7 +158,7 @@ function handlePowerCheck(
   context: FencerContext,
   attempt: FencingAttempt,
   { device, until }: Extract<DeviceCommand, { kind: "power-check" }>,
-  result: FenceAgentResult,
+  result: CommandResult,
 ): void {
   const { target } = attempt.request;
   const isLoop = context.state.recentFencings[target]?.hadRejoined && repeatedFencingDelay(context, target);
@@ -183,7 +188,7 @@ export function startQueuedCommands(context: FencerContext): void {
 // --- results --------------------------------------------------------------------------------------------------------
 
 /** Handles the result of a fence agent. A result with an unknown `correlationId` is stale and is ignored. */
-export function handleAgentResult(context: FencerContext, correlationId: number, result: FenceAgentResult): void {
+export function handleAgentResult(context: FencerContext, correlationId: number, result: CommandResult): void {
   const attempt = Object.values(context.state.attempts).find(
     ({ phase }) => phase.kind === "running" && phase.correlationId === correlationId,
   );
@@ -213,7 +218,7 @@ function handleQueryResult(
   context: FencerContext,
   attempt: FencingAttempt,
   command: Extract<DeviceCommand, { kind: "query" }>,
-  result: FenceAgentResult,
+  result: CommandResult,
 ): void {
   const { device, action } = command;
   const { target } = attempt.request;
@@ -264,7 +269,7 @@ function handleActionFailure(
   context: FencerContext,
   attempt: FencingAttempt,
   command: DeviceCommand,
-  result: FenceAgentResult,
+  result: CommandResult,
 ): void {
   const failure = deviceFailure(command, result, `${command.device}: ${describeFailure(result)}`);
   if (!attempt.needed && !attempt.successReported) cancelAttempt(context, attempt, NOT_NEEDED);
@@ -276,7 +281,7 @@ function canRetry(
   context: FencerContext,
   attempt: FencingAttempt,
   { device: id, action }: DeviceCommand,
-  result: FenceAgentResult,
+  result: CommandResult,
 ): boolean {
   const device = findDevice(context, id);
   if (!device || attempt.tries + 1 >= maxTries(device, action)) return false;
@@ -310,11 +315,11 @@ function resetCommand(attempt: FencingAttempt): FencingAttempt {
   return { ...attempt, tries: 0, triedOn: [], phase: { kind: "deciding" } };
 }
 
-function describeFailure({ kind, rc, exitReason }: FenceAgentResult): string {
-  if (kind === "timed-out") return exitReason.startsWith("no answer") ? exitReason : "timed out";
+function describeFailure({ kind, rc, exitReason, silentNode }: CommandResult): string {
+  if (kind === "timed-out") return silentNode === undefined ? "timed out" : `no answer from ${silentNode}`;
   return exitReason || `exit code ${rc}`;
 }
 
-function deviceFailure({ device, action }: DeviceCommand, { kind, rc }: FenceAgentResult, text: string): Cause {
+function deviceFailure({ device, action }: DeviceCommand, { kind, rc }: CommandResult, text: string): Cause {
   return cause("device-failed", [device, action, kind === "timed-out" ? kind : `rc=${rc}`], text);
 }

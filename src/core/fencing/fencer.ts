@@ -186,9 +186,8 @@ function resendCommands(context: FencerContext): void {
 function timeOutCommands(context: FencerContext): void {
   for (const { phase } of Object.values(context.state.attempts)) {
     if (phase.kind !== "running" || phase.until > context.now.mono) continue;
-    const exitReason = `no answer from ${phase.node}`;
-    const timeout = { kind: "timed-out", rc: 1, output: "", exitReason, execMs: phase.run.timeoutMs } as const;
-    handleAgentResult(context, phase.correlationId, timeout);
+    const timeout = { kind: "timed-out", rc: 1, output: "", exitReason: "", execMs: phase.run.timeoutMs } as const;
+    handleAgentResult(context, phase.correlationId, { ...timeout, silentNode: phase.node });
   }
 }
 

@@ -170,7 +170,7 @@ function withoutAttempt(state: FencerState, target: NodeName): FencerState {
 /** The attempts on `target` since its last finished one that were cut short by a change of DC, oldest first. */
 export function interruptedAttempts(history: readonly FencingRecord[], target: NodeName): readonly FencingRecord[] {
   const records = history.filter((each) => each.target === target && each.action !== "on" && each.state !== "pending");
-  return records.slice(records.findLastIndex(({ reason }) => reason !== VIEW_CHANGED.text) + 1);
+  return records.slice(records.findLastIndex(({ interrupted }) => !interrupted) + 1);
 }
 
 /** Describes a pending fencing attempt for status output: earlier failures, the current step, and remaining levels. */

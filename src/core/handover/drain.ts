@@ -5,9 +5,22 @@
  */
 import type { Millis } from "../model/duration.js";
 import { abortHold } from "./move.js";
-import { doneFlag, forwardingFlag, holdingFlag, reportedRound, sentFlag } from "./reports.js";
-import type { Address, Connection, DrainId, Effect, Forward, HandoverState, Hold, Step } from "./state.js";
-import { addressOf, isRemote, SETTLE_MS, without } from "./state.js";
+import { doneFlag, forwardingFlag, holdingFlag, reportedRound, resetFlag, sentFlag } from "./reports.js";
+import {
+  type Address,
+  addressOf,
+  type Connection,
+  clientOf,
+  type DrainId,
+  type Effect,
+  type Forward,
+  type HandoverState,
+  type Hold,
+  isRemote,
+  SETTLE_MS,
+  type Step,
+  without,
+} from "./state.js";
 
 export const POLL_INTERVAL_MS: Millis = 1000;
 /** How long the other side's report may be missing, as it is while its daemon restarts. */
@@ -20,6 +33,8 @@ const QUIET_MS: Millis = 5000;
 const PROOF_PACKETS = 2;
 /** A next hop is also unresolved for a moment during its first resolution. */
 const UNREACHABLE_MS: Millis = 2000;
+/** Limits the size of a report. The old holder waits for any further clients until its deadline. */
+const MAX_RESET_FLAGS = 32;
 
 export interface Observation {
   /** The other nodes' flags (reports.ts), or undefined if the cluster cannot be queried. Read before `packets`. */
@@ -36,6 +51,8 @@ export interface Observation {
   readonly misrouted: readonly DrainId[];
   /** The forwards whose next hop does not answer ARP or NDP. */
   readonly unresolved: readonly DrainId[];
+  /** For each forward, the clients that this node has reset, because their packets bypass the forwarding rules. */
+  readonly resetClients?: Readonly<Record<DrainId, readonly Address[]>>;
   /** The DC has set `FAILED_FLAG` on this node. */
   readonly hasServiceFailed?: boolean;
   /** The current `drain_timeout`, if it is known. It can shorten a drain, but not prolong it. */
@@ -103,7 +120,6 @@ export function poll(previous: HandoverState, memory: PollMemory, seen: Observat
     // A reload resets the counter, so the new round must be saved first.
     ...loads,
   ];
-  const held = new Set(state.holds.map(({ address }) => address));
   const ended = previous.holds.filter((_, index) => !holds[index]?.next);
   const done = [
     ...memory.done.filter(({ until }) => now < until),
@@ -115,7 +131,7 @@ export function poll(previous: HandoverState, memory: PollMemory, seen: Observat
     effects,
     memory: { progress: Object.fromEntries(progress), done },
     report: [...outcomes.flatMap(({ flags }) => flags ?? []), ...done.map(({ id }) => doneFlag(id))],
-    heldConnections: seen.connections.filter((connection) => held.has(addressOf(connection))).length,
+    heldConnections: state.holds.flatMap((hold) => liveConnections(hold, seen)).length,
     remainingMs: Math.max(0, ...state.holds.map((hold) => deadlineOf(hold, seen) - now)),
   };
 }
@@ -124,9 +140,14 @@ function deadlineOf({ since, deadline }: Hold, { drainTimeoutMs = Infinity }: Ob
   return Math.min(deadline, since + drainTimeoutMs);
 }
 
+function liveConnections({ id, address }: Hold, { connections, reports }: Observation): Connection[] {
+  const flags = new Set(reports);
+  return connections.filter((each) => addressOf(each) === address && !flags.has(resetFlag(id, clientOf(each))));
+}
+
 function pollHold(hold: Hold, last: Progress, seen: Observation, now: Millis): Outcome<Hold> {
   const { id, address } = hold;
-  const connections = seen.connections.filter((connection) => addressOf(connection) === address);
+  const connections = liveConnections(hold, seen);
   // The address has moved back or the move was interrupted, so the connections are ordinary ones again.
   if (seen.active.includes(address)) return { effects: [{ kind: "remove-hold", hold }] };
   if (now >= deadlineOf(hold, seen)) return { effects: abortHold(hold) };
@@ -195,10 +216,15 @@ function pollForward(forward: Forward, last: Progress, seen: Observation, now: M
   const progress = { reportedAt, packets, aliveAt, round: round ?? last.round, baseline };
   // Clients may have reused the ports of closed connections for new ones to this node.
   const next = flushed ? { ...forward, connections: without(forward.connections, seen.connections) } : forward;
+  const resets = (seen.resetClients?.[id] ?? []).slice(0, MAX_RESET_FLAGS).map((client) => resetFlag(id, client));
   return {
     next,
     progress,
-    flags: [forwardingFlag(id), ...(packets >= baseline + PROOF_PACKETS ? [sentFlag(id, progress.round)] : [])],
+    flags: [
+      forwardingFlag(id),
+      ...resets,
+      ...(packets >= baseline + PROOF_PACKETS ? [sentFlag(id, progress.round)] : []),
+    ],
     effects: flushed ? [{ kind: "load-forwards", forwards: [next], waits: [] }] : [],
   };
 }

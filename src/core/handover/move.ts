@@ -2,8 +2,21 @@
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { formatOffer, MAX_OFFERED_CONNECTIONS, type OfferedDrain, parseOffer } from "./offer.js";
-import type { Address, Connection, Effect, Forward, HandoverState, Hold, Listener, Placement, Step } from "./state.js";
-import { addressOf, isRemote, SETTLE_MS, without } from "./state.js";
+import {
+  type Address,
+  addressOf,
+  type Connection,
+  type Effect,
+  type Forward,
+  type HandoverState,
+  type Hold,
+  isRemote,
+  type Listener,
+  type Placement,
+  SETTLE_MS,
+  type Step,
+  without,
+} from "./state.js";
 
 export interface Move {
   /** Unique, and made of letters and digits. */

@@ -3,7 +3,7 @@
  * scheduler run, so the flags describe states and contain no packet counts.
  */
 import type { ResourceId } from "../model/names.js";
-import type { DrainId } from "./state.js";
+import type { Address, DrainId } from "./state.js";
 
 /** The old holder has connections, and wants round `round` of the path verification. */
 export const holdingFlag = (id: DrainId, round: number) => `hold:${id}:${round}`;
@@ -13,6 +13,8 @@ export const doneFlag = (id: DrainId) => `done:${id}`;
 export const forwardingFlag = (id: DrainId) => `forward:${id}`;
 /** The new holder has forwarded packets since it learned of the round. */
 export const sentFlag = (id: DrainId, round: number) => `sent:${id}:${round}`;
+/** The new holder has reset the client's connections, which the old holder cannot see. */
+export const resetFlag = (id: DrainId, client: Address) => `reset:${id}:${client}`;
 
 /** The DC adds this to the old holder's own flags to end its drains, because the service has failed. */
 export const FAILED_FLAG = "failed";

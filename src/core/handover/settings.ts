@@ -1,5 +1,4 @@
 /** The parts of a drain that the agents, the scheduler and the status share. */
-import type { AgentName } from "../cib/configuration.js";
 import type { Millis } from "../model/duration.js";
 
 /** The default of the vip agent's parameter `drain_timeout`. */
@@ -9,8 +8,3 @@ export const DEFAULT_DRAIN_TIMEOUT_MS: Millis = 300_000;
 export const HELD_CONNECTIONS_ATTRIBUTE = "held-connections.";
 /** When the remaining connections will be reset, in seconds since the epoch. */
 export const DRAIN_DEADLINE_ATTRIBUTE = "drain-deadline.";
-
-/** Whether the agent's stop waits for the connections that its node drains (agents/builtin/servers/control.ts). */
-export function waitsForDrain({ provider, type }: AgentName): boolean {
-  return provider === "quorate" && ["haproxy", "nginx", "httpd"].includes(type);
-}

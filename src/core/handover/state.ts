@@ -90,10 +90,13 @@ export function addressOf(connectionOrListener: Connection | Listener): Address 
   return connectionOrListener.slice(0, connectionOrListener.indexOf(" "));
 }
 
+export function clientOf(connection: Connection): Address {
+  return connection.split(" ")[2] ?? "";
+}
+
 /** Connections from an address to itself never leave the node, so they need no forwarding. */
 export function isRemote(connection: Connection): boolean {
-  const [address, , client] = connection.split(" ");
-  return address !== client;
+  return addressOf(connection) !== clientOf(connection);
 }
 
 export function without<T>(items: readonly T[], excluded: readonly T[]): readonly T[] {

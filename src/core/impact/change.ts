@@ -7,11 +7,13 @@ import { changeSecret } from "../cib/secret-values.js";
 import type { ClusterStatus, OneShotRequest } from "../cib/status.js";
 import { applyTicketChange, findTicket, type TicketChange } from "../cib/tickets.js";
 import { extractSchedulerInput } from "../client/scheduler-input.js";
+import { memberNames } from "../membership/view.js";
 import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import { getOwn, mapValues } from "../model/records.js";
 import { StatusEditor } from "../planner/status-editor.js";
 import type { ClusterState, Request } from "../protocol/client-api.js";
+import { withForcedQuorum } from "../quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../quorum/membership-edits.js";
 import { hasQuorumAfter } from "./node-events.js";
 
@@ -73,6 +75,15 @@ export function applyChange(state: ClusterState, change: Change, now: number): C
       return {
         ...editStatus((editor) => editor.setState(change.node, "fenced")),
         quorate: hasQuorumAfter(state, { fail: [change.node] }),
+      };
+    case "force-quorum":
+      if (state.quorate || change.nodes.length === 0) return state;
+      return {
+        ...editStatus((editor) => {
+          for (const node of change.nodes) editor.setState(node, "fenced");
+        }),
+        membership: withForcedQuorum(state.membership, memberNames(state.view)),
+        quorate: true,
       };
     case "cleanup":
     case "refresh":

@@ -1,9 +1,12 @@
 /** Chooses the readiness checks for resources that a change adds or redefines. See docs/internals/readiness.md. */
-import { ADDRESS_AGENTS } from "../cib/address-agents.js";
-import { isSameAgent, type Values } from "../cib/configuration.js";
+
+import { isAddressAgent, traitsOf } from "../cib/agent-traits.js";
+import { allResources, type Configuration, isSameAgent, primitivesOf, type Values } from "../cib/configuration.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import { mayProvideFor } from "../cib/readiness.js";
 import { SERVER_STATES } from "../cib/server-states.js";
+import { SETUP_META } from "../cib/setup-owner.js";
+import { addressesOf, listSetups, setupOf } from "../cib/setups.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { canonicalAddress } from "../model/ip-address.js";
 import type { NodeName, ResourceId } from "../model/names.js";
@@ -16,6 +19,8 @@ import { locations, schedulerInput } from "./forecast.js";
 export interface ProposedCheck {
   readonly node: NodeName;
   readonly operation: OperationSpec;
+  /** The operation makes one attempt of a health check, and exits with `degraded` if that fails. */
+  readonly isHealthCheck?: boolean;
 }
 
 /** The primitives that are new, or have another agent or other parameters. Overrides of backend servers do not count. */
@@ -34,7 +39,7 @@ export function redefinedPrimitives(before: Settings, after: Settings): Resource
   });
 }
 
-/** The checks of the redefined OCF resources, on each member that may run them and where a check is conclusive. */
+/** The checks of the redefined OCF resources and units, on each member that may run them and where a check is conclusive. */
 export function proposedChecks(before: ClusterState, after: ClusterState, now: number): ProposedCheck[] {
   const current = currentView(schedulerInput(before, now));
   const input = schedulerInput(after, now);
@@ -42,15 +47,23 @@ export function proposedChecks(before: ClusterState, after: ClusterState, now: n
   const redefined = redefinedPrimitives(current.settings, settings);
   if (redefined.length === 0) return [];
   const placed = locations(current);
+  // A mistake that is made in maintenance would take effect when that ends.
+  const serving = redefined.filter((id) => isActiveInSetup(id, current));
   return nodes
     .filter(({ online }) => online)
     .flatMap(({ name: node }) => {
-      const plan = planTakeover(input, node);
+      const planNow = planTakeover(input, node);
+      const planLater = serving.length > 0 ? planTakeover(input, node, "eventually") : planNow;
       const isActive = (id: ResourceId) => placed.get(id)?.active.includes(node) === true;
       return redefined.flatMap((id) => {
+        const plan = serving.includes(id) ? planLater : planNow;
         const spec = plan.targets[id]?.spec;
-        if (spec?.agent.class !== "ocf" || !isConclusive(plan, id, isActive)) return [];
-        const params = { ...spec.params, ...proposalParameters(id, spec, current, settings) };
+        if (!spec || !["ocf", "systemd"].includes(spec.agent.class) || !isConclusive(plan, id, isActive)) return [];
+        const params = {
+          ...spec.params,
+          ...proposalParameters(id, spec, current, settings),
+          ...setupParameters(id, before.revision.configuration, after.revision.configuration),
+        };
         return { node, operation: { ...spec, params } };
       });
     });
@@ -63,8 +76,9 @@ function isConclusive({ targets }: TakeoverPlan, id: ResourceId, isActive: (id: 
   for (const each of reached) for (const next of targets[each]?.dependencies ?? []) reached.add(next);
   return [...reached].every((each) => {
     const agent = targets[each]?.spec.agent;
-    // Only our own agents have checks that are written for standbys.
-    return !agent || isActive(each) || (spec.agent.provider === "quorate" && !mayProvideFor(agent, spec.agent));
+    // Only units and our own agents have checks that are written for standbys.
+    const suitsStandbys = spec.agent.provider === "quorate" || spec.agent.class === "systemd";
+    return !agent || isActive(each) || (suitsStandbys && !mayProvideFor(agent, spec.agent));
   });
 }
 
@@ -76,7 +90,7 @@ function proposalParameters(
   after: Settings,
 ): Values {
   const before = current.settings;
-  if (ADDRESS_AGENTS.includes(agent.type)) {
+  if (isAddressAgent(agent)) {
     // An address that another resource keeps on another interface is a different address.
     const isElsewhere = (each: ResourceId, { nic }: Values) =>
       each !== id && after.resourcesById.has(each) && nic && params.nic && nic !== params.nic;
@@ -89,9 +103,7 @@ function proposalParameters(
     return added.length > 0 ? { CRM_meta_proposed: "true", CRM_meta_new_addresses: added.join(" ") } : {};
   }
   const replaced = before.primitives.find((each) =>
-    each.id === id
-      ? each.agent.type !== agent.type
-      : !after.resourcesById.has(each.id) && !ADDRESS_AGENTS.includes(each.agent.type),
+    each.id === id ? each.agent.type !== agent.type : !after.resourcesById.has(each.id) && !isAddressAgent(each.agent),
   );
   // A server would start with its last good configuration, which would hide a mistake in the path of a new one.
   const old = before.resourcesById.get(id);
@@ -99,8 +111,38 @@ function proposalParameters(
     old?.kind === "primitive" && !before.nodes.some((node) => old.parametersOn(node).conf === params.conf);
   return {
     ...(replaced && { CRM_meta_replaces: replaced.agent.type }),
+    ...(!old && traitsOf(agent).role === "proxy" && { CRM_meta_added: "true" }),
     ...(hasNewFile && { CRM_meta_candidate: "true" }),
   };
+}
+
+/** The new server of a set-up gets the strict check of `crm setup`, whichever command adds it. */
+function setupParameters(id: ResourceId, before: Configuration, after: Configuration): Values {
+  const { server, vips = [] } = listSetups(after).find((setup) => setup.server?.id === id) ?? {};
+  // A server that the cluster has already is expected to run.
+  if (!server || before.resources.flatMap(primitivesOf).some(({ agent }) => isSameAgent(agent, server.agent)))
+    return {};
+  return { CRM_meta_proposed: "true", CRM_meta_addresses: vips.flatMap(addressesOf).join(" ") };
+}
+
+/** Whether this primitive is a part of a set-up, and runs on some node. */
+export function isActiveInSetup(id: ResourceId, view: ClusterView): boolean {
+  const isInSetup = view.settings.resourcesById.get(id)?.meta[SETUP_META] !== undefined;
+  return isInSetup && (locations(view).get(id)?.active.length ?? 0) > 0;
+}
+
+/** Whether a change adds this resource as a part of a set-up. */
+export function isNewInSetup(id: ResourceId, before: Configuration, after: Configuration): boolean {
+  const find = (configuration: Configuration) => allResources(configuration).find((each) => each.id === id);
+  const added = find(before) ? undefined : find(after);
+  return added !== undefined && setupOf(added) !== undefined;
+}
+
+/** The addresses that a primitive manages on any node, in canonical form. */
+export function managedAddresses({ resourcesById, nodes }: Settings, id: ResourceId): string[] {
+  const primitive = resourcesById.get(id);
+  if (primitive?.kind !== "primitive" || !isAddressAgent(primitive.agent)) return [];
+  return nodes.flatMap((node) => addressesIn(primitive.parametersOn(node)));
 }
 
 function addressesIn({ ip = "", ipv6addr = "" }: Values): string[] {

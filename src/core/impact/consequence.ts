@@ -14,6 +14,10 @@ export type Consequence =
       readonly resource: ResourceId;
       readonly nodes: readonly NodeName[];
       readonly reason?: string | undefined;
+      /** The set-up that takes over the address of a deleted one, as after a rename. */
+      readonly successor?: string;
+      /** An unmanaged address stops because nothing renews its lease. */
+      readonly endsLease?: boolean;
     }
   | {
       readonly kind: "move";
@@ -21,6 +25,20 @@ export type Consequence =
       readonly from: readonly NodeName[];
       readonly to: readonly NodeName[];
       readonly keepsSessions: boolean;
+    }
+  /** A service goes on without some of its addresses. */
+  | {
+      readonly kind: "drop-address";
+      readonly addresses: readonly string[];
+      readonly nodes: readonly NodeName[];
+      readonly isInSetup: boolean;
+    }
+  /** Addresses that are being served pass from one resource to another. */
+  | {
+      readonly kind: "reassign-address";
+      readonly addresses: readonly string[];
+      readonly from: ResourceId;
+      readonly to: ResourceId;
     }
   /** A resource is deleted in maintenance. */
   | { readonly kind: "deferred-stop"; readonly resource: ResourceId; readonly nodes: readonly NodeName[] }
@@ -30,6 +48,15 @@ export type Consequence =
       readonly kind: "failed-check" | "no-failover";
       readonly resource: ResourceId;
       readonly node: NodeName;
+      readonly reason: string;
+      /** There is no failover because of maintenance. */
+      readonly unmanaged?: boolean;
+    }
+  /** `resource` is a health check. `reason` is that of the first node. */
+  | {
+      readonly kind: "failing-check";
+      readonly resource: ResourceId;
+      readonly nodes: readonly NodeName[];
       readonly reason: string;
     }
   /** The service runs, but serves no client there. `resource` is the service. */
@@ -44,6 +71,8 @@ export type Consequence =
       readonly backend: string;
       readonly nodes: readonly NodeName[];
     }
+  /** Another user can change a file that root would run. `reason` includes the cure. */
+  | { readonly kind: "exposed-path"; readonly node: NodeName; readonly reason: string }
   /** `difference` completes "FILE on NODE ...". */
   | { readonly kind: "overwrite-file"; readonly path: string; readonly node: NodeName; readonly difference: string };
 
@@ -51,7 +80,7 @@ export type Consequence =
  * - `harmless`: clients do not notice it, or it is the routine purpose of the command, such as the moves of a standby.
  * - `requested`: an interruption that the command names.
  * - `harmful`: an interruption or a risk that the command does not name.
- * - `dangerous`: an outage or a loss of data that hardly anyone wants, so it needs `--force`.
+ * - `dangerous`: an outage, a loss of data or a way to root that hardly anyone wants, so it needs `--force`.
  */
 export type Severity = "harmless" | "requested" | "harmful" | "dangerous";
 
@@ -80,6 +109,8 @@ function describe(consequence: Consequence, subject: string): string {
       return `${subject} will restart on ${nodes}; sessions will end`;
     case "stop":
     case "demote": {
+      if (consequence.successor)
+        return `${subject} will stop on ${nodes}, and the set-up ${consequence.successor} will take over; sessions will end`;
       const outcome = consequence.kind === "stop" ? "stop" : "be demoted";
       return `${subject} will ${outcome} on ${nodes}, and no node will take over${consequence.reason ? `: ${consequence.reason}` : ""}`;
     }
@@ -87,6 +118,13 @@ function describe(consequence: Consequence, subject: string): string {
       const { from, to, keepsSessions } = consequence;
       return `${subject} will move from ${from.join(", ")} to ${to.join(", ")}; sessions will ${keepsSessions ? "survive" : "end"}`;
     }
+    case "drop-address":
+      return `${consequence.addresses.join(", ")} will be removed from ${nodes}, and no longer be served`;
+    case "reassign-address":
+      return (
+        `${consequence.from} and ${consequence.to} will compete for ${consequence.addresses.join(", ")}: ` +
+        `remove the address from ${consequence.from} first, and add it to ${consequence.to} in a second change`
+      );
     case "deferred-stop":
       return `${subject} will stop on ${nodes} when maintenance ends: deleted from the configuration`;
     case "abandon":
@@ -96,6 +134,8 @@ function describe(consequence: Consequence, subject: string): string {
       );
     case "failed-check":
       return `${subject} cannot start on ${consequence.node}: ${consequence.reason}`;
+    case "failing-check":
+      return `the check ${subject} will fail on ${nodes}: ${consequence.reason}`;
     case "no-failover":
       return `${subject} will no longer fail over if ${consequence.node} is lost: ${consequence.reason}`;
     case "unsound":
@@ -108,6 +148,8 @@ function describe(consequence: Consequence, subject: string): string {
       return `the cluster will lose quorum, because ${consequence.remaining.join(", ")} will not have enough votes`;
     case "empty-backend":
       return `backend ${consequence.backend} of ${subject} will have no usable server on ${nodes}`;
+    case "exposed-path":
+      return `on ${consequence.node}, ${consequence.reason}`;
     case "overwrite-file":
       return `${consequence.path} on ${consequence.node} will be overwritten, but it ${consequence.difference}`;
   }

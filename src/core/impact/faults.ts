@@ -1,14 +1,13 @@
 /** Faults: the reasons why a node does not provide a service, or provides it only in part. */
-import { backendsIn, hasNoServerUp } from "../cib/backend-attributes.js";
-import { type ConfiguredCheck, isNeededBy, listChecks } from "../cib/checks.js";
+import { backendsIn, belongsToProxy, hasNoServerUp, isEmptyBackend } from "../cib/backend-attributes.js";
+import { type ConfiguredCheck, findCheck, isNeededBy, listChecks } from "../cib/checks.js";
 import { isFailedOperation } from "../cib/operation-result.js";
 import { operationKey } from "../cib/status.js";
 import { at } from "../model/collections.js";
 import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
-import { getOwn, memoize } from "../model/records.js";
+import { getOwn } from "../model/records.js";
 import type { ClusterView } from "../scheduler/current.js";
 import type { Activity, ObservedInstance } from "../scheduler/observe/observation.js";
-import type { NodeSettings } from "../scheduler/resolve/settings.js";
 import type { ServicePart } from "../scheduler/services.js";
 
 /** The ways in which a primitive does not run, from the most to the least telling. */
@@ -19,6 +18,8 @@ export type Fault =
   | { readonly kind: (typeof ABSENCES)[number]; readonly resource: ResourceId; readonly node?: NodeName }
   /** `resource` is the check. `reason` is public. */
   | { readonly kind: "check"; readonly resource: ResourceId; readonly node: NodeName; readonly reason: string }
+  /** The primitive runs, but its own check has no result yet. `restarting`: it has failed before. */
+  | { readonly kind: "starting" | "restarting"; readonly resource: ResourceId; readonly node: NodeName }
   /** A backend of a proxy has no server up. With `no-server` that holds for all of its backends. */
   | {
       readonly kind: "no-server" | "empty-backend";
@@ -39,7 +40,9 @@ export function isFatal({ kind }: Fault): boolean {
 /** The faults of these primitives on a node. `node` is an index in `view.settings.nodes`. */
 export function faultsOn(view: ClusterView, parts: readonly ServicePart[], node: number): Fault[] {
   return [
-    ...parts.flatMap((part) => absenceOf(view, part, node) ?? backendFaults(view, part.id, node)),
+    ...parts.flatMap(
+      (part) => absenceOf(view, part, node) ?? startingFault(view, part.id, node) ?? backendFaults(view, part.id, node),
+    ),
     ...checkFaults(view, checksOf(view, parts), node),
   ];
 }
@@ -51,7 +54,16 @@ export function checksOf({ input }: ClusterView, parts: readonly ServicePart[]):
   );
 }
 
-/** A check without a result is no fault. */
+/** A CIB file has no results, so nothing follows from their absence. */
+function startingFault({ input, settings, observation }: ClusterView, id: ResourceId, node: number): Fault | undefined {
+  if (input.status.imported || findCheck(input.configuration, id)?.owner !== "resource") return undefined;
+  const { name, conditions } = at(settings.nodes, node);
+  if (getOwn(conditions.checks, id)) return undefined;
+  const hasFailed = observation.instancesOf.get(id)?.some(({ failCounts }) => failCounts.length > 0);
+  return { kind: hasFailed ? "restarting" : "starting", resource: id, node: name };
+}
+
+/** The checks that fail on the node. */
 export function checkFaults({ settings }: ClusterView, checks: readonly ConfiguredCheck[], node: number): Fault[] {
   const { name, conditions } = at(settings.nodes, node);
   return checks.flatMap(({ id }) => {
@@ -104,16 +116,14 @@ function hasFailingMonitor(
 }
 
 function backendFaults({ settings }: ClusterView, resource: ResourceId, node: number): Fault[] {
-  const backends = nodeBackends(at(settings.nodes, node));
+  const backends = backendsIn(at(settings.nodes, node).attributes);
   const kind = hasNoServerUp(backends, resource) ? "no-server" : "empty-backend";
   return backends
-    .filter(({ backend, up, down }) => backend.startsWith(`${resource}.`) && up === 0 && down > 0)
+    .filter((each) => belongsToProxy(each.backend, resource) && isEmptyBackend(each))
     .map(({ backend }) => {
       return { kind, resource, node: at(settings.nodes, node).name, backend: backend.slice(resource.length + 1) };
     });
 }
-
-const nodeBackends = memoize(({ attributes }: NodeSettings) => backendsIn(attributes));
 
 /** One clause for the faults that resemble the first one. `label` names a primitive. Empty without faults. */
 export function describeFaults(faults: readonly Fault[], label = (id: ResourceId) => id): string {
@@ -130,6 +140,10 @@ export function describeFaults(faults: readonly Fault[], label = (id: ResourceId
       const check = describeFaults(faults.filter(({ kind }) => kind === "check"));
       return `${names} not running${where}${check && `, because ${check}`}`;
     }
+    case "starting":
+      return `${names} has not passed its check${where} yet`;
+    case "restarting":
+      return `${names} has failed, and has not passed its check since it was restarted${where}`;
     case "migrating":
       return `the migration of ${names} has not finished`;
     case "unobserved":

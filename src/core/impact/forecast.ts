@@ -1,4 +1,5 @@
 /** Runs the scheduler and simulates its transitions until the cluster has settled, and records what happens. */
+import { listChecks } from "../cib/checks.js";
 import { NO_CONDITIONS } from "../cib/conditions.js";
 import { preventsStart } from "../cib/readiness.js";
 import { withSecretValues } from "../cib/secret-values.js";
@@ -6,6 +7,7 @@ import { extractSchedulerInput } from "../client/scheduler-input.js";
 import { at } from "../model/collections.js";
 import { type NodeName, primitiveId, type ResourceId, sortedKeys, sortedNames } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
+import { publicText } from "../model/public-text.js";
 import { getOwn, mapValues } from "../model/records.js";
 import { applyGraph } from "../planner/apply-graph.js";
 import type { ClusterState } from "../protocol/client-api.js";
@@ -17,6 +19,8 @@ import { applyNodeEvents } from "./node-events.js";
 
 /** A readiness check which predicts that a primitive cannot start on a node. */
 export interface FailedCheck {
+  /** The primitive can start, but its health check would fail (health-checks.ts). */
+  readonly isHealthCheck?: boolean;
   readonly resource: ResourceId;
   readonly node: NodeName;
   readonly reason: string;
@@ -102,7 +106,7 @@ function settle(start: ScheduleInput, checks: readonly FailedCheck[], until: "id
     else actions.push(action);
     return failure && OcfRc.notInstalled;
   };
-  let input = start;
+  let input = withPassingResources(start);
   while (runs.length < limit) {
     const run = runScheduler(input);
     runs.push(run);
@@ -140,6 +144,19 @@ function withoutBlocks(input: ScheduleInput): ScheduleInput {
       problem.state === "blocked" ? { ...problem, state: "unready" as const } : problem,
     );
     return node.conditions ? { ...node, conditions: { ...conditions, readiness } } : node;
+  });
+  return withStatus(input, { nodes });
+}
+
+/** A resource that starts is expected to pass its own check. */
+function withPassingResources(input: ScheduleInput): ScheduleInput {
+  const own = listChecks(input.configuration).filter(({ owner }) => owner === "resource");
+  if (own.length === 0) return input;
+  const result = { state: "passing", since: input.now, reason: publicText`expected to pass` } as const;
+  const expected = Object.fromEntries(own.map(({ id }) => [id, result]));
+  const nodes = mapValues(input.status.nodes, (node) => {
+    const { conditions = NO_CONDITIONS } = node;
+    return { ...node, conditions: { ...conditions, checks: { ...expected, ...conditions.checks } } };
   });
   return withStatus(input, { nodes });
 }

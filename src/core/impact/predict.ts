@@ -4,6 +4,8 @@
  *
  * Never: the impact includes something that the cluster would do anyway.
  */
+
+import { findCheck } from "../cib/checks.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { type ResourceId, sortedKeys } from "../model/names.js";
 import { mapValues } from "../model/records.js";
@@ -12,22 +14,23 @@ import { assertWithinLimits } from "../scheduler/checked-view.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
 import type { Settings } from "../scheduler/resolve/settings.js";
 import { repairableFailures, resumedFailures } from "../scheduler/suspended-failures.js";
-import { NOT_MANAGED } from "./assessment.js";
 import { applyChange, type Change, isPartOf } from "./change.js";
-import { redefinedPrimitives } from "./checks.js";
+import { isActiveInSetup, isNewInSetup, redefinedPrimitives } from "./checks.js";
 import type { Consequence, Impact, Severity } from "./consequence.js";
+import { droppedAddresses, reassignedAddresses, withSuccessors } from "./dropped-addresses.js";
 import { type FailedCheck, type Forecast, forecast, schedulerInput } from "./forecast.js";
+import { failingChecks, redefinedChecks, withCheckResults } from "./health-checks.js";
 import { lostProtection, lostService } from "./resilience.js";
-import { deferredStops, LEASE_ENDS, serviceChanges, withReasons } from "./services.js";
+import { deferredStops, serviceChanges, withReasons } from "./services.js";
 
 /**
- * `checks` are the failures among the `proposedChecks`, and `now` is in milliseconds since 1970. Throws if the scheduler
- * cannot read the configuration before or after the changes.
+ * `failures` are those of the `proposedChecks` and `proposedHealthChecks`, and `now` is in milliseconds since 1970. Throws
+ * if the scheduler cannot read the configuration before or after the changes.
  */
 export function predictImpact(
   state: ClusterState,
   changes: readonly Change[],
-  checks: readonly FailedCheck[],
+  failures: readonly FailedCheck[],
   now: number,
 ): Impact {
   const changed = applyChanges(state, changes, now);
@@ -38,7 +41,15 @@ export function predictImpact(
   const next = currentView(input);
   const { settings } = next;
   const redefined = redefinedPrimitives(current.settings, settings);
-  const future = forecast(withoutProblems(applyChanges(changed, cleanups(current, next), now), redefined), checks, now);
+  const checks = failures.filter(({ isHealthCheck }) => !isHealthCheck);
+  const unhealthy = failures.filter(({ isHealthCheck }) => isHealthCheck);
+  // A check that only the last change adds has no result at first, and the scheduler acts on that.
+  const { configuration: prepared } = applyChanges(state, changes.slice(0, -1), now).revision;
+  const running = redefinedChecks(current.input.configuration, input.configuration).filter(
+    ({ id, owner }) => owner === "resource" || findCheck(prepared, id),
+  );
+  const checked = withCheckResults(changed, running, unhealthy);
+  const future = forecast(withoutProblems(applyChanges(checked, cleanups(current, next), now), redefined), checks, now);
   let unchanged: Forecast | undefined;
   const baseline = () => (unchanged ??= forecast(state, [], now));
 
@@ -56,14 +67,25 @@ export function predictImpact(
     const isToBlame = (id: ResourceId) => isNew || serviceOf(id, settings) === serviceOf(check.resource, settings);
     const causesOutage = future.failures.includes(check) && interrupted.some(isToBlame);
     if (!causesOutage && !checks.includes(check)) return [];
-    return { kind: "failed-check", ...check, severity: causesOutage ? "dangerous" : "harmful" } as const;
+    // A backup may be restored before the nodes have their software.
+    const breaksSetup =
+      changes.some(({ kind }) => kind === "replace-configuration") &&
+      isNewInSetup(check.resource, current.input.configuration, input.configuration);
+    // In maintenance, the outage would come only when that ends.
+    const failsOn = (node: string) => checks.some((each) => each.resource === check.resource && each.node === node);
+    const leavesNoNode = isActiveInSetup(check.resource, current) && remaining.every(failsOn);
+    const isDangerous = causesOutage || breaksSetup || leavesNoNode;
+    return { kind: "failed-check", ...check, severity: isDangerous ? "dangerous" : "harmful" } as const;
   });
   return [
     ...(losesQuorum
       ? [{ kind: "lose-quorum", remaining, severity: interrupted.length > 0 ? "dangerous" : "harmful" } as const]
       : []),
     ...failedChecks,
-    ...withReasons(services, future).map(rate),
+    ...failingChecks(state, current, future, unhealthy),
+    ...withSuccessors(withReasons(services, future), state.revision.configuration, future.view).map(rate),
+    ...droppedAddresses(current, state.revision.configuration, changed.revision.configuration).map(rate),
+    ...reassignedAddresses(current, state.revision.configuration, changed.revision.configuration).map(rate),
     ...deferredStops(future.view)
       .filter(({ resource }) => current.settings.resourcesById.has(resource))
       .map(rate),
@@ -118,12 +140,14 @@ function severityOf(consequence: Consequence, changes: readonly Change[], state:
     case "demote":
     case "restart":
       // The administrator expects maintenance to keep the address up.
-      if (consequence.reason === LEASE_ENDS) return "dangerous";
+      if (consequence.endsLease) return "dangerous";
       return changes.some((change) => asksForInterruption(change, consequence.resource, state))
         ? "requested"
         : "harmful";
+    case "reassign-address":
+      return "dangerous";
     case "no-failover":
-      return consequence.reason === NOT_MANAGED ? "harmless" : "harmful";
+      return consequence.unmanaged ? "harmless" : "harmful";
     default:
       return "harmful";
   }

@@ -38,7 +38,8 @@ export function lostService(future: Forecast, baseline: () => Forecast, checks: 
   const served = assess(baseline(), []).filter(({ nodes }) => nodes.length > 0);
   const partsOf = (services: readonly ServiceAssessment[]) =>
     services.flatMap(({ parts }) => parts.map(({ id }) => id));
-  const [wereServed, couldFailOver] = [partsOf(served), partsOf(served.filter((each) => !fatalLoss(each)))];
+  const wereServed = partsOf(served);
+  const couldFailOver = partsOf(served.filter((each) => !fatalLoss(each)));
   const single = holdings(future).map(({ primitive }) => primitive.id);
   return atRisk.flatMap((service): Consequence[] => {
     const loss = fatalLoss(service);
@@ -46,7 +47,13 @@ export function lostService(future: Forecast, baseline: () => Forecast, checks: 
     if (loss)
       return parts
         .filter((id) => single.includes(id) && couldFailOver.includes(id))
-        .map((resource) => ({ kind: "no-failover", resource, node: loss.node, reason: loss.reason }));
+        .map((resource) => ({
+          kind: "no-failover",
+          resource,
+          node: loss.node,
+          reason: loss.reason,
+          unmanaged: loss.unmanaged === true,
+        }));
     const isNew = wereServed.includes(parts[0] ?? "");
     return isNew ? [{ kind: "unsound", resource: service.id, reason: service.cause ?? "" }] : [];
   });

@@ -1,6 +1,6 @@
 /** Reads from a forecast which services start, stop, restart or move. */
-import { ADDRESS_AGENTS, isRoutedAddress } from "../cib/address-agents.js";
-import { waitsForDrain } from "../handover/settings.js";
+
+import { isAddressAgent, isRoutedAddress, waitsForDrain } from "../cib/agent-traits.js";
 import { at, groupBy } from "../model/collections.js";
 import { parseDuration } from "../model/duration.js";
 import { type NodeName, primitiveId, type ResourceId, sortedNames } from "../model/names.js";
@@ -8,16 +8,18 @@ import type { ClusterView } from "../scheduler/current.js";
 import { summarize } from "../scheduler/explain/summary.js";
 import type { ResourceAction } from "../scheduler/graph.js";
 import { protectionOf } from "../scheduler/protection.js";
+import { isHelper } from "../scheduler/services.js";
 import { directDependencies } from "../scheduler/takeover.js";
 import type { Consequence, ServiceChange } from "./consequence.js";
 import { type Forecast, type Location, locations, NOWHERE } from "./forecast.js";
 
-export const LEASE_ENDS =
+const LEASE_ENDS =
   "a leased address ends with its daemon, even if it is not managed; move it first, or use `crm cluster restart`";
 
 /** The fate of each primitive, from `current` to the end of the forecast. */
 export function serviceChanges(current: ClusterView, future: Forecast): Consequence[] {
-  const [before, after] = [locations(current), locations(future.view)];
+  const before = locations(current);
+  const after = locations(future.view);
   const operations = groupBy(
     future.actions.filter((action) => action.kind === "resource"),
     ({ resource }) => primitiveId(resource),
@@ -34,6 +36,9 @@ export function serviceChanges(current: ClusterView, future: Forecast): Conseque
         (node) => future.state.status.nodes[node]?.state === "left" && !nodesOf(own, "stop").includes(node),
       );
       const settings = current.settings.resourcesById.get(id);
+      // A deleted check needs no successor. If a service depends on it, that service has a consequence of its own.
+      if (settings?.kind === "primitive" && isHelper(settings) && !future.view.settings.resourcesById.has(id))
+        return [];
       const isLeased = (node: NodeName) =>
         settings?.kind === "primitive" && protectionOf(current, settings, node).kind === "lease";
       if (abandoned.length > 0 && !abandoned.some(isLeased))
@@ -42,7 +47,7 @@ export function serviceChanges(current: ClusterView, future: Forecast): Conseque
         keepsSessions(id, from.serving, operations, future),
       );
       return changes.map((each) =>
-        each.kind === "stop" && abandoned.length > 0 ? { ...each, reason: LEASE_ENDS } : each,
+        each.kind === "stop" && abandoned.length > 0 ? { ...each, reason: LEASE_ENDS, endsLease: true } : each,
       );
     }),
   ];
@@ -101,7 +106,7 @@ function keepsSessions(
   const own = operations.get(id) ?? [];
   const migration = own.find(({ operation }) => operation === "migrate_to");
   if (!migration || nodesOf(own, "start").length > 0 || failures.some(({ resource }) => resource === id)) return false;
-  if (!ADDRESS_AGENTS.includes(migration.agent.type)) return true;
+  if (!isAddressAgent(migration.agent)) return true;
   if (isRoutedAddress(migration.agent) || parseDuration(migration.params.drain_timeout ?? "") === 0) return false;
   const related = [...directDependencies(at(runs, 0).model)].flatMap(([dependent, primaries]) => {
     if (dependent.id === id) return primaries;
@@ -110,7 +115,7 @@ function keepsSessions(
   return related
     .flatMap((other) => operations.get(other) ?? [])
     .filter(({ operation, node }) => operation === "stop" && sources.includes(node))
-    .every(({ agent }) => ADDRESS_AGENTS.includes(agent.type) || waitsForDrain(agent));
+    .every(({ agent }) => isAddressAgent(agent) || waitsForDrain(agent));
 }
 
 /** Adds the scheduler's first reason to each stop and demotion. */

@@ -4,14 +4,15 @@
  */
 
 import type { Configuration, Values } from "../cib/configuration.js";
-import type { JoinTokenRecord } from "../cib/credentials.js";
+import { type AdmissionRecord, type Credentials, type JoinTokenRecord, withoutAdmission } from "../cib/credentials.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
 import { usesWatchdogFencing } from "../cib/options/registry.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { RefusalCode } from "../model/refusal.js";
-import type { MembershipEdit } from "../quorum/membership-edits.js";
+import { applyMembershipEdits, type MembershipEdit } from "../quorum/membership-edits.js";
+import { allowsTwoNode } from "../quorum/membership-validation.js";
 
 export interface JoiningNode {
   readonly node: NodeName;
@@ -32,6 +33,25 @@ export function admitNode(membership: MembershipConfig, { node, addresses }: Joi
   return { kind: "refused", code: "already-exists", message };
 }
 
+/** The membership configuration with the joining node, from which that node starts its daemon. */
+export function membershipAfterJoin(membership: MembershipConfig, joiner: JoiningNode): MembershipConfig {
+  const admission = admitNode(membership, joiner);
+  const edited = applyMembershipEdits(membership, admission.kind === "new" ? admission.edits : []);
+  return edited.kind === "edited" ? edited.config : membership;
+}
+
+/** Reverses the edits of `admitNode`, as far as an administrator has not changed the cluster since. */
+export function undoAdmission(
+  membership: MembershipConfig,
+  { node, quorumBefore }: AdmissionRecord,
+): readonly MembershipEdit[] {
+  const removal = { kind: "remove-node", node } as const;
+  const edited = applyMembershipEdits(membership, [removal]);
+  if (edited.kind === "refused" || !quorumBefore?.twoNode || !allowsTwoNode(edited.config)) return [removal];
+  const set = { two_node: "true", wait_for_all: String(quorumBefore.waitForAll) };
+  return [removal, { kind: "quorum", set, remove: [] }];
+}
+
 /** A third node turns off `two_node` and `wait_for_all`, so that two of three nodes can start after a power failure. */
 function disableTwoNode({ quorum }: MembershipConfig): readonly MembershipEdit[] {
   return quorum.twoNode ? [{ kind: "quorum", set: { two_node: "false", wait_for_all: "false" }, remove: [] }] : [];
@@ -41,10 +61,9 @@ function disableTwoNode({ quorum }: MembershipConfig): readonly MembershipEdit[]
  * The quorum options to set after the cluster has grown, if any. Call this only after the new node has joined: with
  * `two_node`, a first node whose peer never arrived could not restart alone. Watchdog fencing excludes `two_node`.
  */
-export function quorumForSize({ nodes, quorum }: MembershipConfig, configuration: Configuration): Values | undefined {
+export function quorumForSize(membership: MembershipConfig, configuration: Configuration): Values | undefined {
   if (usesWatchdogFencing(configuration)) return undefined;
-  const hasTwoNodes = Object.keys(nodes).length === 2;
-  return hasTwoNodes && !quorum.twoNode && !quorum.witness && !quorum.autoTieBreaker ? { two_node: "true" } : undefined;
+  return !membership.quorum.twoNode && allowsTwoNode(membership) ? { two_node: "true" } : undefined;
 }
 
 // The limits of join tokens. Times are milliseconds since 1970.
@@ -63,4 +82,19 @@ const MAX_CLOCK_SKEW_MS: Millis = 60_000;
  */
 export function unexpiredTokens(tokens: readonly JoinTokenRecord[], now: number): readonly JoinTokenRecord[] {
   return tokens.filter(({ created, expires }) => created - MAX_CLOCK_SKEW_MS <= now && now < expires);
+}
+
+/** Whether the join token that a machine has redeemed is still valid. `now` is in milliseconds since the epoch. */
+export function isInvited({ tokens }: Credentials, node: NodeName, now: number): boolean {
+  return unexpiredTokens(tokens, now).some(({ pending }) => pending.includes(node));
+}
+
+/** Drops the expired tokens, and the joins that were abandoned before they changed the node list. */
+export function withoutExpired(credentials: Credentials, now: number): Credentials {
+  const { tokens, admissions = [] } = credentials;
+  const abandoned = admissions.filter(({ node, quorumBefore }) => !quorumBefore && !isInvited(credentials, node, now));
+  return {
+    ...abandoned.map(({ node }) => node).reduce(withoutAdmission, credentials),
+    tokens: unexpiredTokens(tokens, now),
+  };
 }

@@ -1,11 +1,15 @@
 /** Compares quorate.yaml with the cluster, which takes precedence, and names the command that removes a difference. */
 
+import type { DeclaredFile } from "../cib/applied-file/declarations.js";
+import { mergeFile } from "../cib/applied-file/merge.js";
+import { ageOfFile, type FileAge } from "../cib/applied-file/record.js";
 import type { Configuration } from "../cib/configuration.js";
 import { diffConfigurations } from "../cib/editing/diff.js";
 import { restoreIds } from "../cib/editing/restore-ids.js";
 import { isEmptyVersion, NO_REVISION } from "../cib/history.js";
 import { describeMembershipChanges } from "../cib/membership-changes.js";
 import { type MembershipConfig, nodesById } from "../cib/membership-config.js";
+import { differingObjects } from "../cib/objects.js";
 import { keepOperatingState } from "../cib/operating-state.js";
 import { quorumValues } from "../cib/options/quorum-options.js";
 import type { Revision } from "../cib/revision.js";
@@ -19,7 +23,9 @@ interface ClusterFile {
   readonly cluster: Name;
   readonly membership: MembershipConfig;
   /** Absent if the file leaves the resources to commands. */
-  readonly configuration?: Configuration | undefined;
+  readonly content?: DeclaredFile | undefined;
+  /** In milliseconds since 1970. */
+  readonly modifiedAt: number;
 }
 
 export interface ComparedCluster {
@@ -29,7 +35,7 @@ export interface ComparedCluster {
   readonly revisions: readonly Revision[];
 }
 
-/** Describes the first difference, as the rest of a sentence about the file. Operating state is no difference. */
+/** Describes the first difference, as the rest of a sentence about the file. What only commands have set is no difference. */
 export function describeFileDrift(
   file: ClusterFile,
   { name, membership, revisions }: ComparedCluster,
@@ -44,11 +50,40 @@ export function describeFileDrift(
       : membershipRemedy(membership, file.membership);
     return publicText`differs from the cluster (${change}); ${remedy}`;
   }
-  if (!file.configuration || isEmptyVersion(revision.version)) return undefined;
-  const current = revision.configuration;
-  const wanted = keepOperatingState(current, restoreIds(file.configuration, current), revisions).configuration;
+  if (!file.content || isEmptyVersion(revision.version)) return undefined;
+  const { configuration: current, applied } = revision;
+  const merged = restoreIds(mergeFile(current, applied, file.content), current);
+  const wanted = keepOperatingState(current, merged, applied).configuration;
   if (diffConfigurations(current, wanted).length === 0) return undefined;
-  return publicText`differs from the cluster's configuration; update the file, or apply it with \`crm configure apply ${file.path}\` on that node`;
+  const advice = adviceFor(ageOfFile(applied, file.content, file.modifiedAt), file.path);
+  return publicText`differs from the cluster in ${nameDifferences(current, wanted)}, ${advice}`;
+}
+
+function adviceFor(age: FileAge, path: Name): PublicText {
+  switch (age) {
+    case "newer":
+      return publicText`and is newer than the applied file; run \`crm configure apply ${path}\` there`;
+    case "older":
+      return publicText`and is older than the applied file; replace it with that file`;
+    case "same":
+      return publicText`because a command changed the cluster after the file was applied; update the file`;
+    case "unknown":
+      return publicText`and may be out of date; \`crm configure apply ${path} --dry-run\` there shows the differences`;
+  }
+}
+
+/** Heartbeats carry the description, so it names only a few objects. */
+const MAX_NAMED_OBJECTS = 3;
+const MAX_NAME_LENGTH = 40;
+const SECTIONS_WITH_PUBLIC_IDS = ["resources", "constraints", "nodes"];
+
+function nameDifferences(current: Configuration, wanted: Configuration): Name {
+  const all = differingObjects(current, wanted).map(([section = "", ...ids]) =>
+    SECTIONS_WITH_PUBLIC_IDS.includes(section) ? (ids.at(-1) ?? section).slice(0, MAX_NAME_LENGTH) : section,
+  );
+  const names = [...new Set(all)];
+  const shown = names.slice(0, MAX_NAMED_OBJECTS).join(", ") || "the order of its objects";
+  return names.length > MAX_NAMED_OBJECTS ? `${shown} and ${names.length - MAX_NAMED_OBJECTS} more` : shown;
 }
 
 function membershipRemedy(current: MembershipConfig, wanted: MembershipConfig): PublicText {
@@ -61,7 +96,8 @@ function membershipRemedy(current: MembershipConfig, wanted: MembershipConfig): 
 }
 
 function nodeCommand(node: NodeName, current: MembershipConfig, wanted: MembershipConfig): Name | undefined {
-  const [before, after] = [getOwn(current.nodes, node), getOwn(wanted.nodes, node)];
+  const before = getOwn(current.nodes, node);
+  const after = getOwn(wanted.nodes, node);
   if (!after) return `crm cluster remove ${node}`;
   if (!before) return `crm cluster add ${node} ${after.addresses.join(",")} ${after.id}`;
   if (after.addresses.length < before.addresses.length) return `crm corosync link remove ${after.addresses.length}`;
@@ -73,7 +109,8 @@ function nodeCommand(node: NodeName, current: MembershipConfig, wanted: Membersh
 }
 
 function quorumCommand(current: MembershipConfig, wanted: MembershipConfig): Name | undefined {
-  const [before, after] = [quorumValues(current.quorum), quorumValues(wanted.quorum)];
+  const before = quorumValues(current.quorum);
+  const after = quorumValues(wanted.quorum);
   const set = Object.entries(after).filter(([name, value]) => before[name] !== value);
   const assignments = set.map(([name, value]) => `${name}=${value.replaceAll(" ", "\\ ")}`);
   if (set.length > 0) return `crm cluster quorum set ${assignments.join(" ")}`;

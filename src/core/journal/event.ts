@@ -87,6 +87,8 @@ export type JournalEvent =
       readonly time: number;
       /** The revision was written on the losing side of a partition. It stays in the history but is not applied. */
       readonly orphaned: boolean;
+      /** The primitives that the revision deletes, up to a limit. Absent if there are none. */
+      readonly deleted?: readonly ResourceId[];
     }
   /** A fencing action was requested (the record is pending) or has finished. */
   | { readonly kind: "fencing"; readonly record: FencingRecord }

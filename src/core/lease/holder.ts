@@ -18,8 +18,18 @@ import type { Step } from "../model/step.js";
 import type { Timing } from "../model/timing.js";
 import { sameViewId, type ViewId } from "../model/view-id.js";
 import { acknowledgedClaimEnd, askedClaimMs, updateClaim } from "./claims.js";
-import type { AddressState, HolderState, Lease, LeaseEffect } from "./state.js";
-import { addressState, expiredAddresses, gateProblem, heldLeases, isLease, lifetimeEnd } from "./state.js";
+import {
+  type AddressState,
+  addressState,
+  expiredAddresses,
+  gateProblem,
+  type HolderState,
+  heldLeases,
+  isLease,
+  type Lease,
+  type LeaseEffect,
+  lifetimeEnd,
+} from "./state.js";
 import {
   AGENT_WAIT_MS,
   addingDeadline,

@@ -112,7 +112,8 @@ export function onlyRenewed(before: HolderState, after: HolderState, now: Millis
   return (
     before.gate === after.gate &&
     Object.keys({ ...before.addresses, ...after.addresses }).every((resource) => {
-      const [was, is] = [addressState(before, resource), addressState(after, resource)];
+      const was = addressState(before, resource);
+      const is = addressState(after, resource);
       return was === is || (isRunning(was) && isRunning(is));
     })
   );

@@ -16,8 +16,16 @@
 import { compareNames, type NodeName } from "../model/names.js";
 import { compareViewIds, sameViewId, type ViewId } from "../model/view-id.js";
 import { type CliquePreference, partitionIntoCliques } from "./clique.js";
-import type { NodeSet } from "./node-set.js";
-import { addRank, differenceSize, emptySet, hasRank, intersection, setFromRanks, withRank } from "./node-set.js";
+import {
+  addRank,
+  differenceSize,
+  emptySet,
+  hasRank,
+  intersection,
+  type NodeSet,
+  setFromRanks,
+  withRank,
+} from "./node-set.js";
 import { impairedPathsTo, isUnreliable } from "./path-quality.js";
 import { type MembershipState, sameMember } from "./state.js";
 import { type Member, memberNames, type View } from "./view.js";

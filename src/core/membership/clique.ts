@@ -11,8 +11,16 @@
  * a better result. It is exact on small inputs. On a badly fragmented network it returns the best result within its
  * budget.
  */
-import type { NodeSet } from "./node-set.js";
-import { addRank, compareSets, differenceSize, hasRank, intersection, sizeOf, withRank } from "./node-set.js";
+import {
+  addRank,
+  compareSets,
+  differenceSize,
+  hasRank,
+  intersection,
+  type NodeSet,
+  sizeOf,
+  withRank,
+} from "./node-set.js";
 
 /**
  * Tie-breakers between cliques of equal size: more nodes of `sound`, more nodes of `kept`, containing `first`, and then
@@ -51,7 +59,10 @@ function largestClique(nodes: NodeSet, links: readonly NodeSet[], preference: Cl
     if (size < bestSize) return;
     const isolated = mostIsolated(candidates, links);
     if (isolated === undefined) {
-      if (size > bestSize || isBetter(candidates, best, preference)) [best, bestSize] = [candidates, size];
+      if (size > bestSize || isBetter(candidates, best, preference)) {
+        best = candidates;
+        bestSize = size;
+      }
       return;
     }
     search(withRank(candidates, isolated, false));
@@ -75,7 +86,10 @@ function mostIsolated(nodes: NodeSet, links: readonly NodeSet[]): number | undef
   for (let node = 0; node < links.length; node++) {
     if (!hasRank(nodes, node)) continue;
     const missing = differenceSize(nodes, links[node] ?? []) - 1;
-    if (missing > 0 && missing >= mostMissing) [mostIsolatedNode, mostMissing] = [node, missing];
+    if (missing > 0 && missing >= mostMissing) {
+      mostIsolatedNode = node;
+      mostMissing = missing;
+    }
   }
   return mostIsolatedNode;
 }

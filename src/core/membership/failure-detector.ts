@@ -18,13 +18,16 @@ import { chooseCoordinator, findCandidateView, findSoundMajority } from "./candi
 import type { Heartbeat, OverduePeer } from "./heartbeat.js";
 import { hasRank, type NodeSet, setFromRanks, withRank } from "./node-set.js";
 import { findPacketLoss, gradePaths, measureLoss } from "./path-quality.js";
-import type { MembershipEffect, MembershipState, MembershipStep, Peer } from "./state.js";
 import {
   buildRoster,
   HEARTBEATS_PER_TOKEN,
   isExcluded,
+  type MembershipEffect,
+  type MembershipState,
+  type MembershipStep,
   NEVER,
   overdueAfterMs,
+  type Peer,
   sameMembers,
   silenceMs,
   updateState,

@@ -12,8 +12,15 @@
  */
 import type { NodeName } from "../model/names.js";
 import { trace } from "../model/trace.js";
-import type { FlapRecord, MembershipEffect, MembershipState } from "./state.js";
-import { heartbeatIntervalMs, NEVER, silenceMs, updateState } from "./state.js";
+import {
+  type FlapRecord,
+  heartbeatIntervalMs,
+  type MembershipEffect,
+  type MembershipState,
+  NEVER,
+  silenceMs,
+  updateState,
+} from "./state.js";
 import { type Member, memberNames, type View } from "./view.js";
 
 /** The number of flaps without a penalty. */

@@ -60,8 +60,8 @@ export interface PeerInfo {
   readonly tokenMs?: Millis;
   /** The timing of the sender's newest revision. */
   readonly timing?: Timing;
-  /** The sender's key file no longer holds the key that it uses. */
-  readonly hasWrongKeyFile?: boolean;
+  /** Why a restarted daemon could not use the sender's key file, with the path and the remedy. */
+  readonly keyFileProblem?: PublicText;
   /** The digest of the sender's quorate.yaml, while the sender is ready to load its resources (peers/node-file.ts). */
   readonly fileDigest?: string;
   /** See `NodeFileReport`. */
@@ -72,6 +72,8 @@ export interface PeerInfo {
   readonly etcdProblem?: string;
   /** See `NodeSettings`. */
   readonly bootId?: number;
+  /** The highest generation among the sender's peers (peers/generations.ts). Absent means 0. */
+  readonly heardGeneration?: number;
 }
 
 /** Heartbeat acknowledgements, which renew the membership leases of peers (lease/acks.ts). */

@@ -148,6 +148,8 @@ export function stepMembership(state: MembershipState, input: MembershipInput, n
       return handleEpochPersisted(state, input.epoch, input.error, now);
     case "nodes":
       return review(updateRoster(state, input.nodeIds), now);
+    case "start-over":
+      return startOver(state, now);
     case "timing":
       return applyTiming(state, input.timing, now);
     case "incarnation-persisted":
@@ -273,6 +275,12 @@ function handleMessage(
     case "leave":
       return evict(state, { node: from, incarnation: input.incarnation }, now);
   }
+}
+
+function startOver(state: MembershipState, now: number): MembershipStep {
+  const graceUntil = now + state.settings.tokenMs;
+  const next = updateState(state, { view: undefined, attempt: { kind: "none" }, allSeen: false, graceUntil });
+  return stopActing(next, { name: "membership.started-over", fields: {}, text: "the node list was replaced" }, now);
 }
 
 /** Forms the current view again, with a higher epoch. */

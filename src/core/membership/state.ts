@@ -243,6 +243,8 @@ export type MembershipInput =
   | { readonly kind: "epoch-persisted"; readonly epoch: number; readonly error?: string }
   /** The cluster's node list has changed. */
   | { readonly kind: "nodes"; readonly nodeIds: Readonly<Record<NodeName, number>> }
+  /** The node list so far was not the cluster's. Forgets the views that were formed under it. */
+  | { readonly kind: "start-over" }
   | { readonly kind: "timing"; readonly timing: Timing }
   | { readonly kind: "incarnation-persisted"; readonly error?: string }
   | { readonly kind: "exclusions"; readonly exclusions: Exclusions }

@@ -15,18 +15,21 @@ import { reachableWithin } from "./failure-detector.js";
 import { countFailedJoins, countFlaps, traceFlapping } from "./flap-damping.js";
 import type { MembershipMessage } from "./messages.js";
 import { markLate } from "./path-quality.js";
-import type { MembershipSettings, MembershipState, MembershipStep, ViewChangeAttempt } from "./state.js";
 import {
   formatMembers,
   HEARTBEATS_PER_TOKEN,
   heartbeatIntervalMs,
   isExcluded,
+  type MembershipSettings,
+  type MembershipState,
+  type MembershipStep,
   otherNodes,
   overdueAfterMs,
   sameMember,
   scheduleReview,
   stopActing,
   updateState,
+  type ViewChangeAttempt,
 } from "./state.js";
 import { type Member, memberNames, type View } from "./view.js";
 

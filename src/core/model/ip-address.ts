@@ -38,7 +38,8 @@ function isIpv4(text: string): boolean {
 function ipv6Groups(text: string): number[] | undefined {
   const halves = text.split("::");
   if (text.length > 45 || halves.length > 2) return undefined;
-  const [head, tail] = [hexGroups(halves[0] ?? "", halves.length === 1), hexGroups(halves[1] ?? "", true)];
+  const head = hexGroups(halves[0] ?? "", halves.length === 1);
+  const tail = hexGroups(halves[1] ?? "", true);
   if (!head || !tail) return undefined;
   const missing = 8 - head.length - tail.length;
   if (halves.length === 1) return missing === 0 ? head : undefined;

@@ -22,7 +22,8 @@ export function parseTime(text: string): number | undefined {
   if (text.trim().toLowerCase() === "epoch") return 0;
   const parts = TIMESTAMP.exec(text.trim())?.groups;
   if (!parts) return undefined;
-  const [date, clock] = [parseDate(parts), parseClock(parts)];
+  const date = parseDate(parts);
+  const clock = parseClock(parts);
   if (date === undefined || clock === undefined) return undefined;
   const offset = Number(parts.offsetHour ?? 0) * HOUR + Number(parts.offsetMinute ?? 0) * MINUTE;
   return date + clock + (parts.sign === "-" ? offset : -offset);

@@ -47,12 +47,16 @@ const TOKEN = /\{(\d+)(?:,(\d*))?\}|\\Q.*?(?:\\E|$)|\\.|\[\^?\]?(?:\[:\^?\w+:\]|
 export function patternSize(source: string): number {
   if (source.length > MAX_PATTERN_SIZE) return source.length;
   const groupStarts: number[] = [];
-  let [size, atomStart] = [0, 0];
+  let size = 0;
+  let atomStart = 0;
   for (const [token, min, max] of source.matchAll(TOKEN)) {
     if (token === "(") groupStarts.push(size++);
     else if (token === ")") atomStart = groupStarts.pop() ?? 0;
     else if (min !== undefined) size += Math.max(1, size - atomStart) * Math.max(0, Number(max || min) - 1);
-    else [atomStart, size] = [size, size + (token.startsWith("\\Q") ? token.length : 1)];
+    else {
+      atomStart = size;
+      size = size + (token.startsWith("\\Q") ? token.length : 1);
+    }
     if (size > MAX_PATTERN_SIZE) break;
   }
   return size;

@@ -23,6 +23,8 @@ type Subsystem =
   | "links"
   | "alert"
   | "node"
+  // The events of this node, for its own log. The DC reports the same facts for the cluster.
+  | "local"
   | "ticket"
   | "etcd"
   | "witness";

@@ -3,7 +3,7 @@
  */
 
 import { findOrphans } from "../cib/history.js";
-import { formatVersion } from "../cib/revision.js";
+import { versionKey } from "../cib/revision.js";
 import { journalLinkChanges } from "./journal/link-events.js";
 import { journalRevision, recordLocalEvent } from "./journal/replication.js";
 import type { NodeState, StepContext } from "./subsystems.js";
@@ -33,7 +33,7 @@ function journalRevisionWrites(context: StepContext, before: NodeState): void {
 }
 
 function journalOrphans(context: StepContext, before: NodeState): void {
-  const knownOrphans = findOrphans(before.revisions).map(({ revision }) => formatVersion(revision.version));
+  const knownOrphans = findOrphans(before.revisions).map(({ revision }) => versionKey(revision.version));
   for (const { revision } of findOrphans(context.state.revisions))
-    if (!knownOrphans.includes(formatVersion(revision.version))) journalRevision(context, revision, true);
+    if (!knownOrphans.includes(versionKey(revision.version))) journalRevision(context, revision, true);
 }

@@ -4,7 +4,7 @@ import { maskExitReason } from "../access/secret-masking.js";
 import { actingView } from "../membership/membership.js";
 import type { Member } from "../membership/view.js";
 import type { NodeName } from "../model/names.js";
-import { type NodeInput, WRITE_IN_DOUBT } from "../protocol/host-io.js";
+import type { NodeInput } from "../protocol/host-io.js";
 import type { PeerMessage } from "../protocol/peer-messages.js";
 import { markWriteInDoubt } from "./config/commit.js";
 import { newestRevision } from "./context/queries.js";
@@ -21,13 +21,16 @@ const ROUTING = {
       if (context.state.dc) expireWrites(context);
     },
     message: (context, { from, incarnation, message }) => handleMessage(context, { node: from, incarnation }, message),
-    persisted(context, { correlationId, error }) {
+    persisted(context, { correlationId, error, isInDoubt = false }) {
       const purpose = context.finishWrite(correlationId);
-      if (purpose) routeWrite(context, purpose, error);
+      if (purpose) routeWrite(context, purpose, error, isInDoubt);
     },
   },
   messagesToDc: {
-    acknowledge: (context, { number, error }, from) => handleAcknowledgement(context, from.node, number, error),
+    acknowledge(context, { number, error, isInDoubt }, from) {
+      if (isInDoubt) markWriteInDoubt(context, from.node);
+      handleAcknowledgement(context, from.node, number, error);
+    },
   },
 } as const satisfies Handlers<NodeState>;
 
@@ -50,13 +53,13 @@ const routeContinuation = router<Handled<"continuations">>("continuations");
 
 /** Returns a function that calls every handler that the table `name` has for an event's kind. */
 function router<Event extends { readonly kind: string }>(name: Table) {
-  type Handler = (context: StepContext, event: Event, detail: unknown) => void;
+  type Handler = (context: StepContext, event: Event, ...details: unknown[]) => void;
   const handlers = new Map<string, Handler[]>();
   const owners: readonly Handlers<NodeState>[] = [SHARED_HANDLERS, ROUTING, ...subsystems];
   for (const [kind, handler] of owners.flatMap((owner) => Object.entries(owner[name] ?? {})))
     handlers.set(kind, [...(handlers.get(kind) ?? []), handler as Handler]);
-  return (context: StepContext, event: Event, detail?: unknown): void => {
-    for (const handler of handlers.get(event.kind) ?? []) handler(context, event, detail);
+  return (context: StepContext, event: Event, ...details: unknown[]): void => {
+    for (const handler of handlers.get(event.kind) ?? []) handler(context, event, ...details);
   };
 }
 
@@ -71,10 +74,11 @@ function maskSecrets(state: NodeState, input: NodeInput): NodeInput {
     case "fence-agent-finished":
     case "readiness-checked":
       return { ...input, result: maskExitReason(input.result, newestRevision(state)) } as typeof input;
+    case "alert-finished":
     case "file-task-finished": {
       if (input.result.error === undefined) return input;
       const { exitReason: error } = maskExitReason({ exitReason: input.result.error }, newestRevision(state));
-      return { ...input, result: { ...input.result, error } };
+      return { ...input, result: { ...input.result, error } } as typeof input;
     }
     default:
       return input;
@@ -97,7 +101,6 @@ function expireWrites(context: StepContext): void {
 }
 
 function handleAcknowledgement(context: StepContext, from: NodeName, sequence: number, error: string): void {
-  if (error.includes(WRITE_IN_DOUBT)) markWriteInDoubt(context, from);
   const completed = recordAcknowledgement(context, from, sequence, error);
   if (completed && completed.then.kind !== "nothing") routeContinuation(context, completed.then, completed.error);
 }

@@ -18,7 +18,7 @@ import { handleSchedulerFailure, handleTransitionPlan } from "./controller/trans
 import { restartFailingCheck } from "./executor/checks.js";
 import { handleClearedHistory } from "./executor/deleted-resources.js";
 import { runForcedOperation } from "./executor/forced-operations.js";
-import { executeOperation, stopClearedMonitors } from "./executor/operations.js";
+import { executeOperation, stopClearedMonitors, withPreviousAddresses } from "./executor/operations.js";
 import { queryDevice } from "./fencer/device-queries.js";
 import {
   isFromFencedDaemon,
@@ -38,6 +38,7 @@ import { prepareActivation } from "./leases/addresses.js";
 import { recordHeartbeatAcks } from "./leases/membership-lease.js";
 import { checkRequiredLevel } from "./peers/compatibility.js";
 import { extendReservation } from "./peers/epoch-reservation.js";
+import { recordGeneration } from "./peers/generations.js";
 import { receiveOnLink } from "./peers/links.js";
 import { recordPeerStall } from "./peers/pause-detection.js";
 import { recordPeerInfo } from "./peers/peer-info.js";
@@ -88,9 +89,10 @@ export const SHARED_HANDLERS = {
       acknowledge(context, message, "");
     },
     execute(context, message) {
-      prepareActivation(context, message.operation);
-      restartFailingCheck(context, message.operation);
-      executeOperation(context, message, (spec) =>
+      const operation = withPreviousAddresses(context, message.operation);
+      prepareActivation(context, operation);
+      restartFailingCheck(context, operation);
+      executeOperation(context, { ...message, operation }, (spec) =>
         withoutConflictCheck(context, withDuplicateHints(context.state, spec)),
       );
     },
@@ -106,6 +108,8 @@ export const SHARED_HANDLERS = {
 /** Ignores heartbeats from nodes that are not in the membership configuration. */
 function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
   if (!Object.hasOwn(context.state.nodeIds, input.from) || !receiveOnLink(context, input)) return;
+  // Even from a daemon that counts as fenced: the partition that fenced it may be the one that was overruled.
+  recordGeneration(context, input.from, input.heartbeat);
   if (handleFencingEvidence(context, input.from, input.heartbeat)) return;
   if (exitIfOutdated(context, checkRequiredLevel(context, input.heartbeat))) return;
   recordPeerStall(context, input.from, input.heartbeat);

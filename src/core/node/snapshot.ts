@@ -26,6 +26,7 @@ export function clusterState(state: NodeState): ClusterState {
   const etcd = etcdStatus(state);
   const faults = [...membership.packetLoss.map(packetLossReport), ...faultReports(state), ...gateFaultReports(state)];
   const mismatches = mismatchReports(state);
+  const isJoining = newestRevision(state).credentials?.admissions?.some(({ node }) => node === settings.self);
   return {
     cluster: settings.cluster,
     self: settings.self,
@@ -43,6 +44,7 @@ export function clusterState(state: NodeState): ClusterState {
     stalls: stallReports(state),
     ...(faults.length > 0 ? { faults } : {}),
     ...(mismatches.length > 0 ? { mismatches } : {}),
+    ...(isJoining && { isJoining }),
     peers: peerReports(state),
     ...(witness ? { witness } : {}),
     ...(etcd ? { etcd } : {}),

@@ -76,7 +76,7 @@ function checkMove(input: ScheduleInput, move: OneShotMove): Refusal | undefined
     const reason =
       verificationError(run) ??
       (placementReasons(explainedRun, id, move.to).join("; ") || "no other node scores higher");
-    const details = ["crm explain", id, ...(move.to === undefined ? [] : [move.to])].join(" ");
+    const details = ["crm why", id, ...(move.to === undefined ? [] : [move.to])].join(" ");
     return { code: "unsafe", message: `${id} cannot ${goal} now: ${reason}. For remedies, run: ${details}` };
   }
   const nodesAfterNextRun = activeNodes(applyGraph(movedInput, runScheduler(movedInput).graph).input, id);

@@ -6,8 +6,15 @@
 import type { AgentName, Values } from "../cib/configuration.js";
 import { isFailedOperation, isProbe } from "../cib/operation-result.js";
 import { lockAttribute, lockAttributes } from "../cib/shutdown-locks.js";
-import type { NodeState, NodeStatus, OperationRecord } from "../cib/status.js";
-import { isLastFailureKey, lastFailureKey, NEW_NODE_STATUS, operationKey } from "../cib/status.js";
+import {
+  isLastFailureKey,
+  lastFailureKey,
+  NEW_NODE_STATUS,
+  type NodeState,
+  type NodeStatus,
+  type OperationRecord,
+  operationKey,
+} from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";

@@ -9,7 +9,7 @@ import type { Edit } from "../cib/editing/edits.js";
 import type { FileUpdate, ManagedFiles } from "../cib/managed-files.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
-import type { Revision, RevisionVersion, SecretValues } from "../cib/revision.js";
+import type { AppliedFile, Revision, RevisionVersion, SecretValues } from "../cib/revision.js";
 import type { SecretChange } from "../cib/secret-values.js";
 import type { ClusterStatus, FencingAction } from "../cib/status.js";
 import type { TicketChange } from "../cib/tickets.js";
@@ -73,6 +73,7 @@ export const REQUEST_CLASSES: Readonly<
   "restore-backup": "revision",
   edit: "revision",
   "change-secret": "revision",
+  "force-quorum": "revision",
   "change-membership": "revision",
   "change-credentials": "revision",
   "roll-out-files": "revision",
@@ -111,6 +112,9 @@ export type RequestBody =
       readonly kind: "replace-configuration";
       readonly configuration: Configuration;
       readonly base?: RevisionVersion;
+      /** These two replace the current ones. Only a user who may write the whole configuration can set them. */
+      readonly applied?: AppliedFile;
+      readonly secrets?: SecretValues;
       readonly comment: string;
     }
   /**
@@ -122,6 +126,7 @@ export type RequestBody =
       readonly configuration: Configuration;
       readonly secrets: SecretValues;
       readonly files?: ManagedFiles;
+      readonly applied?: AppliedFile;
       readonly comment: string;
     }
   /**
@@ -242,6 +247,8 @@ export type RequestBody =
     }
   | { readonly kind: "get-join-tokens" }
   | { readonly kind: "change-credentials"; readonly change: CredentialChange; readonly comment: string }
+  /** Gives quorum to a partition without it. The administrator confirms that `nodes`, which are all the others, are off. */
+  | { readonly kind: "force-quorum"; readonly nodes: readonly NodeName[]; readonly comment: string }
   /** Stops `wait_for_all` from waiting. The administrator confirms that the nodes not yet seen are down. */
   | { readonly kind: "cancel-wait-for-all" };
 
@@ -311,16 +318,28 @@ export interface ClusterState {
   readonly faults?: readonly FaultReport[];
   /** The settings in which a node differs from this one. Absent if there are none. */
   readonly mismatches?: readonly Mismatch[];
+  /** This node has redeemed a join token, and the DC has not completed its join. */
+  readonly isJoining?: boolean;
   /** The peers from which this node has received heartbeats, sorted by name. */
   readonly peers: readonly PeerReport[];
 }
 
-export const MISMATCH_SETTINGS = ["token", "key", "key-file", "cluster", "protocol", "address", "file"] as const;
+export const MISMATCH_SETTINGS = [
+  "token",
+  "key",
+  "key-file",
+  "cluster",
+  "protocol",
+  "address",
+  "file",
+  "node-list",
+  "firewall",
+] as const;
 
 export interface Mismatch {
   readonly node: NodeName;
   readonly setting: (typeof MISMATCH_SETTINGS)[number];
-  /** A full sentence with the cause and the remedy. */
+  /** A full sentence with the cause and the remedy. Nodes with the same problem can share one. */
   readonly message: PublicText;
 }
 

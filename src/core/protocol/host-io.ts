@@ -9,16 +9,18 @@
  */
 
 import type { AlertRun } from "../alerts/alert-runs.js";
+import type { AlertResult } from "../alerts/failures.js";
 import type { AddressRepair } from "../cib/address-repair.js";
+import type { DeclaredFile } from "../cib/applied-file/declarations.js";
 import type { CheckResult } from "../cib/check-results.js";
 import type { CheckRun } from "../cib/check-settings.js";
 import type { MachineFacts } from "../cib/conditions.js";
-import type { Configuration } from "../cib/configuration.js";
 import type { ClusterKey, Keyring } from "../cib/credentials.js";
 import type { Feature } from "../cib/feature-level.js";
 import type { EtcdOptions, MembershipConfig, WitnessOptions } from "../cib/membership-config.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import type { TraceSettings } from "../cib/options/tracing.js";
+import type { PrivilegedPath } from "../cib/privileged-paths.js";
 import type { Revision } from "../cib/revision.js";
 import type { EtcdRequest, EtcdResult } from "../etcd/messages.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../fencing/agent-call.js";
@@ -32,6 +34,7 @@ import type { PublicText } from "../model/public-text.js";
 import type { TraceEvent } from "../model/trace.js";
 import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
 import type { WitnessRequest, WitnessResponse } from "../witness/messages.js";
+import type { Endpoint, SealedAnnouncement } from "./announcement.js";
 import type { Request, Response } from "./client-api.js";
 import type { FileTask, FileTaskResult } from "./file-tasks.js";
 import type { HostTask, HostTaskResult, HostTaskRun } from "./host-tasks.js";
@@ -50,6 +53,8 @@ export type NodeInput =
       readonly heartbeat: Heartbeat;
       readonly connection?: ConnectionSample;
     }
+  /** An authenticated announcement from any machine. `address` is its source, which is not authenticated. */
+  | ({ readonly kind: "announcement"; readonly link: number; readonly address: string } & SealedAnnouncement)
   /** A message from a peer. The messages of one incarnation arrive in order and at most once. */
   | { readonly kind: "message"; readonly from: NodeName; readonly incarnation: number; readonly message: PeerMessage }
   /** The peer closed its last connection without a goodbye frame (node/fencer/restart-grace.ts). */
@@ -64,11 +69,18 @@ export type NodeInput =
   /** A worker process of the daemon has died or hung. `reason` begins with its name. */
   | { readonly kind: "worker-failed"; readonly worker: Name; readonly reason: string }
   | { readonly kind: "readiness-checked"; readonly correlationId: number; readonly result: ReadinessResult }
+  | { readonly kind: "alert-finished"; readonly result: AlertResult }
   | { readonly kind: "traffic-read"; readonly query: TrafficQuery; readonly traffic: Traffic | undefined }
   | { readonly kind: "host-task-finished"; readonly task: HostTask; readonly result: HostTaskResult }
   | { readonly kind: "network-probed"; readonly correlationId: number; readonly result: NetworkProbeResult }
   | { readonly kind: "file-task-finished"; readonly correlationId: number; readonly result: FileTaskResult }
-  | { readonly kind: "persisted"; readonly correlationId: number; readonly error?: string }
+  /** `isInDoubt`: the write failed, but a restart might nevertheless find the record on disk. */
+  | {
+      readonly kind: "persisted";
+      readonly correlationId: number;
+      readonly error?: string;
+      readonly isInDoubt?: boolean;
+    }
   | { readonly kind: "operation-finished"; readonly correlationId: number; readonly result: OperationResult }
   | { readonly kind: "fence-agent-finished"; readonly correlationId: number; readonly result: FenceAgentResult }
   | { readonly kind: "scheduler-finished"; readonly correlationId: number; readonly result: SchedulerResult }
@@ -79,6 +91,10 @@ export type NodeInput =
   | { readonly kind: "etcd-finished"; readonly correlationId: number; readonly result: EtcdResult }
   /** The first result of a health check since `set-check`, or a changed one. */
   | { readonly kind: "check-changed"; readonly resource: ResourceId; readonly result: CheckResult }
+  /** Somebody else has restarted a unit, so its check has begun a new start period. Precedes the monitor's result. */
+  | { readonly kind: "check-restarted"; readonly resource: ResourceId }
+  /** The timeout of the resource's running operation starts again, because systemd is still working on the unit. */
+  | { readonly kind: "operation-extended"; readonly resource: ResourceId }
   /** A watched process of a running resource has exited. */
   | { readonly kind: "process-exited"; readonly resource: ResourceId }
   /** An IP address of a running resource was removed from its interface. `description` is for display. */
@@ -106,8 +122,8 @@ export type NodeInput =
   | { readonly kind: "heartbeat-hint"; readonly from: NodeName; readonly hint: HeartbeatHint }
   /** quorate.yaml has changed, or how it compares with the cluster. At first it has no resources and no problem. */
   | { readonly kind: "node-file"; readonly file: NodeFileReport }
-  /** The content of the key file has changed. `key` is absent if the file is unusable. */
-  | { readonly kind: "key-file"; readonly key?: ClusterKey }
+  /** The key file has changed. */
+  | { readonly kind: "key-file"; readonly path: Name; readonly content: KeyFileContent }
   /** Completes `generate-key`. */
   | { readonly kind: "key-generated"; readonly key: ClusterKey }
   | { readonly kind: "witness-key-updated"; readonly correlationId: number; readonly stored: boolean }
@@ -127,8 +143,7 @@ export interface NodeFileReport {
   readonly problem?: PublicText;
 }
 
-export interface FileContent {
-  readonly configuration: Configuration;
+export interface FileContent extends DeclaredFile {
   /** Covers the cluster's name, the membership configuration and `configuration`. */
   readonly digest: string;
 }
@@ -136,6 +151,7 @@ export interface FileContent {
 export type NodeEffect =
   /** Sends the heartbeat on every link. */
   | { readonly kind: "heartbeat"; readonly to: readonly NodeName[]; readonly heartbeat: Heartbeat }
+  | ({ readonly kind: "announce"; readonly to: readonly Endpoint[] } & SealedAnnouncement)
   | { readonly kind: "send"; readonly to: readonly NodeName[]; readonly message: PeerMessage }
   | { readonly kind: "persist"; readonly correlationId: number; readonly record: DiskRecord }
   | { readonly kind: "run-operation"; readonly correlationId: number; readonly operation: OperationRun }
@@ -143,7 +159,13 @@ export type NodeEffect =
    * Checks whether a resource could start, or without `operation` the node as a whole. It must not wait for the
    * resource's operations or delay them. Completed by `readiness-checked`.
    */
-  | { readonly kind: "check-readiness"; readonly correlationId: number; readonly operation?: OperationSpec }
+  | {
+      readonly kind: "check-readiness";
+      readonly correlationId: number;
+      readonly operation?: OperationSpec;
+      /** For the node as a whole: the files that only root should be able to change. */
+      readonly paths?: readonly PrivilegedPath[];
+    }
   /**
    * Starts or changes a health check, or without `run` ends it and forgets its result. A changed check keeps its result.
    * With `resumes`, it continues from the result that an earlier daemon had. The host responds with `check-changed`.
@@ -195,6 +217,8 @@ export type NodeEffect =
   | { readonly kind: "route"; readonly peer: NodeName; readonly links: readonly number[] }
   /** Checks whether the peer's machine is up, even without a daemon. Answered by `machine-responded`, or not at all. */
   | { readonly kind: "probe-machine"; readonly peer: NodeName; readonly addresses: readonly string[] }
+  /** Checks whether a firewall may hide a silent peer. Answered by a `heartbeat-hint`, or not at all. */
+  | { readonly kind: "probe-firewall"; readonly peer: NodeName; readonly addresses: readonly string[] }
   /** Connectivity has been restored: announce all local resource addresses again. */
   | { readonly kind: "network-healed" }
   /**
@@ -222,7 +246,7 @@ export type NodeEffect =
   | { readonly kind: "record-active"; readonly resource: ResourceId; readonly spec: OperationSpec | undefined }
   /** Reboots this machine immediately. Any later effects of the step apply only if the reboot fails. */
   | { readonly kind: "reboot" }
-  /** Runs an alert agent, without a completion. Alerts to the same recipient run in order. */
+  /** Runs an alert agent. The host may report `alert-finished`. Alerts to the same recipient run in order. */
   | { readonly kind: "alert"; readonly run: AlertRun }
   /** The result of `clusterState` has changed: notify the subscribers. */
   | { readonly kind: "changed" }
@@ -267,7 +291,10 @@ export interface NetworkProbeResult {
   readonly carrierChanges?: number | undefined;
 }
 
+export type HeartbeatDirection = "inbound" | "outbound";
+
 export type HeartbeatHint =
+  | { readonly setting: "firewall"; readonly direction: HeartbeatDirection }
   | { readonly setting: "key" | "cluster" | "protocol" }
   | { readonly setting: "address"; readonly link: number; readonly address: Name };
 
@@ -304,6 +331,8 @@ export type DiskRecord =
   | { readonly kind: "lease-extension"; readonly isPossible: boolean }
   /** This node has been resynchronised, so its storage health becomes `intact`. */
   | { readonly kind: "recovered" }
+  /** This node was synchronised only with a view outside its cluster, so its storage health becomes `empty` again. */
+  | { readonly kind: "unsynchronised" }
   /** Appended to the revision history. The newest revision there is the current one. */
   | { readonly kind: "revision"; readonly revision: Revision }
   /** Appended to the journal. Nothing waits for it, and it must delay no other record. */
@@ -373,11 +402,13 @@ export interface NodeSettings {
   readonly self: NodeName;
   /** The Quorate version, for display. */
   readonly version: string;
+  /** The cluster's UDP and TCP port, for display. Absent in hosts without a network. */
+  readonly port?: number;
   /** Replaces the features of this build, so that simulations can mix versions. */
   readonly features?: readonly Feature[];
   /** The content of the key file. Absent in hosts without encryption. */
   readonly clusterKey?: ClusterKey;
-  /** The membership configuration in quorate.yaml, which includes this node. Used until a revision contains one. */
+  /** The membership configuration in quorate.yaml, which includes this node. Used until the cluster provides one. */
   readonly membership: MembershipConfig;
   /** The last offline repair on this node. */
   readonly addressRepair?: AddressRepair;
@@ -402,5 +433,7 @@ export interface WatchdogSettings {
   readonly emptyAtStart: boolean;
 }
 
-/** A host includes this in the error of a failed write if a restart might nevertheless find the record on disk. */
-export const WRITE_IN_DOUBT = "the write may have reached the disk";
+/** `exposed`: its mode admits other users. `untrusted`: another user can replace it. */
+export type KeyFileFault = "missing" | "unreadable" | "malformed" | "exposed" | "untrusted";
+
+export type KeyFileContent = { readonly kind: "key"; readonly key: ClusterKey } | { readonly kind: KeyFileFault };

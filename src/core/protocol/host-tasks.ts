@@ -1,12 +1,14 @@
 /**
  * Work on programs that run outside the cluster, for a takeover from keepalived or Pacemaker and the way back
- * (docs/internals/takeover.md). Only root may request it. Running a health check on request works the same way.
+ * (docs/internals/takeover.md). Only root may request it. Checks, diagnoses and alert tests work the same way.
  */
 
+import type { AlertRun } from "../alerts/alert-runs.js";
 import type { CheckRun } from "../cib/check-settings.js";
 import type { SecretValues } from "../cib/revision.js";
 import type { NodeName } from "../model/names.js";
 import type { ViewId } from "../model/view-id.js";
+import type { DiagnosisSubject } from "./diagnosis.js";
 
 export const HOST_PROXIES = ["haproxy", "nginx"] as const;
 export const HOST_PROGRAMS = ["keepalived", ...HOST_PROXIES] as const;
@@ -14,13 +16,20 @@ export const HOST_PROGRAMS = ["keepalived", ...HOST_PROXIES] as const;
 export const PACEMAKER_PROGRAMS = ["pacemakerd", "corosync-qdevice", "corosync"] as const;
 /** These do not outlive corosync or Pacemaker, and cannot be retired. */
 export const PACEMAKER_DEPENDENTS = ["sbd", "boothd", "dlm_controld", "pmxcfs"] as const;
-/** `cibsecret` stores each value in RESOURCE/PARAMETER below this directory. */
-export const PACEMAKER_SECRETS = "/var/lib/pacemaker/lrm/secrets";
 export type HostProxy = (typeof HOST_PROXIES)[number];
 export type HostProgram = (typeof HOST_PROGRAMS)[number] | (typeof PACEMAKER_PROGRAMS)[number];
 
 /** The tasks that change nothing. Each returns JSON. */
-export const HOST_QUERIES = ["report", "read-files", "read-script", "find-duplicates", "run-check"] as const;
+export const HOST_QUERIES = [
+  "report",
+  "read-files",
+  "read-script",
+  "find-duplicates",
+  "find-listeners",
+  "run-check",
+  "diagnose",
+  "test-alert",
+] as const;
 export const HOST_CHANGES = ["retire", "restore", "announce"] as const;
 
 /**
@@ -30,7 +39,10 @@ export const HOST_CHANGES = ["retire", "restore", "announce"] as const;
  * | `read-files`      | An absolute glob          | A list of `{ file, text }`. Fails unless only root can write |
  * | `read-script`     | A command                 | The text of its program, or null if there is none            |
  * | `find-duplicates` | Addresses, between spaces | Those that both the node and another machine have. IPv4 only |
+ * | `find-listeners`  | The origin of a URL       | The names or uids of the local users who listen there        |
  * | `run-check`       | The id of a health check  | A `CheckAttempt`                                             |
+ * | `diagnose`        | `PRIMITIVE [FAILED_AT]`   | A list of `Excerpt`                                          |
+ * | `test-alert`      | An alert's id, or nothing | A list of `AlertResult`                                      |
  * | `retire`          | A `HostProgram`           | Records how it runs, and then stops and disables it          |
  * | `restore`         | A `HostProgram`           | Runs it as recorded. Does nothing if it has not been retired |
  * | `announce`        | Addresses, between spaces | Announces those that the node has                            |
@@ -51,6 +63,10 @@ export interface HostTask {
 export type HostTaskRun = HostTask & {
   readonly check?: CheckRun | undefined;
   readonly secrets?: SecretValues | undefined;
+  /** For `diagnose`. */
+  readonly primitive?: DiagnosisSubject | undefined;
+  /** For `test-alert`. */
+  readonly alerts?: readonly AlertRun[] | undefined;
 };
 
 export type HostTaskResult = { readonly kind: "done" | "failed"; readonly message: string };

@@ -52,6 +52,7 @@ export type PeerMessage =
         problems: NodeConditions["readiness"];
         addresses: NodeConditions["addresses"];
         checks: NodeConditions["checks"];
+        alerts?: NonNullable<NodeConditions["alerts"]>;
         round: number;
       }
     >
@@ -95,8 +96,11 @@ export type PeerMessage =
   | InView<"write-revision", { number: number; revision: Revision }>
   /** Sent in a quorate view once the member has stored everything that it could ever have acknowledged. */
   | InView<"recovered", { number: number }>
-  /** The change was applied, and synced to disk if it is a revision. A non-empty `error` reports a failure. */
-  | InView<"acknowledge", { number: number; error: string }>
+  /**
+   * The change was applied, and synced to disk if it is a revision. A non-empty `error` reports a failure, and
+   * `isInDoubt` that the revision may be on disk nevertheless.
+   */
+  | InView<"acknowledge", { number: number; error: string; isInDoubt?: boolean }>
 
   // The test of a membership change, before it is written. An empty `problem` means that it passed.
   | InView<"run-preflight", { preflight: Preflight }>

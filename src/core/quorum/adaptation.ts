@@ -1,6 +1,6 @@
 /**
- * Automatic changes that the DC makes to the membership configuration as nodes join and leave: the set of voters and
- * the tie-breaker.
+ * Automatic changes that the DC makes to the membership configuration as nodes join and leave: the set of voters,
+ * the tie-breaker, and the nodes that count as off after forced quorum.
  *
  * In: the current configuration, the members of a quorate view, and whether last_man_standing_window has elapsed.
  * Out: the adapted configuration, or undefined if nothing changes.
@@ -13,8 +13,8 @@
  * Rules: votequorum(5), `last_man_standing` and `auto_tie_breaker_node`.
  */
 
-import type { MembershipConfig, QuorumAdjustments } from "../cib/membership-config.js";
-import { type NodeName, sortedNames } from "../model/names.js";
+import { confirmedOffNodes, type MembershipConfig, type QuorumAdjustments } from "../cib/membership-config.js";
+import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
 import { type Cause, cause, joinCauses } from "../model/trace.js";
 import { tieBreakerOf, votersOf } from "./quorum.js";
 
@@ -31,9 +31,27 @@ export function adaptMembership(
 ): MembershipAdaptation | undefined {
   const voters = nextVoters(config, members, windowElapsed);
   const tieBreaker = nextTieBreaker(config, members);
-  const next = withAdjustments(config, voters, tieBreaker);
-  const reasons = [...votersReason(config, voters), ...tieBreakerReason(config, next)];
+  const stillOff = confirmedOffNodes(config).filter((node) => !members.includes(node));
+  const next = withAdjustments(config, voters, tieBreaker, stillOff);
+  const reasons = [
+    ...votersReason(config, voters),
+    ...tieBreakerReason(config, next),
+    ...returnReason(config, members),
+  ];
   return reasons.length > 0 ? { config: next, cause: joinCauses(reasons) } : undefined;
+}
+
+/** The configuration under which `survivors` have quorum, because all other nodes are confirmed as off. */
+export function withForcedQuorum(config: MembershipConfig, survivors: readonly NodeName[]): MembershipConfig {
+  const confirmedOff = sortedKeys(config.nodes).filter((node) => !survivors.includes(node));
+  return withAdjustments(config, nextVoters(config, survivors, false), nextTieBreaker(config, survivors), confirmedOff);
+}
+
+function returnReason(config: MembershipConfig, members: readonly NodeName[]): readonly Cause[] {
+  const returned = confirmedOffNodes(config).filter((node) => members.includes(node));
+  return returned.length > 0
+    ? [cause("returned", [returned], `${returned.join(" ")} rejoined after forced quorum`)]
+    : [];
 }
 
 function nextVoters(
@@ -79,12 +97,14 @@ function withAdjustments(
   { adjustments: _before, ...config }: MembershipConfig,
   voters: readonly NodeName[],
   tieBreaker: NodeName | undefined,
+  confirmedOff: readonly NodeName[],
 ): MembershipConfig {
   const rule = config.quorum.autoTieBreaker;
   const defaultTieBreaker = rule?.kind === "nodes" ? rule.nodes[0] : undefined;
   const adjustments: QuorumAdjustments = {
     ...(voters.length < Object.keys(config.nodes).length ? { voters } : {}),
     ...(tieBreaker !== undefined && tieBreaker !== defaultTieBreaker ? { tieBreaker } : {}),
+    ...(confirmedOff.length > 0 ? { confirmedOff } : {}),
   };
   return Object.keys(adjustments).length > 0 ? { ...config, adjustments } : config;
 }

@@ -7,15 +7,18 @@
  */
 
 import type { Values } from "../cib/configuration.js";
-import type {
-  EtcdOptions,
-  MembershipConfig,
-  MembershipNode,
-  QuorumOptions,
-  TicketOptions,
-  TieBreaker,
+import {
+  confirmedOffNodes,
+  type EtcdOptions,
+  isEtcdWitness,
+  MAX_TICKET_LEASE_MS,
+  type MembershipConfig,
+  type MembershipNode,
+  MIN_TICKET_LEASE_MS,
+  type QuorumOptions,
+  type TicketOptions,
+  type TieBreaker,
 } from "../cib/membership-config.js";
-import { isEtcdWitness, MAX_TICKET_LEASE_MS, MIN_TICKET_LEASE_MS } from "../cib/membership-config.js";
 import { editedQuorumValues, readQuorumOptions } from "../cib/options/quorum-options.js";
 import { ticketNameError } from "../cib/validation/tickets.js";
 import { validateEtcdOptions } from "../etcd/validation.js";
@@ -110,10 +113,12 @@ function removeNode(config: MembershipConfig, node: NodeName): MembershipEditRes
   const { adjustments, ...rest } = config;
   const voters = adjustments?.voters?.filter((voter) => voter !== node);
   const tieBreaker = adjustments?.tieBreaker === node ? undefined : adjustments?.tieBreaker;
+  const confirmedOff = confirmedOffNodes(config).filter((other) => other !== node);
   const allNodesVote = voters?.length === Object.keys(nodes).length;
   const remainingAdjustments = {
     ...(voters && !allNodesVote ? { voters } : {}),
     ...(tieBreaker === undefined ? {} : { tieBreaker }),
+    ...(confirmedOff.length > 0 ? { confirmedOff } : {}),
   };
   const next = {
     ...rest,
@@ -223,9 +228,8 @@ function changeTicket(
 
 /** Restores the votes that last_man_standing removed. */
 function restoreAllVoters({ adjustments, ...config }: MembershipConfig): MembershipConfig {
-  return adjustments?.tieBreaker === undefined
-    ? config
-    : { ...config, adjustments: { tieBreaker: adjustments.tieBreaker } };
+  const { voters: _voters, ...others } = adjustments ?? {};
+  return Object.keys(others).length > 0 ? { ...config, adjustments: others } : config;
 }
 
 function formatProblem({ message, hint }: { readonly message: string; readonly hint?: string }): string {

@@ -1,37 +1,71 @@
 /** Says which votes a partition without quorum lacks, and what to do. Every screen and refusal uses this text. */
+
+import { isEmptyVersion } from "../cib/history.js";
 import { isEtcdWitness, type MembershipConfig } from "../cib/membership-config.js";
+import type { Revision } from "../cib/revision.js";
 import type { QuorumStatus } from "../cib/status.js";
 import { memberNames, type View } from "../membership/view.js";
-import { sortedNames } from "../model/names.js";
+import { type NodeName, sortedNames } from "../model/names.js";
 import { joinPublic, type PublicText, publicText } from "../model/public-text.js";
 import { sameViewId } from "../model/view-id.js";
-import { maxWitnessVotes, sumVotes, votersOf } from "./quorum.js";
+import { maxWitnessVotes, sumVotes, votersOf, votingConfig } from "./quorum.js";
+
+interface Mismatches {
+  readonly self: NodeName;
+  readonly mismatches?: readonly { readonly node: NodeName; readonly setting: string }[] | undefined;
+}
+
+/** The other settings are known from earlier heartbeats, and do not show that a node is still running. */
+const SEPARATING_SETTINGS = ["key", "cluster", "protocol", "address", "node-list", "firewall"];
+
+/** Whether a mismatch on either side explains why `node` is absent. Its message then has the remedy. */
+export function isKeptApart({ self, mismatches = [] }: Mismatches, node: NodeName): boolean {
+  return mismatches.some((each) => [node, self].includes(each.node) && SEPARATING_SETTINGS.includes(each.setting));
+}
+
+function isBehindFirewall({ mismatches = [] }: Mismatches, node: NodeName): boolean {
+  return mismatches.some((each) => each.node === node && each.setting === "firewall");
+}
 
 /** A node's knowledge of its partition. `ClusterState` has this shape. */
-interface Partition {
+interface Partition extends Mismatches {
   readonly membership: MembershipConfig;
+  readonly revision: Pick<Revision, "version">;
   readonly view?: View | undefined;
   readonly status: { readonly quorum?: QuorumStatus | undefined };
   readonly quorumNote: PublicText;
 }
 
+const FORCE_ADVICE = publicText`if every missing node is powered off, \`crm cluster quorum force\` starts the services here (if one is still running, they run twice)`;
+
 /** As in `1 of 3 votes; missing: lb2, lb3; check ...`. Only `quorumNote` until the DC has counted the view's votes. */
-export function describeMissingVotes({ membership, view, status: { quorum }, quorumNote }: Partition): PublicText {
+export function describeMissingVotes(partition: Partition): PublicText {
+  const { view, revision, quorumNote } = partition;
+  const { quorum } = partition.status;
+  const membership = votingConfig(partition.membership);
   if (!view || !quorum || !sameViewId(quorum.view, view.id)) return quorumNote;
   const members = memberNames(view);
   const absent = sortedNames(votersOf(membership)).filter((node) => !members.includes(node));
+  const apart = absent.filter((node) => isKeptApart(partition, node));
+  const blocked = apart.filter((node) => isBehindFirewall(partition, node));
+  if (blocked.length > 0)
+    return publicText`${quorumNote}; missing: ${joinPublic(absent, ", ")}; a firewall may be blocking heartbeats between ${partition.self} and ${joinPublic(blocked, ", ")}`;
+  if (apart.length > 0 || isKeptApart(partition, partition.self))
+    return publicText`${quorumNote}; ${partition.self} and ${apart.length > 0 ? joinPublic(apart, ", ") : "its cluster"} do not accept each other; \`crm cluster health\` says why`;
   const lacksWitness = maxWitnessVotes(membership) > 0 && quorum.votes <= sumVotes(members, membership);
   const witness = isEtcdWitness(membership.quorum.witness) ? publicText`etcd` : publicText`the witness`;
   const missing = [...absent.map((node) => publicText`${node}`), ...(lacksWitness ? [witness] : [])];
   if (missing.length === 0)
     return publicText`${quorumNote}; all nodes are online, so check expected_votes with \`crm cluster quorum\``;
   const isWaitingForAll = membership.quorum.waitForAll && quorum.votes >= quorum.requiredVotes;
+  const mayForce = absent.length > 0 && !isEmptyVersion(revision.version);
   const steps = [
     ...(absent.length > 0
       ? [publicText`check the power and the network, and run \`crm cluster start\` on ${joinPublic(absent, " and ")}`]
       : []),
     ...(lacksWitness ? [publicText`\`crm corosync status qdevice\` says why ${witness} does not vote`] : []),
-    ...(isWaitingForAll
+    ...(mayForce ? [FORCE_ADVICE] : []),
+    ...(isWaitingForAll && !mayForce
       ? [publicText`if every missing node is powered off, run \`crm cluster quorum cancel-wait\``]
       : []),
   ];

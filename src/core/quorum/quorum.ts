@@ -12,9 +12,16 @@
  * Rules: votequorum(5) for the options, corosync-qdevice(8) for witness votes.
  */
 
-import { type MembershipConfig, nodesById, type TieBreaker, witnessIdentity } from "../cib/membership-config.js";
+import {
+  confirmedOffNodes,
+  type MembershipConfig,
+  nodesById,
+  type TieBreaker,
+  witnessIdentity,
+} from "../cib/membership-config.js";
 import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
 import { joinPublic, type PublicText, publicText } from "../model/public-text.js";
+import { mapValues } from "../model/records.js";
 import { type Cause, causeCode } from "../model/trace.js";
 
 export interface QuorumInput {
@@ -60,7 +67,28 @@ export function hasQuorum(input: QuorumInput): boolean {
   return countVotes(config, input).quorate && (!previousConfig || countVotes(previousConfig, input).quorate);
 }
 
-function countVotes(config: MembershipConfig, input: QuorumInput) {
+/**
+ * The configuration under which votes are counted. It differs from the stored one only after forced quorum. Nothing
+ * then waits for all nodes, and until the survivors have a majority of their own, only they vote.
+ */
+export function votingConfig(config: MembershipConfig): MembershipConfig {
+  const confirmedOff = config.adjustments?.confirmedOff;
+  if (!confirmedOff) return config;
+  const quorum = { ...config.quorum, waitForAll: false };
+  const survivors = votersOf(config).filter((node) => !confirmedOff.includes(node));
+  const votes = sumVotes(survivors, config);
+  if (!quorum.twoNode && votes >= majority(expectedVotes(config) + maxWitnessVotes(config)))
+    return { ...config, quorum };
+  const { witness: _witness, expectedVotes: _expectedVotes, ...survivorsQuorum } = quorum;
+  return {
+    nodes: votes > 0 ? config.nodes : mapValues(config.nodes, (node) => ({ ...node, votes: 1 })),
+    quorum: survivorsQuorum,
+    adjustments: { ...config.adjustments, voters: survivors },
+  };
+}
+
+function countVotes(stored: MembershipConfig, input: QuorumInput) {
+  const config = votingConfig(stored);
   const { members, allSeen } = input;
   const witnessVotes = Math.min(input.witnessVotes, maxWitnessVotes(config));
   const votes = sumVotes(members, config) + witnessVotes;
@@ -79,6 +107,11 @@ function evaluateConfig(config: MembershipConfig, input: QuorumInput): QuorumRes
   const tally = (...rules: readonly string[]) => ({ votes, expected, requiredVotes, codes: [...codes, ...rules] });
   const text = publicText`${votes} of ${expected} votes${witnessVotes > 0 ? publicText` (${witnessVotes} from the witness)` : ""}`;
   if (isWaiting) return { quorate, ...tally("wait_for_all"), note: publicText`${text}, waiting for all nodes` };
+  const excluded = nonVotersOf(votingConfig(config)).filter((node) => confirmedOffNodes(config).includes(node));
+  if (excluded.length > 0) {
+    const note = publicText`${text} (forced without ${joinPublic(excluded, " ")})`;
+    return { quorate, ...tally(causeCode("forced-without", excluded)), note };
+  }
   if (config.quorum.twoNode) return { quorate, ...tally("two_node"), note: publicText`${text} (two_node)` };
   if (votes >= requiredVotes) {
     const note = votersNote(config);
@@ -122,7 +155,15 @@ function quorumSignature(config: MembershipConfig): unknown {
   const votesByNode = sortedNames(votersOf(config)).map((node) => [node, config.nodes[node]?.votes ?? 0]);
   const nonZeroVotes = votesByNode.filter(([, votes]) => votes !== 0);
   const device = [witness, witnessIdentity(config)];
-  return [nonZeroVotes, expectedVotes(config), tieBreakerOf(config) ?? "", twoNode, waitForAll, device];
+  return [
+    nonZeroVotes,
+    expectedVotes(config),
+    tieBreakerOf(config) ?? "",
+    twoNode,
+    waitForAll,
+    device,
+    confirmedOffNodes(config),
+  ];
 }
 
 /** The nodes whose votes currently count. */

@@ -4,8 +4,8 @@
  *
  * Never: a mechanism counts while one of its preconditions is unverified.
  */
-import { isRoutedAddress } from "../cib/address-agents.js";
 import { defaultRequires } from "../cib/agent-defaults.js";
+import { isRoutedAddress } from "../cib/agent-traits.js";
 import { fenceDevices } from "../fencing/device.js";
 import { isSbdDevice, SBD_PROBLEMS, sbdProblem } from "../fencing/sbd.js";
 import { fencingPlan } from "../fencing/summary.js";

@@ -2,8 +2,8 @@
  * Services: the resources that clients use, each with everything that must run on the same node for it to be of use.
  * The assessment (core/impact) and the measurement of outages share this definition.
  */
-import { ADDRESS_AGENTS } from "../cib/address-agents.js";
-import { isStateless } from "../cib/agent-defaults.js";
+
+import { isAddressAgent, isHelperAgent } from "../cib/agent-traits.js";
 import { groupBy } from "../model/collections.js";
 import type { ResourceId } from "../model/names.js";
 import { INFINITY } from "../model/score.js";
@@ -38,12 +38,9 @@ interface Dependency {
   readonly whilePromoted: boolean;
 }
 
-/** Third-party agents that only report on their node. */
-const REPORTING_AGENT = /^(pingd?|ethmonitor|ifspeed|attribute|SysInfo|ClusterMon|Health[A-Z]\w*)$/;
-
 /** Whether the primitive serves the cluster and not its clients: a fence device, a check or a notify script. */
 export function isHelper({ agent, isFenceDevice }: PrimitiveSettings): boolean {
-  return isFenceDevice || isStateless(agent) || (agent.class === "ocf" && REPORTING_AGENT.test(agent.type));
+  return isFenceDevice || isHelperAgent(agent);
 }
 
 /**
@@ -137,5 +134,5 @@ function criticalPrimitives(resource: ResourceSettings): readonly PrimitiveSetti
 }
 
 function isAddress(resource: ResourceSettings): boolean {
-  return primitivesIn(resource).every(({ agent }) => ADDRESS_AGENTS.includes(agent.type));
+  return primitivesIn(resource).every(({ agent }) => isAddressAgent(agent));
 }

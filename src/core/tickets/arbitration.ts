@@ -10,19 +10,30 @@
  * Never: the wait is skipped, except for a release that this site has just seen happen.
  * Safety argument: docs/internals/tickets.md
  */
-import type { EtcdCompare, EtcdOperation, EtcdRequest, EtcdResult, EtcdSuccess } from "../etcd/messages.js";
-import { readRequest } from "../etcd/messages.js";
+import {
+  type EtcdCompare,
+  type EtcdOperation,
+  type EtcdRequest,
+  type EtcdResult,
+  type EtcdSuccess,
+  readRequest,
+} from "../etcd/messages.js";
 import { deepEqual } from "../model/deep-equal.js";
 import type { Millis } from "../model/duration.js";
-import type { Guarantee, HolderRecord, LiveSite, SiteRecord, Switchover, TicketRecords } from "./records.js";
 import {
   combineGuarantees,
   covers,
   findSite,
+  type Guarantee,
+  type HolderRecord,
   holderKey,
   isAvailable,
+  type LiveSite,
   parseRecords,
+  type SiteRecord,
+  type Switchover,
   siteKey,
+  type TicketRecords,
   ticketPrefix,
   UNREADABLE_HOLDER,
 } from "./records.js";

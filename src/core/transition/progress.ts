@@ -15,7 +15,10 @@ export interface GraphVertex {
 export type ActionState = "waiting" | "running" | "done" | "failed";
 
 const STATES: readonly ActionState[] = ["waiting", "running", "done", "failed"];
-const [WAITING, RUNNING, DONE, FAILED] = [0, 1, 2, 3];
+const WAITING = 0;
+const RUNNING = 1;
+const DONE = 2;
+const FAILED = 3;
 
 /** The immutable structure of the graph, shared between copies. */
 interface GraphIndex {

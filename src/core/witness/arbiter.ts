@@ -168,7 +168,16 @@ function handleRequest(record: ClusterRecord, context: RequestContext): Step<Arb
     : handleClaim(decideVote(recordRequest(record, context), context), context);
   const { record: after, verdict, denial } = vote;
   const { longestLeaseMs } = state;
-  const response = { longestLeaseMs, leaseMs: 0, retryMs: 0, reason: "", ...verdict, number: request.number };
+  const others = reportOtherNodes(request, (other) => isAlive(record, other, context.now));
+  const response = {
+    longestLeaseMs,
+    leaseMs: 0,
+    retryMs: 0,
+    reason: "",
+    ...verdict,
+    ...others,
+    number: request.number,
+  };
   const traces = traceNewHolder(record, after, cluster);
   const oldest = response.verdict === "granted" ? updateMinRevisions(context) : state.oldest;
   const holders = response.verdict === "granted" ? updateHolders(context) : state.holders;
@@ -181,6 +190,16 @@ function handleRequest(record: ClusterRecord, context: RequestContext): Step<Arb
       { kind: "answer", cluster, node, response },
     ],
   };
+}
+
+/** Tells a DC which of its missing nodes are running, so that it can refuse to force quorum. */
+export function reportOtherNodes(
+  { view, nodeIds }: WitnessRequest,
+  isInContact: (node: NodeName) => boolean,
+): Pick<WitnessResponse, "otherNodes"> {
+  if (!view) return {};
+  const otherNodes = sortedKeys(nodeIds).filter((node) => !memberNames(view).includes(node) && isInContact(node));
+  return otherNodes.length > 0 ? { otherNodes } : {};
 }
 
 /** Records the request's claim, and adds the acknowledgement and the other nodes' claims to the verdict. */
@@ -339,7 +358,8 @@ function grant(record: ClusterRecord, { leaseMs }: WitnessRequest, view: View, n
 }
 
 export function leaseHeldCause({ view }: Lease): Cause {
-  const [id, members] = [formatViewId(view.id), memberNames(view)];
+  const id = formatViewId(view.id);
+  const members = memberNames(view);
   return cause("lease-held", [id, members], `view ${id} (${members.join(" ")}) has the votes`);
 }
 
@@ -371,7 +391,8 @@ export function findRefusal(
   }
   const preferred = rivalViews(record, view, now).find((rival) => isPreferred(record, rival, view, criteria));
   if (!preferred) return undefined;
-  const [id, members] = [formatViewId(preferred.id), memberNames(preferred)];
+  const id = formatViewId(preferred.id);
+  const members = memberNames(preferred);
   return cause("other-preferred", [id, members], `view ${id} (${members.join(" ")}) is preferred`);
 }
 
@@ -442,7 +463,8 @@ function rivalViews(record: ClusterRecord, view: View, now: Millis): readonly Vi
 
 /** True if `rival` is preferred to `view`. Between partitions of equal size, the current holder wins. */
 function isPreferred(record: ClusterRecord, rival: View, view: View, criteria: PartitionCriteria): boolean {
-  const [rivalMembers, viewMembers] = [memberNames(rival), memberNames(view)];
+  const rivalMembers = memberNames(rival);
+  const viewMembers = memberNames(view);
   if (!isEligible(rivalMembers, criteria)) return false;
   const holder = record.leases.at(-1)?.view.id;
   if (rivalMembers.length === viewMembers.length && sameViewId(holder, view.id)) return false;
@@ -459,7 +481,8 @@ function hasPossibleRival(record: ClusterRecord, view: View, criteria: Partition
 }
 
 function traceNewHolder(before: ClusterRecord, after: ClusterRecord, cluster: string): readonly ArbiterEffect[] {
-  const [previous, current] = [before.leases.at(-1), after.leases.at(-1)];
+  const previous = before.leases.at(-1);
+  const current = after.leases.at(-1);
   if (!current || sameViewId(previous?.view.id, current.view.id)) return [];
   const text = `granted the votes to view ${formatViewId(current.view.id)}: ${memberNames(current.view).join(" ")}`;
   const fields = { view: formatViewId(current.view.id), members: memberNames(current.view) };

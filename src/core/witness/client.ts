@@ -13,8 +13,10 @@
 import { isEtcdWitness, type WitnessOptions } from "../cib/membership-config.js";
 import { compareVersions, type RevisionVersion } from "../cib/revision.js";
 import type { View } from "../membership/view.js";
+import { deepEqual } from "../model/deep-equal.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
+import { pick } from "../model/records.js";
 import type { Step } from "../model/step.js";
 import { storedText, type TraceEvent, trace } from "../model/trace.js";
 import { sameViewId, type ViewId } from "../model/view-id.js";
@@ -42,7 +44,11 @@ export interface WitnessClientState {
   /** The view that needs votes, the revision that the witness must persist (if any), and since when. */
   readonly voteRequest?: { readonly view: ViewId; readonly change?: RevisionVersion; readonly since: Millis };
   /** The last verdict on `voteRequest`. */
-  readonly lastVerdict?: { readonly verdict: "granted" | "wait" | "refused" | "failed"; readonly reason: string };
+  readonly lastVerdict?: {
+    readonly verdict: "granted" | "wait" | "refused" | "failed";
+    readonly reason: string;
+    readonly otherNodes?: readonly NodeName[];
+  };
   /** Why the last request failed. Empty if it was answered, and absent before the first result. */
   readonly lastError?: string;
 }
@@ -245,7 +251,8 @@ function handleAnswer(state: WitnessClientState, response: WitnessResponse, cont
   const outranked = holderEpoch === undefined ? [] : [{ kind: "outranked", epoch: holderEpoch } as const];
   const lease = verdict === "granted" ? { lease: leaseFrom(inFlight, inFlight.view, response, now) } : {};
   const isSameVerdict = state.lastVerdict?.verdict === verdict && state.lastVerdict.reason === reason;
-  const lastVerdict = isSameVerdict ? {} : { lastVerdict: { verdict, reason } };
+  const latest = { verdict, reason, ...pick(response, "otherNodes") };
+  const lastVerdict = deepEqual(state.lastVerdict, latest) ? {} : { lastVerdict: latest };
   const denial = isSameVerdict || verdict === "granted" ? [] : [traceDenial(response)];
   return { state: { ...next, ...lease, ...lastVerdict }, effects: [...effects, ...denial, ...outranked] };
 }

@@ -60,6 +60,8 @@ export interface WitnessResponse {
   readonly reason: string;
   /** With `wait`: the view gets the votes only after it has been formed again with a higher epoch than this. */
   readonly holderEpoch?: number;
+  /** The nodes outside the request's view that are in contact with the witness. Absent if there are none. */
+  readonly otherNodes?: readonly NodeName[];
   /** The witness's votes count towards the request's claim. */
   readonly claimAcknowledged?: boolean;
   /** With `granted`: the running claims of nodes outside the view, which the DC must wait for. */

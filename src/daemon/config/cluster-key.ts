@@ -1,14 +1,18 @@
 /**
  * The cluster key: 256 random bits that authenticate a machine as a node of this cluster. The key file holds 64
- * hexadecimal digits and must be accessible only to its owner.
+ * hexadecimal digits and must have a trusted path and be accessible only to its owner.
  */
 
 import { hkdfSync } from "node:crypto";
 import type { Stats } from "node:fs";
-import { readFile, realpath, stat } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
+import { describeUntrusted, examinePath } from "../../agents/trusted-path.js";
 import type { Keyring } from "../../core/cib/credentials.js";
+import { deepEqual } from "../../core/model/deep-equal.js";
+import type { KeyFileContent, KeyFileFault } from "../../core/protocol/host-io.js";
 import type { Logger } from "../log.js";
 import { replaceFile } from "../store/durable-file.js";
+import { resolveForWriting } from "./trusted-file.js";
 
 const DIGITS = 64;
 const CHECK_INTERVAL_MS = 5000;
@@ -54,14 +58,19 @@ export class KeyFile {
     this.writing = this.writing.then(() => this.write(key));
   }
 
-  /** Calls `onChange` whenever the file's content changes, with undefined if a restart could not use the file. */
-  watch(onChange: (key: string | undefined) => void): void {
-    let last: string | undefined = this.written.toString("hex");
+  /** Calls `onChange` whenever the file's key or its fault changes. */
+  watch(onChange: (content: KeyFileContent) => void): void {
+    let last: KeyFileContent = { kind: "key", key: this.written.toString("hex") };
     const check = async () => {
       const result = await readClusterKey(this.path);
-      const key = result.ok ? result.key.toString("hex") : undefined;
-      if (key !== last) onChange(key);
-      last = key;
+      const content: KeyFileContent = result.ok
+        ? { kind: "key", key: result.key.toString("hex") }
+        : { kind: result.fault };
+      if (!deepEqual(content, last)) {
+        if (!result.ok) this.logger.warn(result.reason);
+        onChange(content);
+      }
+      last = content;
       this.timer?.refresh();
     };
     this.timer = setTimeout(() => void check(), CHECK_INTERVAL_MS).unref();
@@ -76,7 +85,7 @@ export class KeyFile {
   private async write(key: Buffer): Promise<void> {
     if (key.equals(this.written)) return;
     try {
-      await replaceFile(await realpath(this.path).catch(() => this.path), `${key.toString("hex")}\n`);
+      await replaceFile(await resolveForWriting(this.path), `${key.toString("hex")}\n`);
       this.written = key;
       this.logger.info(`wrote the current cluster key to ${this.path}`);
     } catch (error) {
@@ -86,7 +95,9 @@ export class KeyFile {
   }
 }
 
-export type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly ok: false; readonly reason: string };
+export type KeyResult =
+  | { readonly ok: true; readonly key: Buffer }
+  | { readonly ok: false; readonly reason: string; readonly fault: KeyFileFault };
 
 /** Reads and validates a key file. `hint` tells the user how to obtain one. */
 export async function readClusterKey(
@@ -94,12 +105,21 @@ export async function readClusterKey(
   hint = `copy it from another node, or create one for a new cluster with: (umask 077; openssl rand -hex 32 >${path})`,
 ): Promise<KeyResult> {
   try {
+    const { untrusted } = await examinePath(path);
+    if (untrusted)
+      return {
+        ok: false,
+        fault: "untrusted",
+        reason: `the key file ${path} is refused: ${describeUntrusted(untrusted)}`,
+      };
     return validateKeyFile(path, await stat(path), await readFile(path, "latin1"), hint);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const problem =
       code === "ENOENT" ? `the key file ${path} does not exist` : `the key file cannot be read: ${message}`;
-    return { ok: false, reason: `${problem}; ${hint}` };
+    const cure =
+      code === "EACCES" ? `if the program runs as the right user, run: chown ${process.geteuid?.()} ${path}` : hint;
+    return { ok: false, fault: code === "ENOENT" ? "missing" : "unreadable", reason: `${problem}; ${cure}` };
   }
 }
 
@@ -109,13 +129,19 @@ function validateKeyFile(path: string, file: Stats, text: string, hint: string):
   if (isAccessibleToOthers)
     return {
       ok: false,
+      fault: "exposed",
       reason: `the key file ${path} is accessible to other users (mode ${octal(file.mode)}); run: chmod 600 ${path}`,
     };
   if (!/^[0-9a-fA-F]*$/.test(digits))
-    return { ok: false, reason: `the key file ${path} contains characters other than hexadecimal digits; ${hint}` };
+    return {
+      ok: false,
+      fault: "malformed",
+      reason: `the key file ${path} contains characters other than hexadecimal digits; ${hint}`,
+    };
   if (digits.length !== DIGITS) {
     return {
       ok: false,
+      fault: "malformed",
       reason: `the key file ${path} has ${digits.length} hexadecimal digits instead of ${DIGITS}; ${hint}`,
     };
   }

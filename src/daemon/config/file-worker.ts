@@ -37,7 +37,7 @@ async function parse(text: string, path: string, checksAgents: boolean): Promise
   if (problems.length > 0) return { kind: "problems", problems };
   const shared = JSON.stringify([cluster, Object.entries(membership.nodes).sort(), membership.quorum, configuration]);
   const digest = createHash("sha256").update(shared).digest("hex").slice(0, 16);
-  return { ...settings, content: { configuration, digest } };
+  return { ...settings, content: { ...result.declared, digest } };
 }
 
 export function runFileWorker(): void {

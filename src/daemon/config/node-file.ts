@@ -9,14 +9,17 @@
  * Never: the main process parses resources. A worker does, once for each edit.
  */
 import { unwatchFile, watchFile } from "node:fs";
-import { chmod, readFile, realpath, stat } from "node:fs/promises";
+import { chmod, stat } from "node:fs/promises";
+import { dirname } from "node:path";
+import { describeUntrusted, examinePath, requireTrustedPath } from "../../agents/trusted-path.js";
+import { isEmptyVersion } from "../../core/cib/history.js";
 import { describeMembershipChanges } from "../../core/cib/membership-changes.js";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import type { Revision } from "../../core/cib/revision.js";
 import { type ComparedCluster, describeFileDrift } from "../../core/joining/file-drift.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Name } from "../../core/model/names.js";
-import { type PublicText, publicText } from "../../core/model/public-text.js";
+import { joinPublic, type PublicText, publicText } from "../../core/model/public-text.js";
 import type { NodeFileReport } from "../../core/protocol/host-io.js";
 import { formatProblem, START_OF_FILE } from "../../formats/common/problem.js";
 import { lastValidPath, type QuorateConfig } from "../../formats/node-config/quorate-config.js";
@@ -25,18 +28,34 @@ import type { WorkerLogger } from "../log.js";
 import { replaceFile } from "../store/durable-file.js";
 import { WorkerProcess } from "../workers/worker-process.js";
 import type { FILE_SERVICE, ParsedFile } from "./file-worker.js";
+import { describeExposedPassword, readIfTrusted, resolveForWriting } from "./trusted-file.js";
 
-/** The file is read when its metadata change, and now and then in case a read has failed. */
-const [STAT_INTERVAL_MS, READ_INTERVAL_MS] = [2000, 20_000];
+/** How often the file's metadata are compared. The file is read when they have changed. */
+const STAT_INTERVAL_MS = 2000;
+/** How often the file is read in any case, because an earlier read may have failed. */
+const READ_INTERVAL_MS = 20_000;
+const PERMISSION_BITS = 0o777;
+
+/** What the last read of the file found. */
+type FileState =
+  | { readonly kind: "unread" }
+  /** Also a file that is empty or cannot be read. */
+  | { readonly kind: "missing" }
+  | { readonly kind: "untrusted"; readonly reason: PublicText }
+  /** `modifiedAt` is in milliseconds since 1970. It is known if the file has resources. */
+  | (ParsedFile & { readonly text: string; readonly modifiedAt?: number });
+
+type ValidFile = Extract<FileState, { kind: "ok" }>;
 
 /** quorate.yaml as the daemon read it when it started. */
 export interface StartupFile {
   readonly path: Name;
+  /** The source of `config`. */
   readonly text: string;
   readonly config: QuorateConfig;
   /** The port that the daemon uses, which may be an earlier one than the file's (previous-settings.ts). */
   readonly port: number;
-  /** False if `config` comes from the last valid file instead of `text`. */
+  /** False if `text` is an earlier version, because the file is invalid or untrusted. */
   readonly isValid: boolean;
 }
 
@@ -55,12 +74,13 @@ export async function inFileWorker<T>(
 }
 
 export class NodeFile {
-  /** The text that `parsed` describes. Undefined if the file has to be parsed. */
-  private text: string | undefined;
+  private file: FileState;
+  /** The text that was last saved as the last valid copy. */
   private copiedText: string | undefined;
-  private parsed: ParsedFile;
+  /** The cluster's membership configuration and revisions when the file was last compared with them. */
   private membership: MembershipConfig;
   private revisions: readonly Revision[] | undefined;
+  private exposedPassword: PublicText | undefined;
   private reported: NodeFileReport = {};
   private queue: Promise<void> = Promise.resolve();
   private readonly check = () => this.refresh();
@@ -71,9 +91,14 @@ export class NodeFile {
     private readonly host: NodeFileHost,
     private readonly logger: WorkerLogger,
   ) {
-    this.text = startup.config.hasResources || !startup.isValid ? undefined : startup.text;
-    this.parsed = { kind: "ok", config: startup.config };
-    this.membership = host.cluster().membership;
+    // At startup, the daemon parses the settings but not the resources.
+    const isParsed = startup.isValid && !startup.config.hasResources;
+    this.file = isParsed ? { kind: "ok", text: startup.text, config: startup.config } : { kind: "unread" };
+    const { membership, revisions } = host.cluster();
+    // Without a revision, another node list than the file's was announced by the cluster, and the file follows it.
+    this.membership = revisions.every(({ version }) => isEmptyVersion(version))
+      ? startup.config.membership
+      : membership;
     watchFile(startup.path, { interval: STAT_INTERVAL_MS, persistent: false }, this.check);
     this.refresh();
   }
@@ -100,7 +125,8 @@ export class NodeFile {
     const update = async () => {
       const isEdited = await this.read();
       while (this.membership !== this.host.cluster().membership) await this.follow(this.host.cluster().membership);
-      if (isEdited || hasClusterChanged) this.report();
+      const hasExposureChanged = await this.checkPasswords();
+      if (isEdited || hasExposureChanged || hasClusterChanged) this.report();
       await this.saveCopy();
     };
     this.queue = this.queue.then(update).catch(({ message }: Error) => {
@@ -108,85 +134,121 @@ export class NodeFile {
     });
   }
 
-  /** Returns true if the file has changed. A file that cannot be read counts as empty. */
+  /** Returns true if the file has changed. */
   private async read(): Promise<boolean> {
     const { path } = this.startup;
-    const text = await readFile(path, "utf8").catch(() => "");
-    if (text === this.text) return false;
-    this.parsed = await inFileWorker(this.logger, (worker) => worker.call("parse", text, path, false));
-    this.text = text;
-    if (this.parsed.kind === "problems")
-      for (const problem of this.parsed.problems) this.logger.warn(formatProblem(problem));
+    const previous = this.file;
+    const untrusted = (await examinePath(path).catch(() => undefined))?.untrusted;
+    if (untrusted) {
+      this.file = { kind: "untrusted", reason: describeUntrusted(untrusted) };
+      return !deepEqual(this.file, previous);
+    }
+    const text = await readIfTrusted(path);
+    if (text === "") {
+      this.file = { kind: "missing" };
+      return previous.kind !== "missing";
+    }
+    if ("text" in previous && previous.text === text) return false;
+    const parsed = await inFileWorker(this.logger, (worker) => worker.call("parse", text, path, false));
+    this.file = { ...parsed, text, modifiedAt: (await stat(path)).mtimeMs };
+    if (parsed.kind === "problems") for (const problem of parsed.problems) this.logger.warn(formatProblem(problem));
     return true;
+  }
+
+  /** Returns true if the result has changed. A report waits for the first configuration, which any problem holds back. */
+  private async checkPasswords(): Promise<boolean> {
+    const { file, exposedPassword: previous } = this;
+    const isConfigured = this.host.cluster().revisions.some(({ version }) => !isEmptyVersion(version));
+    const configuration = file.kind === "ok" && isConfigured ? file.content?.configuration : undefined;
+    this.exposedPassword = await describeExposedPassword(this.startup.path, configuration);
+    return this.exposedPassword !== previous;
   }
 
   /** Writes a new membership configuration into a file that had the previous one. */
   private async follow(membership: MembershipConfig): Promise<void> {
-    const { parsed, text = "", membership: previous } = this;
+    const { file, membership: previous } = this;
     this.membership = membership;
-    const differsFrom = (other: MembershipConfig) =>
-      parsed.kind === "ok" && describeMembershipChanges(parsed.config.membership, other).length > 0;
-    if (parsed.kind === "problems" || differsFrom(previous) || !differsFrom(membership)) return;
+    if (file.kind !== "ok" || !hasMembership(file, previous) || hasMembership(file, membership)) return;
     try {
-      const updated = parsed.content
-        ? await inFileWorker(this.logger, (worker) => worker.call("withMembership", text, membership))
-        : withMembership(text, membership);
-      const path = await realpath(this.startup.path);
-      const { mode } = await stat(path);
-      await replaceFile(path, updated);
-      await chmod(path, mode & 0o777);
-      this.text = updated;
-      this.parsed = { ...parsed, config: { ...parsed.config, membership } };
+      const text = file.content
+        ? await inFileWorker(this.logger, (worker) => worker.call("withMembership", file.text, membership))
+        : withMembership(file.text, membership);
+      await rewriteFile(this.startup.path, text);
+      this.file = { ...file, text, config: { ...file.config, membership } };
     } catch (error) {
       const reason = (error as Error).message;
       this.logger.warn({ reason }, `cannot write the current node list to ${this.startup.path}: ${reason}`);
     }
   }
 
+  /** Keeps a copy from which the daemon can start after a bad edit. */
   private async saveCopy(): Promise<void> {
-    const { parsed, text, startup } = this;
-    if (parsed.kind !== "ok" || parsed.config.port !== startup.port || !text || text === this.copiedText) return;
-    this.copiedText = text;
+    const { file, startup } = this;
+    if (file.kind !== "ok" || file.config.port !== startup.port || file.text === this.copiedText) return;
+    this.copiedText = file.text;
     const copy = lastValidPath(startup.path);
-    if (text === (await readFile(copy, "utf8").catch(() => ""))) return;
+    if (file.text === (await readIfTrusted(copy))) return;
     // Nobody edits a file in a read-only directory either.
-    await replaceFile(copy, text).catch(() => undefined);
+    await requireTrustedPath(dirname(copy))
+      .then(() => replaceFile(copy, file.text))
+      .catch(() => undefined);
   }
 
   private report(): void {
-    const content = this.parsed.kind === "ok" ? this.parsed.content : undefined;
-    const problem = this.findProblem();
+    const content = this.file.kind === "ok" ? this.file.content : undefined;
+    const problems = [this.findProblem(), this.exposedPassword].filter((each) => each !== undefined);
+    const problem = problems.length > 0 ? joinPublic(problems, "; it also ") : undefined;
     if (content === this.reported.content && problem === this.reported.problem) return;
     if (problem && problem !== this.reported.problem) this.logger.warn(`${this.startup.path} ${problem}`);
     this.reported = { ...(content && { content }), ...(problem && { problem }) };
     this.host.report(this.reported);
   }
 
+  /** Completes "quorate.yaml ...". */
   private findProblem(): PublicText | undefined {
-    const { parsed, startup } = this;
+    const { file, startup } = this;
     const { path } = startup;
-    if (this.text === "")
-      return publicText`is missing, empty or unreadable; restore it from ${path}.last-valid before the daemon restarts`;
-    if (parsed.kind === "problems") {
-      // The message may quote a password.
-      const { line, column } = parsed.problems[0] ?? START_OF_FILE;
-      return publicText`is invalid at ${path}:${line}:${column}, and has no effect; \`quorated --check\` there explains why`;
+    switch (file.kind) {
+      case "unread":
+        return undefined;
+      case "missing":
+        return publicText`is missing, empty or unreadable; restore it from ${path}.last-valid before the daemon restarts`;
+      case "untrusted":
+        return publicText`has no effect, because ${file.reason}`;
+      case "problems": {
+        // The message may quote a password.
+        const { line, column } = file.problems[0] ?? START_OF_FILE;
+        return publicText`is invalid at ${path}:${line}:${column}, and has no effect; \`quorated --check\` there explains why`;
+      }
+      case "ok": {
+        const shared = { ...file.config, path, content: file.content, modifiedAt: file.modifiedAt ?? 0 };
+        return describeFileDrift(shared, this.host.cluster()) ?? describeUnusedSettings(file.config, startup);
+      }
     }
-    const file = { ...parsed.config, path, configuration: parsed.content?.configuration };
-    const drift = describeFileDrift(file, this.host.cluster());
-    if (!drift && parsed.config.port !== startup.port)
-      return publicText`has a port that is not in use; to change it, edit every node, stop them all, and then start them`;
-    if (drift || deepEqual(daemonSettings(parsed.config), daemonSettings(startup.config))) return drift;
-    return publicText`has settings that the daemon does not use yet; run \`crm cluster restart\` there`;
   }
 }
 
-function daemonSettings({
-  cluster: _,
-  membership: _membership,
-  hasResources: _hasResources,
-  port: _port,
-  ...settings
-}: QuorateConfig) {
+/** Replaces the content, but keeps the permissions and any symbolic link. */
+async function rewriteFile(path: string, text: string): Promise<void> {
+  const target = await resolveForWriting(path);
+  const { mode } = await stat(target);
+  await replaceFile(target, text);
+  await chmod(target, mode & PERMISSION_BITS);
+}
+
+function hasMembership({ config }: ValidFile, membership: MembershipConfig): boolean {
+  return describeMembershipChanges(config.membership, membership).length === 0;
+}
+
+function describeUnusedSettings(config: QuorateConfig, startup: StartupFile): PublicText | undefined {
+  if (config.port !== startup.port)
+    return publicText`has a port that is not in use; to change it, edit every node, stop them all, and then start them`;
+  if (deepEqual(daemonSettings(config), daemonSettings(startup.config))) return undefined;
+  return publicText`has settings that the daemon does not use yet; run \`crm cluster restart\` there`;
+}
+
+/** The settings that take effect when this daemon restarts. */
+function daemonSettings(config: QuorateConfig) {
+  const { cluster: _cluster, membership: _membership, hasResources: _hasResources, port: _port, ...settings } = config;
   return settings;
 }

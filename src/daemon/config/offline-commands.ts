@@ -1,40 +1,47 @@
-/** `quorated --check` and `--repair-addresses`, which compare quorate.yaml, the state directory and the machine. */
+/** The options of `quorated` that work on quorate.yaml and the state directory, and need no running daemon. */
 
+import { statSync } from "node:fs";
 import { join } from "node:path";
 import { findAddressConflicts } from "../../core/cib/address-conflicts.js";
 import { pendingRepairs, withRepairs } from "../../core/cib/address-repair.js";
-import type { Configuration } from "../../core/cib/configuration.js";
 import { describeMembershipChanges } from "../../core/cib/membership-changes.js";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import { clusterProperty } from "../../core/cib/options/registry.js";
 import { formatVersion, type Revision } from "../../core/cib/revision.js";
 import { describeFileDrift } from "../../core/joining/file-drift.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
+import type { FileContent } from "../../core/protocol/host-io.js";
 import { validateMembership } from "../../core/quorum/membership-validation.js";
 import { formatProblem } from "../../formats/common/problem.js";
 import type { DaemonSettings } from "../daemon.js";
+import { isBoundByAnotherUser } from "../links/take-port.js";
 import { ExitCode, StartupError } from "../program.js";
 import { readAddressRepair, writeAddressRepair } from "../store/address-repair-file.js";
 import { HistoryFile } from "../store/history-file.js";
 import { checkNodeStateFormat } from "../store/state-format.js";
 import { findLockHolder, lockStateDirectory } from "../store/state-lock.js";
 import { bindError, isLocalAddress } from "../system/local-addresses.js";
+import { listReplacedUnits } from "../takeover/replaced-units.js";
 import { inFileWorker } from "./node-file.js";
 import { repairAdvice } from "./own-address.js";
+import { describeExposedPassword } from "./trusted-file.js";
 
 /** Returns the lines to print. Throws StartupError if the daemon could not join its cluster. Writes nothing. */
 export async function checkNode(settings: DaemonSettings): Promise<readonly string[]> {
   const { config, file, self } = settings;
   const configFile = file.path;
-  const configuration = await checkResources(settings);
+  const content = await checkResources(settings);
+  const modifiedAt = statSync(configFile).mtimeMs;
   const history = await readHistory(settings);
   const newest = history.at(-1);
   const repairs = pendingRepairs(await readAddressRepair(config.stateDir), history);
   const effective = newest?.membership ? withRepairs(newest.membership, repairs) : config.membership;
   const source = newest?.membership ? `revision ${formatVersion(newest.version)} in ${config.stateDir}` : configFile;
   const cluster = newest && { name: config.cluster, membership: effective, revisions: history };
-  const drift = cluster && describeFileDrift({ ...file.config, path: file.path, configuration }, cluster);
+  const exposedPassword = await describeExposedPassword(file.path, content?.configuration);
+  const drift = cluster && describeFileDrift({ ...file.config, path: file.path, content, modifiedAt }, cluster);
   const warnings = [
+    ...(exposedPassword ? [`the file ${exposedPassword}`] : []),
     ...(drift ? [`the file ${drift}`] : []),
     ...(newest ? findAddressConflicts(newest.configuration, effective) : []),
   ];
@@ -56,17 +63,24 @@ export async function checkNode(settings: DaemonSettings): Promise<readonly stri
 }
 
 /** Returns the file's cluster configuration, if it has one. Throws StartupError with the position of each problem. */
-export async function checkResources({ file }: DaemonSettings): Promise<Configuration | undefined> {
+export async function checkResources({ file }: DaemonSettings): Promise<FileContent | undefined> {
   if (!file.config.hasResources) return undefined;
   const parsed = await inFileWorker(console, (worker) => worker.call("parse", file.text, file.path, true));
-  if (parsed.kind === "ok") return parsed.content?.configuration;
+  if (parsed.kind === "ok") return parsed.content;
   throw new StartupError(ExitCode.configuration, parsed.problems.map(formatProblem).join("\n"));
 }
 
+/** A port that the daemon can take is no problem. Otherwise any user could keep a new container from starting. */
 async function findBindProblems({ config }: DaemonSettings, addresses: readonly string[]): Promise<string[]> {
   if ((await findLockHolder(config.stateDir)) !== undefined) return [];
-  const errors = await Promise.all(addresses.map((address) => bindError(address, config.port)));
-  return errors.flatMap((error) => (error ? [`${error.message}; does another program use port ${config.port}?`] : []));
+  const { port } = config;
+  const problems: string[] = [];
+  for (const address of addresses) {
+    const error = await bindError(address, port);
+    if (error && !isBoundByAnotherUser({ protocol: "tcp", address, port }, error))
+      problems.push(`${error.message}; does another program use port ${port}?`);
+  }
+  return problems;
 }
 
 /**
@@ -128,6 +142,12 @@ function splitBrainWarning({ quorum }: MembershipConfig, { configuration }: Revi
     `warning: with ${setting}, this node fences the nodes that it cannot reach and starts their resources. ` +
       "Give all nodes the new addresses before you start it.",
   ];
+}
+
+/** Returns the lines to print, one for each unit. Writes nothing. */
+export async function listUnits(settings: DaemonSettings): Promise<readonly string[]> {
+  const newest = (await readHistory(settings)).at(-1);
+  return newest ? listReplacedUnits(newest.configuration, join(settings.config.stateDir, "agents")) : [];
 }
 
 /** Oldest first. Empty for a new node. */

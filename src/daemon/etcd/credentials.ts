@@ -1,6 +1,9 @@
 /** Reads the certificates, the key and the password for etcd. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { readFile as readContent, stat } from "node:fs/promises";
+import { constants, open, readlink } from "node:fs/promises";
+import { resolve } from "node:path";
+import { buffer } from "node:stream/consumers";
+import { requireTrustedPath } from "../../agents/trusted-path.js";
 import type { EtcdOptions } from "../../core/cib/membership-config.js";
 
 const MAX_FILE_BYTES = 1024 * 1024;
@@ -18,19 +21,31 @@ export async function readCredentials(options: EtcdOptions): Promise<EtcdCredent
     ca: await readFile(options.caFile),
     cert: await readFile(options.certFile),
     key: await readFile(options.keyFile),
-    password: (await readFile(options.passwordFile))?.toString().replace(/\r?\n$/, ""),
+    password: (await readFile(options.passwordFile, { isSent: true }))?.toString().replace(/\r?\n$/, ""),
   };
 }
 
-async function readFile(file: string | undefined): Promise<Buffer | undefined> {
+async function readFile(file: string | undefined, { isSent = false } = {}): Promise<Buffer | undefined> {
   if (file === undefined) return undefined;
   try {
-    const stats = await stat(file);
-    if (!stats.isFile() || stats.size > MAX_FILE_BYTES) throw new Error("not a regular file of at most 1 MiB");
-    return await readContent(file);
+    return await readContent(file, isSent);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     throw new Error(`cannot read ${file} (${code ?? message}); etcd's credentials must be on every node`);
+  }
+}
+
+/** The files often belong to etcd's user, who must not make root wait, or send one of root's files as the password. */
+async function readContent(path: string, isSent: boolean): Promise<Buffer> {
+  const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
+  try {
+    const stats = await file.stat();
+    if (!stats.isFile() || stats.size > MAX_FILE_BYTES) throw new Error("not a regular file of at most 1 MiB");
+    const isLinked = (await readlink(`/proc/self/fd/${file.fd}`)) !== resolve(path);
+    if (isSent && isLinked) await requireTrustedPath(path);
+    return await buffer(file.createReadStream({ end: MAX_FILE_BYTES }));
+  } finally {
+    await file.close();
   }
 }
 

@@ -2,12 +2,12 @@
  * The main process's side of executor-worker.ts.
  *
  * If the worker dies, its launcher terminates the agents that were running, and the replacement waits for that.
- * Interrupted monitors and stops are repeated once; other operations fail. The next monitors restore the watches.
+ * Interrupted monitors and stops are repeated; other operations fail. The next monitors restore the watches.
  */
 
 import { isRepeatable } from "../../agents/agent-process.js";
 import { toLeaseDeadline } from "../../agents/lease-deadline.js";
-import type { CheckRun } from "../../core/cib/check-settings.js";
+import { type CheckRun, differsOnlyInPeers } from "../../core/cib/check-settings.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
@@ -16,8 +16,12 @@ import type { Logger } from "../log.js";
 import { clock, type EffectHandlers } from "../loop.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";
 import type { WorkerProcess } from "../workers/worker-process.js";
+import { CheckSuspensions } from "./check-suspensions.js";
 import type { ExecutorPaths } from "./executor.js";
 import type { ExecutorEvents, ExecutorService } from "./executor-worker.js";
+
+/** A failed stop gets the node fenced, and several checks can each bring down a worker before they are suspended. */
+const MAX_REPETITIONS = 4;
 
 export class ExecutorProxy {
   private readonly worker: RestartingWorker<ExecutorService>;
@@ -25,13 +29,19 @@ export class ExecutorProxy {
   private readonly activeDevices = new Set<ResourceId>();
   /** The health checks, which a replacement resumes. */
   private readonly checks = new Map<ResourceId, CheckRun>();
+  private readonly runningStops = new Set<Promise<unknown>>();
+  private readonly suspensions = new CheckSuspensions(
+    () => Promise.allSettled(this.runningStops),
+    (resource) =>
+      void this.worker.use((worker) => worker.notify("setCheck", resource, this.checkToRun(resource), true)),
+  );
   /** The leased addresses for which the worker has a deadline. */
   private readonly startingAddresses = new Set<ResourceId>();
 
   constructor(
     private readonly paths: Omit<ExecutorPaths, "tools">,
     events: ExecutorEvents,
-    logger: Logger,
+    private readonly logger: Logger,
     onFatal: (error: unknown) => void,
   ) {
     this.worker = new RestartingWorker(
@@ -41,30 +51,31 @@ export class ExecutorProxy {
   }
 
   open(): Promise<void> {
-    return this.prepare(this.worker.first);
+    return this.prepare(this.worker.first, false);
   }
 
   /** Never rejects. */
   async runOperation(run: OperationRun): Promise<OperationResult> {
-    const call = (worker: WorkerProcess<ExecutorService>) => worker.call("runOperation", run);
+    const running = this.runWithRepetitions(run);
+    if (run.operation === "stop") this.runningStops.add(running);
     try {
-      // A stop waits for the ping, or its repetition would come after the calls that follow it.
-      const first = this.worker.use(call, run.operation !== "monitor");
-      const result = await (isRepeatable(run.operation) ? first.catch(() => this.worker.use(call)) : first);
+      const result = await running;
       if (run.operation === "stop") this.activeDevices.delete(run.resource);
       if (run.operation === "start" && run.agent.class === "stonith" && result.rc === OcfRc.ok)
         this.activeDevices.add(run.resource);
       return result;
     } catch (error) {
       return { ...interrupted(error), queueMs: 0 };
+    } finally {
+      this.runningStops.delete(running);
     }
   }
 
   /** The effects that only the worker executes. If it dies meanwhile, they complete with a failure. */
   readonly effects = {
-    "check-readiness": async ({ correlationId, operation }) => {
+    "check-readiness": async ({ correlationId, operation, paths }) => {
       const failed = (error: unknown) => ({ ...interrupted(error), method: "none", kind: "not-run" }) as const;
-      const result = await this.worker.call("checkReadiness", operation).catch(failed);
+      const result = await this.worker.call("checkReadiness", operation, paths).catch(failed);
       return { kind: "readiness-checked", correlationId, result };
     },
     "run-host-task": async ({ task }) => {
@@ -91,9 +102,10 @@ export class ExecutorProxy {
     },
     "set-check": ({ resource, run, resumes }) =>
       void this.worker.use((worker) => {
+        if (!differsOnlyInPeers(this.checks.get(resource), run)) this.suspensions.cancel(resource);
         if (run) this.checks.set(resource, run);
         else this.checks.delete(resource);
-        worker.notify("setCheck", resource, run, resumes);
+        worker.notify("setCheck", resource, this.checkToRun(resource), resumes);
       }),
     "network-healed": () => this.worker.notify("announceAddresses"),
     "handover-data": ({ resource, text }) => this.worker.notify("storeHandoverData", resource, text),
@@ -114,9 +126,33 @@ export class ExecutorProxy {
     await this.worker.terminate();
   }
 
-  private readonly prepare = async (worker: WorkerProcess<ExecutorService>) => {
+  private async runWithRepetitions(run: OperationRun): Promise<OperationResult> {
+    for (let repetitions = 0; ; repetitions++) {
+      try {
+        // A stop waits for the ping, or its repetition would come after the calls that follow it.
+        return await this.worker.use((worker) => worker.call("runOperation", run), run.operation !== "monitor");
+      } catch (error) {
+        if (!isRepeatable(run.operation) || repetitions === MAX_REPETITIONS) throw error;
+      }
+    }
+  }
+
+  private checkToRun(resource: ResourceId): CheckRun | undefined {
+    const run = this.checks.get(resource);
+    return run && this.suspensions.has(resource) ? { ...run, isPaused: true } : run;
+  }
+
+  private readonly prepare = async (worker: WorkerProcess<ExecutorService>, hasHung: boolean) => {
     await worker.call("open", this.paths, this.activeDevices);
-    for (const [resource, run] of this.checks) worker.notify("setCheck", resource, run, true);
+    for (const resource of this.checks.keys()) {
+      const run = this.checkToRun(resource);
+      const isSuspected = run && (await worker.call("recoverCheck", run, hasHung));
+      if (!isSuspected) continue;
+      const seconds = this.suspensions.begin(resource) / 1000;
+      this.logger.warn(
+        `the check ${resource} was running when the executor failed; it counts as failing for ${seconds} s`,
+      );
+    }
   };
 }
 

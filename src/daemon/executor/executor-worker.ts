@@ -2,7 +2,10 @@
 
 import { join } from "node:path";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
+import type { AlertResult } from "../../core/alerts/failures.js";
 import type { ResourceId } from "../../core/model/names.js";
+import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks.js";
+import { closeDescriptorsOnExec } from "../../linux/process.js";
 import { connectToMain } from "../workers/worker-process.js";
 import { AlertRunner } from "./alert-runner.js";
 import { Executor, type ExecutorCallbacks, type ExecutorPaths } from "./executor.js";
@@ -10,18 +13,24 @@ import { runFenceAgent } from "./fence-agent.js";
 import { NetworkProber } from "./network-probe.js";
 import { ToolProcess } from "./tool-process.js";
 
-export interface ExecutorService extends Omit<Executor, "checks"> {
+export interface ExecutorService extends Omit<Executor, "checks" | "checkedPrograms" | "runHostTask"> {
   open(paths: Omit<ExecutorPaths, "tools">, activeDevices: Set<ResourceId>): void;
   setCheck: Executor["checks"]["set"];
+  recoverCheck: Executor["checks"]["recover"];
+  runHostTask(task: HostTaskRun): Promise<HostTaskResult>;
   runFenceAgent: typeof runFenceAgent;
   alert(run: AlertRun): void;
   probeNetwork: NetworkProber["probe"];
 }
 
 /** Callbacks that the main process provides. */
-export type ExecutorEvents = Required<Omit<ExecutorCallbacks, "warn">>;
+export type ExecutorEvents = Required<Omit<ExecutorCallbacks, "warn">> & {
+  readonly alertFinished: (result: AlertResult) => void;
+};
 
 export function runExecutorWorker(): void {
+  // A file that was open in the shell that started the daemon must not reach other users' programs.
+  closeDescriptorsOnExec();
   let executor: Executor;
   let tools: ToolProcess | undefined;
   const prober = new NetworkProber();
@@ -31,16 +40,20 @@ export function runExecutorWorker(): void {
       executor = new Executor({ ...paths, tools }, events, activeDevices);
     },
     runOperation: (operation) => executor.runOperation(operation),
-    checkReadiness: (operation) => executor.checkReadiness(operation),
+    checkReadiness: (operation, paths) => executor.checkReadiness(operation, paths),
     readTraffic: (resource, since) => executor.readTraffic(resource, since),
-    runHostTask: (task) => executor.runHostTask(task),
+    runHostTask: (task) => executor.runHostTask(task, alerts),
     runFileTask: (task) => executor.runFileTask(task),
     runFenceAgent,
     announceAddresses: () => executor.announceAddresses(),
     storeHandoverData: (resource, text) => executor.storeHandoverData(resource, text),
     setLeaseDeadline: (resource, deadline) => executor.setLeaseDeadline(resource, deadline),
     recordActive: (resource, spec) => executor.recordActive(resource, spec),
-    setCheck: (...args) => executor.checks.set(...args),
+    setCheck: (resource, run, resumes) => {
+      executor.checkedPrograms.setTarget(resource, run?.settings.target);
+      executor.checks.set(resource, run, resumes);
+    },
+    recoverCheck: (...args) => executor.checks.recover(...args),
     probeNetwork: (probe) => prober.probe(probe),
     alert: (run) => alerts.run(run),
     close: () => {
@@ -49,10 +62,15 @@ export function runExecutorWorker(): void {
     },
   };
   const { main, logger } = connectToMain<ExecutorEvents>(service);
-  const alerts = new AlertRunner(logger);
+  const alerts = new AlertRunner(logger, (result) => main.notify("alertFinished", result));
   const events: ExecutorCallbacks = {
     carrierLost: (...args) => main.notify("carrierLost", ...args),
-    checkChanged: (...args) => main.notify("checkChanged", ...args),
+    checkChanged: (resource, result) => {
+      main.notify("checkChanged", resource, result);
+      executor.checkedPrograms.handleResult(resource, result);
+    },
+    checkRestarted: (...args) => main.notify("checkRestarted", ...args),
+    operationExtended: (...args) => main.notify("operationExtended", ...args),
     processGone: (...args) => main.notify("processGone", ...args),
     addressGone: (...args) => main.notify("addressGone", ...args),
     handoverData: (...args) => main.notify("handoverData", ...args),

@@ -31,13 +31,16 @@ import {
 } from "../../agents/agent-process.js";
 import { type AgentHost, replaceRunFile } from "../../agents/builtin/agent.js";
 import { BuiltInAgents, isBuiltIn } from "../../agents/builtin/built-in-agents.js";
+import { removeOrphanedDrains } from "../../agents/builtin/vip/handover/leftovers.js";
 import { leaseDeadlineFile } from "../../agents/lease-deadline.js";
+import { PathAudit } from "../../agents/path-audit.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
 import { releasesResource } from "../../core/cib/address-agents.js";
 import type { CheckResult } from "../../core/cib/check-results.js";
 import type { CheckRun } from "../../core/cib/check-settings.js";
 import type { AgentName } from "../../core/cib/configuration.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import type { PrivilegedPath } from "../../core/cib/privileged-paths.js";
 import { buildMonitorSpec } from "../../core/fencing/device.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
@@ -46,6 +49,10 @@ import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js
 import type { OperationResult, OperationRun, ReadinessResult } from "../../core/protocol/host-io.js";
 import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
+import { DEFAULT_PATHS } from "../../formats/node-config/quorate-config.js";
+import { CheckedPrograms } from "../diagnosis/checked-programs.js";
+import { diagnose } from "../diagnosis/diagnose.js";
+import { readUnitError } from "../diagnosis/units.js";
 import type { InView } from "../files/candidate-view.js";
 import { FileTasks } from "../files/file-tasks.js";
 import { validationOperation } from "../files/validator.js";
@@ -54,6 +61,7 @@ import { writeActiveResource } from "./active-resources.js";
 import { AddressWatch, type WatchedAddress } from "./address-watch.js";
 import { AgentAttributes, type AttributeWriter } from "./agent-attributes.js";
 import { AgentSbin } from "./agent-sbin.js";
+import type { AlertRunner } from "./alert-runner.js";
 import { exitReason } from "./exit-reason.js";
 import { invokeFenceAgent } from "./fence-agent.js";
 import { HandoverFiles } from "./handover-files.js";
@@ -62,7 +70,7 @@ import { runInitScript } from "./init-script.js";
 import { type AgentDirectories, ocfEnvironment, watchFile } from "./ocf-environment.js";
 import { toOutcome } from "./outcome.js";
 import { ProcessWatch } from "./process-watch.js";
-import { checkMethod, checkStateDirectory, notInstalled, UNCHECKED } from "./readiness.js";
+import { checkMethod, checkWholeNode, notInstalled, UNCHECKED } from "./readiness.js";
 import { RunTraces } from "./run-traces.js";
 import { shareAgentState } from "./shared-agent-state.js";
 import { SpareRunSpace } from "./spare-run-space.js";
@@ -91,6 +99,9 @@ export interface ExecutorCallbacks {
   /** Without it, the attributes of built-in agents are not published. */
   readonly writeAttributes?: AttributeWriter;
   readonly checkChanged?: (resource: ResourceId, result: CheckResult) => void;
+  /** See the inputs `operation-extended` and `check-restarted`. */
+  readonly operationExtended?: (resource: ResourceId) => void;
+  readonly checkRestarted?: (resource: ResourceId) => void;
   /** A trace or another auxiliary file could not be written. */
   readonly warn: (message: string) => void;
 }
@@ -109,6 +120,7 @@ export interface ExecutorPaths {
 
 export class Executor {
   readonly checks: HealthChecks;
+  readonly checkedPrograms: CheckedPrograms;
   private readonly directories: Omit<AgentDirectories, "sbin">;
   private readonly spareSpace: SpareRunSpace;
   private readonly sbin: AgentSbin;
@@ -122,6 +134,7 @@ export class Executor {
   private readonly files: FileTasks;
   private readonly traces: RunTraces;
   private readonly throttle = new AgentThrottle();
+  private readonly pathAudit = new PathAudit();
   private readonly builtIns = new BuiltInAgents();
   private readonly attributes = new AgentAttributes(
     async (set, remove) => (await this.callbacks.writeAttributes?.(set, remove)) ?? true,
@@ -162,6 +175,7 @@ export class Executor {
     });
     const { temporary, watch, handoverData } = this.directories;
     this.spareSpace = new SpareRunSpace(join(runDirectory, "spare"), [temporary, watch, handoverData], callbacks.warn);
+    this.checkedPrograms = new CheckedPrograms(this.directories.persistent);
     this.checks = new HealthChecks({
       stateDirectory: temporary,
       environment: (run) => this.checkEnvironment(run),
@@ -169,8 +183,19 @@ export class Executor {
       warn: callbacks.warn,
     });
     this.prepareDirectories();
+    this.cleanUpKernel();
     this.sbin = new AgentSbin(join(runDirectory, "sbin"));
     setLauncherLockFile(join(runDirectory, "launcher.lock"));
+  }
+
+  /** A daemon with a custom `run` directory may share its machine with others, whose drains it cannot tell from its own. */
+  private cleanUpKernel(): void {
+    if (this.runDirectory !== DEFAULT_PATHS.runDir) return;
+    try {
+      removeOrphanedDrains(this.directories.temporary);
+    } catch (error) {
+      this.callbacks.warn(`could not remove the rules of an earlier drain: ${errorSummary(error)}`);
+    }
   }
 
   /** Never rejects. */
@@ -186,8 +211,12 @@ export class Executor {
   }
 
   /** Never rejects. */
-  runHostTask(task: HostTaskRun): Promise<HostTaskResult> {
-    return runHostTask(task, this.directories, (run) => this.checks.runNow(run));
+  runHostTask(task: HostTaskRun, alerts: AlertRunner): Promise<HostTaskResult> {
+    return runHostTask(task, this.directories, {
+      runCheck: (run) => this.checks.runNow(run),
+      diagnose: (subject) => diagnose(subject, this.directories.temporary, this.checkedPrograms),
+      testAlert: (run) => alerts.runNow(run),
+    });
   }
 
   readTraffic(resource: ResourceId, since: number): Traffic | undefined {
@@ -195,8 +224,11 @@ export class Executor {
   }
 
   /** Checks the resource, or without `spec` the node. Bypasses the resource's queue and watches. Never rejects. */
-  async checkReadiness(spec: OperationSpec | undefined): Promise<ReadinessResult> {
-    if (!spec) return checkStateDirectory(dirname(this.directories.persistent));
+  async checkReadiness(
+    spec: OperationSpec | undefined,
+    paths: readonly PrivilegedPath[] = [],
+  ): Promise<ReadinessResult> {
+    if (!spec) return checkWholeNode(dirname(this.directories.persistent), await this.pathAudit.run(paths));
     const { agent, timeoutMs } = spec;
     const toResult = (method: ReadinessResult["method"], result: AgentResult) => {
       return { method, ...toOutcome(result), exitReason: exitReason(result, timeoutMs) };
@@ -310,7 +342,12 @@ export class Executor {
     const agentResult = await this.runByClass(spec).catch((error) => notRun(errorSummary(error)));
     this.bestEffort(`update the watch on ${spec.resource}`, () => this.updateWatches(spec, agentResult));
     const execMs = Math.round(performance.now() - startedAt);
-    const result = { ...toOutcome(agentResult), exitReason: exitReason(agentResult, spec.timeoutMs), execMs, queueMs };
+    const result = {
+      ...toOutcome(agentResult),
+      exitReason: await describeResult(spec, agentResult, execMs),
+      execMs,
+      queueMs,
+    };
     const names = isRunningAfter(spec, result.rc) ? await (restartNames ?? this.restartNames(spec)) : undefined;
     return { ...result, ...(names ? { restartNames: names } : {}) };
   }
@@ -373,7 +410,10 @@ export class Executor {
   }
 
   private async runUnitOperation(spec: OperationSpec): Promise<AgentResult> {
-    const { result, pids } = await this.systemd.run(spec);
+    const onExtended = () => this.callbacks.operationExtended?.(spec.resource);
+    const { result, pids, wasRestarted } = await this.systemd.run(spec, onExtended);
+    const check = primitiveId(spec.resource);
+    if (wasRestarted && this.checks.restart(check)) this.callbacks.checkRestarted?.(check);
     this.processes.watch(spec.resource, pids);
     return result;
   }
@@ -435,6 +475,16 @@ export class Executor {
 function endsWatchFirst(spec: OperationSpec): boolean {
   if (spec.operation !== "migrate_to") return !READ_ONLY_OPERATIONS.has(spec.operation);
   return releasesResource(spec) && !isBuiltIn(spec.agent);
+}
+
+/** The exit reason. systemd only says that a unit has failed, so the unit's own error is added from its journal. */
+async function describeResult(spec: OperationSpec, result: AgentResult, execMs: number): Promise<string> {
+  const reason = exitReason(result, spec.timeoutMs);
+  const shouldRun = spec.operation === "start" || (spec.operation === "monitor" && spec.interval > 0);
+  const hasFailed = reason !== "" && result.kind !== "not-run" && !RUNNING_CODES.has(toOutcome(result).rc);
+  if (!shouldRun || !hasFailed || runsAsProcess(spec.agent)) return reason;
+  const error = await readUnitError(spec.agent.type, Date.now() - execMs - spec.interval);
+  return error === undefined ? reason : `${reason}; it logged "${error}"`;
 }
 
 /** Whether the result of a start or probe shows that the resource is active with the operation's parameters. */

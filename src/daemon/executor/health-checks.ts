@@ -3,15 +3,27 @@
  *
  * Never: an unchanged result is reported; two attempts of one check overlap; a burst of events counts as several attempts.
  */
-import { rmSync } from "node:fs";
+
+import { appendFileSync, rmSync, statSync, unlinkSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import type { Environment } from "../../agents/builtin/agent.js";
 import { createProbe, progressFile, readProgress, writeProgress } from "../../agents/builtin/checks/check-agent.js";
+import { ListenerWatch } from "../../agents/builtin/checks/listener-watch.js";
 import { type Probe, runAttempt } from "../../agents/builtin/checks/probe.js";
-import { applyAttempt, type CheckAttempt, type CheckProgress, type CheckResult } from "../../core/cib/check-results.js";
-import type { CheckRun } from "../../core/cib/check-settings.js";
+import { needsConfirmation, withEvidence } from "../../core/cib/check-evidence.js";
+import {
+  applyAttempt,
+  applyInterruption,
+  type CheckAttempt,
+  type CheckProgress,
+  type CheckResult,
+  failsOnRefusal,
+} from "../../core/cib/check-results.js";
+import { type CheckRun, checkedPort, differsOnlyInPeers } from "../../core/cib/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
-import { errorSummary } from "../../core/model/invariant.js";
+import { errorSummary, unlessThrown } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 
@@ -19,6 +31,10 @@ import { timerDelay } from "../../core/model/timer-delay.js";
 const FIRST_RESULT_MS: Millis = 1000;
 /** A reason or an output can differ at every attempt, and each report goes to all nodes. */
 const DETAILS_INTERVAL_MS: Millis = 10_000;
+/** A server that reopens its port during a reload refuses connections for less than this. */
+const CONFIRMATION_PAUSE_MS: Millis = 40;
+/** An executor that dies once was more likely killed than brought down by a check. */
+const SUSPICIOUS_CRASHES = 2;
 
 export interface HealthCheckHost {
   readonly stateDirectory: string;
@@ -37,16 +53,42 @@ export class HealthChecks {
   set(resource: ResourceId, run: CheckRun | undefined, resumes: boolean): void {
     const file = progressFile(this.host.stateDirectory, resource);
     const previous = this.loops.get(resource);
+    if (run && previous && differsOnlyInPeers(previous.run, run)) {
+      previous.updatePeers(run);
+      return;
+    }
     previous?.close();
     this.loops.delete(resource);
     if (!run || !(previous || resumes)) tryTo(this.host, `remove ${file}`, () => rmSync(file, { force: true }));
-    if (!run) return;
-    const report = (id: ResourceId, result: CheckResult) => {
-      this.host.report(id, result);
-      this.waiting.get(id)?.();
-    };
-    const progress = previous?.progress ?? readProgress(file) ?? { startedAt: Date.now() };
-    this.loops.set(resource, new CheckLoop(run, progress, { ...this.host, report }));
+    new AttemptMarker(this.host, resource).clear();
+    if (run) this.start(run, previous?.progress ?? this.savedProgress(resource));
+  }
+
+  /**
+   * Gives a check a new start period, and returns whether it did. One without a result keeps its period, so that a unit
+   * which restarts again and again still fails.
+   */
+  restart(resource: ResourceId): boolean {
+    const loop = this.loops.get(resource);
+    if (!loop?.progress.result || loop.run.isPaused) return false;
+    this.set(resource, undefined, false);
+    this.set(resource, loop.run, false);
+    return true;
+  }
+
+  /**
+   * Continues a check after the previous executor has died or hung. Returns true if the check may have been the cause. It
+   * then fails, and makes no attempt until it is set again.
+   */
+  recover(run: CheckRun, hasHung: boolean): boolean {
+    const saved = this.savedProgress(run.resource);
+    const isSuspected = new AttemptMarker(this.host, run.resource).count() >= (hasHung ? 1 : SUSPICIOUS_CRASHES);
+    if (isSuspected) {
+      const progress = applyInterruption(saved, Date.now(), run.settings);
+      saveProgress(this.host, run.resource, progress);
+      this.start({ ...run, isPaused: true }, progress);
+    } else this.start(run, saved);
+    return isSuspected;
   }
 
   /** Resolves when the check has a result, or soon. The check need not have been set yet. */
@@ -74,29 +116,74 @@ export class HealthChecks {
     for (const loop of this.loops.values()) loop.close();
     this.loops.clear();
   }
+
+  private savedProgress(resource: ResourceId): CheckProgress {
+    return readProgress(progressFile(this.host.stateDirectory, resource)) ?? { startedAt: Date.now() };
+  }
+
+  private start(run: CheckRun, progress: CheckProgress): void {
+    const report = (id: ResourceId, result: CheckResult) => {
+      this.host.report(id, result);
+      this.waiting.get(id)?.();
+    };
+    this.loops.set(run.resource, new CheckLoop(run, progress, { ...this.host, report }));
+  }
+}
+
+/**
+ * A file that tells the next executor how many attempts in a row have begun without ending: one byte for each. Errors are
+ * ignored, because a check must also run without it.
+ */
+class AttemptMarker {
+  private readonly file: string;
+
+  constructor({ stateDirectory }: HealthCheckHost, resource: ResourceId) {
+    this.file = join(stateDirectory, `check-${resource}.running`);
+  }
+
+  add(): void {
+    unlessThrown(() => appendFileSync(this.file, ".", { mode: 0o600 }));
+  }
+
+  clear(): void {
+    unlessThrown(() => unlinkSync(this.file));
+  }
+
+  count(): number {
+    return unlessThrown(() => statSync(this.file).size) ?? 0;
+  }
 }
 
 class CheckLoop {
   /** The outcome of the latest attempt that has counted. */
   hasPassed: boolean | undefined;
   private readonly probe: Probe;
+  private readonly listeners: ListenerWatch | undefined;
+  private readonly marker: AttemptMarker;
   private phase: "waiting" | "attempting" | "outdated" | "closed" = "waiting";
   private timer: NodeJS.Timeout | undefined;
   private dueAt = 0;
   private reported: { readonly result: CheckResult; readonly at: number } | undefined;
-  private isShort = false;
 
   constructor(
-    private readonly run: CheckRun,
+    public run: CheckRun,
     public progress: CheckProgress,
     private readonly host: HealthCheckHost,
   ) {
+    this.marker = new AttemptMarker(host, run.resource);
     this.probe = probeFor(run, host, () => this.handleEvent());
+    const port = failsOnRefusal(run.settings) ? checkedPort(run.settings.target) : undefined;
+    this.listeners = port && new ListenerWatch(port, () => this.handleEvent());
     this.report();
     // The first attempt with these settings reports its reason at once.
     if (this.reported) this.reported = { ...this.reported, at: Number.NEGATIVE_INFINITY };
     if (run.isPaused && progress.result) this.close();
     else void this.attempt(false);
+  }
+
+  updatePeers(run: CheckRun): void {
+    this.run = run;
+    if (needsConfirmation(this.progress, run.peers)) this.handleEvent();
   }
 
   handleEvent(): void {
@@ -107,43 +194,53 @@ class CheckLoop {
   close(): void {
     if (this.phase !== "closed") this.probe.close?.();
     this.phase = "closed";
+    this.listeners?.close();
+    this.marker.clear();
     clearTimeout(this.timer);
   }
 
   /** An attempt after an event counts only if its outcome is new, and then begins a new interval. */
   private async attempt(followsEvent: boolean): Promise<void> {
-    const { settings, secrets, isPaused } = this.run;
+    const { settings, isPaused, peers } = this.run;
     clearTimeout(this.timer);
     this.phase = "attempting";
-    const [startedAt, wall] = [performance.now(), Date.now()];
-    const attempt = await runAttempt(this.probe, settings.timeoutMs, secrets).catch((error) => this.skip(error));
+    const startedAt = performance.now();
+    const wall = Date.now();
+    this.marker.add();
+    const { attempt, isConfirmed } = await this.probeAndConfirm();
     const phase = this.phase as CheckLoop["phase"];
     if (phase === "closed") return void this.probe.close?.();
-    if (!followsEvent || attempt?.hasPassed !== this.hasPassed || startedAt >= this.dueAt) {
+    this.marker.clear();
+    if (!attempt.isRefused) void this.listeners?.refresh();
+    const before = this.progress;
+    if (isConfirmed || !followsEvent || attempt.hasPassed !== this.hasPassed || startedAt >= this.dueAt) {
       this.dueAt = startedAt + settings.intervalMs;
-      if (attempt) this.apply(attempt, wall);
+      this.hasPassed = attempt.hasPassed;
+      this.progress = applyAttempt(before, attempt, wall, isConfirmed ? { ...settings, fall: 1 } : settings);
     }
+    this.progress = withEvidence(before, this.progress, wall, peers);
+    this.publish(before);
     this.phase = "waiting";
     if (isPaused) this.close();
-    else if (phase === "outdated") void this.attempt(true);
+    else if (phase === "outdated" || needsConfirmation(this.progress, this.run.peers)) void this.attempt(true);
     else this.timer = setTimeout(() => void this.attempt(false), timerDelay(this.dueAt - performance.now()));
   }
 
-  private skip(error: unknown): undefined {
-    if (!this.isShort)
-      this.host.warn(`cannot run the check ${this.run.resource}, which keeps its result: ${errorSummary(error)}`);
-    this.isShort = true;
+  /** Asks again after a short pause if the port of a passing check is closed. A second refusal confirms the first. */
+  private async probeAndConfirm(): Promise<{ attempt: CheckAttempt; isConfirmed: boolean }> {
+    const { settings, secrets } = this.run;
+    const first = await runAttempt(this.probe, settings.timeoutMs, secrets);
+    if (!first.isRefused || this.progress.result?.state !== "passing" || !failsOnRefusal(settings))
+      return { attempt: first, isConfirmed: false };
+    await delay(CONFIRMATION_PAUSE_MS);
+    const second = await runAttempt(this.probe, settings.timeoutMs, secrets);
+    return { attempt: second, isConfirmed: second.isRefused === true };
   }
 
-  private apply(attempt: CheckAttempt, wall: number): void {
-    const before = this.progress;
-    this.hasPassed = attempt.hasPassed;
-    this.isShort = false;
-    this.progress = applyAttempt(before, attempt, wall, this.run.settings);
+  private publish(before: CheckProgress): void {
     if (!this.isReportDue() && this.progress.streak?.count === before.streak?.count) return;
     // Saved first, because `notify` reads the file when the report has moved a service.
-    const file = progressFile(this.host.stateDirectory, this.run.resource);
-    tryTo(this.host, `write ${file}`, () => writeProgress(file, this.progress));
+    saveProgress(this.host, this.run.resource, this.progress);
     if (this.isReportDue()) this.report();
   }
 
@@ -152,6 +249,7 @@ class CheckLoop {
     if (!result || !this.reported) return result !== undefined;
     const { result: old, at } = this.reported;
     if (result.state !== old.state || !isDeepStrictEqual(result.attribute, old.attribute)) return true;
+    if (!isDeepStrictEqual(result.evidence, old.evidence)) return true;
     return (
       (result.reason !== old.reason || result.output !== old.output) && performance.now() >= at + DETAILS_INTERVAL_MS
     );
@@ -168,6 +266,11 @@ class CheckLoop {
 function probeFor(run: CheckRun, host: HealthCheckHost, changed: () => void): Probe {
   const { target, timeoutMs } = run.settings;
   return createProbe(target, { timeoutMs, environment: host.environment(run), changed });
+}
+
+function saveProgress(host: HealthCheckHost, resource: ResourceId, progress: CheckProgress): void {
+  const file = progressFile(host.stateDirectory, resource);
+  tryTo(host, `write ${file}`, () => writeProgress(file, progress));
 }
 
 /** Without its file, a check only loses its streak when the executor restarts. */

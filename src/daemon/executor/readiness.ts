@@ -20,9 +20,9 @@ export function notInstalled(exitReason: string): ReadinessResult {
   return { method: "none", kind: "not-run", rc: OcfRc.notInstalled, exitReason };
 }
 
-/** Only ever warns, because a node with a full disk can still run resources. */
-export function checkStateDirectory(directory: string): ReadinessResult {
-  const exitReason = findDiskProblem(directory);
+/** Only ever warns, because a node with a full disk can still run resources. The status has room for one exposed path. */
+export function checkWholeNode(stateDirectory: string, exposures: readonly string[]): ReadinessResult {
+  const exitReason = findDiskProblem(stateDirectory) || (exposures[0] ?? "");
   return { method: "ready", kind: "exited", rc: exitReason ? OcfRc.degraded : OcfRc.ok, exitReason };
 }
 

@@ -2,7 +2,7 @@
  * Controls systemd units as resources (Pacemaker Explained, "Systemd").
  *
  * The result depends on the unit's ActiveState, not on the job result: `active` is running, `inactive` and `failed` are
- * stopped, and transitional states are awaited until the timeout. A missing, inactive unit is "not installed" (5), but
+ * stopped, and transitional states are awaited (time-limit.ts). A missing, inactive unit is "not installed" (5), but
  * stopping it succeeds. A start job that times out keeps running until the cluster's stop replaces it.
  *
  * D-Bus and systemd can both be restarted, so an operation is retried for a while if the connection fails. Every step
@@ -11,9 +11,17 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { type AgentResult, syntheticResult } from "../../agents/agent-process.js";
 import { BusFailure } from "../../agents/systemd/systemd-bus.js";
+import { TimeLimit } from "../../agents/systemd/time-limit.js";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
-import { isIdle, isSteady, type JobOutcome, SystemdUnits, type UnitState } from "../../agents/systemd/units.js";
+import {
+  isIdle,
+  type JobOutcome,
+  type ServiceState,
+  SystemdUnits,
+  type UnitState,
+} from "../../agents/systemd/units.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import { formatDuration, type Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { getOwn } from "../../core/model/records.js";
@@ -25,6 +33,7 @@ const RETRY_WINDOW_MS = 10_000;
 const RETRY_INTERVAL_MS = 100;
 /** How long systemd may take to notice a process exit that the kernel has already reported to us. */
 const EXIT_NOTICE_MS = 2000;
+const SURVIVOR_POLL_MS = 500;
 const RUNNING: readonly string[] = ["active", "reloading", "refreshing"];
 const NOT_RUNNING: readonly string[] = ["inactive", "failed", "maintenance"];
 
@@ -32,30 +41,34 @@ export interface UnitResult {
   readonly result: AgentResult;
   /** The main process of a running unit, to be watched. */
   readonly pids: readonly number[];
+  /** A monitor has found that somebody else has restarted the unit. */
+  readonly wasRestarted?: boolean;
 }
 
-type UnitAction = (unit: string, deadline: number, params: OperationSpec["params"]) => Promise<UnitResult>;
+type UnitAction = (unit: string, limit: TimeLimit, params: OperationSpec["params"]) => Promise<UnitResult>;
 
 export class SystemdExecutor {
   private readonly units = new SystemdUnits();
+  /** The `activatedAt` of each unit when it was last started or monitored. */
+  private readonly activations = new Map<string, number>();
   private readonly actions: Readonly<Record<string, UnitAction>> = {
-    start: (unit, deadline) => this.start(unit, deadline),
-    stop: (unit, deadline, params) => this.stop(unit, deadline, params.CRM_meta_check_failed === "true"),
-    monitor: (unit, deadline) => this.monitor(unit, deadline),
-    reload: (unit, deadline) => this.reload(unit, deadline),
-    ready: (unit, deadline, params) => this.ready(unit, deadline, params),
+    start: (unit, limit) => this.start(unit, limit),
+    stop: (unit, limit, params) => this.stop(unit, limit, params.CRM_meta_check_failed === "true"),
+    monitor: (unit, limit) => this.monitor(unit, limit),
+    reload: (unit, limit) => this.reload(unit, limit),
+    ready: (unit, limit, params) => this.ready(unit, limit.deadline, params),
   };
 
-  /** Never rejects. */
-  async run({ agent, operation, timeoutMs, params }: OperationSpec): Promise<UnitResult> {
+  /** Calls `onExtended` whenever the timeout starts again. Never rejects. */
+  async run({ agent, operation, timeoutMs, params }: OperationSpec, onExtended?: () => void): Promise<UnitResult> {
     const unit = unitName(agent.type);
     if (unit === undefined) return notRun("EINVAL", `${JSON.stringify(agent.type)} is not a valid unit name`);
     const action = getOwn(this.actions, operation);
     if (action === undefined) return exited(OcfRc.unimplemented, `systemd units do not support ${operation}`);
     if (!isSystemdRunning()) return missingUnitResult(operation, "systemd is not running on this machine");
-    const deadline = performance.now() + timeoutMs;
+    const limit = new TimeLimit(timeoutMs, onExtended);
     try {
-      return await withReconnect(() => action(unit, deadline, params), deadline);
+      return await withReconnect(() => action(unit, limit, params), limit);
     } catch (error) {
       return errorResult(unit, error, timeoutMs);
     }
@@ -69,7 +82,8 @@ export class SystemdExecutor {
   private async ready(unit: string, deadline: number, params: OperationSpec["params"]): Promise<UnitResult> {
     const isProposed = params.CRM_meta_proposed === "true";
     const objection = isProposed ? OcfRc.error : OcfRc.degraded;
-    const { load, fileState, active } = await this.units.state(unit, deadline);
+    const state = await this.units.state(unit, deadline);
+    const { load, fileState, active } = state;
     if (load === "not-found")
       return missingUnitResult(
         "ready",
@@ -82,19 +96,23 @@ export class SystemdExecutor {
       const command = `systemctl ${fileState === "enabled" ? "disable --now" : "stop"} ${unit}`;
       return exited(objection, `${unit} is running outside the cluster's control: run '${command}'`);
     }
-    if (fileState !== "enabled") return exited(OcfRc.ok);
+    if (fileState !== "enabled")
+      return exited(OcfRc.ok, describeTimeouts(unit, await this.units.service(state, deadline)));
     return exited(
       objection,
       `${unit} is enabled, so it starts at boot outside the cluster's control: run 'systemctl disable ${unit}'`,
     );
   }
 
-  private async monitor(unit: string, deadline: number): Promise<UnitResult> {
-    const { state, pids } = await this.readState(unit, deadline);
-    if (!isSteady(state)) return stillPending(unit, state);
+  private async monitor(unit: string, limit: TimeLimit): Promise<UnitResult> {
+    const { state, finished, pids } = await this.readState(unit, limit);
+    const { deadline } = limit;
+    if (!finished) return stillPending(unit, state);
     if (RUNNING.includes(state.active)) {
       await this.adoptUnit(unit, state, deadline);
-      return { ...exited(OcfRc.ok), pids };
+      const wasRestarted = (this.activations.get(unit) ?? state.activatedAt) !== state.activatedAt;
+      this.activations.set(unit, state.activatedAt);
+      return { ...exited(OcfRc.ok), pids, wasRestarted };
     }
     if (state.load === "not-found") return missingUnitResult("monitor", `unit ${unit} not found`);
     if (!NOT_RUNNING.includes(state.active)) return exited(OcfRc.error, `${unit} is ${state.active}`);
@@ -103,53 +121,71 @@ export class SystemdExecutor {
   }
 
   /** Reads the unit's state and main pid. Reads again if that process has exited, possibly between the two calls. */
-  private async readState(unit: string, deadline: number): Promise<{ state: UnitState; pids: readonly number[] }> {
-    const rereadDeadline = Math.min(deadline, performance.now() + EXIT_NOTICE_MS);
+  private async readState(unit: string, limit: TimeLimit): Promise<JobOutcome & Pick<UnitResult, "pids">> {
+    const rereadDeadline = Math.min(limit.deadline, performance.now() + EXIT_NOTICE_MS);
     for (let attempt = 1; ; attempt++) {
-      const state = await this.units.steadyState(unit, deadline);
-      if (!RUNNING.includes(state.active)) return { state, pids: [] };
-      const { mainPid } = await this.units.service(state, deadline);
-      if (mainPid > 0 && processStartTime(mainPid) !== undefined) return { state, pids: [mainPid] };
-      if ((mainPid === 0 && attempt > 1) || performance.now() >= rereadDeadline) return { state, pids: [] };
+      const outcome = await this.units.settle(unit, limit);
+      if (!RUNNING.includes(outcome.state.active)) return { ...outcome, pids: [] };
+      const { mainPid } = await this.units.service(outcome.state, limit.deadline);
+      if (mainPid > 0 && processStartTime(mainPid) !== undefined) return { ...outcome, pids: [mainPid] };
+      if ((mainPid === 0 && attempt > 1) || performance.now() >= rereadDeadline) return { ...outcome, pids: [] };
       if (mainPid > 0) await delay(RETRY_INTERVAL_MS);
     }
   }
 
-  private async start(unit: string, deadline: number): Promise<UnitResult> {
-    const state = await this.units.state(unit, deadline);
+  private async start(unit: string, limit: TimeLimit): Promise<UnitResult> {
+    const state = await this.units.state(unit, limit.deadline);
     if (state.load === "not-found") return missingUnitResult("start", `unit ${unit} not found`);
-    await this.addDropIns(unit, state, deadline);
-    const outcome = await this.units.start(unit, deadline);
+    await this.addDropIns(unit, state, limit.deadline);
+    const outcome = await this.units.start(unit, limit);
     if (!outcome.finished) return stillPending(unit, outcome.state);
-    if (RUNNING.includes(outcome.state.active)) return this.runningResult(outcome.state, deadline);
+    this.activations.set(unit, outcome.state.activatedAt);
+    if (RUNNING.includes(outcome.state.active)) return this.runningResult(outcome.state, limit.deadline);
     return exited(
       OcfRc.error,
-      `${await this.describe(unit, outcome.state, deadline)} after start${formatJobResult(outcome)}`,
+      `${await this.describe(unit, outcome.state, limit.deadline)} after start${formatJobResult(outcome)}`,
     );
   }
 
-  private async stop(unit: string, deadline: number, mayHang: boolean): Promise<UnitResult> {
-    const initialState = await this.units.state(unit, deadline);
+  private async stop(unit: string, limit: TimeLimit, mayHang: boolean): Promise<UnitResult> {
+    const initialState = await this.units.state(unit, limit.deadline);
+    const service = await this.units.service(initialState, limit.deadline);
     const isStopped = isIdle(initialState) && NOT_RUNNING.includes(initialState.active);
     const outcome = isStopped
       ? { state: initialState, finished: true, result: undefined }
-      : await (mayHang ? this.units.stopOrKill(unit, deadline) : this.units.stop(unit, deadline));
+      : await (mayHang ? this.units.stopOrKill(unit, limit) : this.units.stop(unit, limit));
     if (!outcome.finished) return stillPending(unit, outcome.state);
     if (!NOT_RUNNING.includes(outcome.state.active))
       return exited(OcfRc.error, `${unit} is ${outcome.state.active} after stop${formatJobResult(outcome)}`);
-    await this.releaseUnit(unit, deadline);
+    const survivor = outcome.state.active === "failed" ? await this.findSurvivor(unit, service, limit) : undefined;
+    if (survivor)
+      return timedOut(`systemd has given up stopping ${unit}, but its process ${survivor} is still running`);
+    await this.releaseUnit(unit, limit.deadline);
     return exited(OcfRc.ok);
   }
 
+  /**
+   * A unit also counts as failed if its processes outlive the stop, as with SendSIGKILL=no or a hung disk. Waits for them,
+   * and returns the pid of one that remains at the deadline. `before` is from before the stop.
+   */
+  private async findSurvivor(unit: string, before: ServiceState, { deadline }: TimeLimit): Promise<number | undefined> {
+    for (;;) {
+      const pids = await this.units.processes(unit, deadline);
+      const survivor = pids.find((pid) => !before.leavesProcesses || pid === before.mainPid);
+      if (survivor === undefined || performance.now() + 2 * SURVIVOR_POLL_MS >= deadline) return survivor;
+      await delay(SURVIVOR_POLL_MS);
+    }
+  }
+
   /** A unit stays active if its reload fails, so only the job's result tells. */
-  private async reload(unit: string, deadline: number): Promise<UnitResult> {
-    const before = await this.units.steadyState(unit, deadline);
+  private async reload(unit: string, limit: TimeLimit): Promise<UnitResult> {
+    const { state: before } = await this.units.settle(unit, limit);
     if (!RUNNING.includes(before.active)) return exited(OcfRc.notRunning, `${unit} is ${before.active}`);
-    const outcome = await this.units.reload(unit, deadline);
+    const outcome = await this.units.reload(unit, limit);
     if (!outcome.finished) return stillPending(unit, outcome.state);
     if (!RUNNING.includes(outcome.state.active))
-      return exited(OcfRc.error, `${await this.describe(unit, outcome.state, deadline)} after reload`);
-    const running = await this.runningResult(outcome.state, deadline);
+      return exited(OcfRc.error, `${await this.describe(unit, outcome.state, limit.deadline)} after reload`);
+    const running = await this.runningResult(outcome.state, limit.deadline);
     if (formatJobResult(outcome) === "") return running;
     return { ...exited(OcfRc.error, `${unit} failed to reload: see 'journalctl -u ${unit}'`), pids: running.pids };
   }
@@ -205,17 +241,28 @@ export class SystemdExecutor {
   }
 }
 
+/** For the plan of a change. */
+function describeTimeouts(unit: string, { timeouts }: ServiceState): string {
+  if (!timeouts) return "";
+  const format = (ms: Millis) => (ms === Infinity ? "infinity" : formatDuration(ms));
+  const start = timeouts.startMs === undefined ? "" : `TimeoutStartSec=${format(timeouts.startMs)}, `;
+  return `the cluster waits for ${unit} as long as systemd does (${start}TimeoutStopSec=${format(timeouts.stopMs)})`;
+}
+
 function formatJobResult({ result }: JobOutcome): string {
   return result === undefined || result === "done" ? "" : `; job result: ${result}`;
 }
 
-async function withReconnect(action: () => Promise<UnitResult>, deadline: number): Promise<UnitResult> {
+async function withReconnect(action: () => Promise<UnitResult>, limit: TimeLimit): Promise<UnitResult> {
   for (let retryDeadline: number | undefined; ; ) {
+    const { deadline } = limit;
     try {
       return await action();
     } catch (error) {
       const now = performance.now();
-      retryDeadline ??= Math.min(now + RETRY_WINDOW_MS, deadline);
+      // After an extension, this is a new loss of the connection.
+      if (retryDeadline === undefined || limit.deadline !== deadline)
+        retryDeadline = Math.min(now + RETRY_WINDOW_MS, limit.deadline);
       if (!(error instanceof BusFailure && error.kind === "unreachable") || now + RETRY_INTERVAL_MS >= retryDeadline)
         throw error;
       await delay(RETRY_INTERVAL_MS);

@@ -4,8 +4,9 @@
  * Each address is a line `address NIC ADDRESS [PREFIX_LENGTH]`; all other lines contain pids. Malformed content and
  * unknown interfaces are ignored, so that a faulty agent cannot harm the daemon. Most agents do not write the file.
  */
-import { readFileSync } from "node:fs";
+
 import { isIP } from "node:net";
+import { readFileStart } from "../../agents/builtin/agent.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { addressBytes, addressText, hostPrefix } from "../../linux/inet.js";
 import { linkIndex } from "../../linux/netlink/links.js";
@@ -46,5 +47,5 @@ function parseAddresses(lines: readonly (readonly string[])[]): WatchedAddress[]
 }
 
 function readOrEmpty(file: string): string {
-  return unlessThrown(() => readFileSync(file, "latin1").slice(0, MAX_LENGTH)) ?? "";
+  return unlessThrown(() => readFileStart(file, MAX_LENGTH)) ?? "";
 }

@@ -79,7 +79,8 @@ async function prepareMirror(original: string, mirror: string, added: readonly L
   await chmod(mirror, mode);
   const mounts: Mount[] = [];
   for (const entry of await readdir(original, { withFileTypes: true })) {
-    const [source, target] = [join(original, entry.name), join(mirror, entry.name)];
+    const source = join(original, entry.name);
+    const target = join(mirror, entry.name);
     if (entry.isSymbolicLink()) {
       await symlink(await readlink(source), target);
       continue;

@@ -17,7 +17,8 @@ export class FileHashes {
     if (known?.stamp === stamp) return known.hash;
     const isSettled = Math.abs(Date.now() - ctimeMs) > SETTLE_MS;
     const digest = createHash("sha256");
-    for await (const part of createReadStream(path)) digest.update(part);
+    // The owner of a managed file may be making it longer.
+    for await (const part of createReadStream(path, { end: size })) digest.update(part);
     const hash = digest.digest("hex");
     if (isSettled) this.known.set(path, { stamp, hash });
     return hash;

@@ -1,15 +1,8 @@
 /** Chooses the operation that validates candidate files for a resource. */
 import type { AgentMetadata } from "../../agents/metadata.js";
+import { traitsOf } from "../../core/cib/agent-traits.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { checkMethod } from "../executor/readiness.js";
-
-/** Units and init scripts cannot validate. For these, our agent checks the configuration at its default path. */
-const AGENT_BY_SERVICE: ReadonlyMap<string, string> = new Map([
-  ["haproxy", "haproxy"],
-  ["nginx", "nginx"],
-  ["apache2", "httpd"],
-  ["httpd", "httpd"],
-]);
 
 /** `metadata` is that of an OCF agent. Undefined if the resource has no way to validate. */
 export function validationOperation(
@@ -23,7 +16,7 @@ export function validationOperation(
       ? undefined
       : { ...spec, operation, params: { ...spec.params, CRM_meta_candidate: "true" } };
   }
-  const type = AGENT_BY_SERVICE.get(spec.agent.type.replace(/\.service$/, ""));
+  const type = traitsOf(spec.agent).validatedBy;
   if (type === undefined) return undefined;
   return { ...spec, agent: { class: "ocf", provider: "quorate", type }, operation: "validate-all", params: {} };
 }

@@ -8,6 +8,7 @@
 
 import { randomInt } from "node:crypto";
 import { releasesResource } from "../../core/cib/address-agents.js";
+import { addsAddress, possibleAddresses } from "../../core/cib/address-operations.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
@@ -77,9 +78,9 @@ export class LeaseGate {
 
   /** Calls `run` once the gate covers the addresses that the operation adds, and releases those that it removes. */
   async around(spec: OperationSpec, run: () => Promise<OperationResult>): Promise<OperationResult> {
-    const { resource, operation, params } = spec;
-    if (["start", "migrate_from"].includes(operation) && params.CRM_meta_requires === "lease") {
-      const placements = (params.ip ?? "").split(/[ ,]+/).map((address) => ({ address, nic: params.nic }));
+    const { resource, params } = spec;
+    if (addsAddress(spec) && params.CRM_meta_requires === "lease") {
+      const placements = possibleAddresses(spec).map((address) => ({ address, nic: params.nic }));
       this.setAddresses(resource, placements);
       if (this.status === "confirmed") this.holdOperations();
     }

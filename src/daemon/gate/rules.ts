@@ -7,14 +7,16 @@ import { GATE_SCOPES, GATE_TABLE, type GateScope, gateKey, gateSet } from "../..
 import type { Millis } from "../../core/model/duration.js";
 import { AF_INET, familyOf } from "../../linux/inet.js";
 import { type Message, uint32 } from "../../linux/netlink/message.js";
-import type { FilterChain, SetElement, Table } from "../../linux/netlink/nftables.js";
 import {
   addElements,
   addTable,
   addTimeoutSet,
   deleteElements,
   deleteTable,
+  type FilterChain,
+  type SetElement,
   setFilterChain,
+  type Table,
 } from "../../linux/netlink/nftables.js";
 import { ARP_SENDER, dropDifference, ipField, type Rule } from "../../linux/netlink/nftables-rules.js";
 

@@ -23,6 +23,7 @@ import {
   canWriteCib,
   filterReadable,
   findDeniedChange,
+  UNRESTRICTED_USERS,
   userPermissions,
 } from "../../core/access/rules.js";
 import { credentialMask, withoutStashedValues } from "../../core/access/secret-masking.js";
@@ -33,7 +34,7 @@ import { allResources, type Configuration, EMPTY_CONFIGURATION } from "../../cor
 import { applyEdit, type Edit } from "../../core/cib/editing/edits.js";
 import { threeWayMerge } from "../../core/cib/editing/three-way-merge.js";
 import { nodeIdsByName } from "../../core/cib/membership-config.js";
-import { mapParams, OBSCURED } from "../../core/cib/passwords.js";
+import { isRedacted, mapParams, OBSCURED } from "../../core/cib/passwords.js";
 import { formatPath } from "../../core/cib/path.js";
 import { compareVersions } from "../../core/cib/revision.js";
 import { lookUpSecret, referencedSecrets, SECRET_PLACEHOLDER } from "../../core/cib/secret-values.js";
@@ -45,12 +46,18 @@ import { primitiveId } from "../../core/model/names.js";
 import { assumePublic } from "../../core/model/public-text.js";
 import { mapValues, memoize } from "../../core/model/records.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
-import type { ClusterState, Request, RequestOf, Response } from "../../core/protocol/client-api.js";
-import { confirmationRequest } from "../../core/protocol/client-api.js";
+import {
+  type ClusterState,
+  confirmationRequest,
+  type Request,
+  type RequestOf,
+  type Response,
+} from "../../core/protocol/client-api.js";
 import { configurationElement } from "../../formats/cib-xml/printer.js";
 import { readConfigurationElement } from "../../formats/cib-xml/reader.js";
 import { childOf, element, type XmlElement } from "../../formats/xml/element.js";
 import { checkFileRequest, type Refused, withoutFileHashes } from "./file-access.js";
+import { PACEMAKER_CIB } from "./pacemaker-acls.js";
 import type { Caller } from "./peer-credentials.js";
 import { withWrittenMatches } from "./written-permissions.js";
 
@@ -63,7 +70,13 @@ export type AccessDecision =
 interface User {
   readonly name: string;
   readonly permissions: readonly Permission[];
+  /** Why the user has no permissions, if no role could change that. */
+  readonly exclusion?: string;
 }
+
+const PACEMAKER_HAS_ACLS =
+  "Pacemaker on this node has ACLs, but this cluster has none. Root can set enable-acl=true and assign roles, " +
+  `or remove ${PACEMAKER_CIB} if Pacemaker is gone for good`;
 
 export class AccessControl {
   /** The visible part of the current configuration, by user. Cached because every status update includes it. */
@@ -214,11 +227,14 @@ export class AccessControl {
   }
 
   /** Undefined if the caller is unrestricted. */
-  private restrictedUser({ name }: Caller): User | undefined {
+  private restrictedUser({ name, isUnderPacemakerAcls }: Caller): User | undefined {
     const { revision, membership } = this.state();
     const { configuration } = revision;
     const granted = userPermissions(name, configuration);
-    if (!granted) return undefined;
+    if (!granted) {
+      const isExcluded = isUnderPacemakerAcls && !UNRESTRICTED_USERS.includes(name);
+      return isExcluded ? { name, permissions: [], exclusion: PACEMAKER_HAS_ACLS } : undefined;
+    }
     const byUser = this.permissionCache(revision);
     const permissions =
       byUser.get(name) ?? withWrittenMatches(granted, configuration, { nodeIds: nodeIdsByName(membership) });
@@ -291,7 +307,9 @@ export class AccessControl {
       );
     const { configuration } = merged;
     const denial = this.checkChange(user, configuration);
-    return denial ?? { kind: "allowed", request: { ...request, configuration, base: version } };
+    // The record of the applied file decides what root's next `apply` deletes.
+    const { applied: _applied, secrets: _secrets, ...permitted } = request;
+    return denial ?? { kind: "allowed", request: { ...permitted, configuration, base: version } };
   }
 
   private checkChange(user: User, after: Configuration): Refused | undefined {
@@ -299,7 +317,8 @@ export class AccessControl {
     const denial = checkElements(user, before, after);
     if (denial) return denial;
     if (canWriteAll(user)) return undefined;
-    const [oldValues, newValues] = [valuesOutsideCib(before), valuesOutsideCib(after)];
+    const oldValues = valuesOutsideCib(before);
+    const newValues = valuesOutsideCib(after);
     const path = [...newValues.keys(), ...oldValues.keys()].find(
       (key) => oldValues.has(key) !== newValues.has(key) || !deepEqual(oldValues.get(key), newValues.get(key)),
     );
@@ -340,7 +359,8 @@ function checkElements(user: User, before: Configuration, after: Configuration):
   // The message names no object, because `after` can contain hidden ones.
   if (limitIssues(after, 1).length > 0)
     return refused("the changed configuration exceeds the size limits: run `crm configure verify` on it", "invalid");
-  const [cib, changed] = [toCib(before), toCib(after)];
+  const cib = toCib(before);
+  const changed = toCib(after);
   const privileged = findPrivilegedChange(user.permissions, cib, changed);
   if (privileged) return denied(user, privileged.action, privileged.permission);
   const chain = findDeniedChange(user.permissions, cib, changed);
@@ -353,11 +373,6 @@ function canReadStatus({ permissions }: User): boolean {
 
 function canWriteAll({ permissions }: User): boolean {
   return canWriteCib(permissions) && permissions.every(({ kind }) => kind === "write");
-}
-
-/** Whether the configuration contains masked values, as in a report or the output for an unprivileged user. */
-function isRedacted(configuration: Configuration): boolean {
-  return JSON.stringify(configuration).includes(`:"${OBSCURED}"`);
 }
 
 const paramOwners = memoize((configuration: Configuration): ReadonlySet<string> => {
@@ -402,8 +417,9 @@ function describeElement(chain: readonly CibElement[]): string {
   return [tag, attributes.name ?? attributes.uname ?? attributes.id].filter(Boolean).join(" ");
 }
 
-function denied({ name }: User, action: string, permission: string): Refused {
-  return refused(`${name} may not ${action}: none of this user's roles grants \`${permission}\``);
+function denied({ name, exclusion }: User, action: string, permission: string): Refused {
+  const reason = exclusion ?? `none of this user's roles grants \`${permission}\``;
+  return refused(`${name} may not ${action}: ${reason}`);
 }
 
 function refused(message: string, code: RefusalCode = "not-permitted"): Refused {

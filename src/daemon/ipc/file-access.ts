@@ -22,8 +22,9 @@ const ROOT_ONLY: Partial<Record<Request["kind"], string>> = {
 };
 
 /** Undefined if the request may go on. */
-export function checkFileRequest(caller: Caller, { kind }: Request): Refused | undefined {
-  const action = ROOT_ONLY[kind];
+export function checkFileRequest(caller: Caller, request: Request): Refused | undefined {
+  const action =
+    request.kind === "inspect-host" && request.task === "test-alert" ? "test alerts" : ROOT_ONLY[request.kind];
   if (action === undefined || isRoot(caller)) return undefined;
   return { kind: "refused", code: "not-permitted", message: `only root may ${action}` };
 }

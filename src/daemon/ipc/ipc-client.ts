@@ -6,11 +6,13 @@
  * Back-pressure: frames are handled one at a time, when the server schedules them. The socket is not read while a frame
  * waits, a query is being answered, or the client has not read the previous response.
  */
+
 import type { Duplex } from "node:stream";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
 import { type ClientFrame, checkProtocolVersion, type ServerFrame } from "../../wire/frames.js";
 import { FrameReader, FrameTooLarge, frame } from "../../wire/framing.js";
 import { clientFrameCodec, serverFrameCodec } from "../../wire/message-codecs.js";
+import { checkFileRequest } from "./file-access.js";
 import type { Caller } from "./peer-credentials.js";
 import { limitsFor } from "./quota.js";
 
@@ -230,7 +232,7 @@ export class IpcClient {
       };
     }
     if (!this.readOnly || READ_ONLY_KINDS.has(request.kind)) return undefined;
-    const rejection = readOnlyError(request.kind);
+    const rejection = checkFileRequest(caller, request) ?? readOnlyError(request.kind);
     this.events.onRefused(caller, request, rejection.message);
     return rejection;
   }

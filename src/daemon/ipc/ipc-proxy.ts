@@ -4,6 +4,7 @@
  * The worker handles untrusted input and holds no state of its own, so it is restarted if it dies or hangs. To its
  * clients this looks like a restart of the daemon.
  */
+
 import { unlink } from "node:fs/promises";
 import type { Request, Response } from "../../core/protocol/client-api.js";
 import type { Logger } from "../log.js";
@@ -12,6 +13,7 @@ import { WorkerProcess } from "../workers/worker-process.js";
 import type { IpcHost } from "./ipc-server.js";
 import { readOnlySocketPath, socketPath } from "./ipc-sockets.js";
 import type { IpcService, NodeService } from "./ipc-worker.js";
+import { PacemakerAcls } from "./pacemaker-acls.js";
 import { ListSource, type Queryable } from "./replica.js";
 
 const RESTART_DELAY_MS = 1000;
@@ -22,6 +24,7 @@ export type IpcProxyHost = IpcHost & Queryable;
 
 export class IpcProxy {
   private readonly pending = new Map<number, (response: Response) => void>();
+  private readonly pacemakerAcls = new PacemakerAcls();
   private worker: WorkerProcess<IpcService> | undefined;
   private restartTimer: NodeJS.Timeout | undefined;
   private lastId = 0;
@@ -87,6 +90,7 @@ export class IpcProxy {
       pullHistory: () => history.nextUpdate(host.history()),
       pullJournal: () => journal.nextUpdate(host.journal()),
       request: (author, request) => this.request(author, request),
+      hasPacemakerAcls: () => this.pacemakerAcls.areEnabled(),
       refused: host.refused,
       invite: host.invite,
     };

@@ -19,7 +19,7 @@ import { AccessControl, type AccessDecision } from "./access-control.js";
 import { FairQueue, UserQueue } from "./fair-queue.js";
 import { IpcClient, QUERY_KINDS } from "./ipc-client.js";
 import { ADMINISTRATORS, listenAt, READERS, readOnlySocketPath, socketPath } from "./ipc-sockets.js";
-import { type Caller, ClientAuthenticator, quotaOwner } from "./peer-credentials.js";
+import { type Caller, ClientAuthenticator, isRoot, quotaOwner } from "./peer-credentials.js";
 import { limitsFor, Quota, quotaKey } from "./quota.js";
 
 const NOTIFY_INTERVAL_MS = 50;
@@ -32,6 +32,8 @@ export interface IpcHost {
   readonly state: () => ClusterState;
   /** Brings `state` up to date, if it is a replica. */
   readonly refresh?: () => Promise<void>;
+  /** Whether a Pacemaker on this machine has ACLs. Never rejects. */
+  readonly hasPacemakerAcls?: () => Promise<boolean>;
   /** Creates a join token. */
   readonly invite: (author: string) => string | Promise<string>;
 }
@@ -113,7 +115,8 @@ export class IpcServer {
       authenticate: async () => {
         const caller = await authenticator.authenticate(socket);
         if (this.clients.has(client)) this.assignQuota(client, caller);
-        return caller;
+        const isUnderPacemakerAcls = !isRoot(caller) && (await this.host.hasPacemakerAcls?.()) === true;
+        return { ...caller, isUnderPacemakerAcls };
       },
       onRefused: (caller, request, message) => this.recordDenial(caller, request, message),
       onRequest: (requester, id, caller, request) => this.handleRequest(requester, id, caller, request),
@@ -146,6 +149,8 @@ export class IpcServer {
   }
 
   private recordDenial(caller: Caller, request: Request, message: string): void {
+    // `crm why` asks these for every user, and does without the answers.
+    if (request.kind === "inspect-host" && ["diagnose", "find-duplicates"].includes(request.task)) return;
     const messageToRecord = this.refusals.admit(quotaOwner(caller), message, performance.now());
     if (messageToRecord !== undefined) this.host.refused(caller.name, request, messageToRecord);
   }

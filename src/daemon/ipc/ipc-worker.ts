@@ -27,6 +27,7 @@ export interface NodeService {
   pullState(): Delta;
   pullHistory(): ListUpdate;
   pullJournal(): ListUpdate;
+  hasPacemakerAcls(): Promise<boolean>;
   request(author: string, request: Request): Promise<Response>;
   readonly refused: IpcHost["refused"];
   readonly invite: IpcHost["invite"];
@@ -56,6 +57,7 @@ export function runIpcWorker(): void {
     state: () => state,
     request: (id, author, request) => void answer(author, request).then((response) => server?.reply(id, response)),
     refused: (...args) => main.notify("refused", ...args),
+    hasPacemakerAcls: () => main.call("hasPacemakerAcls").catch(() => true),
     invite: (author) => main.call("invite", author),
   };
 

@@ -7,6 +7,8 @@ export interface Caller {
   readonly name: string;
   /** The user has no account, or the lookup has failed. The name is `uid N`. */
   readonly isUnnamed?: true;
+  /** When the user connected, a Pacemaker on this machine had ACLs (pacemaker-acls.ts). */
+  readonly isUnderPacemakerAcls?: boolean;
 }
 
 export function isRoot({ name }: Caller): boolean {

@@ -46,7 +46,7 @@ export class HeartbeatHints {
     if (setting && from) this.report(from, { setting });
   }
 
-  private ownerOf(address: string): NodeName | undefined {
+  ownerOf(address: string): NodeName | undefined {
     return this.owners.get(address) ?? this.owners.get(canonicalAddress(address));
   }
 

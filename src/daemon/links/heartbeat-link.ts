@@ -14,6 +14,7 @@ import type { NodeName } from "../../core/model/names.js";
 import { isProbe } from "../../wire/probe-datagram.js";
 import type { LinkKeys } from "../config/cluster-key.js";
 import { type Logger, RateLimitedLog } from "../log.js";
+import { isAnnouncement } from "./announcement-seal.js";
 import { FailureBudget } from "./failure-budget.js";
 import type { HeartbeatReader } from "./heartbeat-reader.js";
 import { type DropReason, HeartbeatOpener, HeartbeatSealer, type SealSettings } from "./heartbeat-seal.js";
@@ -35,6 +36,9 @@ export interface Source {
 /** Sees the traffic of a link that is of interest besides the heartbeats themselves. */
 export interface LinkObserver {
   readonly onProbe: (datagram: Buffer) => void;
+  readonly onAnnouncement: (datagram: Buffer, source: Source) => void;
+  /** The node that is configured with this address. */
+  readonly ownerOf: (address: string) => NodeName | undefined;
   readonly onAccepted: (from: NodeName, source: Source) => void;
   readonly onRejected: (reason: DropReason, source: Source) => void;
 }
@@ -89,6 +93,7 @@ export class HeartbeatLink {
   }
 
   setNodeIds(nodeIds: SealSettings["nodeIds"]): void {
+    this.sealer.setNodeIds(nodeIds);
     this.opener.setNodeIds(nodeIds);
   }
 
@@ -110,7 +115,13 @@ export class HeartbeatLink {
       this.observer?.onProbe(datagram);
       return;
     }
-    const opened = this.opener.open(datagram);
+    if (isAnnouncement(datagram)) {
+      // Anyone can replay an announcement, so even a valid one counts against the budget.
+      this.budget.recordFailure();
+      this.observer?.onAnnouncement(datagram, source);
+      return;
+    }
+    const opened = this.opener.open(datagram, this.observer?.ownerOf(source.address));
     if (!opened.ok) {
       this.observer?.onRejected(opened.reason, source);
       this.drop(source, opened.reason);

@@ -1,12 +1,16 @@
-/** Sends each heartbeat over all links, and delivers received heartbeats with their link number. */
+/** Sends each heartbeat over all links, and delivers received heartbeats with their link number. Announcements use the same sockets. */
 
 import type { Socket } from "node:dgram";
+import type { ClusterKey } from "../../core/cib/credentials.js";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
+import type { Endpoint, SealedAnnouncement } from "../../core/protocol/announcement.js";
 import { heartbeatCodec } from "../../wire/message-codecs.js";
 import type { LinkKeys } from "../config/cluster-key.js";
 import type { Logger } from "../log.js";
+import { AnnouncementSeal } from "./announcement-seal.js";
 import { Bindings } from "./binding.js";
+import { FailureBudget } from "./failure-budget.js";
 import { type DeliverHint, HeartbeatHints } from "./heartbeat-hints.js";
 import { HeartbeatLink, type LinkObserver } from "./heartbeat-link.js";
 import { HeartbeatReader } from "./heartbeat-reader.js";
@@ -19,7 +23,14 @@ export interface HeartbeatLinksSettings extends LinkKeys {
   readonly port: number;
   readonly nodes: NodeAddresses;
   readonly onHint?: DeliverHint;
+  readonly announcements?: {
+    readonly retiredKeys: () => readonly ClusterKey[];
+    readonly deliver: (sealed: SealedAnnouncement, link: number, address: string) => void;
+  };
 }
+
+/** Bounds the work that replayed announcements cause in the core. */
+const MAX_ANNOUNCEMENTS_PER_SECOND = 500;
 
 export type DeliverHeartbeat = (from: NodeName, link: number, heartbeat: Heartbeat) => void;
 
@@ -30,6 +41,8 @@ export class HeartbeatLinks {
   /** Called with each probe datagram (probe.ts). */
   readonly probeListeners = new Set<(datagram: Buffer) => void>();
   private readonly hints: HeartbeatHints;
+  private readonly announcementSeal: AnnouncementSeal;
+  private readonly announcementBudget = new FailureBudget(MAX_ANNOUNCEMENTS_PER_SECOND, 1000);
   private nodes: NodeAddresses;
   private bindings: Bindings<Socket> | undefined;
 
@@ -39,6 +52,7 @@ export class HeartbeatLinks {
     private readonly deliver: DeliverHeartbeat,
   ) {
     this.nodes = settings.nodes;
+    this.announcementSeal = new AnnouncementSeal(settings.cluster);
     this.hints = new HeartbeatHints(settings.nodes, (from, hint) => settings.onHint?.(from, hint));
   }
 
@@ -69,6 +83,20 @@ export class HeartbeatLinks {
       });
       this.linkAt(link).send(socket, this.settings.port, destinations, payload);
     }
+  }
+
+  announce(to: readonly Endpoint[], sealed: SealedAnnouncement): void {
+    const datagram = this.announcementSeal.seal(sealed, this.settings);
+    for (const { link, address } of to) this.sendProbe(link, address, datagram);
+  }
+
+  private receiveAnnouncement(datagram: Buffer, link: number, address: string): void {
+    const { announcements } = this.settings;
+    if (!announcements || this.announcementBudget.isExhausted) return;
+    const sealed = this.announcementSeal.open(datagram, this.settings, announcements.retiredKeys());
+    if (!sealed) return;
+    this.announcementBudget.recordFailure();
+    announcements.deliver(sealed, link, address);
   }
 
   /** A failure to send counts as packet loss. */
@@ -114,6 +142,8 @@ export class HeartbeatLinks {
         onProbe: (datagram) => {
           for (const listener of this.probeListeners) listener(datagram);
         },
+        onAnnouncement: (datagram, { address }) => this.receiveAnnouncement(datagram, link, address),
+        ownerOf: (address) => this.hints.ownerOf(address),
         onAccepted: (from, { address }) => this.hints.onAccepted(from, link, address),
         onRejected: (reason, { address }) => this.hints.onRejected(reason, address),
       };

@@ -16,15 +16,22 @@
  * heartbeats must name the receiver's current incarnation, which no earlier recording does
  * (test/unit/core/node/recorded-heartbeats.test.ts).
  */
-import type { KeyObject } from "node:crypto";
-import { createCipheriv, createDecipheriv, createHash, createHmac, createSecretKey, randomBytes } from "node:crypto";
+import {
+  createCipheriv,
+  createDecipheriv,
+  createHash,
+  createHmac,
+  createSecretKey,
+  type KeyObject,
+  randomBytes,
+} from "node:crypto";
 import type { NodeName } from "../../core/model/names.js";
 import { PROTOCOL } from "../../wire/frames.js";
 import { acceptedKeys, deriveKey, type LinkKeys } from "../config/cluster-key.js";
 
 const MAGIC = 0x5148;
-const NONCE_BYTES = 12;
-const TAG_BYTES = 16;
+export const NONCE_BYTES = 12;
+export const TAG_BYTES = 16;
 const COUNTER_OFFSET = 12;
 const SALT_OFFSET = 18;
 const INCARNATION_OFFSET = 34;
@@ -68,9 +75,13 @@ export class HeartbeatSealer {
     this.header.writeUInt8(PROTOCOL.major, 2);
     this.header.writeUInt8(PROTOCOL.minor, 3);
     this.header.writeUInt32BE(clusterTag(settings.cluster), 4);
-    this.header.writeUInt32BE(settings.nodeIds[settings.self] ?? 0, 8);
+    this.setNodeIds(settings.nodeIds);
     this.salt.copy(this.header, SALT_OFFSET);
     this.header.writeUIntBE(settings.incarnation, INCARNATION_OFFSET, 6);
+  }
+
+  setNodeIds(nodeIds: SealSettings["nodeIds"]): void {
+    this.header.writeUInt32BE(nodeIds[this.settings.self] ?? 0, 8);
   }
 
   setKeys(keys: LinkKeys): void {
@@ -150,16 +161,27 @@ export class HeartbeatOpener {
     };
   }
 
-  open(datagram: Buffer): OpenResult {
+  /**
+   * `sourceNode` is the node that has the datagram's source address. It is tried if the id fails, because a node that was
+   * removed and added again has a new id, which one side may not know yet. The key proves the sender's name either way.
+   */
+  open(datagram: Buffer, sourceNode?: NodeName): OpenResult {
     const headerError = this.checkHeader(datagram);
     if (headerError) return { ok: false, reason: headerError };
     const sender = this.senders.get(datagram.readUInt32BE(8));
-    if (!sender) return { ok: false, reason: "unknown node" };
+    const result: OpenResult = sender ? this.openFrom(sender, datagram) : { ok: false, reason: "unknown node" };
+    if (result.ok || sourceNode === undefined || sourceNode === sender?.name) return result;
+    const owner = [...this.senders.values()].find(({ name }) => name === sourceNode);
+    const retried = owner && this.openFrom(owner, datagram);
+    return retried?.ok ? retried : result;
+  }
+
+  private openFrom(sender: Sender, datagram: Buffer): OpenResult {
     const salt = datagram.subarray(SALT_OFFSET, INCARNATION_OFFSET);
     const isKnownSalt = salt.equals(sender.salt);
     const keys = (isKnownSalt && sender.saltedKeys) || sender.keys.map((key) => saltedKey(key, salt));
     let payload: Buffer | undefined;
-    for (const key of keys) payload ??= decrypt(key, datagram);
+    for (const key of keys) payload ??= decryptDatagram(key, datagram, COUNTER_OFFSET, HEADER_BYTES);
     if (!payload) return { ok: false, reason: "wrong key" };
     const incarnation = datagram.readUIntBE(INCARNATION_OFFSET, 6);
     if (incarnation === sender.incarnation && !isKnownSalt) return { ok: false, reason: "outdated incarnation" };
@@ -178,12 +200,18 @@ export class HeartbeatOpener {
   }
 }
 
-function decrypt(key: KeyObject, datagram: Buffer): Buffer | undefined {
-  const nonce = datagram.subarray(COUNTER_OFFSET, COUNTER_OFFSET + NONCE_BYTES);
+/** Opens a datagram that consists of a header, the ciphertext and the tag. Returns undefined if it is not authentic. */
+export function decryptDatagram(
+  key: KeyObject | Buffer,
+  datagram: Buffer,
+  nonceOffset: number,
+  headerBytes: number,
+): Buffer | undefined {
+  const nonce = datagram.subarray(nonceOffset, nonceOffset + NONCE_BYTES);
   const decipher = createDecipheriv("aes-256-gcm", key, nonce, { authTagLength: TAG_BYTES });
-  decipher.setAAD(datagram.subarray(0, HEADER_BYTES));
+  decipher.setAAD(datagram.subarray(0, headerBytes));
   decipher.setAuthTag(datagram.subarray(-TAG_BYTES));
-  const payload = decipher.update(datagram.subarray(HEADER_BYTES, -TAG_BYTES));
+  const payload = decipher.update(datagram.subarray(headerBytes, -TAG_BYTES));
   try {
     // With GCM, `final` returns no data. It only verifies the authentication tag.
     decipher.final();

@@ -13,11 +13,16 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { TLSSocket } from "node:tls";
 import { type Credentials, type Keyring, knownKeys } from "../../core/cib/credentials.js";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
-import { type JoiningNode, unexpiredTokens } from "../../core/joining/admission.js";
+import { type JoiningNode, membershipAfterJoin, unexpiredTokens } from "../../core/joining/admission.js";
 import { isNodeName, type NodeName } from "../../core/model/names.js";
 import type { Request, Response } from "../../core/protocol/client-api.js";
-import type { JoinFrame, JoinWelcome } from "../../wire/codecs/join.js";
-import { PATH_TEST_INTERVAL_MS, PATH_TEST_TIMEOUT_MS, type PathTestResult } from "../../wire/codecs/join.js";
+import {
+  type JoinFrame,
+  type JoinWelcome,
+  PATH_TEST_INTERVAL_MS,
+  PATH_TEST_TIMEOUT_MS,
+  type PathTestResult,
+} from "../../wire/codecs/join.js";
 import { readFirstFrame } from "../../wire/first-frame.js";
 import { checkProtocolVersion, type ProtocolVersion } from "../../wire/frames.js";
 import { frame } from "../../wire/framing.js";
@@ -162,7 +167,8 @@ export class JoinServer implements ListenerHost {
     const { cluster, tokenMs, port, linkMode } = this.settings;
     const key = Buffer.from(this.host.keyring().current, "hex");
     const knownKeyIds = knownKeys(this.host.credentials().keys).map((knownKey) => keyId(Buffer.from(knownKey, "hex")));
-    return { kind: "welcome", cluster, key, knownKeyIds, tokenMs, port, linkMode, membership: this.host.membership() };
+    const membership = membershipAfterJoin(this.host.membership(), joiner);
+    return { kind: "welcome", cluster, key, knownKeyIds, tokenMs, port, linkMode, membership };
   }
 }
 

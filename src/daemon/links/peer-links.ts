@@ -23,7 +23,7 @@ import { type Logger, RateLimitedLog } from "../log.js";
 import { Bindings } from "./binding.js";
 import type { NodeAddresses } from "./node-addresses.js";
 import { type ConnectionEvents, PeerConnection } from "./peer-connection.js";
-import { PeerSession, STREAM_RESTARTED } from "./peer-session.js";
+import { PeerSession, RESUME_ERRORS, type ResumeError } from "./peer-session.js";
 import { PROBE_ANSWER, PROBE_NAME } from "./probe.js";
 import { type ListenerHost, PskListener } from "./psk-listener.js";
 import { acceptedMessageKeys, clientKeyId, clientOptions, type PskSettings } from "./tls-psk.js";
@@ -90,6 +90,7 @@ interface ConnectionInfo {
   readonly announcedStream?: number;
   peer?: Peer;
   incarnation?: number;
+  resumeError?: ResumeError;
 }
 
 export class PeerLinks {
@@ -297,8 +298,10 @@ export class PeerLinks {
 
   private updateAddresses(peer: Peer, oldNodes: NodeAddresses): void {
     const { self } = this.settings;
-    const [ownAddresses, peerAddresses] = [this.nodes[self]?.addresses, this.nodes[peer.name]?.addresses ?? []];
-    const [oldOwnAddresses, oldPeerAddresses] = [oldNodes[self]?.addresses, oldNodes[peer.name]?.addresses ?? []];
+    const ownAddresses = this.nodes[self]?.addresses;
+    const peerAddresses = this.nodes[peer.name]?.addresses ?? [];
+    const oldOwnAddresses = oldNodes[self]?.addresses;
+    const oldPeerAddresses = oldNodes[peer.name]?.addresses ?? [];
     const linkCount = Math.max(peerAddresses.length, oldPeerAddresses.length);
     for (let link = 0; link < linkCount; link++) {
       if (peerAddresses[link] === oldPeerAddresses[link] && ownAddresses?.[link] === oldOwnAddresses?.[link]) continue;
@@ -385,7 +388,8 @@ export class PeerLinks {
   private dial(peer: Peer, link: number): void {
     const { port, self } = this.settings;
     const address = (name: NodeName) => this.nodes[name]?.addresses[link];
-    const [host, localAddress] = [address(peer.name), this.listeners?.at(link)?.address ?? address(self)];
+    const host = address(peer.name);
+    const localAddress = this.listeners?.at(link)?.address ?? address(self);
     if (host === undefined || localAddress === undefined) return;
     const route = { host, port, localAddress };
     const socket = connect({ ...clientOptions(this.settings), ...route });
@@ -473,7 +477,10 @@ export class PeerLinks {
     const resumeError = peer.session.resume(hello, info.announcedStream);
     // Frames of the previous streams may still be in flight and must not be mistaken for new ones.
     if (peer.session.streamKey !== streamKey) this.disconnect(peer, "the peer has restarted");
-    if (resumeError !== undefined) return resumeError;
+    if (resumeError !== undefined) {
+      info.resumeError = resumeError;
+      return RESUME_ERRORS[resumeError];
+    }
     peer.connections.get(info.link)?.close("replaced by a newer connection");
     info.peer = peer;
     info.incarnation = hello.incarnation;
@@ -528,7 +535,8 @@ export class PeerLinks {
     if (!info || !peer) {
       const text = `connection closed during setup: ${reason}`;
       // handleDialClosed logs the routine case.
-      if (reason !== STREAM_RESTARTED) this.limitedLog.warn(`lost ${connection.remoteAddress}`, { reason }, text);
+      if (info?.resumeError !== "stream-restarted")
+        this.limitedLog.warn(`lost ${connection.remoteAddress}`, { reason }, text);
       return;
     }
     if (peer.connections.get(info.link) === connection) peer.connections.delete(info.link);

@@ -7,8 +7,14 @@
  */
 import { OutgoingStream } from "./outgoing-stream.js";
 
-/** Routine when a hello is the first news of a peer's restart. The next dial succeeds. */
-export const STREAM_RESTARTED = "the message stream was restarted during the handshake";
+/** Why a session cannot be resumed. `stream-restarted` is routine when a hello is the first news of a peer's restart. */
+export const RESUME_ERRORS = {
+  "old-incarnation": "outdated incarnation: a newer one is known for this node",
+  "old-stream": "outdated message stream: a newer one is known for this daemon",
+  "stream-restarted": "the message stream was restarted during the handshake",
+} as const;
+
+export type ResumeError = keyof typeof RESUME_ERRORS;
 
 /** One side's position in the session, as sent in its hello. */
 export interface SessionPosition {
@@ -72,12 +78,11 @@ export class PeerSession {
    * Resumes from the peer's position, or returns the reason why that is impossible. `announcedStream` is the stream
    * number that we sent on this connection, if any yet; no other stream may use the connection.
    */
-  resume(peerPosition: SessionPosition, announcedStream: number | undefined): string | undefined {
-    if (peerPosition.incarnation < this.peerIncarnation)
-      return "outdated incarnation: a newer one is known for this node";
+  resume(peerPosition: SessionPosition, announcedStream: number | undefined): ResumeError | undefined {
+    if (peerPosition.incarnation < this.peerIncarnation) return "old-incarnation";
     this.observeIncarnation(peerPosition.incarnation);
-    if (peerPosition.stream < this.peerStream) return "outdated message stream: a newer one is known for this daemon";
-    if (announcedStream !== undefined && announcedStream !== this.outgoing.stream) return STREAM_RESTARTED;
+    if (peerPosition.stream < this.peerStream) return "old-stream";
+    if (announcedStream !== undefined && announcedStream !== this.outgoing.stream) return "stream-restarted";
     if (peerPosition.stream !== this.peerStream) {
       this.peerStream = peerPosition.stream;
       this.received = 0;

@@ -11,8 +11,13 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type ConnectionOptions, connect } from "node:tls";
 import type { WitnessOptions } from "../../core/cib/membership-config.js";
 import { type EtcdTest, findTestProblem, testRequest } from "../../core/etcd/connection-test.js";
-import type { Preflight, PreflightLink, PreflightPeer } from "../../core/protocol/preflight.js";
-import { ETCD_TEST_TIMEOUT_MS, PREFLIGHT_TIMEOUT_MS } from "../../core/protocol/preflight.js";
+import {
+  ETCD_TEST_TIMEOUT_MS,
+  PREFLIGHT_TIMEOUT_MS,
+  type Preflight,
+  type PreflightLink,
+  type PreflightPeer,
+} from "../../core/protocol/preflight.js";
 import { acceptedKeys } from "../config/cluster-key.js";
 import type { EtcdProxy } from "../etcd/etcd-proxy.js";
 import { isLocalAddress } from "../system/local-addresses.js";

@@ -1,12 +1,12 @@
 /**
  * Takes a port even if an unprivileged user has bound it, which any user can do while the daemon is not running.
  *
- * The socket is then bound to a privileged port instead, and nftables rewrites the port in its packets. Peers, connection
+ * The socket is then bound to a spare port instead, and nftables rewrites the port in its packets. Peers, connection
  * tracking and the host's firewall see only the configured port. Killing the holder would not do: it may be innocent,
  * it can come back, and a socket in TIME_WAIT blocks a port without any process.
  */
 import type { EventEmitter } from "node:events";
-import { isIPv6 } from "node:net";
+import { type AddressInfo, isIPv6 } from "node:net";
 import { canonicalAddress } from "../../core/model/ip-address.js";
 import type { Message } from "../../linux/netlink/message.js";
 import { addTable, setFilterChain } from "../../linux/netlink/nftables.js";
@@ -18,9 +18,12 @@ import { NftablesSession } from "../system/nftables-session.js";
 
 /** No service is registered for these ports. */
 const SPARE_PORTS = [1002, 1003, 1004, 1005, 1006, 1007, 1009, 1011, 1012, 1013, 1014, 1015];
+/** The last resort without CAP_NET_BIND_SERVICE. The kernel chooses a port, unless other users have bound them all. */
+const ANY_PORT = 0;
 const TIMEOUT_MS = 5000;
 /** Hook priorities before and after those of firewalls, NAT and connection tracking. */
-const [FIRST, LAST] = [-1_000_000, 1_000_000];
+const FIRST = -1_000_000;
+const LAST = 1_000_000;
 
 export interface Endpoint {
   readonly protocol: "tcp" | "udp";
@@ -33,7 +36,7 @@ export interface Endpoint {
  * Resolves with the socket that `bind` returns for the endpoint's port or for a spare one. The redirection ends with the
  * socket's `close` event. Rejects with EADDRINUSE if root or this user has the port, or if it cannot be redirected.
  */
-export async function takePort<Socket extends EventEmitter & { close(): unknown }>(
+export async function takePort<Socket extends EventEmitter & { address(): unknown; close(): unknown }>(
   endpoint: Endpoint,
   logger: Logger,
   bind: (port: number) => Promise<Socket>,
@@ -41,11 +44,12 @@ export async function takePort<Socket extends EventEmitter & { close(): unknown 
   try {
     return await bind(endpoint.port);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE" || hasTrustedHolder(endpoint)) throw error;
+    if (!isBoundByAnotherUser(endpoint, error)) throw error;
     const taken = `another user has bound ${endpoint.protocol.toUpperCase()} port ${endpoint.port}`;
-    for (const spare of SPARE_PORTS) {
-      const socket = await bind(spare).catch(() => undefined);
+    for (const candidate of [...SPARE_PORTS, ANY_PORT]) {
+      const socket = await bind(candidate).catch(() => undefined);
       if (!socket) continue;
+      const { port: spare } = socket.address() as AddressInfo;
       const problem = await redirect(endpoint, spare, socket);
       if (problem === undefined) {
         const advice = `find the process with \`ss -anp sport = ${endpoint.port}\``;
@@ -58,6 +62,11 @@ export async function takePort<Socket extends EventEmitter & { close(): unknown 
     }
     throw error;
   }
+}
+
+/** Whether a bind has failed with `error` only because of an unprivileged user, from whom `takePort` takes the port. */
+export function isBoundByAnotherUser(endpoint: Endpoint, error: unknown): boolean {
+  return (error as NodeJS.ErrnoException).code === "EADDRINUSE" && !hasTrustedHolder(endpoint);
 }
 
 /** Whether root or this user listens there, as corosync or a second daemon would. Also true if the kernel cannot tell. */

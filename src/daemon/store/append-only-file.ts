@@ -8,8 +8,8 @@
 import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname } from "node:path";
-import { WRITE_IN_DOUBT } from "../../core/protocol/host-io.js";
 import { syncDirectory } from "./durable-file.js";
+import { WriteInDoubtError } from "./write-failure.js";
 
 export class AppendOnlyFile {
   private constructor(
@@ -43,7 +43,7 @@ export class AppendOnlyFile {
       await this.file
         .truncate(this.validBytes)
         .then(() => this.file.datasync())
-        .catch(() => Promise.reject(new Error(`${(error as Error).message}; ${WRITE_IN_DOUBT}`)));
+        .catch(() => Promise.reject(new WriteInDoubtError((error as Error).message)));
       throw error;
     }
     this.validBytes += bytes.length;

@@ -13,7 +13,7 @@ import { link, readFile } from "node:fs/promises";
 import * as z from "zod/mini";
 import { BASE_FEATURE_LEVEL, supportedLevel } from "../../core/cib/feature-level.js";
 import { buildHistory, HISTORY_LIMIT, isEmptyVersion } from "../../core/cib/history.js";
-import { compareVersions, type Revision, type RevisionVersion } from "../../core/cib/revision.js";
+import { compareVersions, type Revision, type RevisionVersion, versionKey } from "../../core/cib/revision.js";
 import { revision as revisionCodec } from "../../wire/codecs/revision.js";
 import { shareStructure } from "../workers/delta.js";
 import { AppendOnlyFile } from "./append-only-file.js";
@@ -137,7 +137,7 @@ function newestEntries(lines: Buffer, index: readonly IndexEntry[]): readonly St
   const byVersion = new Map<string, StoredRevision>();
   let offset = 0;
   for (const { version, length } of index) {
-    byVersion.set(`${version.epoch}.${version.number}`, { version, bytes: lines.subarray(offset, offset + length) });
+    byVersion.set(versionKey(version), { version, bytes: lines.subarray(offset, offset + length) });
     offset += length;
   }
   return [...byVersion.values()].sort((a, b) => compareVersions(a.version, b.version)).slice(-HISTORY_LIMIT);

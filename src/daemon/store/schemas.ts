@@ -3,4 +3,8 @@ import * as z from "zod/mini";
 
 export const countSchema = z.int().check(z.gte(0));
 
-export const revisionVersionSchema = z.object({ epoch: countSchema, number: countSchema });
+export const revisionVersionSchema = z.object({
+  generation: z.optional(countSchema),
+  epoch: countSchema,
+  number: countSchema,
+});

@@ -2,12 +2,13 @@
 import type { Revision } from "../../core/cib/revision.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
-import { type DiskRecord, type DiskState, WRITE_IN_DOUBT } from "../../core/protocol/host-io.js";
+import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
 import type { Logger } from "../log.js";
 import { DeltaEncoder } from "../workers/delta.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";
 import type { WorkerProcess } from "../workers/worker-process.js";
 import type { StoreService, StoreSettings } from "./store-worker.js";
+import { type WriteFailure, WriteInDoubtError } from "./write-failure.js";
 
 /** The delta encoders for one worker. They are reset when the worker is replaced. */
 class WorkerEncoders {
@@ -41,14 +42,14 @@ export class StoreProxy {
   }
 
   /** See `Store.persist`. A write that the worker's death interrupts has failed, but may be on disk. */
-  persist(record: DiskRecord): Promise<string | undefined> {
+  persist(record: DiskRecord): Promise<WriteFailure | undefined> {
     return this.worker
       .use((store) =>
         record.kind === "revision"
           ? store.call("persistRevision", this.encoders.revisions.encode(record.revision))
           : store.call("persist", record),
       )
-      .catch((error) => `${errorSummary(error)}; ${WRITE_IN_DOUBT}`);
+      .catch((error) => ({ error: new WriteInDoubtError(errorSummary(error)).message, isInDoubt: true }));
   }
 
   /** Call once the run directory exists, and before `runScheduler`. */

@@ -11,6 +11,7 @@ import { type Delta, DeltaDecoder } from "../workers/delta.js";
 import { connectToMain } from "../workers/worker-process.js";
 import type { StateOwner } from "./state-owner.js";
 import { Store } from "./store.js";
+import type { WriteFailure } from "./write-failure.js";
 
 export interface StoreSettings {
   readonly stateDir: string;
@@ -22,10 +23,10 @@ export interface StoreService {
   /** Opens the store in a replacement worker. The main process already has the contents. */
   reopen(settings: StoreSettings): Promise<void>;
   openArchive(stateDir: string, runDir: string): void;
-  /** Resolves with undefined once the record is on disk, or with the error message. */
-  persist(record: DiskRecord): Promise<string | undefined>;
+  /** Resolves with undefined once the record is on disk. */
+  persist(record: DiskRecord): Promise<WriteFailure | undefined>;
   /** Like `persist`, for a revision encoded as a delta against the previous one. */
-  persistRevision(revision: Delta): Promise<string | undefined>;
+  persistRevision(revision: Delta): Promise<WriteFailure | undefined>;
   runScheduler(job: Delta): Promise<SchedulerResult>;
   close(): Promise<void>;
 }

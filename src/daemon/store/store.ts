@@ -36,6 +36,7 @@ import { checkNodeStateFormat } from "./state-format.js";
 import { lockStateDirectory, type StateLock } from "./state-lock.js";
 import { checkOwner, type StateOwner } from "./state-owner.js";
 import { type LoadedRecord, TwoCopyFile } from "./two-copy-file.js";
+import { type WriteFailure, WriteInDoubtError } from "./write-failure.js";
 
 const epochRecordSchema = z.object({
   epoch: countSchema,
@@ -52,7 +53,7 @@ const MAX_QUEUED_WRITES = 1000;
 
 interface QueuedWrite {
   readonly record: DiskRecord;
-  readonly done: (error?: string) => void;
+  readonly done: (failure?: WriteFailure) => void;
 }
 
 /** The content of the epoch file. */
@@ -133,11 +134,14 @@ export class Store {
     return new Store(owner, files, assessment.epochRecord, logger, disk, incarnation);
   }
 
-  /** Resolves with undefined when the record is synced, or with an error message. Never rejects. */
-  persist(record: DiskRecord): Promise<string | undefined> {
+  /** Resolves with undefined when the record is synced. Never rejects. */
+  persist(record: DiskRecord): Promise<WriteFailure | undefined> {
     if (record.kind === "journal") return this.tryWrite([record]);
     if (this.queue.length >= MAX_QUEUED_WRITES)
-      return Promise.resolve(`the disk is too slow: ${MAX_QUEUED_WRITES} writes are queued`);
+      return Promise.resolve({
+        error: `the disk is too slow: ${MAX_QUEUED_WRITES} writes are queued`,
+        isInDoubt: false,
+      });
     return new Promise((done) => {
       this.queue.push({ record, done });
       this.draining ??= this.drain();
@@ -154,8 +158,8 @@ export class Store {
 
   private async drain(): Promise<void> {
     for (let batch = this.takeBatch(); batch.length > 0; batch = this.takeBatch()) {
-      const error = await this.tryWrite(batch.map(({ record }) => record));
-      for (const { done } of batch) done(error);
+      const failure = await this.tryWrite(batch.map(({ record }) => record));
+      for (const { done } of batch) done(failure);
     }
     await this.runMaintenance();
     this.draining = this.queue.length > 0 ? this.drain() : undefined;
@@ -168,14 +172,14 @@ export class Store {
     return this.queue.splice(0, otherKindIndex < 0 ? this.queue.length : otherKindIndex);
   }
 
-  private async tryWrite(records: readonly DiskRecord[]): Promise<string | undefined> {
+  private async tryWrite(records: readonly DiskRecord[]): Promise<WriteFailure | undefined> {
     try {
       await this.write(records);
       return undefined;
     } catch (error) {
       const message = errorMessage(error);
       this.logger.error({ record: records[0]?.kind, error: message }, `cannot write to disk: ${message}`);
-      return message;
+      return { error: message, isInDoubt: error instanceof WriteInDoubtError };
     }
   }
 
@@ -193,6 +197,8 @@ export class Store {
         });
       case "recovered":
         return this.updateEpochRecord({ storageHealth: "intact" });
+      case "unsynchronised":
+        return this.updateEpochRecord({ storageHealth: "empty" });
       case "incarnation": {
         const incarnation = Math.max(...filterByKind(records, "incarnation").map((record) => record.incarnation));
         return this.files.incarnation.write({ incarnation, ...this.owner });

@@ -22,12 +22,13 @@ export async function groupId(name: string): Promise<number | undefined> {
 export interface UserIds {
   readonly uid: number;
   readonly gid: number;
+  readonly home: string;
 }
 
 /** Undefined if there is no such user. Rejects if the lookup fails. */
 export async function userIds(name: string): Promise<UserIds | undefined> {
   const entry = await lookUp("passwd", name);
-  return entry && { uid: Number(entry[2]), gid: Number(entry[3]) };
+  return entry && { uid: Number(entry[2]), gid: Number(entry[3]), home: entry[5] ?? "/" };
 }
 
 /** Undefined if there is no such user or the lookup fails. */

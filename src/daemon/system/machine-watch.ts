@@ -16,7 +16,8 @@ import { runsProgram } from "../../linux/programs.js";
 
 const POLL_MS: Millis = 1000;
 /** Most machines never run sbd. The others start it at about the same time as the daemon. */
-const [FIRST_POLLS, SLOW_POLL_MS] = [15, 5000];
+const FIRST_POLLS = 15;
+const SLOW_POLL_MS = 5000;
 const PROCESSES_PER_TURN = 50;
 /** On machines without a processor flag for it, the firmware names the hypervisor. */
 const HYPERVISOR_NAMES = /QEMU|KVM|VMware|VirtualBox|Xen|Virtual Machine|OpenStack|Google Compute Engine/i;

@@ -1,18 +1,34 @@
-import { chmod, lstat, mkdir, stat } from "node:fs/promises";
-
-const WRITABLE_BY_OTHERS = 0o022;
-const STICKY = 0o1000;
+import { chmod, mkdir, realpath } from "node:fs/promises";
+import {
+  describeUntrusted,
+  examinePath,
+  hasTrustedOwner,
+  isSharedDirectory,
+  requireTrustedPath,
+  WRITABLE_BY_OTHERS,
+} from "../../agents/trusted-path.js";
 
 /**
- * Creates a directory that no other user can write to, which prevents planted links and replaced files. An existing one
- * loses its group and world write permission. Rejects if it belongs to another user or is shared, like /tmp.
+ * Creates a directory with a trusted path, which prevents planted links and replaced files. An existing one loses its
+ * group and world write permission. Rejects if that is not enough, or if it is shared, like /tmp.
  */
 export async function ensurePrivateDirectory(path: string, mode: number): Promise<void> {
+  const writable = await checkPrivateDirectory(path);
+  if (writable) await chmod(writable.path, writable.stats.mode & ~WRITABLE_BY_OTHERS);
   await mkdir(path, { recursive: true, mode });
-  const [link, directory] = await Promise.all([lstat(path), stat(path)]);
-  const foreign = [link, directory].find(({ uid }) => uid !== 0 && uid !== process.geteuid?.());
-  if (foreign) throw new Error(`${path} belongs to uid ${foreign.uid}: check its contents, then chown it to this user`);
-  if ((directory.mode & WRITABLE_BY_OTHERS) === 0) return;
-  if (directory.mode & STICKY) throw new Error(`${path} is shared with other users: configure a dedicated directory`);
-  await chmod(path, directory.mode & ~WRITABLE_BY_OTHERS);
+  await requireTrustedPath(path);
+}
+
+/** Rejects if `ensurePrivateDirectory` would, but changes nothing. Returns the directory if its mode must be repaired. */
+export async function checkPrivateDirectory(path: string) {
+  const { untrusted } = await examinePath(path);
+  if (!untrusted) return undefined;
+  if (hasTrustedOwner(untrusted.stats)) {
+    const isItself = untrusted.path === (await realpath(path).catch(() => undefined));
+    const isShared = isSharedDirectory(untrusted.stats);
+    if (isItself && !isShared) return untrusted;
+    // A directory in a shared one is trusted once we have created it.
+    if (!isItself && isShared) return undefined;
+  }
+  throw new Error(`cannot use ${path}: ${describeUntrusted(untrusted)}`);
 }

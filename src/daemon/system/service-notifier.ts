@@ -1,4 +1,5 @@
 /** Reports readiness and a status line to systemd (sd_notify(3)). */
+import { unlessThrown } from "../../core/model/invariant.js";
 import { printable } from "../../core/model/printable.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { sendDatagram } from "../../linux/socket.js";
@@ -6,6 +7,9 @@ import type { Logger } from "../log.js";
 
 /** Bounds how often the cluster state is computed for the status line. */
 const UPDATE_DELAY_MS = 500;
+
+/** The time for the rest of a shutdown after the stop of a slow unit. */
+const STOP_EXTENSION_MS = 600_000;
 
 const WAITING_STATUS = "Waiting for the address of this node";
 
@@ -44,6 +48,12 @@ export class ServiceNotifier {
   /** Counts as ready. The wait has no limit, and systemd would otherwise restart the daemon after each start timeout. */
   reportWaitingForAddress(): void {
     this.send(WAITING_STATUS);
+  }
+
+  /** Keeps systemd from killing a daemon that is stopping. It is called repeatedly, so a message may be lost. */
+  extendStopTimeout(): void {
+    const { socket } = this;
+    if (socket) unlessThrown(() => sendDatagram(socket, `EXTEND_TIMEOUT_USEC=${STOP_EXTENSION_MS * 1000}\n`));
   }
 
   private send(status: string): void {

@@ -1,6 +1,8 @@
 /** Runs the tasks of core/protocol/host-tasks.ts on this machine. */
+
 import { readdirSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
+import { findListenerUids } from "../../agents/builtin/checks/listeners.js";
 import { Network } from "../../agents/builtin/vip/network.js";
 import { parseAddresses } from "../../agents/builtin/vip/settings.js";
 import {
@@ -10,9 +12,12 @@ import {
   readCommand,
 } from "../../agents/host-programs.js";
 import { findUntrustedMatch, readMatchingFiles, readScript } from "../../agents/keepalived-files.js";
-import type { CheckRun } from "../../core/cib/check-settings.js";
+import { findUntrustedComponent } from "../../agents/trusted-path.js";
+import type { AlertRun } from "../../core/alerts/alert-runs.js";
+import { type CheckRun, unbracketedHost, urlPort } from "../../core/cib/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
+import type { DiagnosisSubject } from "../../core/protocol/diagnosis.js";
 import {
   HOST_PROGRAMS,
   type HostProgram,
@@ -27,9 +32,9 @@ import type { TextFile } from "../../formats/keepalived/statements.js";
 import { announceAddresses, probeNeighbours } from "../../linux/neighbour.js";
 import { listTcpSockets } from "../../linux/netlink/tcp-sockets.js";
 import { socketsOf } from "../../linux/programs.js";
-import { findUntrustedComponent } from "../../linux/root-controlled.js";
-import type { Directories } from "./retirement.js";
+import { userName } from "../system/accounts.js";
 import {
+  type Directories,
   findUnmanaged,
   isUnitEnabled,
   readRecord,
@@ -46,14 +51,21 @@ const PROBE_MS: Millis = 300;
 /** A proxy that root starts creates its listeners as root, and those are never left out. */
 const MAX_LISTENERS_PER_USER = 256;
 
+/** The tasks that need the state of the executor. */
+interface ExecutorTasks {
+  runCheck(run: CheckRun): Promise<unknown>;
+  diagnose(subject: DiagnosisSubject): Promise<unknown>;
+  testAlert(run: AlertRun): Promise<unknown>;
+}
+
 /** Never rejects. */
 export async function runHostTask(
   task: HostTaskRun,
   directories: Directories,
-  runCheck: (run: CheckRun) => Promise<unknown>,
+  executor: ExecutorTasks,
 ): Promise<HostTaskResult> {
   try {
-    const message = JSON.stringify((await (task.check ? runCheck(task.check) : execute(task, directories))) ?? null);
+    const message = JSON.stringify((await execute(task, directories, executor)) ?? null);
     if (message.length > MAX_RESULT_LENGTH) throw new Error("the files are larger than 1 MiB");
     return { kind: "done", message };
   } catch (error) {
@@ -61,7 +73,11 @@ export async function runHostTask(
   }
 }
 
-async function execute({ task, subject, secrets }: HostTaskRun, directories: Directories): Promise<unknown> {
+async function execute(
+  { task, subject, secrets, check, primitive, alerts = [] }: HostTaskRun,
+  directories: Directories,
+  executor: ExecutorTasks,
+): Promise<unknown> {
   switch (task) {
     case "report":
       return report(directories);
@@ -74,8 +90,19 @@ async function execute({ task, subject, secrets }: HostTaskRun, directories: Dir
       const targets = held.map(({ link, address }) => ({ index: link.index, address }));
       return (await probeNeighbours(targets, PROBE_MS)).map(({ address }) => address);
     }
+    case "find-listeners": {
+      const url = new URL(subject);
+      const uids = await findListenerUids(unbracketedHost(url), urlPort(url));
+      return Promise.all(uids.map(async (uid) => (await userName(uid)) ?? String(uid)));
+    }
     case "run-check":
-      throw new Error("there is no such check, or its settings are invalid");
+      if (!check) throw new Error("there is no such check, or its settings are invalid");
+      return executor.runCheck(check);
+    case "diagnose":
+      if (!primitive) throw new Error("the resource is not configured");
+      return executor.diagnose(primitive);
+    case "test-alert":
+      return Promise.all(alerts.map(executor.testAlert));
     case "retire":
       return retire(parseProgram(subject), directories);
     case "restore":

@@ -6,6 +6,7 @@
  *
  * Never: a program is stopped before the record of how to start it again is on disk.
  */
+
 import { execFile, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
@@ -18,9 +19,10 @@ import { readIfPresent } from "../../agents/builtin/agent.js";
 import { readProcess, sendSignal } from "../../agents/builtin/processes.js";
 import { isWantedUnit } from "../../agents/builtin/servers/competitors.js";
 import { findHostProcesses, findMainProcesses, readCommand } from "../../agents/host-programs.js";
+import { pacemakerSecretPath } from "../../agents/pacemaker-secrets.js";
 import type { SecretValues } from "../../core/cib/revision.js";
 import type { Millis } from "../../core/model/duration.js";
-import { type HostProgram, PACEMAKER_SECRETS } from "../../core/protocol/host-tasks.js";
+import type { HostProgram } from "../../core/protocol/host-tasks.js";
 import { unitOf } from "../../linux/programs.js";
 import type { AgentDirectories } from "../executor/ocf-environment.js";
 import { replaceFile } from "../store/durable-file.js";
@@ -92,9 +94,9 @@ export async function restore(program: HostProgram, directories: Directories): P
 /** Writes the files that `cibsecret set` would copy to every node over SSH: each value, and its MD5 hash. */
 export async function storePacemakerSecrets(secrets: SecretValues): Promise<void> {
   for (const [resource, values] of Object.entries(secrets)) {
-    mkdirSync(join(PACEMAKER_SECRETS, resource), { recursive: true, mode: 0o700 });
     for (const [name, value] of Object.entries(values)) {
-      const path = join(PACEMAKER_SECRETS, resource, name);
+      const path = pacemakerSecretPath(resource, name);
+      mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       await replaceFile(path, `${value}\n`);
       await replaceFile(`${path}.sign`, `${createHash("md5").update(value).digest("hex")}\n`);
     }
@@ -167,12 +169,12 @@ function hasSystemd(): boolean {
   return existsSync("/run/systemd/system");
 }
 
-function recordPath(program: HostProgram, directories: Directories): string {
+function recordPath(program: HostProgram, directories: Pick<Directories, "persistent">): string {
   return join(directories.persistent, `retired-${program}.json`);
 }
 
 /** Undefined unless the program is retired. */
-export function readRecord(program: HostProgram, directories: Directories): Retirement | undefined {
+export function readRecord(program: HostProgram, directories: Pick<Directories, "persistent">): Retirement | undefined {
   const path = recordPath(program, directories);
   return existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : undefined;
 }

@@ -81,7 +81,8 @@ export class WitnessKeyStore {
   private currentEntry(cluster: string): Entry | undefined {
     const key = this.configured.get(cluster);
     if (!key) return undefined;
-    const [configured, current] = [keyId(key), key.toString("hex")];
+    const configured = keyId(key);
+    const current = key.toString("hex");
     const stored = this.entries.find((entry) => entry.cluster === cluster);
     const isValid = stored?.configured === configured || stored?.current === current;
     return stored && isValid ? { ...stored, configured } : { cluster, configured, current };

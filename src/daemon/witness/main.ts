@@ -1,5 +1,7 @@
 /** The `quorate-witness` program: a tie-breaking vote for clusters with an even number of nodes. */
+import { stat } from "node:fs/promises";
 import { Command } from "commander";
+import { isSystemdRunning } from "../../agents/systemd/unit-name.js";
 import { formatProblem } from "../../formats/common/problem.js";
 import { parseWitnessYaml, type WitnessConfig } from "../../formats/node-config/witness-yaml.js";
 import { initgroups, seteuid, setgid, setuid } from "../../linux/credentials.js";
@@ -8,6 +10,7 @@ import { type Log, openLog } from "../log.js";
 import {
   ExitCode,
   failStop,
+  findTrustProblem,
   handleUncaught,
   programVersion,
   readConfigFile,
@@ -28,6 +31,8 @@ interface Options {
 }
 
 const PROGRAM = "quorate-witness";
+/** `User=` of quorate-witness.service. */
+const SERVICE_USER = "quorate-witness";
 
 export async function quorateWitness(argv: readonly string[]): Promise<number> {
   const command = new Command(PROGRAM)
@@ -37,7 +42,14 @@ export async function quorateWitness(argv: readonly string[]): Promise<number> {
     .option("--check", "Validate the configuration and the keys, then exit.");
   return runProgram<Options>(command, argv, async (options) => {
     const uid = options.user === undefined ? undefined : await actAs(options.user);
+    const trustProblem = await findTrustProblem(PROGRAM, options.config);
+    if (trustProblem) throw new StartupError(ExitCode.configuration, trustProblem);
     const config = await readConfig(options.config);
+    if (options.check && process.geteuid?.() === 0 && uid === undefined && (await isForService(config))) {
+      await actAs(SERVICE_USER);
+      // That user must be able to read the configuration too.
+      await readConfig(options.config);
+    }
     const keys = await readKeys(config, options.config);
     await checkWitnessStateFormat(config.stateDir).catch((error: Error) => {
       throw new StartupError(ExitCode.configuration, `${PROGRAM}: cannot start: ${error.message}`);
@@ -46,6 +58,15 @@ export async function quorateWitness(argv: readonly string[]): Promise<number> {
       process.stdout.write(`${options.config}: valid; serves these clusters: ${[...keys.keys()].join(", ")}\n`);
     else await run(config, keys, uid);
   });
+}
+
+/** Whether the witness will run as the service's user: systemd starts it, or that user owns one of the keys. */
+async function isForService({ clusters }: WitnessConfig): Promise<boolean> {
+  const account = await userIds(SERVICE_USER);
+  if (!account) return false;
+  if (isSystemdRunning()) return true;
+  const files = await Promise.all(clusters.map(({ keyFile }) => stat(keyFile).catch(() => undefined)));
+  return files.some((file) => file?.uid === account.uid);
 }
 
 /** Changes the groups and the effective user, so that root opens no file of that user. Returns the user's id. */
@@ -80,7 +101,10 @@ async function readConfig(file: string): Promise<WitnessConfig> {
 async function readKeys(config: WitnessConfig, file: string): Promise<ReadonlyMap<string, Buffer>> {
   const hint = "print it on a node of that cluster with: quorated --witness-key";
   const results = await Promise.all(
-    config.clusters.map(async ({ name, keyFile }) => ({ name, key: await readClusterKey(keyFile, hint) })),
+    config.clusters.map(async ({ name, keyFile }) => ({
+      name,
+      key: await readClusterKey(keyFile, hint),
+    })),
   );
   const errors = results.flatMap(({ name, key }) => (key.ok ? [] : [`${file}: cluster ${name}: ${key.reason}`]));
   if (errors.length > 0) throw new StartupError(ExitCode.configuration, errors.join("\n"));

@@ -8,8 +8,13 @@
 import type { TLSSocket } from "node:tls";
 import type { Millis } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
-import type { ArbiterEffect, ArbiterInput, ArbiterState } from "../../core/witness/arbiter.js";
-import { createArbiter, stepArbiter } from "../../core/witness/arbiter.js";
+import {
+  type ArbiterEffect,
+  type ArbiterInput,
+  type ArbiterState,
+  createArbiter,
+  stepArbiter,
+} from "../../core/witness/arbiter.js";
 import type { WitnessFrame } from "../../wire/codecs/witness.js";
 import { checkProtocolVersion, PROTOCOL } from "../../wire/frames.js";
 import type { PskIdentity } from "../../wire/psk.js";

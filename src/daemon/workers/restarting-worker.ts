@@ -11,8 +11,8 @@ export interface RestartSettings<Remote> {
   /** The arguments of `WorkerProcess`: the program to run, and the functions that it may call. */
   readonly program: string;
   readonly served: object;
-  /** Prepares a replacement before it gets other calls. */
-  readonly reopen: (worker: WorkerProcess<Remote>) => Promise<unknown>;
+  /** Prepares a replacement before it gets other calls. `hasHung` tells whether its predecessor stopped responding. */
+  readonly reopen: (worker: WorkerProcess<Remote>, hasHung: boolean) => Promise<unknown>;
   /** No replacement could be started. */
   readonly onFatal: (error: unknown) => void;
 }
@@ -73,8 +73,9 @@ export class RestartingWorker<Remote> {
   private async restart(): Promise<void> {
     for (let attempt = 1; !this.terminated; attempt++) {
       try {
+        const hasHung = this.worker.isUnresponsive;
         this.worker = this.spawn();
-        await this.settings.reopen(this.worker);
+        await this.settings.reopen(this.worker, hasHung);
         break;
       } catch (error) {
         this.logger.error({ err: error }, `could not restart ${this.settings.program}`);

@@ -83,10 +83,11 @@ function takePrestarted(program: string): ChildProcess | undefined {
 
 /** The main process's handle on a worker that serves `Remote`. A worker that stops responding is killed. */
 export class WorkerProcess<Remote> extends Channel<Remote> {
+  /** The worker was killed because it stopped responding. */
+  isUnresponsive = false;
   private readonly child: ChildProcess;
   private readonly exited: Promise<void>;
   private terminating = false;
-  private isUnresponsive = false;
   /** When the worker last sent a message. Undefined while it starts. */
   private heardAt: number | undefined;
   /** The intervals since then, and how many of the last ones it has spent stopped or asleep. */
@@ -142,7 +143,8 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
   private killIfUnresponsive(): void {
     const hasStarted = this.heardAt !== undefined;
     const limit = hasStarted ? FROZEN_INTERVALS[processState(this.child.pid ?? 0)] : undefined;
-    const [intervals, frozen] = [this.silence.intervals + 1, limit === undefined ? 0 : this.silence.frozen + 1];
+    const intervals = this.silence.intervals + 1;
+    const frozen = limit === undefined ? 0 : this.silence.frozen + 1;
     this.silence = { intervals, frozen };
     if (intervals === 1) this.ping().catch(() => undefined);
     this.isUnresponsive =

@@ -27,6 +27,17 @@ export function readAccess(
   return defined({ aclRoles: unlessEmpty(aclRoles), aclTargets: unlessEmpty(aclTargets) });
 }
 
+/** The roles with a `deny` that groups have, anywhere below `parent`. Without those, a member's other roles grant more. */
+export function findIgnoredDenials(parent: XmlElement): { readonly group: string; readonly role: string }[] {
+  if (parent.tag !== "acls") return parent.children.flatMap(findIgnoredDenials);
+  const denying = childrenOf(parent, "acl_role")
+    .filter(({ children }) => children.some(({ attributes }) => attributes.kind === "deny"))
+    .map(({ attributes }) => attributes.id);
+  return childrenOf(parent, "acl_group").flatMap(({ attributes: { id = "", name: group = id }, children }) =>
+    children.flatMap(({ attributes: { id: role = "" } }) => (denying.includes(role) ? { group, role } : [])),
+  );
+}
+
 function readRole(reader: ElementReader, role: XmlElement): AclRole {
   const permissions = childrenOf(role, "acl_permission").map(({ attributes }) => {
     return `${attributes.kind} ${readSubject(attributes)}`;

@@ -18,7 +18,8 @@ export function optionalInteger(text: string | undefined): number | undefined {
 export function writtenIn({ attributes }: XmlElement): Written {
   const { interval, score, symmetrical, influence, sequential } = attributes;
   const role = attributes["rsc-role"] ?? attributes.role;
-  const [withRole, requireAll] = [attributes["with-rsc-role"], attributes["require-all"]];
+  const withRole = attributes["with-rsc-role"];
+  const requireAll = attributes["require-all"];
   return { interval, score, role, withRole, symmetrical, influence, requireAll, sequential };
 }
 

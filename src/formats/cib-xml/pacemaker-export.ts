@@ -1,30 +1,14 @@
 /** Prints a configuration for Pacemaker 2.1. What only Quorate has is translated or dropped, with a warning. */
+
 import { allResources, type Configuration } from "../../core/cib/configuration.js";
 import { findOption } from "../../core/cib/options/option.js";
 import { CLUSTER_PROPERTIES } from "../../core/cib/options/registry.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";
 import { CIB_SCHEMA, configurationElement, type PrintContext } from "./printer.js";
+import { findQuorateOption } from "./quorate-options.js";
 
-const TOLERANCE = "the first failure of the monitor counts";
-
-/** The consequence of dropping each option, by `NAME` or `NAME=VALUE`. */
-const DROPPED: Readonly<Record<string, string>> = {
-  "two-node-mode": "two nodes need two_node in corosync.conf, and a fence device",
-  "two-node-gateway": "the gateway does not decide a network partition",
-  "readiness-check-interval": "Pacemaker has no readiness checks",
-  "failure-retry-max-delay": "a resource that has failed everywhere waits for its failure-timeout",
-  "daemon-restart-timeout": "a node whose daemon exits is fenced",
-  timing: "set totem.token in corosync.conf",
-  "stonith-watchdog-timeout": "Pacemaker needs sbd for watchdog fencing; set it again once sbd runs",
-  "requires=lease":
-    "the resource needs a fence device; remove the option in Quorate too, or the address disappears when quorated stops",
-  trace: "use the parameter trace_ra",
-  "trace-directory": "use the parameter trace_dir",
-  check: "Pacemaker has no health checks, so only the agent's monitor remains",
-  fails: TOLERANCE,
-  timeouts: TOLERANCE,
-};
+const NEEDS_SBD = "Pacemaker needs sbd for watchdog fencing; set it again once sbd runs";
 
 type Warn = (message: string) => void;
 
@@ -78,7 +62,7 @@ function translatePair(pair: XmlElement, setTag: string, warn: Warn): XmlElement
 }
 
 function isDropped(name: string, value: string, warn: Warn): boolean {
-  const key = [name, `${name}=${value}`].find((each) => Object.hasOwn(DROPPED, each));
-  if (key !== undefined) warn(`dropped ${name}=${value}: ${DROPPED[key]}`);
-  return key !== undefined;
+  const consequence = name === "stonith-watchdog-timeout" ? NEEDS_SBD : findQuorateOption(name, value)?.consequence;
+  if (consequence !== undefined) warn(`dropped ${name}=${value}: ${consequence}`);
+  return consequence !== undefined;
 }

@@ -1,7 +1,12 @@
 /** Prints resources as CIB XML. */
 
-import type { OperationConfig, Primitive, Resource, Template } from "../../core/cib/configuration.js";
-import { childResources } from "../../core/cib/configuration.js";
+import {
+  childResources,
+  type OperationConfig,
+  type Primitive,
+  type Resource,
+  type Template,
+} from "../../core/cib/configuration.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import { spell } from "../common/spelling.js";

@@ -24,7 +24,7 @@ import { readConfiguration, readNodeName } from "./configuration.js";
 import { warnOfIgnoredContent } from "./ignored-content.js";
 import { configurationElement } from "./printer.js";
 import { CibProblems } from "./problems.js";
-import { checkStructure } from "./schema.js";
+import { checkStructure, danglingReferences } from "./schema.js";
 import { recordPositions } from "./source-positions.js";
 import { type HistoriesByElement, historyCollector, readNodeStatuses, readTickets } from "./status.js";
 import { upgradeCib } from "./upgrade.js";
@@ -36,6 +36,8 @@ export interface CibDocument {
   readonly problemKind?: "data" | "configuration";
   /** Problems with elements and attributes that were ignored, as Pacemaker ignores them. */
   readonly warnings: readonly Problem[];
+  /** The resources that constraints name, but that do not exist. Each has a warning too. */
+  readonly unknownResources: readonly string[];
   /** The attributes of `<cib>`, such as `validate-with`, `epoch` and `crm_feature_set`. */
   readonly attributes: Values;
   readonly configuration: Configuration;
@@ -91,6 +93,7 @@ export function toSchedulerInput({ configuration, status, quorate, dc }: CibDocu
 export const EMPTY_DOCUMENT: CibDocument = {
   problems: [],
   warnings: [],
+  unknownResources: [],
   attributes: {},
   configuration: EMPTY_CONFIGURATION,
   status: { ...idleStatus([]), imported: { nodes: [], haveWatchdog: false, hadQuorum: false } },
@@ -145,6 +148,7 @@ function readDocument(
   const executionDate = parseEpochMs(cib.attributes["execution-date"]);
   return {
     ...EMPTY_DOCUMENT,
+    unknownResources: section ? danglingReferences(section, byId).map(({ name }) => name) : [],
     attributes: cib.attributes,
     configuration: xmlNotes.length > 0 ? { ...configuration, xmlNotes } : configuration,
     status: {

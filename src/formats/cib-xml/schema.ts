@@ -5,8 +5,7 @@
 
 import { primitiveId } from "../../core/model/names.js";
 import { quoted } from "../common/problem.js";
-import type { XmlElement } from "../xml/element.js";
-import { childOf, childrenOf } from "../xml/element.js";
+import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import type { CibProblems } from "./problems.js";
 
 export const CONFIGURATION_SECTIONS = [
@@ -66,7 +65,8 @@ export const NON_UNIQUE_ID_TAGS: ReadonlySet<string> = new Set(["node", "resourc
 export function checkStructure(configuration: XmlElement, problems: CibProblems): ReadonlyMap<string, XmlElement> {
   const byId = new Map<string, XmlElement>();
   checkElement(configuration, byId, problems);
-  checkReferences(configuration, byId, problems);
+  for (const { referrer, attribute, name } of danglingReferences(configuration, byId))
+    problems.warning(referrer, `unknown resource ${quoted(name)}; the reference is ignored`, attribute);
   return byId;
 }
 
@@ -86,15 +86,31 @@ function checkElement(element: XmlElement, byId: Map<string, XmlElement>, proble
 
 const RESOURCE_ATTRIBUTES = ["rsc", "with-rsc", "first", "then"] as const;
 
-function checkReferences(element: XmlElement, byId: ReadonlyMap<string, XmlElement>, problems: CibProblems): void {
-  const check = (referrer: XmlElement, attribute: string) => {
+/** An attribute of a constraint, or of a member of its sets, that names a resource. */
+interface ResourceReference {
+  readonly referrer: XmlElement;
+  readonly attribute: string;
+  readonly name: string;
+}
+
+/** The references of constraints to resources that are not in `byId`. */
+export function danglingReferences(
+  configuration: XmlElement,
+  byId: ReadonlyMap<string, XmlElement>,
+): ResourceReference[] {
+  const constraints = childOf(configuration, "constraints")?.children ?? [];
+  // A constraint may name a clone instance, such as `web:0`.
+  return constraints.flatMap(referencesOf).filter(({ name }) => !byId.has(name) && !byId.has(primitiveId(name)));
+}
+
+function referencesOf(constraint: XmlElement): ResourceReference[] {
+  const read = (referrer: XmlElement, attribute: string) => {
     const name = referrer.attributes[attribute];
-    // A constraint may name a clone instance, such as `web:0`.
-    if (name === undefined || byId.has(name) || byId.has(primitiveId(name))) return;
-    problems.warning(referrer, `unknown resource ${quoted(name)}; the reference is ignored`, attribute);
+    return name === undefined ? [] : [{ referrer, attribute, name }];
   };
-  for (const constraint of childOf(element, "constraints")?.children ?? []) {
-    for (const attribute of RESOURCE_ATTRIBUTES) check(constraint, attribute);
-    for (const member of constraint.children.flatMap((set) => childrenOf(set, "resource_ref"))) check(member, "id");
-  }
+  const members = constraint.children.flatMap((set) => childrenOf(set, "resource_ref"));
+  return [
+    ...RESOURCE_ATTRIBUTES.flatMap((attribute) => read(constraint, attribute)),
+    ...members.flatMap((member) => read(member, "id")),
+  ];
 }

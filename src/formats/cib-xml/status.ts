@@ -4,12 +4,15 @@ import type { AgentClass, AgentName, Values } from "../../core/cib/configuration
 import type { ImportedNode } from "../../core/cib/imported-status.js";
 import { withoutDegraded } from "../../core/cib/operation-result.js";
 import { lockAttribute } from "../../core/cib/shutdown-locks.js";
-import type { ClusterStatus, NodeStatus, OperationOutcome, OperationRecord } from "../../core/cib/status.js";
 import {
+  type ClusterStatus,
   ExecutionStatus,
   isLastFailureKey,
   lastFailureKey,
   NEW_NODE_STATUS,
+  type NodeStatus,
+  type OperationOutcome,
+  type OperationRecord,
   operationKey,
 } from "../../core/cib/status.js";
 import { parseTicket, type TicketState } from "../../core/cib/tickets.js";

@@ -37,7 +37,8 @@ export function computeNotes(
 function attributeNotes(original: XmlElement, canonical: XmlElement): Pick<XmlNote, "attributes"> {
   const names = new Set([...Object.keys(canonical.attributes), ...Object.keys(original.attributes)]);
   const attributes = [...names].flatMap((name) => {
-    const [ours, written] = [canonical.attributes[name], original.attributes[name]];
+    const ours = canonical.attributes[name];
+    const written = original.attributes[name];
     if (ours === written) return [];
     return [{ name, ...(ours === undefined ? {} : { ours }), ...(written === undefined ? {} : { written }) }];
   });

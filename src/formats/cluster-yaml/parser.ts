@@ -14,8 +14,13 @@
  */
 
 import * as z from "zod/mini";
-import type { Alert, AlertRecipient, Configuration } from "../../core/cib/configuration.js";
-import { ALERT_SUBJECTS, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
+import {
+  ALERT_SUBJECTS,
+  type Alert,
+  type AlertRecipient,
+  type Configuration,
+  EMPTY_CONFIGURATION,
+} from "../../core/cib/configuration.js";
 import { unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import type { Path } from "../../core/cib/path.js";
 import { operationPaths } from "../../core/cib/validation/resource-paths.js";

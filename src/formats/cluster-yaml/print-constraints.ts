@@ -17,7 +17,9 @@ import { ruleTree } from "./print-options.js";
 
 export function constraintTree(constraint: Constraint): YamlTree {
   const fields: Spelled & Partial<Pick<ColocationConstraint, "id" | "score" | "role" | "influence">> = constraint;
-  const [score, role, influence] = [spell(fields, "score"), spell(fields, "role"), spell(fields, "influence")];
+  const score = spell(fields, "score");
+  const role = spell(fields, "role");
+  const influence = spell(fields, "influence");
   switch (constraint.kind) {
     case "location": {
       const { resource, node, until, discovery } = constraint;

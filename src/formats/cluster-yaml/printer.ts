@@ -4,19 +4,20 @@
  * Resources, constraints and options keep their order. Nodes are sorted.
  */
 
-import type {
-  Alert,
-  AlertRecipient,
-  Configuration,
-  FencingLevel,
-  NodeConfig,
-  OperationConfig,
-  Primitive,
-  Resource,
-  Template,
-  Values,
+import {
+  type Alert,
+  type AlertRecipient,
+  type Configuration,
+  type FencingLevel,
+  formatAgent,
+  formatLevelTarget,
+  type NodeConfig,
+  type OperationConfig,
+  type Primitive,
+  type Resource,
+  type Template,
+  type Values,
 } from "../../core/cib/configuration.js";
-import { formatAgent, formatLevelTarget } from "../../core/cib/configuration.js";
 import { groupBy } from "../../core/model/collections.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { sortedKeys } from "../../core/model/names.js";

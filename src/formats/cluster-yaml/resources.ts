@@ -6,8 +6,13 @@
  */
 
 import * as z from "zod/mini";
-import type { Clone, Group, OperationConfig, Primitive } from "../../core/cib/configuration.js";
-import { parseAgent } from "../../core/cib/configuration.js";
+import {
+  type Clone,
+  type Group,
+  type OperationConfig,
+  type Primitive,
+  parseAgent,
+} from "../../core/cib/configuration.js";
 import { unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { INVALID_AGENT, invalidAgentMessage } from "../common/invalid-agent.js";
@@ -52,7 +57,8 @@ const NAMED_OPERATION = convert(OPERATION, ({ options: { name = "", ...options }
 const OPERATION_LIST = z.array(
   selected((value) => (hasKey(value, "name") ? NAMED_OPERATION : "must be a mapping with a `name` key")),
 );
-const [ONE_OPERATION, SEVERAL_OPERATIONS] = [convert(OPERATION, (one) => [one]), z.array(OPERATION)];
+const ONE_OPERATION = convert(OPERATION, (one) => [one]);
+const SEVERAL_OPERATIONS = z.array(OPERATION);
 const SAME_NAME = selected((value) => (Array.isArray(value) ? SEVERAL_OPERATIONS : ONE_OPERATION));
 const OPERATIONS_BY_NAME = convert(
   entries(SAME_NAME, (name, list) => list.map((fields) => ({ name, ...fields }))),

@@ -4,10 +4,13 @@
  * Syntax and validation errors go into one list, sorted by position. A syntax error often causes a validation error at
  * the same position; only the former is reported.
  */
+
+import type { DeclaredFile } from "../../core/cib/applied-file/declarations.js";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { restoreIds } from "../../core/cib/editing/restore-ids.js";
 import { translateChange } from "../../core/cib/legacy/translate.js";
 import { restoreSecrets } from "../../core/cib/passwords.js";
+import { resolveConstraintNames } from "../../core/cib/resource-names.js";
 import type { Issue } from "../../core/cib/validation/issue.js";
 import { pruneInvalid } from "../../core/cib/validation/prune-invalid.js";
 import { validateChange } from "../../core/cib/validation/validate.js";
@@ -26,12 +29,16 @@ export interface ConfigurationContext {
   readonly dropInvalid?: boolean;
   /** Merges the parsed configuration into `base`. If absent, the parsed configuration replaces `base`. */
   readonly merge?: (parsed: Configuration) => Configuration;
+  /** Adds the parts of `base` that a file leaves alone. Unlike `merge`, it gets the file with legacy options translated. */
+  readonly complete?: (file: DeclaredFile) => Configuration;
 }
 
 export type ConfigurationResult =
   | {
       readonly kind: "ok";
       readonly configuration: Configuration;
+      /** What the text says, before `complete`. */
+      readonly declared: DeclaredFile;
       readonly warnings: readonly Problem[];
       /** Adds a source position to an issue that is found later, for example by checking agent metadata. */
       readonly locate: (issue: Issue) => Problem;
@@ -52,18 +59,22 @@ export function validateParsed(
     readonly sourceMap: SourceMap;
     readonly problems: readonly Problem[];
     readonly report: ReportProblem;
+    /** See `DeclaredFile`. */
+    readonly defaults?: readonly string[];
     /** See `LegacyContext`. */
     readonly ignoreObsoleteNames?: boolean;
   },
 ): ConfigurationResult {
   const nodes = Object.keys(context.nodeIds);
-  const merged = context.merge ? context.merge(parsed) : parsed;
+  const merged = resolveConstraintNames(context.merge ? context.merge(parsed) : parsed);
   const { configuration: translated, notes } = translateChange(context.base ?? EMPTY_CONFIGURATION, merged, {
     nodes,
     isInInput: (path) => source.sourceMap.has(path),
     ignoreObsoleteNames: source.ignoreObsoleteNames ?? false,
   });
-  const restored = context.base ? restoreHiddenDetails(translated, context.base) : translated;
+  const declared = { configuration: translated, defaults: source.defaults };
+  const completed = context.complete?.(declared) ?? translated;
+  const restored = context.base ? restoreHiddenDetails(completed, context.base) : completed;
   // Every translation and every skipped object must be reported, however many there are.
   const warnings = createProblemList(source.file, Number.POSITIVE_INFINITY);
   for (const { path, message } of notes) warnings.report(source.sourceMap.find(path, "key"), message);
@@ -85,7 +96,7 @@ export function validateParsed(
     const at = source.sourceMap.find(path, part);
     return { file: source.file, ...at, message, ...(hint === undefined ? {} : { hint }) };
   };
-  return { kind: "ok", configuration, warnings: sortedProblems(warnings.problems), locate };
+  return { kind: "ok", configuration, declared, warnings: sortedProblems(warnings.problems), locate };
 }
 
 /** Copies from `base` the details that printed text omits: passwords, ids and XML notes. */

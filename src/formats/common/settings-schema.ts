@@ -8,8 +8,15 @@
 import * as z from "zod/mini";
 import { formatDuration, type Millis, parseDuration } from "../../core/model/duration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
-import type { Position, Problem, ReportProblem } from "./problem.js";
-import { createProblemList, quoted, START_OF_FILE, sortedProblems } from "./problem.js";
+import {
+  createProblemList,
+  type Position,
+  type Problem,
+  quoted,
+  type ReportProblem,
+  START_OF_FILE,
+  sortedProblems,
+} from "./problem.js";
 import { readYaml, reportWrongKind, type YamlItem } from "./yaml-item.js";
 
 export type SettingsResult<Config> =

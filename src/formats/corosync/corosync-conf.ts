@@ -12,8 +12,15 @@ import { parseIpAddress } from "../../core/model/ip-address.js";
 import { MAX_TOKEN_MS, MIN_TOKEN_MS, TIMING_PROFILES } from "../../core/model/timing.js";
 import { maxWitnessVotes } from "../../core/quorum/quorum.js";
 import type { ImportNote } from "../common/import-notes.js";
-import type { Position, Problem, ReportProblem } from "../common/problem.js";
-import { createProblemList, quoted, START_OF_FILE, sortedProblems } from "../common/problem.js";
+import {
+  createProblemList,
+  type Position,
+  type Problem,
+  quoted,
+  type ReportProblem,
+  START_OF_FILE,
+  sortedProblems,
+} from "../common/problem.js";
 import { addSourceComments } from "../common/source-comments.js";
 import { SourceMap } from "../common/source-map.js";
 import { readYaml, type YamlItem } from "../common/yaml-item.js";

@@ -16,8 +16,16 @@ import { quoted } from "../common/problem.js";
 import type { RelativePosition } from "../common/source-map.js";
 import type { Word } from "./lexer.js";
 import { pairPositions } from "./options.js";
-import type { Pair, Reporter } from "./pairs.js";
-import { expectWord, findSections, isWord, readPairs, readSections, readValues } from "./pairs.js";
+import {
+  expectWord,
+  findSections,
+  isWord,
+  type Pair,
+  type Reporter,
+  readPairs,
+  readSections,
+  readValues,
+} from "./pairs.js";
 import { printPairs } from "./print-options.js";
 import { type Line, type Token, word as wordToken } from "./tokens.js";
 
@@ -109,11 +117,9 @@ function readAlertOptions(words: readonly Word[], path: Path, report: Reporter) 
     findSections(sections, keyword).flatMap((section) =>
       readPairs(section.words, report).filter(({ name }) => name !== "$id"),
     );
-  const [attributes, meta, descriptionPairs] = [
-    pairsUnder("attributes"),
-    pairsUnder("meta"),
-    pairsUnder("description"),
-  ];
+  const attributes = pairsUnder("attributes");
+  const meta = pairsUnder("meta");
+  const descriptionPairs = pairsUnder("description");
   const strayPair = descriptionPairs.find(({ name }) => name !== "description");
   if (strayPair) report(strayPair.at, `unexpected option ${strayPair.name}: put it after attributes or meta`);
   return {

@@ -6,8 +6,15 @@
  * resource, so no definition is lost.
  */
 
-import type { Clone, Configuration, Constraint, Group, Primitive, Resource } from "../../core/cib/configuration.js";
-import { childResources } from "../../core/cib/configuration.js";
+import {
+  type Clone,
+  type Configuration,
+  type Constraint,
+  childResources,
+  type Group,
+  type Primitive,
+  type Resource,
+} from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { type Position, quoted, type ReportProblem, START_OF_FILE } from "../common/problem.js";

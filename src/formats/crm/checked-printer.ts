@@ -1,6 +1,6 @@
 /** Prints crm syntax and parses it again, so that text that would be loaded with another meaning is never trusted. */
 import type { Configuration } from "../../core/cib/configuration.js";
-import { misreadObjects } from "../../core/cib/objects.js";
+import { differingObjects } from "../../core/cib/objects.js";
 import type { Path } from "../../core/cib/path.js";
 import type { NodeName } from "../../core/model/names.js";
 import { readCrmText } from "./parser.js";
@@ -23,7 +23,7 @@ export function printCheckedCrmText(
 ): CheckedText {
   const attempt = (asXml: readonly string[]) => {
     const text = printCrmText(configuration, nodeIds, { secrets: true, asXml });
-    return { text, asXml, misread: misreadObjects(configuration, readCrmText(text, "", nodeIds).configuration) };
+    return { text, asXml, misread: differingObjects(configuration, readCrmText(text, "", nodeIds).configuration) };
   };
   const plain = attempt([]);
   const { text, asXml, misread } = plain.misread.length === 0 ? plain : attempt(plain.misread.map(statementId));

@@ -23,8 +23,17 @@ import type { SourceMap } from "../common/source-map.js";
 import { type Written, withSpelling } from "../common/spelling.js";
 import type { CrmBuilder } from "./builder.js";
 import type { Word } from "./lexer.js";
-import type { Pair } from "./pairs.js";
-import { expectWord, isPair, isWord, keywordOf, labelOf, parseScoreWord, readPair, writtenScore } from "./pairs.js";
+import {
+  expectWord,
+  isPair,
+  isWord,
+  keywordOf,
+  labelOf,
+  type Pair,
+  parseScoreWord,
+  readPair,
+  writtenScore,
+} from "./pairs.js";
 import { detachBrackets, readSets, SET_MARKER, writtenIn } from "./resource-sets.js";
 import { readRule } from "./rules.js";
 
@@ -152,7 +161,8 @@ export class ConstraintReader {
       this.add({ kind: "colocation-set", id: id.text, score, sets, ...options }, id, written);
       return;
     }
-    const [resource, primary] = [this.readResourceAndRole(dependentWord), this.readResourceAndRole(primaryWord)];
+    const resource = this.readResourceAndRole(dependentWord);
+    const primary = this.readResourceAndRole(primaryWord);
     const positions = {
       colocation: dependentWord.at,
       with: primaryWord.at,

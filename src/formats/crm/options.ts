@@ -20,8 +20,16 @@ import { defined } from "../common/defined.js";
 import type { RelativePosition } from "../common/source-map.js";
 import { withSpelling } from "../common/spelling.js";
 import type { Word } from "./lexer.js";
-import type { Pair, Reporter, Section } from "./pairs.js";
-import { isWord, parseScoreWord, readAttribute, readValues, writtenScore } from "./pairs.js";
+import {
+  isWord,
+  type Pair,
+  parseScoreWord,
+  type Reporter,
+  readAttribute,
+  readValues,
+  type Section,
+  writtenScore,
+} from "./pairs.js";
 import { readRule } from "./rules.js";
 
 export interface ParsedAttributes {

@@ -13,17 +13,18 @@
  * whereas printed text is sorted by id.
  */
 
-import type {
-  AclRole,
-  AclTarget,
-  Alert,
-  Configuration,
-  FencingLevel,
-  NodeConfig,
-  Tag,
-  Values,
+import {
+  type AclRole,
+  type AclTarget,
+  type Alert,
+  type Configuration,
+  EMPTY_CONFIGURATION,
+  type FencingLevel,
+  formatLevelTarget,
+  type NodeConfig,
+  type Tag,
+  type Values,
 } from "../../core/cib/configuration.js";
-import { EMPTY_CONFIGURATION, formatLevelTarget } from "../../core/cib/configuration.js";
 import { DEFAULT_SET_IDS, unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { nearestName } from "../../core/model/nearest-name.js";
@@ -32,8 +33,14 @@ import { parseScore } from "../../core/model/score.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
 import { defined } from "../common/defined.js";
 import { parseFencingTarget } from "../common/fencing-target.js";
-import type { Position, Problem } from "../common/problem.js";
-import { createProblemList, quoted, START_OF_FILE, sortedProblems } from "../common/problem.js";
+import {
+  createProblemList,
+  type Position,
+  type Problem,
+  quoted,
+  START_OF_FILE,
+  sortedProblems,
+} from "../common/problem.js";
 import { SourceMap } from "../common/source-map.js";
 import { withTemplateAgents } from "../common/template-agents.js";
 import { type ParsedRole, readRole, readTarget, readUser } from "./access.js";
@@ -42,8 +49,16 @@ import { CrmBuilder } from "./builder.js";
 import { ConstraintReader } from "./constraints.js";
 import { type Statement, splitStatements, type Word } from "./lexer.js";
 import { OptionStatements, readOptions, readSet, toAttributeSet } from "./options.js";
-import type { Reporter } from "./pairs.js";
-import { expectWord, findSections, isPair, isWord, labelOf, readSections, skipDescription } from "./pairs.js";
+import {
+  expectWord,
+  findSections,
+  isPair,
+  isWord,
+  labelOf,
+  type Reporter,
+  readSections,
+  skipDescription,
+} from "./pairs.js";
 import { isNodeId } from "./reference-targets.js";
 import { expandReferences } from "./references.js";
 import { CrmResourceReader } from "./resources.js";
@@ -63,7 +78,8 @@ export function parseCrmText(text: string, file: string, context: ConfigurationC
 }
 
 function createReporter(file: string) {
-  const [errors, warnings] = [createProblemList(file), createProblemList(file)];
+  const errors = createProblemList(file);
+  const warnings = createProblemList(file);
   const report: Reporter = Object.assign(errors.report, { warning: warnings.report });
   return { problems: errors.problems, warnings: warnings.problems, report };
 }

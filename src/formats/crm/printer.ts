@@ -3,16 +3,18 @@
  * continuation lines indented by a tab. Passwords are printed as `******` by default.
  */
 
-import type {
-  Configuration,
-  Constraint,
-  OperationConfig,
-  Options,
-  Primitive,
-  Resource,
-  Template,
+import {
+  allResources,
+  type Configuration,
+  type Constraint,
+  childResources,
+  formatLevelTarget,
+  type OperationConfig,
+  type Options,
+  type Primitive,
+  type Resource,
+  type Template,
 } from "../../core/cib/configuration.js";
-import { allResources, childResources, formatLevelTarget } from "../../core/cib/configuration.js";
 import { DEFAULT_SET_IDS, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import { obscureSecrets } from "../../core/cib/passwords.js";

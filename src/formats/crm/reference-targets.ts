@@ -5,8 +5,14 @@
  * - the first attribute set, the first rule or the operations of an object, by the id of that object;
  * - any of these by the id that crmsh generates and then prints, such as `db-meta_attributes` or `ban-rule-0`.
  */
-import type { Configuration, Options, Primitive, Rule, Template } from "../../core/cib/configuration.js";
-import { allResources } from "../../core/cib/configuration.js";
+import {
+  allResources,
+  type Configuration,
+  type Options,
+  type Primitive,
+  type Rule,
+  type Template,
+} from "../../core/cib/configuration.js";
 import { effectiveValues, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { type Statement, splitStatements, type Word } from "./lexer.js";
 import { idInList } from "./operations.js";

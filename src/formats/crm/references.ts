@@ -10,7 +10,6 @@ import { nearestName } from "../../core/model/nearest-name.js";
 import { quoted, type ReportProblem } from "../common/problem.js";
 import type { Statement, Word } from "./lexer.js";
 import { isPair, isPairNamed, isWord, parseScoreWord, type Section } from "./pairs.js";
-import type { TargetKind, Targets } from "./reference-targets.js";
 import {
   findTargets,
   parseNamedValue,
@@ -18,6 +17,8 @@ import {
   SET_KEYWORDS,
   splitStatement,
   storedTargets,
+  type TargetKind,
+  type Targets,
 } from "./reference-targets.js";
 
 /** References may also name parts of `base`. */

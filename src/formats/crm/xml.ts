@@ -66,7 +66,8 @@ function inSection(root: XmlElement): XmlElement | undefined {
 
 /** crmsh prints a set of defaults without its section, so only the id can tell: `op-options`, `rsc_defaults-1`. */
 function defaultsSection(id: string): string | undefined {
-  const [isOperation, isResource] = [/(^|[-_])op([-_]|$)/.test(id), /(^|[-_])(rsc|resource)([-_]|$)/.test(id)];
+  const isOperation = /(^|[-_])op([-_]|$)/.test(id);
+  const isResource = /(^|[-_])(rsc|resource)([-_]|$)/.test(id);
   if (isOperation === isResource) return undefined;
   return isOperation ? "op_defaults" : "rsc_defaults";
 }

@@ -61,7 +61,7 @@ export class CheckResources {
     const name = `back-for-${seconds}s`;
     const interval = seconds % UPTIME_CHECK_SECONDS === 0 ? UPTIME_CHECK_SECONDS : 1;
     // The start counts as the first success.
-    const params = { command: "true", rise: String(seconds / interval + 1), init_fail: "true" };
+    const params = { command: "true", rise: String(seconds / interval + 1), timer: "true" };
     const clone = this.clones.get(name) ?? this.addClone(name, { name, from, interval: String(interval) }, params);
     clone.nodes.add(node);
     return clone.attribute;

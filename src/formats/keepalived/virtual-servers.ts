@@ -1,5 +1,8 @@
 /** Reads the virtual servers of a keepalived configuration (keepalived.conf(5), "Virtual server(s)"). */
+import type { Millis } from "../../core/model/duration.js";
 import type { Statement } from "./statements.js";
+
+const DEFAULT_DELAY_LOOP_SECONDS = 60;
 
 /** An address as it is written. The port is 0 if it is omitted. */
 export interface Endpoint {
@@ -24,6 +27,8 @@ export interface VirtualServer {
   readonly protocol: string | undefined;
   readonly realServers: readonly RealServer[];
   readonly sorryServer: Endpoint | undefined;
+  /** The longest time between two checks of a real server, or 0 if none is checked. */
+  readonly checkIntervalMs: Millis;
 }
 
 export function readVirtualServers(statements: readonly Statement[]): VirtualServer[] {
@@ -39,6 +44,7 @@ export function readVirtualServers(statements: readonly Statement[]): VirtualSer
       protocol: named(block, "protocol").at(-1)?.values[0]?.toUpperCase(),
       realServers: named(block, "real_server").map(toRealServer),
       sorryServer: sorryServer && toEndpoint(sorryServer.values),
+      checkIntervalMs: 1000 * longestDelayLoop(block, DEFAULT_DELAY_LOOP_SECONDS),
     };
   });
 }
@@ -59,6 +65,19 @@ function toRealServer({ values, block = [] }: Statement): RealServer {
   return {
     ...toEndpoint(values),
     weight: Number(named(block, "weight").at(-1)?.values[0] ?? 1),
-    isChecked: block.some(({ keyword }) => /_(CHECK|GET)$/.test(keyword)),
+    isChecked: block.some(isChecker),
   };
+}
+
+function isChecker({ keyword }: Statement): boolean {
+  return /_(CHECK|GET)$/.test(keyword);
+}
+
+/** In seconds. A checker inherits `delay_loop` from its real server, and that from its virtual server. */
+function longestDelayLoop(block: readonly Statement[], inherited: number): number {
+  const delayIn = (statements: readonly Statement[] = []) => Number(named(statements, "delay_loop").at(-1)?.values[0]);
+  const own = delayIn(block) || inherited;
+  const ofCheckers = block.filter(isChecker).map((checker) => delayIn(checker.block) || own);
+  const ofServers = named(block, "real_server").map((server) => longestDelayLoop(server.block ?? [], own));
+  return Math.max(0, ...ofCheckers, ...ofServers);
 }

@@ -40,7 +40,8 @@ export function restorePlaceholders(template: Buffer, rendered: Buffer, edited: 
   // A value has no line break, so the template and its result have corresponding lines.
   for (const [index, line] of before.entries()) {
     if (line === after[index]) continue;
-    const [expected, found] = [positions(after, after[index]), positions(lines, after[index])];
+    const expected = positions(after, after[index]);
+    const found = positions(lines, after[index]);
     if (expected.length === found.length) restored[found[expected.indexOf(index)] ?? 0] = line;
     else if (found.length > 0 || !namesIn([line]).every((name) => written.includes(name))) return index + 1;
   }

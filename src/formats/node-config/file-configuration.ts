@@ -2,7 +2,7 @@
  * Parses the cluster configuration in `quorate.yaml`.
  *
  *     setup:
- *       - address: { vip: 192.0.2.53, check: dns://127.0.0.1/example.org, prefer: ns1 }
+ *       - address: { vip: 192.0.2.53, check: dns://127.0.0.1/localhost, prefer: ns1 }
  *     configuration:
  *       properties: { timing: fast }
  *
@@ -10,11 +10,15 @@
  * the `crm setup` command of that name would add.
  */
 import * as z from "zod/mini";
+import { declarationKeys } from "../../core/cib/applied-file/declarations.js";
 import { type Configuration, EMPTY_CONFIGURATION, type Options } from "../../core/cib/configuration.js";
-import { definedNames, effectiveValues } from "../../core/cib/options/attribute-sets.js";
+import { mapResources } from "../../core/cib/editing/map-resources.js";
+import { definedNames, effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { changeUnconditionalSets } from "../../core/cib/options/changes.js";
+import { SETUP_META, type SetupKind } from "../../core/cib/setup-owner.js";
 import { initialConfiguration } from "../../core/joining/initial-configuration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
+import { pick } from "../../core/model/records.js";
 import { readConfigurationItem } from "../cluster-yaml/parser.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
 import { createProblemList, quoted, START_OF_FILE } from "../common/problem.js";
@@ -22,7 +26,7 @@ import { type KeyPath, mapping, SettingsDocument } from "../common/settings-sche
 import { SourceMap } from "../common/source-map.js";
 import { readMapping, readYaml } from "../common/yaml-item.js";
 import { applySetup, SetupConflict } from "../setups/configuration.js";
-import { parseSetup, SETUP_OPTIONS, type SetupKind, SetupOptionError, type SetupValues } from "../setups/options.js";
+import { parseSetup, SETUP_OPTIONS, type Setup, SetupOptionError, type SetupValues } from "../setups/options.js";
 
 /** An option that may be repeated on the command line takes a list. */
 const OPTION = z.optional(
@@ -62,6 +66,7 @@ export function parseFileConfiguration(text: string, file: string, context: Conf
   );
   let configuration = withInitialDefaults(written?.configuration ?? EMPTY_CONFIGURATION);
   const names = new Set<string>();
+  const setups: Setup[] = [];
   for (const { kind, values, path } of entries) {
     try {
       const setup = parseSetup(kind as SetupKind, values as SetupValues);
@@ -70,6 +75,7 @@ export function parseFileConfiguration(text: string, file: string, context: Conf
       names.add(setup.name);
       checkPreferredNode(document, [...path, "prefer"], values?.prefer ?? [], Object.keys(context.nodeIds));
       configuration = applySetup(configuration, setup).configuration;
+      setups.push(setup);
     } catch (error) {
       if (error instanceof SetupOptionError)
         document.report([...path, error.option], `${error.option} ${error.message}`);
@@ -81,7 +87,26 @@ export function parseFileConfiguration(text: string, file: string, context: Conf
       for (const { id } of configuration[section])
         if (!sourceMap.has([section, id])) sourceMap.record([section, id], document.position(path));
   }
-  return validateParsed(configuration, context, { file, sourceMap, problems, report });
+  const defaults = findDefaults(configuration, written?.configuration ?? EMPTY_CONFIGURATION, setups);
+  return validateParsed(configuration, context, { file, sourceMap, problems, report, defaults });
+}
+
+/**
+ * The keys of the values in `complete` that the file does not spell out. A set-up gives an existing resource only what its
+ * options say, so running it on blank resources tells these from the initial values.
+ */
+function findDefaults(complete: Configuration, written: Configuration, setups: readonly Setup[]): string[] {
+  const blank = mapResources(complete, (resource) => {
+    if (resource.kind !== "primitive") return resource;
+    // A set-up recognizes its parts by these.
+    const params = optionsOf(pick(effectiveValues(resource.params), "ip", "target"));
+    const meta = optionsOf(pick(effectiveValues(resource.meta), SETUP_META));
+    return { ...resource, params, meta, operations: [] };
+  });
+  const { resources, constraints } = setups.reduce((each, setup) => applySetup(each, setup).configuration, blank);
+  const explicit = { ...EMPTY_CONFIGURATION, resources, constraints };
+  const declared = new Set([written, explicit].flatMap(declarationKeys));
+  return declarationKeys(complete).filter((key) => !declared.has(key));
 }
 
 function checkPreferredNode(

@@ -34,18 +34,20 @@ import {
 } from "../../core/quorum/membership-validation.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
-import type { KeyPath, SettingsDocument, SettingsResult } from "../common/settings-schema.js";
 import {
   ABSOLUTE_PATH,
   duration,
   ifValid,
   integer,
+  type KeyPath,
   LOG_LEVEL,
   mapping,
   nonEmptyList,
   oneOf,
   PORT,
   parseSettings,
+  type SettingsDocument,
+  type SettingsResult,
   scalar,
   textMatching,
 } from "../common/settings-schema.js";
@@ -167,10 +169,8 @@ function readMembership(document: SettingsDocument): MembershipConfig {
 }
 
 function checkAddressKeys(document: SettingsDocument, nodePath: KeyPath): void {
-  const [hasAddress, hasAddressList] = [
-    document.has([...nodePath, "address"]),
-    document.has([...nodePath, "addresses"]),
-  ];
+  const hasAddress = document.has([...nodePath, "address"]);
+  const hasAddressList = document.has([...nodePath, "addresses"]);
   if (hasAddress && hasAddressList)
     document.report([...nodePath, "addresses"], 'a node must have "address" or "addresses", not both');
   if (!hasAddress && !hasAddressList) document.report(nodePath, 'a node must have "address" or "addresses"');

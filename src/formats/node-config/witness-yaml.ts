@@ -12,7 +12,6 @@ import type { Millis } from "../../core/model/duration.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
 import { DEFAULT_LONGEST_LEASE_MS } from "../../core/witness/messages.js";
 import { defined } from "../common/defined.js";
-import type { SettingsDocument, SettingsResult } from "../common/settings-schema.js";
 import {
   ABSOLUTE_PATH,
   duration,
@@ -22,6 +21,8 @@ import {
   nonEmptyList,
   PORT,
   parseSettings,
+  type SettingsDocument,
+  type SettingsResult,
   textMatching,
 } from "../common/settings-schema.js";
 

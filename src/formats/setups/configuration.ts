@@ -1,13 +1,22 @@
 /** Adds a set-up to a configuration, changes it there, or removes it. Never touches what belongs to something else. */
 import { listChecks } from "../../core/cib/checks.js";
-import type { Configuration, Constraint, Resource } from "../../core/cib/configuration.js";
-import { allResources, childResources, descendantsOf } from "../../core/cib/configuration.js";
+import {
+  allResources,
+  type Condition,
+  type Configuration,
+  type Constraint,
+  childResources,
+  descendantsOf,
+  type Resource,
+} from "../../core/cib/configuration.js";
 import { constraintReferences } from "../../core/cib/editing/references.js";
 import { removeObjects } from "../../core/cib/editing/removal.js";
-import { effectiveValues, possibleValues } from "../../core/cib/options/attribute-sets.js";
+import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
-import { canonicalAddress } from "../../core/model/ip-address.js";
-import { buildObjects, preferenceId, type SetupObjects, setupOf } from "./objects.js";
+import { formatSetupOwner, SETUP_META } from "../../core/cib/setup-owner.js";
+import { addressesOf, findSetup, preferenceId, type StoredSetup, setupOf } from "../../core/cib/setups.js";
+import { deepEqual } from "../../core/model/deep-equal.js";
+import { buildObjects, type SetupObjects, versionOf, vipId } from "./objects.js";
 import type { Setup } from "./options.js";
 
 export interface SetupPlan extends Pick<SetupObjects, "vips" | "checks" | "server"> {
@@ -22,8 +31,10 @@ export class SetupConflict extends Error {}
  * OverriddenOptionError if an administrator's rule overrides an option.
  */
 export function applySetup(current: Configuration, setup: Setup): SetupPlan {
-  const existing = resourcesOfSetup(current, setup.name);
-  const { resources, constraints, ...parts } = buildObjects(setup, existing);
+  const stored = findSetup(current, setup.name);
+  if (stored) refuseCopies(stored);
+  const existing = stored?.resources ?? [];
+  const { resources, constraints, ...parts } = buildObjects(setup, stored);
   const wanted = resources.flatMap((resource) => [resource, ...descendantsOf(resource)]);
   refuseForeignResources(current, setup, existing, wanted);
   const preference = current.constraints.filter(({ id }) => id === preferenceId(setup.name));
@@ -41,28 +52,53 @@ export function applySetup(current: Configuration, setup: Setup): SetupPlan {
     ...base,
     properties: changeOptions(base.properties, { set: isConsistent ? {} : { "two-node-mode": "auto" }, remove: [] }),
     resources: replaceById(base.resources, resources),
-    constraints: replaceById(base.constraints, constraints.map(keepChanges)),
+    constraints: replaceById(base.constraints, constraints.filter((each) => !isReplaced(each, base)).map(keepChanges)),
   };
   return { configuration, ...parts };
 }
 
-/** Also removes the constraints that refer to the set-up. An unknown name changes nothing. */
+/** Also removes the constraints that refer to the set-up. An unknown name changes nothing. Throws SetupConflict. */
 export function removeSetup(current: Configuration, name: string): Configuration {
-  return withoutResources(current, resourcesOfSetup(current, name), []);
+  const stored = findSetup(current, name);
+  if (!stored) return current;
+  const vipIds = [vipId(name, 4), vipId(name, 6)];
+  const detached = allResources(current).find((resource) => vipIds.includes(resource.id) && !setupOf(resource));
+  if (detached) {
+    const cure = `crm resource meta ${detached.id} set ${SETUP_META} ${formatSetupOwner(stored)}`;
+    throw new SetupConflict(
+      `${detached.id} is not part of ${name}, and would keep running alone: run \`${cure}\` first`,
+    );
+  }
+  return withoutResources(current, stored.resources, []);
 }
 
-/** At any depth, in configuration order. */
-export function resourcesOfSetup(configuration: Configuration, name: string): Resource[] {
-  return allResources(configuration).filter((resource) => setupOf(resource)?.name === name);
+/** Whether a constraint with another id ties the same objects together, as after a rename or a takeover. */
+function isReplaced(wanted: Constraint, { constraints }: Configuration): boolean {
+  const subject = (constraint: Constraint) => [
+    constraint.kind,
+    constraintReferences(constraint),
+    constraint.kind === "location-rule" ? [...new Set(constraint.rules.flatMap(attributesOf))] : [],
+  ];
+  return (
+    wanted.kind !== "location" &&
+    constraints.some((each) => each.id !== wanted.id && deepEqual(subject(each), subject(wanted)))
+  );
 }
 
-/** The addresses of an address resource, in canonical form. */
-export function addressesOf({ params }: Resource): string[] {
-  return [...possibleValues(params, "ip"), ...possibleValues(params, "ipv6addr")]
-    .join(" ")
-    .split(/[ ,]+/)
-    .filter(Boolean)
-    .map(canonicalAddress);
+function attributesOf(condition: Condition): string[] {
+  if (condition.kind === "rule") return condition.conditions.flatMap(attributesOf);
+  return condition.kind === "attribute" ? [condition.attribute] : [];
+}
+
+/** A definition that was copied with its meta-attributes would be taken for an obsolete part, and deleted. */
+function refuseCopies({ kind, name, resources, vips, checks, server }: StoredSetup): void {
+  const firstVips = [4, 6].map((version) => vips.find((vip) => versionOf(vip) === version));
+  const parts = [...firstVips, ...checks, ...(kind === "address" ? [] : [server])];
+  const copy = resources.find((resource) => resource.kind === "primitive" && !parts.includes(resource));
+  if (copy)
+    throw new SetupConflict(
+      `${copy.id} is marked as a part of ${name}, which has no such part: delete its meta-attribute ${SETUP_META}`,
+    );
 }
 
 /** A rule that reads the attribute of a removed check would ban its resource everywhere, so it goes too. */

@@ -8,7 +8,7 @@
  * | `service`       | `NAME-unit`, after the addresses in the group `NAME`                        |
  *
  * In a resource that exists, only what the options control is set. So an administrator's later changes, such as a
- * monitor interval, survive another run.
+ * monitor interval or another id, survive another run.
  */
 import { checkMetaName } from "../../core/cib/check-settings.js";
 import type {
@@ -21,16 +21,26 @@ import type {
   Resource,
   Values,
 } from "../../core/cib/configuration.js";
-import { optionsOf } from "../../core/cib/options/attribute-sets.js";
+import { effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
+import type { SetupOwner } from "../../core/cib/setup-owner.js";
+import { addressesOf, preferenceId, type StoredSetup, setupOf, withSetupOwner } from "../../core/cib/setups.js";
+import { at } from "../../core/model/collections.js";
+import { deepEqual } from "../../core/model/deep-equal.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
-import type { AddressFamily, ProxySettings, Setup, SetupKind, UnitSettings } from "./options.js";
-import { CHECK_CRITERIA, SETUP_OPTIONS } from "./options.js";
+import {
+  type AddressFamily,
+  CHECK_CRITERIA,
+  isPrimaryCheck,
+  type ProxySettings,
+  type Setup,
+  type UnitSettings,
+} from "./options.js";
 
 /** Exceeds the stickiness of the addresses, so that they return to the preferred node. */
 const PREFERENCE: Score = 1000;
-/** Exceeds the 90 s that systemd gives a unit by default. */
+/** Applies where the unit's own timeouts do not: to a start of Type=oneshot, and to a stop after a failed check. */
 const UNIT_TIMEOUT = { timeout: "100s" };
 const COMMAND_PARAMETERS = ["user", "secure", "command_timeout"];
 
@@ -46,23 +56,13 @@ export interface SetupObjects {
   readonly server: Primitive | undefined;
 }
 
-/** A set-up as far as it is needed to build a resource. `existing` has its current resources, at any depth. */
-interface Owner {
-  readonly kind: SetupKind;
-  readonly name: string;
-  readonly existing: readonly Resource[];
+/** A set-up as far as it is needed to build a resource. `stored` is absent for a new one. */
+interface Owner extends SetupOwner {
+  readonly stored?: StoredSetup | undefined;
 }
 
-/** The description by which a set-up recognises its resources. */
-export function setupDescription(kind: SetupKind): string {
-  return `created by crm setup ${kind}`;
-}
-
-/** Undefined if the resource belongs to no set-up. */
-export function setupOf({ kind: resourceKind, id, description }: Resource): Pick<Setup, "kind" | "name"> | undefined {
-  const kind = (Object.keys(SETUP_OPTIONS) as SetupKind[]).find((each) => description === setupDescription(each));
-  const name = resourceKind === "group" ? id : /^(.+)-(vip6?|proxy|proxies|unit|check\d*(-clone)?)$/.exec(id)?.[1];
-  return kind && name ? { kind, name } : undefined;
+export function versionOf(vip: Primitive): 4 | 6 {
+  return addressesOf(vip)[0]?.includes(":") ? 6 : 4;
 }
 
 export function vipId(name: string, version: 4 | 6): string {
@@ -74,14 +74,10 @@ export function checkId(name: string, index: number): string {
   return `${name}-check${index === 0 ? "" : index + 1}`;
 }
 
-export function preferenceId(name: string): string {
-  return `${name}-prefer`;
-}
-
-export function buildObjects(setup: Setup, existing: readonly Resource[]): SetupObjects {
-  const owner = { ...setup, existing };
-  const vips = setup.families.map((family) => buildVip(owner, family, setup.nic));
-  const checks = setup.checks.map((params, index) => buildCheck(owner, checkId(setup.name, index), params));
+export function buildObjects(setup: Setup, stored: StoredSetup | undefined): SetupObjects {
+  const owner = { ...setup, stored };
+  const vips = setup.families.map((family) => buildVip(owner, family));
+  const checks = buildChecks(owner, setup.checks);
   const clones = checks.map((check) => buildClone(owner, `${check.id}-clone`, check));
   const placeAt = (leader: string, followers: readonly string[]): Constraint[] => [
     ...[leader, ...followers].flatMap((id) => clones.flatMap((clone) => checkConstraints(id, clone))),
@@ -95,29 +91,48 @@ export function buildObjects(setup: Setup, existing: readonly Resource[]): Setup
   }
   const ids = vips.map(({ id }) => id);
   const proxy = setup.kind === "load-balancer" ? buildProxy(owner, setup, ids) : undefined;
+  // A check that started before its proxy would begin with a failure.
+  const checkOrders = proxy
+    ? clones.map(({ id, child }) => startOrder(`${child.id}-after-proxy`, proxy.clone.id, id, "Optional"))
+    : [];
   return {
     resources: [...clones, ...(proxy ? [proxy.clone] : []), ...vips],
-    constraints: [...(proxy?.constraints ?? []), ...placeAt(ids[0] ?? "", ids.slice(1))],
+    constraints: [...(proxy?.constraints ?? []), ...checkOrders, ...placeAt(ids[0] ?? "", ids.slice(1))],
     vips,
     checks,
     server: proxy?.clone.child,
   };
 }
 
-function buildVip(owner: Owner, { version, addresses, prefix }: AddressFamily, nic: string | undefined): Primitive {
+function buildVip(owner: Owner, { version, addresses, prefix, nic }: AddressFamily): Primitive {
   // A unit stops before its address moves, which leaves no connections to hand over.
   const handover = owner.kind === "service" && { "allow-migrate": "false" };
   const initial = { meta: optionsOf({ "resource-stickiness": "100", ...handover }) };
-  const base = existingOrNew(owner, vipId(owner.name, version), ownAgent("vip"), initial);
-  return { ...base, params: withValues(base.params, { ip: addresses.join(" "), cidr_netmask: prefix, nic }) };
+  const old = owner.stored?.vips.find((vip) => versionOf(vip) === version);
+  const base = old ?? newPrimitive(owner, vipId(owner.name, version), ownAgent("vip"), initial);
+  const ip = !deepEqual(addressesOf(base).sort(), addresses) && { ip: addresses.join(" ") };
+  return { ...base, params: withValues(base.params, { ...ip, cidr_netmask: prefix, nic }) };
 }
 
-function buildCheck(owner: Owner, id: string, params: Values): Primitive {
-  // No other node can take the address of a primary, so one slow answer must not stop it.
-  const thresholds: Values = params.passes_on === "one" ? { fall: "3" } : { fall: "2", rise: "2" };
-  const initial = { params: optionsOf({ ...params, interval: "1s", ...thresholds }) };
-  const base = existingOrNew(owner, id, ownAgent("check"), initial);
-  return { ...base, params: withValues(base.params, { command: undefined, ...checkChanges(params) }) };
+/** The ids follow the order of the options, so that a command and a file give the same resources. */
+function buildChecks(owner: Owner, wanted: readonly Values[]): Primitive[] {
+  const existing = owner.stored?.checks ?? [];
+  const ids = wanted.map((_, index) => checkId(owner.name, index));
+  const freeIds = ids.filter((id) => !existing.some((check) => check.id === id));
+  return wanted.map((params, index) => {
+    const initial = { params: optionsOf({ ...params, ...defaultCheckTiming(params) }) };
+    const base =
+      existing[index] ?? newPrimitive(owner, at(freeIds, index - existing.length), ownAgent("check"), initial);
+    // A check that changes its position takes its timing along.
+    const sameTarget = existing.filter((check) => effectiveValues(check.params).target === params.target);
+    const { params: previous } = sameTarget.includes(base) ? base : (sameTarget[0] ?? base);
+    return { ...base, params: withValues(previous, { command: undefined, ...checkChanges(params) }) };
+  });
+}
+
+/** No other node can take the address of a primary, so one slow answer must not stop it. */
+export function defaultCheckTiming(params: Values): Values {
+  return isPrimaryCheck(params) ? { interval: "1s", fall: "3" } : { interval: "1s", fall: "2", rise: "2" };
 }
 
 /** Removes what the check no longer tests, but keeps its timing. A command has no options, so it keeps its user too. */
@@ -130,7 +145,7 @@ function checkChanges(params: Values | undefined): Readonly<Record<string, strin
 
 /** The clone of a proxy, and the constraints by which the resources `served` run only where it does. */
 export function buildProxy(owner: Owner, { proxy, config }: ProxySettings, served: readonly string[]) {
-  const base = existingOrNew(owner, `${owner.name}-proxy`, ownAgent(proxy), {});
+  const base = buildServer(owner, `${owner.name}-proxy`, ownAgent(proxy), {});
   const child = { ...base, params: withValues(base.params, { conf: config }) };
   const clone = buildClone(owner, `${owner.name}-proxies`, child);
   const constraints = served.flatMap((id) => [
@@ -145,9 +160,11 @@ function buildUnit(owner: Owner, { unit, mayRunTwice, unitCheck }: UnitSettings)
     { name: "monitor", interval: 10_000, options: UNIT_TIMEOUT },
     ...["start", "stop"].map((name) => ({ name, interval: 0, options: UNIT_TIMEOUT })),
   ];
-  const base = existingOrNew(owner, `${owner.name}-unit`, { class: "systemd", type: unit }, { operations });
+  const base = buildServer(owner, `${owner.name}-unit`, { class: "systemd", type: unit }, { operations });
   const check = Object.entries(checkChanges(unitCheck)).map(([name, value]) => [checkMetaName(name), value]);
-  const meta = { ...Object.fromEntries(check), requires: mayRunTwice ? "quorum" : undefined };
+  const couldRunTwice = effectiveValues(base.meta).requires === "quorum";
+  const requires = mayRunTwice !== couldRunTwice && { requires: mayRunTwice ? "quorum" : undefined };
+  const meta = { ...Object.fromEntries(check), ...requires };
   return { ...base, meta: withValues(base.meta, meta) };
 }
 
@@ -155,34 +172,43 @@ function buildUnit(owner: Owner, { unit, mayRunTwice, unitCheck }: UnitSettings)
  * The addresses come first. So the unit can bind them, and in availability mode it does not start while the peer still
  * answers for them. Members that an administrator has added, such as a file system, keep their place.
  */
-function buildGroup({ kind, name, existing }: Owner, vips: readonly Primitive[], unit: Primitive): Group {
-  const group = existing.find((resource): resource is Group => resource.kind === "group");
+function buildGroup(owner: Owner, vips: readonly Primitive[], unit: Primitive): Group {
+  const group = owner.stored?.resources.find((resource) => resource.kind === "group");
   const others = (group?.members ?? []).flatMap((member) =>
-    member.id === unit.id ? unit : setupOf(member)?.name === name ? [] : member,
+    member.id === unit.id ? unit : setupOf(member)?.name === owner.name ? [] : member,
   );
   const members = [...vips, ...others, ...(others.includes(unit) ? [] : [unit])];
-  return { ...(group ?? { kind: "group", id: name, description: setupDescription(kind), meta: [] }), members };
+  return group ? { ...group, members } : withSetupOwner({ kind: "group", id: owner.name, meta: [], members }, owner);
 }
 
-function buildClone({ kind, existing }: Owner, id: string, child: Primitive): Clone & { child: Primitive } {
-  const clone = existing.find((resource): resource is Clone => resource.kind === "clone" && resource.id === id);
-  return { ...(clone ?? { kind: "clone", id, description: setupDescription(kind), meta: [] }), child };
+function buildClone(owner: Owner, id: string, child: Primitive): Clone & { child: Primitive } {
+  const clone = owner.stored?.resources.find(
+    (each): each is Clone => each.kind === "clone" && each.child.id === child.id,
+  );
+  return clone ? { ...clone, child } : withSetupOwner({ kind: "clone", id, meta: [], child }, owner);
 }
 
 /** Parameters are not carried over to another agent. */
-function existingOrNew(owner: Owner, id: string, agent: AgentName, initial: Partial<Primitive>): Primitive {
-  const old = owner.existing.find((each): each is Primitive => each.kind === "primitive" && each.id === id);
-  if (old) return old.agent.type === agent.type ? old : { ...old, agent, params: [] };
-  const description = setupDescription(owner.kind);
-  return { kind: "primitive", id, agent, description, params: [], meta: [], operations: [], ...initial };
+function buildServer(owner: Owner, id: string, agent: AgentName, initial: Partial<Primitive>): Primitive {
+  const old = owner.stored?.server;
+  if (!old) return newPrimitive(owner, id, agent, initial);
+  return old.agent.type === agent.type ? old : { ...old, agent, params: [] };
+}
+
+function newPrimitive(owner: Owner, id: string, agent: AgentName, initial: Partial<Primitive>): Primitive {
+  return withSetupOwner({ kind: "primitive", id, agent, params: [], meta: [], operations: [], ...initial }, owner);
 }
 
 function ownAgent(type: string): AgentName {
   return { class: "ocf", provider: "quorate", type };
 }
 
-/** `ne 1` also holds while the check has no result. Without the order, the node that reports first would win. */
-function checkConstraints(resource: string, { id: cloneId, child: { id: attribute } }: Clone): Constraint[] {
+/**
+ * `ne 1` also holds while the check has no result. A rule of this form fails open (core/cib/checks.ts). Without the order,
+ * the node that reports first would win.
+ */
+function checkConstraints(resource: string, { id: cloneId, child }: Clone): Constraint[] {
+  const attribute = effectiveValues(child.params).name ?? child.id;
   const condition = { kind: "attribute", id: "", attribute, operation: "ne", value: "1" } as const;
   const rule = { kind: "rule", id: "", boolean: "and", score: -INFINITY, conditions: [condition] } as const;
   return [
@@ -205,8 +231,10 @@ export function startOrder(id: string, first: string, then: string, orderKind: "
   return { kind: "order", id, orderKind, first, firstAction: "start", then, thenAction: "start", symmetrical } as const;
 }
 
-/** An undefined value removes the name. */
+/** An undefined value removes the name. A value that does not change keeps the rules that override it. */
 function withValues(options: Options, changes: Readonly<Record<string, string | undefined>>): Options {
-  const remove = Object.keys(changes).filter((name) => changes[name] === undefined);
-  return changeOptions(options, { set: defined(changes) as Values, remove });
+  const current = effectiveValues(options);
+  const changed = Object.entries(changes).filter(([name, value]) => current[name] !== value);
+  const remove = changed.flatMap(([name, value]) => (value === undefined ? name : []));
+  return changeOptions(options, { set: defined(Object.fromEntries(changed)) as Values, remove });
 }

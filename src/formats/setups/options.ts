@@ -1,6 +1,7 @@
 /** Reads the short description of a set-up. The options of `crm setup` and the keys in a file are the same words. */
 import { type CheckOwner, parseCheck } from "../../core/cib/check-settings.js";
 import type { Values } from "../../core/cib/configuration.js";
+import type { SetupKind } from "../../core/cib/setup-owner.js";
 import { type IpAddress, isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
 import type { NodeName } from "../../core/model/names.js";
 
@@ -8,12 +9,11 @@ const COMMON_OPTIONS = ["name", "vip", "nic", "prefer"] as const;
 
 /** The options of each kind of set-up. */
 export const SETUP_OPTIONS = {
-  "load-balancer": [...COMMON_OPTIONS, "proxy", "config"],
+  "load-balancer": [...COMMON_OPTIONS, "proxy", "config", "check"],
   address: [...COMMON_OPTIONS, "check", "primary-check"],
   service: [...COMMON_OPTIONS, "unit", "check", "may-run-twice"],
 } as const;
 
-export type SetupKind = keyof typeof SETUP_OPTIONS;
 export type SetupOption = (typeof SETUP_OPTIONS)[SetupKind][number];
 
 /** Only `vip`, `check` and `primary-check` may have several values. `may-run-twice` is "true" or "false". */
@@ -37,7 +37,6 @@ export type Setup = {
   readonly name: string;
   /** At least one. IPv4 comes first. */
   readonly families: readonly AddressFamily[];
-  readonly nic: string | undefined;
   readonly prefer: NodeName | undefined;
   /** The checks that every node runs, as parameters of ocf:quorate:check. */
   readonly checks: readonly Values[];
@@ -52,7 +51,15 @@ export interface AddressFamily {
   /** In canonical form, sorted. */
   readonly addresses: readonly string[];
   readonly prefix: string | undefined;
+  readonly nic: string | undefined;
 }
+
+/** An existing set-up. Its addresses and checks may have edits that `values` cannot express. */
+export interface CurrentSetup extends Pick<Setup, "families" | "checks">, Pick<UnitSettings, "unitCheck"> {
+  readonly values: SetupValues;
+}
+
+const NEW_SETUP: CurrentSetup = { values: {}, families: [], checks: [], unitCheck: undefined };
 
 /** The message continues a sentence that begins with the name of the option. */
 export class SetupOptionError extends Error {
@@ -67,38 +74,74 @@ export class SetupOptionError extends Error {
 /** The name of a service is that of its unit. */
 export const DEFAULT_NAMES = { "load-balancer": "lb", address: "address" } as const;
 
-/** Throws SetupOptionError for an option that is missing, invalid, or not one of this kind. */
-export function parseSetup(kind: SetupKind, values: SetupValues): Setup {
+/**
+ * An option that `named` omits keeps its current value, and an empty list removes it. Throws SetupOptionError for an
+ * option that is missing, invalid, or not one of this kind.
+ */
+export function parseSetup(kind: SetupKind, named: SetupValues, current = NEW_SETUP): Setup {
+  const values = { ...current.values, ...named };
   for (const [option, { length }] of Object.entries(values) as [SetupOption, readonly string[]][]) {
     if (!SETUP_OPTIONS[kind].some((each) => each === option))
       throw new SetupOptionError(option, `is not an option of ${kind}: use ${SETUP_OPTIONS[kind].join(", ")}`);
     if (length > 1 && !["vip", "check", "primary-check"].includes(option))
       throw new SetupOptionError(option, "takes only one value");
   }
-  const common = {
-    families: parseFamilies(values.vip ?? []),
-    nic: matching(values, "nic", /^[^\s/:]{1,15}$/, "is not an interface name: list the interfaces with 'ip -br link'"),
-    prefer: values.prefer?.[0],
-  };
   const name = matching(
     values,
     "name",
     /^[A-Za-z][\w.-]{0,39}$/,
     "is invalid: use up to 40 letters, digits and hyphens, starting with a letter",
   );
+  const { checks, unitCheck } = changeChecks(kind, named, current);
+  const common = {
+    name: name ?? defaultName(kind, values.unit?.[0] ?? ""),
+    families: changeFamilies(named, current.families),
+    prefer: values.prefer?.[0],
+    checks,
+  };
+  if (kind === "load-balancer") return { kind, ...common, ...parseProxy(values) };
+  return kind === "address" ? { kind, ...common } : { kind, ...common, ...parseUnit(values), unitCheck };
+}
+
+function changeFamilies(named: SetupValues, current: readonly AddressFamily[]): AddressFamily[] {
+  const families = named.vip || current.length === 0 ? parseFamilies(named.vip ?? []) : current;
+  const nic = matching(
+    named,
+    "nic",
+    /^[^\s/:]{1,15}$/,
+    "is not an interface name: list the interfaces with 'ip -br link'",
+  );
+  return families.map((family) => {
+    const old = current.find(({ version }) => version === family.version) ?? current[0];
+    return { ...family, nic: named.nic ? nic : old?.nic };
+  });
+}
+
+function changeChecks(
+  kind: SetupKind,
+  named: SetupValues,
+  current: CurrentSetup,
+): Pick<CurrentSetup, "checks" | "unitCheck"> {
+  if (!named.check && !named["primary-check"]) return current;
   // These kinds test the node, so they also mean something where a unit is stopped.
   const testsUnit = (text: string) => kind === "service" && !/^(interface|ping):/.test(text);
-  const { check: texts = [] } = values;
-  const checks = texts.filter((text) => !testsUnit(text)).map((text) => parseCheckOption("check", text));
-  if (kind === "load-balancer")
-    return { kind, ...common, name: name ?? DEFAULT_NAMES[kind], checks, ...parseProxy(values) };
-  if (kind === "address") {
-    const primaryChecks = (values["primary-check"] ?? []).map((text) => parseCheckOption("primary-check", text));
-    return { kind, ...common, name: name ?? DEFAULT_NAMES[kind], checks: [...checks, ...primaryChecks] };
-  }
-  const unitChecks = texts.filter(testsUnit).map((text) => parseCheckOption("check", text, "resource"));
-  const settings = parseUnit(values, unitChecks);
-  return { kind, ...common, name: name ?? nameOfUnit(settings.unit), checks, ...settings };
+  const ordinary = named.check?.filter((text) => !testsUnit(text)).map((text) => parseCheckOption("check", text));
+  const primary = named["primary-check"]?.map((text) => parseCheckOption("primary-check", text));
+  const unitChecks = (named.check ?? []).filter(testsUnit).map((text) => parseCheckOption("check", text, "resource"));
+  if (unitChecks.length > 1)
+    throw new SetupOptionError("check", "can test a unit in only one way: combine the tests in a command: check");
+  // A target that is named under the other option changes its kind.
+  const targets = [...(ordinary ?? []), ...(primary ?? [])].map(({ target }) => target);
+  const kept = current.checks.filter(({ target }) => !targets.includes(target));
+  const checks = [
+    ...(ordinary ?? kept.filter((check) => !isPrimaryCheck(check))),
+    ...(primary ?? kept.filter(isPrimaryCheck)),
+  ];
+  return { checks, unitCheck: unitChecks[0] };
+}
+
+export function isPrimaryCheck(params: Values): boolean {
+  return params.passes_on === "one";
 }
 
 function matching(values: SetupValues, option: SetupOption, pattern: RegExp, problem: string): string | undefined {
@@ -113,33 +156,37 @@ function parseProxy(values: SetupValues): ProxySettings {
   return { proxy, config: matching(values, "config", /^\//, "must be an absolute path that exists on every node") };
 }
 
-function parseUnit(values: SetupValues, checks: readonly Values[]): UnitSettings {
+function parseUnit(values: SetupValues): Omit<UnitSettings, "unitCheck"> {
   const unit = matching(values, "unit", /^\w[\w.:@-]{0,240}$/, "is not a unit name: see 'systemctl list-unit-files'");
   if (unit === undefined) throw new SetupOptionError("unit", "is required: specify a systemd unit, such as nginx");
-  if (checks.length > 1)
-    throw new SetupOptionError("check", "can test a unit in only one way: combine the tests in a command: check");
   const mayRunTwice = matching(values, "may-run-twice", /^(true|false)$/, "must be true or false") === "true";
-  return { unit: unit.replace(/\.service$/, ""), mayRunTwice, unitCheck: checks[0] };
+  return { unit: unit.replace(/\.service$/, ""), mayRunTwice };
 }
 
-function nameOfUnit(unit: string): string {
-  const name = unit.replace(/[:@]/g, "-");
+export function defaultName(kind: SetupKind, unit: string): string {
+  if (kind !== "service") return DEFAULT_NAMES[kind];
+  const name = unit.replace(/\.service$/, "").replace(/[:@]/g, "-");
   return (/^[A-Za-z]/.test(name) ? name : `unit-${name}`).slice(0, 40);
 }
 
 /** The parameters that say what a check accepts. */
 export const CHECK_CRITERIA = ["status", "expect", "host", "ca_file", "verify", "user"];
 
-/** Reads `TARGET [NAME=VALUE...]`. A command extends to the end. Errors quote no target, which may have a password. */
-function parseCheckOption(option: "check" | "primary-check", text: string, owner: CheckOwner = "check"): Values {
-  const names = [
+/** The parameters that may follow the target in the option of a check. */
+export function checkWords(owner: CheckOwner): string[] {
+  return [
     ...CHECK_CRITERIA,
     "interval",
     "timeout",
     "rise",
     "fall",
-    ...(owner === "check" ? [] : ["start_period"]),
+    ...(owner === "check" ? ["strict"] : ["start_period"]),
   ];
+}
+
+/** Reads `TARGET [NAME=VALUE...]`. A command extends to the end. Errors quote no target, which may have a password. */
+function parseCheckOption(option: "check" | "primary-check", text: string, owner: CheckOwner = "check"): Values {
+  const names = checkWords(owner);
   const [target = "", ...words] = text.startsWith("command:") ? [text] : text.trim().split(/\s+/);
   const params: Record<string, string> = { target, ...(option === "primary-check" && { passes_on: "one" }) };
   for (const word of words) {
@@ -153,7 +200,7 @@ function parseCheckOption(option: "check" | "primary-check", text: string, owner
   return params;
 }
 
-function parseFamilies(texts: readonly string[]): AddressFamily[] {
+function parseFamilies(texts: readonly string[]): Omit<AddressFamily, "nic">[] {
   const all = texts.flatMap((text) => text.split(",")).map(parseVip);
   if (all.length === 0) throw new SetupOptionError("vip", "is required: specify an unused address, such as 192.0.2.10");
   return ([4, 6] as const).flatMap((version) => {

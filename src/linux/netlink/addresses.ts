@@ -1,7 +1,16 @@
 /** The IP addresses of interfaces (rtnetlink(7), struct ifaddrmsg). */
 import { AF_INET6, addressBytes, addressText, familyOf, isFamily } from "../inet.js";
-import type { Message } from "./message.js";
-import { Attributes, attribute, cString, message, NLM_F_CREATE, NLM_F_DUMP, NLM_F_REPLACE, uint32 } from "./message.js";
+import {
+  Attributes,
+  attribute,
+  cString,
+  type Message,
+  message,
+  NLM_F_CREATE,
+  NLM_F_DUMP,
+  NLM_F_REPLACE,
+  uint32,
+} from "./message.js";
 import type { Dump } from "./socket.js";
 
 export const RTM_NEWADDR = 20;
@@ -42,7 +51,8 @@ export const ADDRESSES: Dump<ListedAddress> = {
 
 function decodeAddress(payload: Buffer): ListedAddress | undefined {
   const attributes = new Attributes(payload, HEADER_BYTES);
-  const [family, flags] = [payload.readUInt8(0), payload.readUInt8(2)];
+  const family = payload.readUInt8(0);
+  const flags = payload.readUInt8(2);
   if (!isFamily(family)) return undefined;
   return {
     index: payload.readUInt32LE(4),

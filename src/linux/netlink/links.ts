@@ -59,7 +59,8 @@ function decodeLink(payload: Buffer): Link | undefined {
   if (payload.readUInt8(0) !== 0) return undefined;
   const flags = payload.readUInt32LE(8);
   const attributes = new Attributes(payload, HEADER_BYTES);
-  const [address, broadcast] = [attributes.get(IFLA_ADDRESS), attributes.get(IFLA_BROADCAST)];
+  const address = attributes.get(IFLA_ADDRESS);
+  const broadcast = attributes.get(IFLA_BROADCAST);
   const hasCarrier = (flags & IFF_RUNNING) !== 0 && (flags & IFF_LOWER_UP) !== 0;
   const link: Link = {
     index: payload.readUInt32LE(4),

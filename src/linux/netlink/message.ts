@@ -26,6 +26,9 @@ const HEADER_BYTES = 16;
 export const NLA_F_NESTED = 0x8000;
 const NLA_TYPE_MASK = 0x3fff;
 
+/** struct nlattr: the length, which includes this header, and the type. */
+export const ATTRIBUTE_HEADER_BYTES = 4;
+
 const align = (length: number) => (length + 3) & ~3;
 
 export function message(type: number, flags: number, ...parts: readonly Buffer[]): Message {
@@ -65,13 +68,18 @@ export function decodeMessages(datagram: Buffer): ReceivedMessage[] {
   return messages;
 }
 
+/** The size of an attribute with its header and padding. */
+export function attributeBytes(valueBytes: number): number {
+  return ATTRIBUTE_HEADER_BYTES + align(valueBytes);
+}
+
 /** Throws RangeError if the value has more than 65,531 bytes. */
 export function attribute(type: number, value: Buffer): Buffer {
-  const encoded = Buffer.allocUnsafe(4 + align(value.length));
-  encoded.writeUInt16LE(4 + value.length, 0);
+  const encoded = Buffer.allocUnsafe(attributeBytes(value.length));
+  encoded.writeUInt16LE(ATTRIBUTE_HEADER_BYTES + value.length, 0);
   encoded.writeUInt16LE(type, 2);
-  value.copy(encoded, 4);
-  return encoded.fill(0, 4 + value.length);
+  value.copy(encoded, ATTRIBUTE_HEADER_BYTES);
+  return encoded.fill(0, ATTRIBUTE_HEADER_BYTES + value.length);
 }
 
 export function nested(type: number, ...attributes: readonly Buffer[]): Buffer {

@@ -117,7 +117,8 @@ export class NetworkMonitor {
   }
 
   private apply(events: readonly Message[]): Snapshot {
-    const [links, addresses] = [new Map(this.links), new Map(this.addressesByKey)];
+    const links = new Map(this.links);
+    const addresses = new Map(this.addressesByKey);
     const carriers: Link[] = [];
     let hasChanged = false;
     for (const { type, payload } of events) {

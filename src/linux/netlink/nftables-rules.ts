@@ -56,7 +56,9 @@ export function hasAddress(direction: Direction, address: string): Rule {
 
 /** `fib daddr type local` */
 export function hasLocalDestination(): Rule {
-  const [RESULT_ADDRESS_TYPE, BY_DESTINATION, RTN_LOCAL] = [3, 2, 2];
+  const RESULT_ADDRESS_TYPE = 3;
+  const BY_DESTINATION = 2;
+  const RTN_LOCAL = 2;
   const lookUp = expression("fib", { 1: REGISTER, 2: bigEndian(RESULT_ADDRESS_TYPE), 3: bigEndian(BY_DESTINATION) });
   return [lookUp, equals(uint32(RTN_LOCAL))];
 }

@@ -2,16 +2,18 @@
  * The part of nftables that the daemon needs without delay or in tables that it owns (linux/netfilter/nf_tables.h):
  * tables, sets with timeouts, filter chains and counters. Other rules are loaded with nft(8).
  */
+
+import { AttributeWriter, textBytes, UINT64_BYTES } from "./attribute-writer.js";
 import {
   Attributes,
   attribute,
+  attributeBytes,
   attributeList,
   bigEndian,
   cString,
   decodeString,
   type Message,
   message,
-  NLA_F_NESTED,
   NLM_F_APPEND,
   NLM_F_CREATE,
   NLM_F_DUMP,
@@ -20,10 +22,14 @@ import {
 import type { Rule } from "./nftables-rules.js";
 import type { Dump } from "./socket.js";
 
+/** NFPROTO_* (linux/netfilter.h) */
 const FAMILIES = { inet: 1, arp: 3, netdev: 5 } as const;
 const NFNL_SUBSYS_NFTABLES = 10;
 const NFNL_MSG_BATCH_BEGIN = 16;
 const NFNL_MSG_BATCH_END = 17;
+const NFPROTO_UNSPEC = 0;
+const NFNETLINK_V0 = 0;
+/** The size of struct nfgenmsg. */
 const HEADER_BYTES = 4;
 
 /** enum nf_tables_msg_types */
@@ -41,6 +47,8 @@ const MESSAGES = {
   getObject: 19,
 } as const;
 
+type Command = keyof typeof MESSAGES;
+
 /** The attribute numbers, by the prefix of their NFTA_ names. Attribute 1 of every object is the name of its table. */
 const TABLE = { name: 1, flags: 2 };
 const CHAIN = { name: 3, hook: 4, type: 7 };
@@ -54,12 +62,22 @@ const LIST_ELEMENT = 1;
 const DATA_VALUE = 1;
 const COUNTER_PACKETS = 2;
 
+const NO_FLAGS = 0;
 const NFT_TABLE_F_OWNER = 2;
 const NFT_SET_TIMEOUT = 0x10;
 const NFT_OBJECT_COUNTER = 1;
 
 /** The kernel uses only the length. nft(8) prints keys by the type number. */
-const KEY_TYPES = { ipv4_addr: [7, 4], ipv6_addr: [8, 16], mark: [19, 4], ifname: [41, 16] } as const;
+const KEY_TYPES = {
+  ipv4_addr: { typeNumber: 7, bytes: 4 },
+  ipv6_addr: { typeNumber: 8, bytes: 16 },
+  mark: { typeNumber: 19, bytes: 4 },
+  ifname: { typeNumber: 41, bytes: 16 },
+} as const;
+/** The type number of a concatenation has this many bits for each part. */
+const KEY_TYPE_BITS = 6;
+
+/** enum nf_inet_hooks, and NF_ARP_OUT */
 const HOOKS = { prerouting: 0, input: 1, output: 3, postrouting: 4, "arp output": 1 } as const;
 /** The list of elements is one attribute, which holds at most 64 KiB. */
 const ELEMENTS_PER_MESSAGE = 1000;
@@ -77,8 +95,8 @@ export interface SetElement {
 
 /** Makes the commands one transaction, for `requestAtOnce` or `requestInThread`. If one fails, none has an effect. */
 export function transaction(commands: readonly Message[]): Message[] {
-  const header = Buffer.from([0, 0, 0, NFNL_SUBSYS_NFTABLES]);
-  return [message(NFNL_MSG_BATCH_BEGIN, 0, header), ...commands, message(NFNL_MSG_BATCH_END, 0, header)];
+  const header = netfilterHeader(NFPROTO_UNSPEC, NFNL_SUBSYS_NFTABLES);
+  return [message(NFNL_MSG_BATCH_BEGIN, NO_FLAGS, header), ...commands, message(NFNL_MSG_BATCH_END, NO_FLAGS, header)];
 }
 
 /**
@@ -86,22 +104,23 @@ export function transaction(commands: readonly Message[]): Message[] {
  * the socket that added it, and is deleted when that socket is closed.
  */
 export function addTable(table: Table, isOwned = false): Message {
-  return command("newTable", NLM_F_CREATE, table, ...(isOwned ? [number(TABLE.flags, NFT_TABLE_F_OWNER)] : []));
+  const ownership = isOwned ? [numberAttribute(TABLE.flags, NFT_TABLE_F_OWNER)] : [];
+  return command("newTable", NLM_F_CREATE, table, ...ownership);
 }
 
 /** Adding the table first makes the deletion succeed if it does not exist. */
 export function deleteTable(table: Table): Message[] {
-  return [addTable(table), command("deleteTable", 0, table)];
+  return [addTable(table), command("deleteTable", NO_FLAGS, table)];
 }
 
-/** The key is the concatenation of `types`. Its type number has six bits for each. */
+/** The key is the concatenation of `types`. */
 export function addTimeoutSet(table: Table, set: string, types: readonly (keyof typeof KEY_TYPES)[]): Message {
-  const typeNumber = types.reduce((sum, type) => (sum << 6) + KEY_TYPES[type][0], 0);
-  const length = types.reduce((sum, type) => sum + KEY_TYPES[type][1], 0);
-  const key = [number(SET.keyType, typeNumber), number(SET.keyLength, length)];
+  const typeNumber = types.reduce((sum, type) => (sum << KEY_TYPE_BITS) + KEY_TYPES[type].typeNumber, 0);
+  const length = types.reduce((sum, type) => sum + KEY_TYPES[type].bytes, 0);
+  const key = [numberAttribute(SET.keyType, typeNumber), numberAttribute(SET.keyLength, length)];
   // The id is mandatory, but only anonymous sets are looked up by it.
-  const options = [number(SET.flags, NFT_SET_TIMEOUT), number(SET.id, 0)];
-  return command("newSet", NLM_F_CREATE, table, text(SET.name, set), ...key, ...options);
+  const options = [numberAttribute(SET.flags, NFT_SET_TIMEOUT), numberAttribute(SET.id, 0)];
+  return command("newSet", NLM_F_CREATE, table, textAttribute(SET.name, set), ...key, ...options);
 }
 
 export function addElements(table: Table, set: string, elements: readonly SetElement[]): Message[] {
@@ -110,14 +129,14 @@ export function addElements(table: Table, set: string, elements: readonly SetEle
 
 /** Fails with ENOENT if an element does not exist or has expired. */
 export function deleteElements(table: Table, set: string, elements: readonly SetElement[]): Message[] {
-  return elementCommands("deleteElements", 0, table, set, elements);
+  return elementCommands("deleteElements", NO_FLAGS, table, set, elements);
 }
 
 function elementCommands(type: Command, flags: number, table: Table, set: string, elements: readonly SetElement[]) {
   const commands: Message[] = [];
   for (let start = 0; start < elements.length; start += ELEMENTS_PER_MESSAGE) {
     const payload = encodeElements(table, set, elements.slice(start, start + ELEMENTS_PER_MESSAGE));
-    commands.push({ type: (NFNL_SUBSYS_NFTABLES << 8) | MESSAGES[type], flags, payload });
+    commands.push({ type: messageType(type), flags, payload });
   }
   return commands;
 }
@@ -125,36 +144,42 @@ function elementCommands(type: Command, flags: number, table: Table, set: string
 /**
  * Written in one piece, because the lease gate sends up to a thousand of these messages per second, and allocating a
  * buffer for each attribute would be most of their cost. The names must be ASCII.
+ *
+ *     header
+ *     TABLE.name
+ *     ELEMENT_LIST.set
+ *     ELEMENT_LIST.elements
+ *       LIST_ELEMENT           for each element
+ *         ELEMENT.key
+ *           DATA_VALUE
+ *         ELEMENT.timeout      optional
  */
 function encodeElements({ family, name }: Table, set: string, elements: readonly SetElement[]): Buffer {
-  const textLength = (value: string) => (value.length + 8) & ~3;
-  const elementLength = ({ key, timeoutMs }: SetElement) => 12 + key.length + (timeoutMs === undefined ? 0 : 12);
-  const listLength = elements.reduce((sum, element) => sum + elementLength(element), 4);
-  const bytes = Buffer.allocUnsafe(HEADER_BYTES + textLength(name) + textLength(set) + listLength).fill(0);
-  let offset = bytes.writeUInt32LE(FAMILIES[family], 0);
-  const writeHeader = (type: number, length: number) => {
-    offset = bytes.writeUInt32LE(type * 65536 + length, offset);
-  };
-  const writeText = (type: number, value: string) => {
-    writeHeader(type, value.length + 5);
-    for (let index = 0; index < value.length; index++) bytes[offset + index] = value.charCodeAt(index);
-    offset += textLength(value) - 4;
-  };
-  writeText(TABLE.name, name);
-  writeText(ELEMENT_LIST.set, set);
-  writeHeader(NLA_F_NESTED | ELEMENT_LIST.elements, listLength);
-  for (const element of elements) {
-    const { key, timeoutMs } = element;
-    writeHeader(NLA_F_NESTED | LIST_ELEMENT, elementLength(element));
-    writeHeader(NLA_F_NESTED | ELEMENT.key, 8 + key.length);
-    writeHeader(DATA_VALUE, 4 + key.length);
-    bytes.set(key, offset);
-    offset += key.length;
-    if (timeoutMs === undefined) continue;
-    writeHeader(ELEMENT.timeout, 12);
-    offset = bytes.writeBigUInt64BE(BigInt(Math.floor(timeoutMs)), offset);
-  }
-  return bytes;
+  const namesBytes = attributeBytes(textBytes(name)) + attributeBytes(textBytes(set));
+  const listBytes = elements.reduce((sum, element) => sum + attributeBytes(elementBytes(element)), 0);
+  const payload = Buffer.allocUnsafe(HEADER_BYTES + namesBytes + attributeBytes(listBytes)).fill(0);
+  payload.writeUInt8(FAMILIES[family]);
+  const writer = new AttributeWriter(payload, HEADER_BYTES);
+  writer.writeText(TABLE.name, name);
+  writer.writeText(ELEMENT_LIST.set, set);
+  writer.beginNested(ELEMENT_LIST.elements, listBytes);
+  for (const element of elements) writeElement(writer, element);
+  return payload;
+}
+
+function writeElement(writer: AttributeWriter, element: SetElement): void {
+  const { key, timeoutMs } = element;
+  writer.beginNested(LIST_ELEMENT, elementBytes(element));
+  writer.beginNested(ELEMENT.key, attributeBytes(key.length));
+  writer.writeBytes(DATA_VALUE, key);
+  if (timeoutMs !== undefined) writer.writeBigEndian64(ELEMENT.timeout, Math.floor(timeoutMs));
+}
+
+/** The size of the content of a LIST_ELEMENT. */
+function elementBytes({ key, timeoutMs }: SetElement): number {
+  const dataBytes = attributeBytes(key.length);
+  const timeoutBytes = timeoutMs === undefined ? 0 : attributeBytes(UINT64_BYTES);
+  return attributeBytes(dataBytes) + timeoutBytes;
 }
 
 export interface FilterChain {
@@ -166,11 +191,22 @@ export interface FilterChain {
 
 /** Adds the chain, and replaces any rules that it has. */
 export function setFilterChain(table: Table, { name, hook, priority, rules }: FilterChain): Message[] {
-  const attachment = nested(CHAIN.hook, number(HOOK.number, HOOKS[hook]), number(HOOK.priority, priority));
-  const chain = text(RULE.chain, name);
+  const attachment = nested(
+    CHAIN.hook,
+    numberAttribute(HOOK.number, HOOKS[hook]),
+    numberAttribute(HOOK.priority, priority),
+  );
+  const chain = textAttribute(RULE.chain, name);
   return [
-    command("newChain", NLM_F_CREATE, table, text(CHAIN.name, name), attachment, text(CHAIN.type, "filter")),
-    command("deleteRule", 0, table, chain),
+    command(
+      "newChain",
+      NLM_F_CREATE,
+      table,
+      textAttribute(CHAIN.name, name),
+      attachment,
+      textAttribute(CHAIN.type, "filter"),
+    ),
+    command("deleteRule", NO_FLAGS, table, chain),
     ...rules.map((rule) =>
       command("newRule", NLM_F_CREATE | NLM_F_APPEND, table, chain, nested(RULE.expressions, ...rule)),
     ),
@@ -187,17 +223,22 @@ export function tableNames(family: Table["family"]): Dump<string> {
 /** The keys that have not expired, in groups. Fails with ENOENT if the table or the set does not exist. */
 export function setKeys(table: Table, set: string): Dump<Buffer[]> {
   return {
-    request: command("getElements", NLM_F_DUMP, table, text(ELEMENT_LIST.set, set)),
-    decode: (payload) =>
-      attributeList(new Attributes(payload, HEADER_BYTES).require(ELEMENT_LIST.elements)).map(([, element]) =>
-        Buffer.from(new Attributes(element).nested(ELEMENT.key).require(DATA_VALUE)),
-      ),
+    request: command("getElements", NLM_F_DUMP, table, textAttribute(ELEMENT_LIST.set, set)),
+    decode: decodeKeys,
   };
+}
+
+function decodeKeys(payload: Buffer): Buffer[] {
+  const list = new Attributes(payload, HEADER_BYTES).require(ELEMENT_LIST.elements);
+  return attributeList(list).map(([, element]) => {
+    const key = new Attributes(element).nested(ELEMENT.key);
+    return Buffer.from(key.require(DATA_VALUE));
+  });
 }
 
 /** The named counters of all tables. */
 export const COUNTERS: Dump<{ readonly table: string; readonly packets: number }> = {
-  request: dumpRequest("getObject", 0),
+  request: dumpRequest("getObject", NFPROTO_UNSPEC),
   decode: (payload) => {
     const attributes = new Attributes(payload, HEADER_BYTES);
     if (attributes.require(OBJECT.type).readUInt32BE() !== NFT_OBJECT_COUNTER) return undefined;
@@ -206,21 +247,29 @@ export const COUNTERS: Dump<{ readonly table: string; readonly packets: number }
   },
 };
 
-type Command = keyof typeof MESSAGES;
-
 function command(type: Command, flags: number, { family, name }: Table, ...attributes: readonly Buffer[]): Message {
-  const header = Buffer.from([FAMILIES[family], 0, 0, 0]);
-  return message((NFNL_SUBSYS_NFTABLES << 8) | MESSAGES[type], flags, header, text(TABLE.name, name), ...attributes);
+  const header = netfilterHeader(FAMILIES[family]);
+  return message(messageType(type), flags, header, textAttribute(TABLE.name, name), ...attributes);
 }
 
 function dumpRequest(type: Command, family: number): Message {
-  return message((NFNL_SUBSYS_NFTABLES << 8) | MESSAGES[type], NLM_F_DUMP, Buffer.from([family, 0, 0, 0]));
+  return message(messageType(type), NLM_F_DUMP, netfilterHeader(family));
 }
 
-function text(type: number, value: string): Buffer {
+/** The high byte selects the subsystem of netfilter. */
+function messageType(type: Command): number {
+  return (NFNL_SUBSYS_NFTABLES << 8) | MESSAGES[type];
+}
+
+/** struct nfgenmsg (linux/netfilter/nfnetlink.h). The resource id is big-endian, and names the subsystem of a batch. */
+function netfilterHeader(family: number, resourceId = 0): Buffer {
+  return Buffer.from([family, NFNETLINK_V0, resourceId >> 8, resourceId & 0xff]);
+}
+
+function textAttribute(type: number, value: string): Buffer {
   return attribute(type, cString(value));
 }
 
-function number(type: number, value: number): Buffer {
+function numberAttribute(type: number, value: number): Buffer {
   return attribute(type, bigEndian(value));
 }

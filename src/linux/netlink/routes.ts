@@ -75,7 +75,8 @@ export function routes(family: Family, type: keyof typeof ROUTE_TYPES): Dump<Rou
 
 function decodeRoute(payload: Buffer): Route {
   const attributes = new Attributes(payload, HEADER_BYTES);
-  const [destination, multipath] = [attributes.get(RTA_DST), attributes.get(RTA_MULTIPATH)];
+  const destination = attributes.get(RTA_DST);
+  const multipath = attributes.get(RTA_MULTIPATH);
   return {
     table: attributes.get(RTA_TABLE)?.readUInt32LE() ?? payload.readUInt8(4),
     destination: destination ? addressText(destination) : payload[0] === AF_INET ? "0.0.0.0" : "::",

@@ -19,8 +19,14 @@ import {
   socket,
   systemCall,
 } from "../libc.js";
-import type { Message, ReceivedMessage } from "./message.js";
-import { Attributes, decodeMessages, decodeString, encodeMessages } from "./message.js";
+import {
+  Attributes,
+  decodeMessages,
+  decodeString,
+  encodeMessages,
+  type Message,
+  type ReceivedMessage,
+} from "./message.js";
 
 export const NETLINK_ROUTE = 0;
 export const NETLINK_SOCK_DIAG = 4;

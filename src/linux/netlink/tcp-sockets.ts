@@ -12,8 +12,12 @@ const REPLY_BYTES = 72;
 const INET_DIAG_SKV6ONLY = 11;
 const INET_DIAG_REQ_BYTECODE = 1;
 /** INET_DIAG_BC_JMP, _S_GE, _S_LE, _S_COND and _D_COND. The source is the local end. */
-const [BC_JUMP, BC_PORT_AT_LEAST, BC_PORT_AT_MOST, BC_LOCAL_IN, BC_PEER_IN] = [1, 2, 3, 7, 8];
-/** Three lists of this length stay below the 64 KiB of an attribute. */
+const BC_JUMP = 1;
+const BC_PORT_AT_LEAST = 2;
+const BC_PORT_AT_MOST = 3;
+const BC_LOCAL_IN = 7;
+const BC_PEER_IN = 8;
+/** Three lists of this length stay below the 64 KiB of an attribute. No query has all four. */
 const MAX_ALTERNATIVES = 700;
 
 /** The kernel's TCP states, from 1, named as in ss(8). */
@@ -51,6 +55,8 @@ export interface SocketQuery {
   readonly addresses?: readonly string[];
   /** Local ports, or inclusive ranges of them. */
   readonly ports?: readonly (number | readonly [first: number, last: number])[];
+  /** Remote addresses, in canonical form. */
+  readonly peers?: readonly string[];
   /** Leaves out connections whose peer is in one of these networks. Only the first 700 networks count. */
   readonly exceptPeers?: readonly { readonly address: string; readonly prefix: number }[];
   /** Lists UDP sockets instead. One that is not connected has the state `closed`. */
@@ -64,7 +70,7 @@ export interface SocketQuery {
  * An empty list of addresses or ports matches nothing.
  */
 export function listTcpSockets(query: SocketQuery): TcpSocket[] {
-  if (query.addresses?.length === 0 || query.ports?.length === 0) return [];
+  if ([query.addresses, query.ports, query.peers].some((list) => list?.length === 0)) return [];
   const socket = sharedSocket(NETLINK_SOCK_DIAG);
   return ([AF_INET, AF_INET6] as const).flatMap((family) => socket.dump(tcpSockets(family, query)));
 }
@@ -74,9 +80,14 @@ export function tcpSockets(family: Family, query: SocketQuery): Dump<TcpSocket> 
   const request = (type: number, flags: number, ...parts: Buffer[]) =>
     message(type, flags, Buffer.from([family, query.isUdp ? IPPROTO_UDP : IPPROTO_TCP, 0, 0]), uint32(mask), ...parts);
   const addresses = query.addresses && new Set(query.addresses);
+  const peers = query.peers && new Set(query.peers);
   const ranges = query.ports?.map((port) => (typeof port === "number" ? ([port, port] as const) : port));
   const filter = compileFilter(
-    [ranges?.map(portTests), query.addresses?.map((address) => [networkTest(BC_LOCAL_IN, address)])],
+    [
+      ranges?.map(portTests),
+      query.addresses?.map((address) => [networkTest(BC_LOCAL_IN, address)]),
+      query.peers?.map((address) => [networkTest(BC_PEER_IN, address)]),
+    ],
     query.exceptPeers?.map(({ address, prefix }) => networkTest(BC_PEER_IN, address, prefix)) ?? [],
   );
   const quota = new UserQuota(query.maxPerUser ?? Number.POSITIVE_INFINITY);
@@ -90,11 +101,13 @@ export function tcpSockets(family: Family, query: SocketQuery): Dump<TcpSocket> 
       const state = STATES[payload.readUInt8(1) - 1];
       if (!state || addresses?.has(address) === false) return undefined;
       if (ranges?.some(([first, last]) => first <= port && port <= last) === false) return undefined;
+      const peer = { address: decodeAddress(family, payload, 24), port: payload.readUInt16BE(6) };
+      if (peers?.has(peer.address) === false) return undefined;
       quota.spend(uid);
       return {
         state,
         local: { address, port },
-        peer: { address: decodeAddress(family, payload, 24), port: payload.readUInt16BE(6) },
+        peer,
         uid,
         inode: payload.readUInt32LE(68),
         isIpv6Only:

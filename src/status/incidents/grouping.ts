@@ -2,19 +2,21 @@
  * Assigns journal entries to incidents. An entry follows its cause where it has one. The journal records no cause
  * across views or for timers, so those entries are matched by the node or resource that they concern.
  *
- * An incident follows its service: a failure continues the incident of an earlier one unless the service has been
- * stable in between. So a crash loop, or a check that fails on one node after another, is one incident.
+ * An incident follows its service: a failure continues an incident that is still being handled, or one that had the
+ * same symptom, unless the service has been stable or cleaned up in between. So a crash loop, or a check that fails on
+ * one node after another, is one incident.
  */
+
 import { isFailedOperation } from "../../core/cib/operation-result.js";
+import { isAttributeUpdate } from "../../core/journal/bookkeeping.js";
 import { entryKey, type JournalEntry } from "../../core/journal/entry.js";
 import type { DispatchedAction, EventOf, JournalEvent } from "../../core/journal/event.js";
 import { append } from "../../core/model/collections.js";
 import { primitiveId } from "../../core/model/names.js";
-import { isBookkeeping } from "../text/journal-entries.js";
 import type { EntryGroup, IncidentKind } from "./incident.js";
 
 /** A transition without a recorded cause continues the incident that was active at most this long before. */
-const FOLLOW_UP_MS = 2000;
+export const FOLLOW_UP_MS = 2000;
 /** A service that has been up for this long has recovered, and its next failure is a new incident. */
 export const STABLE_MS = 30_000;
 
@@ -33,6 +35,8 @@ class Grouping {
   readonly #open = new Map<string, EntryGroup>();
   /** By resource or check, the latest failure in which it had a part. */
   readonly #failures = new Map<string, EntryGroup>();
+  /** By `symptomOf`, the latest incident with such a failure. */
+  readonly #symptoms = new Map<string, EntryGroup>();
   /** By `actionTarget`, the incidents that wait for a result. An operation can outlive its transition. */
   readonly #waiting = new Map<string, EntryGroup[]>();
   #members: readonly string[] = [];
@@ -58,6 +62,8 @@ class Grouping {
       for (const action of event.actions) append(this.#waiting, actionTarget(action), group);
     if (!isFailureGroup(group) || (event.kind === "check" && event.isPassing)) return;
     group.unstableAt = entry.time;
+    if (event.kind === "check" || (event.kind === "operation" && isFailedOperation(event)))
+      this.#symptoms.set(symptomOf(event), group);
     for (const id of subjectsOf(event)) this.#failures.set(primitiveId(id), group);
   }
 
@@ -93,6 +99,7 @@ class Grouping {
       case "transition-ended":
         return this.#groupOfCause(entry);
       case "command":
+        if (event.command.request === "cleanup" && !event.refused) this.#closeFailures(event.command.resource);
         return isFencingConfirmation(entry) ? this.#open.get(`node ${event.command.node}`) : undefined;
       case "retry":
         return this.#open.get(`resource ${primitiveId(event.resource)}`);
@@ -120,10 +127,11 @@ class Grouping {
     }
   }
 
-  #forView(entry: JournalEntry, { lost, left, joined }: EventOf<"view">): EntryGroup | undefined {
+  #forView(entry: JournalEntry, { members, lost, left, joined }: EventOf<"view">): EntryGroup | undefined {
     const shutdown = left.map((node) => this.#open.get(`shutdown ${node}`)).find(Boolean);
     for (const node of [...lost, ...left, ...joined]) this.#open.delete(`shutdown ${node}`);
-    for (const node of joined) this.#open.delete(`node ${node}`);
+    // After a partition, each side has lost the other, but only one side is recorded as joining.
+    if (joined.length > 0) for (const node of members) this.#open.delete(`node ${node}`);
     if (lost.length > 0) {
       this.#lastLoss = this.#begin("node-loss", entry);
       for (const node of lost) this.#open.set(`node ${node}`, this.#lastLoss);
@@ -164,7 +172,7 @@ class Grouping {
     const related =
       (isByAdministrator ? undefined : this.#groupOfFault(entry, event)) ??
       this.#groupOfCause(entry) ??
-      (isRequested ? undefined : this.#relatedGroup(entry, event));
+      (isByAdministrator ? undefined : this.#relatedGroup(entry, event, isRequested));
     if (related) return related;
     if (!isRequested) return this.#begin("planned-change", entry);
     const group = this.#begin("planned-change", command);
@@ -198,13 +206,14 @@ class Grouping {
     return group;
   }
 
-  #relatedGroup(entry: JournalEntry, event: EventOf<"decided">): EntryGroup | undefined {
+  /** An attribute update is a cause of its own, unless the transition continues the work of another incident. */
+  #relatedGroup(entry: JournalEntry, event: EventOf<"decided">, followsAttribute: boolean): EntryGroup | undefined {
     const { leasesExpiredAt } = event;
     if (leasesExpiredAt !== undefined && entry.time - leasesExpiredAt <= FOLLOW_UP_MS && this.#lastLoss)
       return this.#lastLoss;
-    return (
-      this.#waitingIncident(event) ?? [this.#active, this.#viewGroup].find((group) => group && isRecent(group, entry))
-    );
+    const continues = (group: EntryGroup | undefined) =>
+      group && isRecent(group, entry) && (!followsAttribute || wasCutShort(group, event));
+    return this.#waitingIncident(event) ?? [this.#active, this.#viewGroup].find(continues);
   }
 
   /** The incident that has left one of the transition's nodes or resources in need of recovery. */
@@ -230,23 +239,34 @@ class Grouping {
     const failure =
       group ??
       this.#open.get(subject) ??
-      this.#unstableIncident(event.resource, entry.time - event.interval) ??
+      this.#unstableIncident(event, entry.time - event.interval) ??
       this.#begin("resource-failure", entry);
     this.#open.set(subject, failure);
     return failure;
   }
 
-  #forCheck(entry: JournalEntry, { check, node, isPassing, since }: EventOf<"check">): EntryGroup | undefined {
+  #forCheck(entry: JournalEntry, event: EventOf<"check">): EntryGroup | undefined {
+    const { check, node, isPassing, since } = event;
     const subject = `check ${check} ${node}`;
     if (isPassing) return this.#forFault(subject, entry, true);
-    const group = this.#unstableIncident(check, since) ?? this.#begin("check-failure", entry);
+    const group = this.#unstableIncident(event, since) ?? this.#begin("check-failure", entry);
     this.#open.set(subject, group);
     return group;
   }
 
-  #unstableIncident(id: string, time: number): EntryGroup | undefined {
-    const group = this.#failures.get(primitiveId(id));
+  #unstableIncident(failure: EventOf<"operation" | "check">, time: number): EntryGroup | undefined {
+    const id = primitiveId(failure.kind === "check" ? failure.check : failure.resource);
+    const latest = this.#failures.get(id);
+    const isBeingHandled =
+      time - (latest?.unstableAt ?? 0) <= FOLLOW_UP_MS ||
+      [`resource ${id}`, `check ${id} ${failure.node}`].some((subject) => this.#open.get(subject) === latest);
+    const group = isBeingHandled ? latest : this.#symptoms.get(symptomOf(failure));
     return group && isUnstable(group, time) ? group : undefined;
+  }
+
+  /** With a cleanup, the administrator declares the resource repaired, or all resources. */
+  #closeFailures(resource: string | undefined): void {
+    for (const [id, group] of this.#failures) if ((resource ?? id) === id) delete group.unstableAt;
   }
 
   #forFencing(entry: JournalEntry, { record }: EventOf<"fencing">): EntryGroup | undefined {
@@ -286,11 +306,6 @@ export function isFencingConfirmation({ event }: JournalEntry): boolean {
   return event.kind === "command" && event.command.request === "confirm-fenced" && !event.refused;
 }
 
-/** An agent's update of a transient attribute, which the journal records as a command of the agent's user. */
-export function isAttributeUpdate({ event }: JournalEntry): boolean {
-  return event.kind === "command" && event.command.request === "set-status-attributes" && isBookkeeping(event.command);
-}
-
 export function isFailureGroup({ kind }: EntryGroup): boolean {
   return kind === "resource-failure" || kind === "check-failure";
 }
@@ -302,6 +317,12 @@ export function failuresIn({ first, entries }: EntryGroup): EventOf<"operation" 
     .flatMap(({ event }) => (event.kind === "check" || event.kind === "operation" ? event : []))
     .filter((event) => event.kind === first.event.kind && subjectsOf(event)[0] === subject)
     .filter((event) => (event.kind === "check" ? !event.isPassing : isFailedOperation(event)));
+}
+
+/** Equal for the failures of one check, and for those of one resource with the same result. */
+function symptomOf(event: EventOf<"operation" | "check">): string {
+  if (event.kind === "check") return `check ${event.check}`;
+  return `operation ${primitiveId(event.resource)} ${event.outcome} ${event.rc}`;
 }
 
 function subjectsOf(event: JournalEvent): readonly string[] {
@@ -318,6 +339,14 @@ export function hasDispatchEntry({ operation }: DispatchedAction): boolean {
 /** The result of an anonymous clone's instance has no instance number. */
 export function actionTarget({ resource, node }: DispatchedAction): string {
   return `${primitiveId(resource)} ${node}`;
+}
+
+/** Whether the group's last transition was aborted, and concerned a resource of the `next` one. */
+function wasCutShort({ entries }: EntryGroup, next: EventOf<"decided">): boolean {
+  const events = entries.map(({ event }) => event);
+  const last = events.findLast((event) => event.kind === "decided");
+  const end = events.findLast((event) => event.kind === "transition-ended");
+  return last !== undefined && end?.how === "stopped" && subjectsOf(last).some((id) => subjectsOf(next).includes(id));
 }
 
 function isUnstable({ unstableAt = Number.NEGATIVE_INFINITY }: EntryGroup, time: number): boolean {

@@ -26,7 +26,7 @@ const OUTAGE = z.object({
   start: TIME,
   state: z
     .enum(["ongoing", "ended", "unknown"])
-    .describe("`unknown`: the node that provided the service is unreachable, and this node has no quorum."),
+    .describe("`unknown`: this node has no quorum, and an unreachable node may provide the service."),
   totalMs: z.number().optional().describe("Omitted until the outage has ended."),
   errorMs: z
     .number()

@@ -1,10 +1,11 @@
 /** Assigns each outage to the incident that caused it. An outage that no incident explains is one of its own. */
+import { isAttributeUpdate } from "../../core/journal/bookkeeping.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { DispatchedAction } from "../../core/journal/event.js";
+import { describeServingEnd } from "../../core/journal/serving-text.js";
 import { append } from "../../core/model/collections.js";
 import { primitiveId } from "../../core/model/names.js";
 import { type Outage, totalOutageMs } from "../outages.js";
-import { describeServingEnd } from "../text/journal-entries.js";
 import { STABLE_MS } from "./grouping.js";
 import type { EntryGroup, Incident } from "./incident.js";
 import { listResources } from "./phases.js";
@@ -33,7 +34,7 @@ export function assignOutages(groups: readonly EntryGroup[], outages: readonly O
 function findCause(groups: readonly EntryGroup[], outage: Outage): EntryGroup | undefined {
   const { start, end = Number.POSITIVE_INFINITY } = outage;
   let nearest: { readonly group: EntryGroup; readonly distance: number } | undefined;
-  for (const group of groups) {
+  for (const group of lacksServers(outage) ? groups.filter(isUnexplainedChange) : groups) {
     for (const entry of group.entries) {
       if (entry.time < start - MAX_DELAY_MS || entry.time > end + NOTICEABLE_MS || !explains(entry, outage)) continue;
       const distance = Math.abs(entry.time - start);
@@ -43,7 +44,26 @@ function findCause(groups: readonly EntryGroup[], outage: Outage): EntryGroup | 
   return nearest?.group;
 }
 
-function explains({ event, node: origin }: JournalEntry, { cause, node }: Outage): boolean {
+function lacksServers({ cause }: Outage): boolean {
+  return cause.kind === "reported" && cause.reason === "no-server";
+}
+
+/** The loss of a proxy's servers has no entry of its own, so the move that follows it looks like this. */
+function isUnexplainedChange({ kind, first }: EntryGroup): boolean {
+  return kind === "planned-change" && (first.event.kind === "decided" || isAttributeUpdate(first));
+}
+
+/** Names a move for the outage that caused it, if a proxy had lost its servers. */
+export function withBackendCause(incident: Incident, outages: readonly Outage[]): Incident {
+  const causes = outages.filter(lacksServers);
+  const [first] = causes;
+  if (!first) return incident;
+  const title = `${listResources(causes.map(({ service }) => service))} down on ${first.node}: ${describeCause(first)}`;
+  const summary = [title, incident.result].filter(Boolean).join("; ");
+  return { ...incident, kind: "outage", severity: "critical", title, summary };
+}
+
+function explains({ event, time, node: origin }: JournalEntry, { service, start, cause, node }: Outage): boolean {
   if (cause.kind === "unwitnessed") return false;
   if (cause.kind === "node-lost") return event.kind === "view" && [...event.lost, ...event.left].includes(node);
   if (cause.reason === "lease-ended")
@@ -51,7 +71,10 @@ function explains({ event, node: origin }: JournalEntry, { cause, node }: Outage
       ? event.lost.length + event.left.length > 0
       : event.kind === "stall" && origin === node;
   const isCause = (action: DispatchedAction) => action.node === node && primitiveId(action.resource) === cause.resource;
-  if (cause.reason === "no-server") return false;
+  if (cause.reason === "no-server") {
+    const changes = event.kind === "decided" && time >= start - NOTICEABLE_MS ? event.summary : [];
+    return changes.some(({ subject, from }) => from === node && (subject === service || subject === cause.resource));
+  }
   if (cause.reason === "check-failed")
     return event.kind === "check" && !event.isPassing && event.check === cause.resource && event.node === node;
   return event.kind === "ordered" ? event.actions.some(isCause) : event.kind === "operation" && isCause(event);
@@ -68,7 +91,7 @@ export function withOutages(incident: Incident, outages: readonly Outage[]): Inc
   const outage = { services, start: first.start, errorMs, isLowerBound: first.cause.kind === "unwitnessed" };
   const open = outages.filter(({ end }) => end === undefined);
   if (open.length > 0) {
-    const mayRunElsewhere = incident.kind === "quorum-loss" && open.every(({ cause }) => cause.kind === "node-lost");
+    const mayRunElsewhere = open.every(({ unknownSince }) => unknownSince !== undefined);
     const outcome = incident.outcome === "ongoing" ? "ongoing" : "unresolved";
     const state = mayRunElsewhere ? "unknown" : "ongoing";
     return { ...rest, time, severity: "critical", outcome, outage: { ...outage, state } };
@@ -97,7 +120,9 @@ export function outageIncidents(outages: readonly Outage[]): Incident[] {
   return batches.flatMap((batch) => {
     const [first] = batch;
     if (!first) return [];
-    const title = `${listResources(batch.map(({ service }) => service))} down: ${describeCause(first)}`;
+    const services = listResources(batch.map(({ service }) => service));
+    const isUnseen = first.unknownSince !== undefined && first.cause.kind !== "reported";
+    const title = isUnseen ? `${services} last seen on ${first.node}` : `${services} down: ${describeCause(first)}`;
     const incident: Incident = {
       id: `outage:${first.service}:${first.start}`,
       kind: "outage",

@@ -1,18 +1,24 @@
 /** States what happened in an incident, what the cluster did about it, and how it ended. */
 
 import { isFailedOperation } from "../../core/cib/operation-result.js";
+import { isAttributeUpdate } from "../../core/journal/bookkeeping.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { EventOf } from "../../core/journal/event.js";
 import { at } from "../../core/model/collections.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { sameViewId } from "../../core/model/view-id.js";
+import { withoutTimesAndPids } from "../findings.js";
 import { operationName } from "../history.js";
 import { describeEntry, type FindEntry } from "../text/journal-entries.js";
-import { failuresIn, isAttributeUpdate, isFailureGroup, isFencingConfirmation } from "./grouping.js";
+import { FOLLOW_UP_MS, failuresIn, isFailureGroup, isFencingConfirmation } from "./grouping.js";
 import type { EntryGroup, Incident, IncidentOutcome, IncidentPhase } from "./incident.js";
+import { findLaterRecovery } from "./later-recovery.js";
 import { listResources, type TimedAction, timedActions } from "./phases.js";
 
-type Summary = Pick<Incident, "title" | "result" | "severity" | "outcome">;
+export type Summary = Pick<Incident, "title" | "result" | "severity" | "outcome"> & {
+  /** Set if the incident was resolved by an entry that is not its own. */
+  readonly recoveredAt?: number | undefined;
+};
 
 const PAST_TENSE: Readonly<Record<string, string>> = {
   start: "started",
@@ -24,9 +30,16 @@ const PAST_TENSE: Readonly<Record<string, string>> = {
   migrate_from: "migrated",
 };
 
-export function summarize(group: EntryGroup, phases: readonly IncidentPhase[], findEntry: FindEntry): Summary {
+export function summarize(
+  group: EntryGroup,
+  phases: readonly IncidentPhase[],
+  findEntry: FindEntry,
+  journal: readonly JournalEntry[],
+): Summary {
   const actions = finalActions(timedActions(group));
-  const outcome = findOutcome(group, phases, actions);
+  const ownOutcome = findOutcome(group, phases, actions);
+  const recoveredAt = ownOutcome === "unresolved" ? findLaterRecovery(group, actions, journal) : undefined;
+  const outcome = recoveredAt === undefined ? ownOutcome : "recovered";
   const result = [
     ...describeFencing(group, phases),
     ...describeFailedMonitor(group),
@@ -37,7 +50,7 @@ export function summarize(group: EntryGroup, phases: readonly IncidentPhase[], f
   if (restart?.event.kind === "awaited" && phases.every(({ kind }) => kind === "detection"))
     return { title: `${restart.event.peer} announced a restart of its daemon`, result: "", severity: "info", outcome };
   const title = findTitle(group, findEntry);
-  return { title, result: result.join("; "), severity: findSeverity(group, phases, outcome), outcome };
+  return { title, result: result.join("; "), severity: findSeverity(group, phases, outcome), outcome, recoveredAt };
 }
 
 function findTitle(group: EntryGroup, findEntry: FindEntry): string {
@@ -75,13 +88,16 @@ function describeFailure(event: EventOf<"operation">): string {
   return `${event.resource} ${operationName(event)} failed on ${event.node} (${failureReason(event)})`;
 }
 
-/** For example `app failed 44 times on lb1, lb2 (not running)`, with the reason of the first failure. */
+/** For example `app failed 44 times on lb1, lb2 (not running)`, with the reasons of the first and the last failure. */
 function describeFailures(failures: readonly EventOf<"operation" | "check">[]): string {
   const first = at(failures, 0);
   const nodes = [...new Set(failures.map(({ node }) => node))];
   const times = failures.length > nodes.length ? ` ${failures.length} times` : "";
   const subject = first.kind === "check" ? `check ${first.check}` : first.resource;
-  return `${subject} failed${times} on ${nodes.join(", ")} (${failureReason(first)})`;
+  const reason = failureReason(first);
+  const lastReason = failureReason(failures.at(-1) ?? first);
+  const later = withoutTimesAndPids(lastReason) === withoutTimesAndPids(reason) ? "" : `; later: ${lastReason}`;
+  return `${subject} failed${times} on ${nodes.join(", ")} (${reason}${later})`;
 }
 
 function failureReason(event: EventOf<"operation" | "check">): string {
@@ -157,9 +173,11 @@ function describeEnd(group: EntryGroup): string[] {
   const checks = kind === "check-failure" ? latestChecks(group) : [];
   if (checks.length > 0 && checks.every(({ isPassing }) => isPassing))
     return [checks.every(({ hasStopped }) => hasStopped) ? "the check no longer runs there" : "the check passes again"];
-  return entries
-    .flatMap(({ event }) => (event.kind === "awaited" && kind !== "fault" ? "daemon exited" : []))
-    .slice(0, 1);
+  // A node that returns from a partition closes its old connections too, which looks like a late exit.
+  const hasExited = entries.some(
+    ({ event, time }) => event.kind === "awaited" && time - group.first.time <= FOLLOW_UP_MS,
+  );
+  return hasExited && kind !== "fault" ? ["daemon exited"] : [];
 }
 
 /** The latest event of each check on each node. A failure on a node that has left counts as stopped. */

@@ -1,9 +1,11 @@
 /** The node and link tables of the overview. */
+
 import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
 import { describeDrain, listDrains } from "../drains.js";
 import { assessNodeFencing } from "../fencing-readiness.js";
 import { isUnreachable } from "../membership.js";
 import type { StatusModel } from "../model.js";
+import { nodeTone, plainPresence } from "../node-condition.js";
 import type { Label, LinkRow, NodeRow, ResourceRow } from "./schema.js";
 
 export function nodeRows(model: StatusModel, resources: readonly ResourceRow[]): NodeRow[] {
@@ -24,20 +26,22 @@ export function nodeRows(model: StatusModel, resources: readonly ResourceRow[]):
       dc: name === state.dc,
       votes: state.membership.nodes[name]?.votes ?? 0,
       resources: active.map(({ historyId }) => historyId),
-      holds: resources.flatMap(({ address, servingOn }) =>
-        address && servingOn.includes(name) ? address.split(" ") : [],
-      ),
+      holds: addressesHeldBy(name, resources),
       drains: drains.filter((drain) => drain.node === name).map(describeDrain),
       ...(links.length > 0 && { links: upCount(links.filter(({ up }) => up).length, links.length) }),
-      ...(fencing && { fencing: { text: fencing.text.replace(/^fencing /, ""), tone: fencing.style } }),
+      ...(fencing && { fencing: { text: fencing.text, tone: fencing.style } }),
     };
   });
 }
 
-function nodeState({ statusText, state, online, pending, unclean }: NodeView): Label {
-  if (statusText === "online") return { text: statusText, tone: "good" };
-  const text = statusText === "OFFLINE" && state === "fenced" ? "OFFLINE (fenced)" : statusText;
-  return { text, tone: unclean === undefined && (online || pending) ? "warning" : "bad" };
+/** The service addresses that the node answers for. */
+export function addressesHeldBy(node: string, resources: readonly ResourceRow[]): string[] {
+  return resources.flatMap(({ address, servingOn }) => (address && servingOn.includes(node) ? address.split(" ") : []));
+}
+
+function nodeState(node: NodeView): Label {
+  const isFenced = plainPresence(node) === "offline" && node.state === "fenced";
+  return { text: isFenced ? "OFFLINE (fenced)" : node.statusText, tone: nodeTone(node) };
 }
 
 export function upCount(up: number, total: number): Label {

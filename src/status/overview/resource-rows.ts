@@ -1,6 +1,6 @@
 /** The resource table of the overview. */
 
-import { ADDRESS_PARAMETERS } from "../../core/cib/address-conflicts.js";
+import { traitsOf } from "../../core/cib/agent-traits.js";
 import { formatAgent } from "../../core/cib/configuration.js";
 import { isFailedOperation } from "../../core/cib/operation-result.js";
 import { lastFailureKey, operationKey } from "../../core/cib/status.js";
@@ -45,7 +45,7 @@ function primitiveRow(id: string, instances: InstanceView[], model: StatusModel,
     ...(address && { address }),
     nodes: nodesOf(locations),
     promoted: nodesOf(locations.filter(({ role }) => role === "Promoted")),
-    state: passiveState(id, stateOf(instances, settings), model),
+    state: stateOf(id, instances, settings, model),
     serving: serving.length > 0,
     servingOn: serving,
     disabled: instances.every(({ disabled, orphan }) => disabled || orphan),
@@ -61,7 +61,7 @@ function isServing({ failed, unclean, pending }: ActiveView): boolean {
 }
 
 function addressOf(primitive: PrimitiveSettings, node: string | undefined, { view }: StatusModel): string | undefined {
-  const parameter = ADDRESS_PARAMETERS.get(primitive.agent.type);
+  const parameter = traitsOf(primitive.agent).addressParameter;
   const nodeSettings = view.settings.nodesByName.get(node ?? "") ?? view.settings.nodes[0];
   const values = nodeSettings && primitive.parametersOn(nodeSettings);
   // A link-local address is unique only together with its interface (RFC 4007, section 11).
@@ -69,8 +69,18 @@ function addressOf(primitive: PrimitiveSettings, node: string | undefined, { vie
   return parameter && values?.[parameter]?.replace(/[\s,]+/g, " ").replace(/\bfe80::[\da-f:]+/gi, withZone);
 }
 
-function stateOf(instances: readonly InstanceView[], settings: PrimitiveSettings | undefined): Label {
-  const { text, tone } = plainState(instances, settings);
+interface PlainState extends Label {
+  /** Set if the resource is sound, and only lacks a start or, with all instances running, a promotion. */
+  readonly lacks?: "start" | "promotion";
+}
+
+function stateOf(
+  id: string,
+  instances: readonly InstanceView[],
+  settings: PrimitiveSettings | undefined,
+  model: StatusModel,
+): Label {
+  const plain = plainState(instances, settings);
   const flags = new Set(
     instances.flatMap((instance) => [
       ...instanceFlags(instance, instance.on[0]),
@@ -78,21 +88,21 @@ function stateOf(instances: readonly InstanceView[], settings: PrimitiveSettings
     ]),
   );
   flags.delete("UNCLEAN");
-  if (flags.size === 0) return { text, tone };
+  if (flags.size === 0) return passiveState(id, plain, model);
+  const { text, tone } = plain;
   const flagTone = flags.has("blocked") ? "bad" : "warning";
   return { text: `${text} (${[...flags].join(", ")})`, tone: tone === "good" || flagTone === "bad" ? flagTone : tone };
 }
 
 /** A resource that only lacks a ticket is in its intended state. Without quorum, it may run in another partition. */
-function passiveState(id: string, state: Label, model: StatusModel): Label {
+function passiveState(id: string, { lacks, ...state }: PlainState, model: StatusModel): Label {
   const { stopped, unpromoted } = passiveResources(model.state, model.now);
-  const isPassive =
-    state.text === "Stopped" ? stopped.has(id) : /^Unpromoted (\d+)\/\1$/.test(state.text) && unpromoted.has(id);
+  const isPassive = (lacks === "start" && stopped.has(id)) || (lacks === "promotion" && unpromoted.has(id));
   if (isPassive) return { text: `${state.text} (no ticket)`, tone: "quiet" };
-  return state.text === "Stopped" && mayRunElsewhere(model) ? { ...state, text: "Stopped here" } : state;
+  return lacks === "start" && mayRunElsewhere(model) ? { ...state, text: "Stopped here" } : state;
 }
 
-function plainState(instances: readonly InstanceView[], settings: PrimitiveSettings | undefined): Label {
+function plainState(instances: readonly InstanceView[], settings: PrimitiveSettings | undefined): PlainState {
   const locations = instances.flatMap(({ on }) => on);
   const serving = locations.filter(isServing).length;
   if (locations.some(({ failed }) => failed)) return { text: "FAILED", tone: "bad" };
@@ -102,14 +112,15 @@ function plainState(instances: readonly InstanceView[], settings: PrimitiveSetti
   if (instances.some(({ on }) => on.length > 1)) return { text: "MULTIPLE", tone: "bad" };
   if (locations.length === 0) {
     if (instances.every(({ disabled }) => disabled)) return { text: "Stopped", tone: "quiet" };
-    return { text: "Stopped", tone: settings?.isFenceDevice ? "warning" : "bad" };
+    return { text: "Stopped", tone: settings?.isFenceDevice ? "warning" : "bad", lacks: "start" };
   }
   if (!settings?.clone) return { text: "Started", tone: "good" };
   const count = `${serving}/${instances.length}`;
   const tone = serving < instances.length ? "warning" : "good";
   if (!settings.clone.promotable) return { text: `Started ${count}`, tone };
   const isPromoted = locations.some((location) => location.role === "Promoted" && isServing(location));
-  return isPromoted ? { text: `Promoted ${count}`, tone } : { text: `Unpromoted ${count}`, tone: "warning" };
+  if (isPromoted) return { text: `Promoted ${count}`, tone };
+  return { text: `Unpromoted ${count}`, tone: "warning", ...(serving === instances.length && { lacks: "promotion" }) };
 }
 
 const STATE_CHANGES = ["start", "stop", "promote", "demote", "migrate_from"];

@@ -6,8 +6,16 @@ import { formatDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes, isHistoryShown, isNodeShown } from "../filter.js";
-import type { FailedAction, FailureBan, ResourceHistory } from "../history.js";
-import { failedActions, failureBans, nodeHistory, OUTCOME_LABELS, operationName } from "../history.js";
+import {
+  type FailedAction,
+  type FailureBan,
+  failedActions,
+  failureBans,
+  nodeHistory,
+  OUTCOME_LABELS,
+  operationName,
+  type ResourceHistory,
+} from "../history.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, nodeItem, type Style, section, styled } from "./lines.js";

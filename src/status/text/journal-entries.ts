@@ -1,11 +1,11 @@
 /** Describes journal entries in one line each, for `crm history` and the live screen. */
 
-import { failureAttributeResource } from "../../core/cib/failure-attributes.js";
 import { formatVersion } from "../../core/cib/revision.js";
 import { describeSchedulerError, type FencingRecord } from "../../core/cib/status.js";
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
-import type { CommandSummary, DispatchedAction, EventOf, ServingEnd } from "../../core/journal/event.js";
+import type { CommandSummary, DispatchedAction, EventOf } from "../../core/journal/event.js";
 import { describeRolloutEvent } from "../../core/journal/rollout-text.js";
+import { describeServingEnd } from "../../core/journal/serving-text.js";
 import { formatElapsed } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { formatViewId } from "../../core/model/view-id.js";
@@ -225,18 +225,6 @@ function abbreviateList(items: readonly string[]): string {
   return items.length > 4 ? `${items.slice(0, 3).join(", ")} and ${items.length - 3} more` : items.join(", ");
 }
 
-export function describeServingEnd({ reason, resource }: Pick<ServingEnd, "reason" | "resource">): string {
-  const texts = {
-    stopped: `${resource} stopped`,
-    failed: `${resource} failed`,
-    "check-failed": `check ${resource} failed`,
-    "lease-ended": `the lease of ${resource} ended`,
-    "no-server": `all servers behind ${resource} are down`,
-    disabled: `${resource} was disabled or deleted`,
-  };
-  return texts[reason];
-}
-
 function repairText({ resource, what, how, why, tookMs }: EventOf<"repair">): string {
   const outcome = {
     repaired: `restored after ${formatElapsed(tookMs)}`,
@@ -250,11 +238,4 @@ function repairText({ resource, what, how, why, tookMs }: EventOf<"repair">): st
 function elapsedSinceCause({ time, cause }: JournalEntry, findEntry: FindEntry): string {
   const causeEntry = cause && findEntry(cause);
   return causeEntry ? ` after ${formatElapsed(time - causeEntry.time)}` : "";
-}
-
-/** Agents update transient attributes all the time, and a join is listed when the node appears. */
-export function isBookkeeping({ request, names }: CommandSummary): boolean {
-  const isAdministrative = (name: string) =>
-    name === "standby" || name === "maintenance" || failureAttributeResource(name) !== undefined;
-  return request === "redeem-token" || (request === "set-status-attributes" && !names.some(isAdministrative));
 }

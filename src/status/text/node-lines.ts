@@ -13,15 +13,16 @@ import type { DisplayOptions } from "../display-options.js";
 import { filterNodes } from "../filter.js";
 import { hasArmedWatchdog } from "../membership.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
+import { nodeTone, plainPresence } from "../node-condition.js";
 import { formatDate } from "./date.js";
 import { describeFencing } from "./fencing-lines.js";
 import { heading, item, type Line, nodeItem, type Span, type Style, section, styled } from "./lines.js";
 
 export function nodeLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
   const nodes = filterNodes(model, options);
-  const nodesInState = (stateText: string) =>
-    options.detail ? [] : nodes.filter((node) => node.statusText === stateText);
-  const [online, offline] = [nodesInState("online"), nodesInState("OFFLINE")];
+  const grouped = options.detail ? [] : nodes;
+  const online = grouped.filter((node) => plainPresence(node) === "online");
+  const offline = grouped.filter((node) => plainPresence(node) === "offline");
   const listedSeparately = nodes.filter((node) => !online.includes(node) && !offline.includes(node));
   return [
     heading("Node List:"),
@@ -42,7 +43,8 @@ function describeWaits({ state, view, now }: StatusModel): string[] {
   const seconds = (until: number) => Math.ceil((until - now) / 1000);
   const absent = (states: readonly string[]) =>
     view.nodes.flatMap(({ name }) => (states.includes(nodes[name]?.state ?? "unseen") ? name : [])).join(", ");
-  const [unseen, unreachable] = [absent(["unseen"]), absent(["unseen", "lost"])];
+  const unseen = absent(["unseen"]);
+  const unreachable = absent(["unseen", "lost"]);
   const waits: string[] = [];
   if (unseen && startupWaitUntil > now)
     waits.push(`Waiting ${seconds(startupWaitUntil)} s more for ${unseen} to join (dc-deadtime)`);
@@ -74,7 +76,7 @@ export function nodeLabel(node: NodeView, model: BaseStatusModel, options: Displ
 }
 
 export function nodeStateSpan(node: NodeView): Span {
-  return styled(node.statusText, stateStyle(node.statusText));
+  return styled(node.statusText, nodeTone(node));
 }
 
 /** Shows an online node's watchdog state in the detailed display, if the cluster uses watchdog fencing. */
@@ -86,11 +88,6 @@ function watchdogSpans({ name, online }: NodeView, { state }: BaseStatusModel, o
 
 function isLive(model: BaseStatusModel): model is StatusModel {
   return model.state !== undefined;
-}
-
-function stateStyle(stateText: string): Style {
-  if (stateText === "online") return "good";
-  return stateText.startsWith("UNCLEAN") || stateText.startsWith("OFFLINE") ? "bad" : "warning";
 }
 
 /** Explains why the resources of an unclean node have not been recovered yet, or why a node was fenced. */

@@ -6,7 +6,7 @@ import { memberNames } from "../../core/membership/view.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { describeMissingVotes } from "../../core/quorum/missing-votes.js";
-import { votersOf } from "../../core/quorum/quorum.js";
+import { votersOf, votingConfig } from "../../core/quorum/quorum.js";
 import { voteCounts } from "../membership.js";
 import { formatDate } from "./date.js";
 import { underlined } from "./lines.js";
@@ -60,7 +60,7 @@ function witnessFlags({ witness }: ClusterState): string {
 /** The witness's votes are the total minus the votes of the members. */
 function witnessLine({ membership, view }: ClusterState, votes: number, qdeviceColumn: string): string[] {
   if (!membership.quorum.witness) return [];
-  const voters = votersOf(membership);
+  const voters = votersOf(votingConfig(membership));
   const votingMembers = memberNames(view).filter((node) => voters.includes(node));
   const witnessVotes = votes - votingMembers.reduce((sum, node) => sum + (membership.nodes[node]?.votes ?? 0), 0);
   return [`${"0".padStart(10)} ${String(Math.max(0, witnessVotes)).padStart(10)}${qdeviceColumn} Qdevice`];
@@ -72,7 +72,7 @@ function fieldLine(name: string, value: string): string {
 
 function memberLine({ membership, self }: ClusterState, node: NodeName, qdeviceColumn: string): string {
   const { id, votes } = membership.nodes[node] as MembershipNode;
-  const countedVotes = votersOf(membership).includes(node) ? votes : 0;
+  const countedVotes = votersOf(votingConfig(membership)).includes(node) ? votes : 0;
   const label = node === self ? `${node} (local)` : node;
   return `${String(id).padStart(10)} ${String(countedVotes).padStart(10)}${qdeviceColumn} ${label}`;
 }
@@ -94,7 +94,7 @@ export function quorumLines(state: ClusterState): string[] {
   const { requiredVotes } = voteCounts(state);
   const { membership, revision } = state;
   const values = quorumValues(membership.quorum);
-  const voters = votersOf(membership);
+  const voters = votersOf(votingConfig(membership));
   return [
     `quorum: ${state.quorate ? "yes" : "NO"}, ${state.quorumNote}, ${requiredVotes} needed`,
     ...(state.quorate ? [] : [`no quorum: ${describeMissingVotes(state)}`]),

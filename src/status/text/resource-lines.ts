@@ -10,8 +10,15 @@ import { formatAgent } from "../../core/cib/configuration.js";
 import { groupBy } from "../../core/model/collections.js";
 import { compareNames, type NodeName } from "../../core/model/names.js";
 import type { Role } from "../../core/model/role.js";
-import type { ActiveView, CloneView, GroupView, InstanceView, ResourceView } from "../../core/scheduler/current.js";
-import { instanceFlags, instanceViews } from "../../core/scheduler/current.js";
+import {
+  type ActiveView,
+  type CloneView,
+  type GroupView,
+  type InstanceView,
+  instanceFlags,
+  instanceViews,
+  type ResourceView,
+} from "../../core/scheduler/current.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterResources } from "../filter.js";
 import { isUnreachable } from "../membership.js";

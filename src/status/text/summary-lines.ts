@@ -6,6 +6,7 @@ import { clockSkews } from "../clocks.js";
 import type { DisplayOptions, Section } from "../display-options.js";
 import { etcdProblems } from "../etcd.js";
 import { assessClusterFencing } from "../fencing-readiness.js";
+import { distinctMismatches } from "../mismatches.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
 import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "../protection.js";
 import { resourceCounts } from "../resources.js";
@@ -24,7 +25,7 @@ export function summaryLines(model: StatusModel, options: DisplayOptions): Line[
     ...ifShown("times", () => timeLines(model)),
     ...ifShown("counts", () => countLines(model)),
     ...ifShown("options", () => optionLines(model)),
-    ...ifShown("dc", () => warningLines(model)),
+    ...ifShown("dc", () => warningLines(model, options)),
     ...ifShown("dc", () => witnessLines(model, options.detail)),
   ];
   return items.length > 0 ? [heading("Cluster Summary:"), ...items] : [];
@@ -77,25 +78,34 @@ function optionLines({ view }: StatusModel): Line[] {
 }
 
 /** Renders cluster-wide warnings and the fencing readiness. */
-function warningLines(model: StatusModel): Line[] {
-  const { state, view } = model;
+function warningLines(model: StatusModel, { followsVerdict }: DisplayOptions): Line[] {
+  const { state } = model;
+  const votes = followsVerdict ? state.quorumNote : describeMissingVotes(state);
   const { schedulerError } = state.status;
   const fencing = assessClusterFencing(model);
   return [
-    ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${describeMissingVotes(state)}`, "bad"))]),
+    ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${votes}`, "bad"))]),
     ...(schedulerError === undefined ? [] : [item(1, styled(describeSchedulerError(schedulerError), "bad"))]),
     ...(fencing === undefined ? [] : [item(1, "Fencing: ", styled(fencing.text, fencing.style))]),
     ...twoNodeNotes(model).map((note) => item(1, note)),
+    ...stallLines(model),
+    ...(followsVerdict ? [] : problemLines(model)),
+  ];
+}
+
+/** The warnings that the verdict has in the same words. */
+function problemLines(model: StatusModel): Line[] {
+  const { state, view } = model;
+  return [
     ...twoNodeWarnings(model).map((warning) => item(1, styled(warning, "warning"))),
     ...protectionWarnings(view).map((warning) => item(1, styled(warning, "warning"))),
     ...resourcesLeftRunning(view).map((each) =>
       item(1, styled(describeLeftRunning(each), each.isWaiting ? "bad" : "warning")),
     ),
-    ...stallLines(model),
     ...clockSkews(state).map(({ text }) => item(1, styled(text, "warning"))),
     ...keyRotationWarnings(model.state).map((warning) => item(1, styled(warning, "warning"))),
     ...etcdProblems(state).map((problem) => item(1, styled(problem, "bad"))),
-    ...(state.mismatches ?? []).map(({ message }) => item(1, styled(message, "bad"))),
+    ...distinctMismatches(state).map(({ message }) => item(1, styled(message, "bad"))),
     ...(model.state.faults ?? []).map(({ message }) => item(1, styled(message, "bad"))),
   ];
 }

@@ -6,8 +6,14 @@ import { describeExitCode } from "../../core/model/ocf.js";
 import { element, type XmlElement } from "../../formats/xml/element.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes, isNodeShown } from "../filter.js";
-import type { FailedAction, ResourceHistory } from "../history.js";
-import { failedActions, nodeHistory, OUTCOME_LABELS, operationName } from "../history.js";
+import {
+  type FailedAction,
+  failedActions,
+  nodeHistory,
+  OUTCOME_LABELS,
+  operationName,
+  type ResourceHistory,
+} from "../history.js";
 import type { StatusModel } from "../model.js";
 import { formatDate, formatUtcTimestamp } from "../text/date.js";
 

@@ -8,7 +8,8 @@ const DAY = new Intl.DateTimeFormat(undefined, { month: "short", day: "numeric" 
 
 /** For tables: the time today, the day and minute within this year, and otherwise the date. */
 export function formatShortTime(time: number): string {
-  const [date, now] = [new Date(time), new Date()];
+  const date = new Date(time);
+  const now = new Date();
   if (date.toDateString() === now.toDateString()) return TIME.format(time);
   return date.getFullYear() === now.getFullYear() ? `${DAY.format(time)} ${MINUTE.format(time)}` : DATE.format(time);
 }

@@ -16,6 +16,7 @@ import { Incidents } from "./incidents.js";
 import { Links, Nodes } from "./nodes.js";
 import { Resources } from "./resources.js";
 import type { Selection } from "./selection.js";
+import { Services } from "./services.js";
 import { ThemeSwitch } from "./theme.js";
 import { Tickets } from "./tickets.js";
 import { Verdict, verdictWord } from "./verdict.js";
@@ -45,6 +46,7 @@ function App() {
         {overview && (
           <div class={isStale ? "columns stale" : "columns"}>
             <div class="column">
+              <Services overview={overview} select={select} isStale={isStale} />
               <Nodes traffic={proxies} overview={overview} select={select} isStale={isStale} />
               <Resources overview={overview} select={select} isStale={isStale} />
               <Checks overview={overview} select={select} isStale={isStale} />

@@ -16,6 +16,7 @@ import {
   name,
   number,
   optional,
+  optionalItems,
   record,
   strict,
   text,
@@ -29,7 +30,7 @@ import { journalEntry } from "./journal.js";
 import { chunk, chunkRef, fileUpdate, managedFiles, nodeFile } from "./managed-files.js";
 import { etcdOptions, ticketOptions } from "./membership-config.js";
 import { operationSpec } from "./operations.js";
-import { revision } from "./revision.js";
+import { appliedFile, revision } from "./revision.js";
 import { fencingAction } from "./status.js";
 
 const promoted = enumeration(enums.Role, ["Promoted"]);
@@ -59,8 +60,20 @@ const requestBody = union<RequestBody>({
   "get-state": {},
   "get-history": {},
   "get-journal": { since: optional(number), limit: optional(number) },
-  "replace-configuration": { configuration, base: optional(revisionVersion), comment: text },
-  "restore-backup": { configuration, secrets: dictionary(stringMap), files: optional(managedFiles), comment: text },
+  "replace-configuration": {
+    configuration,
+    base: optional(revisionVersion),
+    applied: optional(appliedFile),
+    secrets: optionalItems(dictionary(stringMap)),
+    comment: text,
+  },
+  "restore-backup": {
+    configuration,
+    secrets: dictionary(stringMap),
+    files: optional(managedFiles),
+    applied: optional(appliedFile),
+    comment: text,
+  },
   "confirm-configuration": { version: revisionVersion, epoch: count },
   edit: { edit, comment: text },
   "change-secret": {
@@ -90,6 +103,7 @@ const requestBody = union<RequestBody>({
   "change-membership": { edits: list(membershipEdit), force: flag, comment: text },
   "switch-ticket": { ticket: text, site: text, force: flag },
   "cancel-wait-for-all": {},
+  "force-quorum": { nodes: list(text), comment: text },
   "get-join-tokens": {},
   "inspect-host": { node: text, task: enumeration(enums.HostTask, HOST_QUERIES), subject: text },
   "change-host": { node: text, task: enumeration(enums.HostTask, HOST_CHANGES), subject: text },

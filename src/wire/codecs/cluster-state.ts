@@ -46,6 +46,7 @@ export const clusterState = record<ClusterState>({
       }),
     ),
   ),
+  isJoining: optional(flag),
   stalls: list(
     record<StallReport>({ node: text, lateMs: number, time: number, tokenMs: number, suggestedTokenMs: number }),
   ),

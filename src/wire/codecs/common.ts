@@ -7,7 +7,7 @@ import type { Member, View } from "../../core/membership/view.js";
 import { REFUSAL_CODES } from "../../core/model/refusal.js";
 import type { Timing } from "../../core/model/timing.js";
 import type { ViewId } from "../../core/model/view-id.js";
-import { type Codec, count, dictionary, enumeration, list, name, number, record, text } from "../codec.js";
+import { type Codec, count, dictionary, enumeration, list, name, number, optional, record, text } from "../codec.js";
 
 export const stringMap: Codec<Values> = dictionary(text);
 
@@ -23,7 +23,7 @@ export const member = record<Member>({ node: name, incarnation: count });
 
 export const view = record<View>({ id: viewId, members: list(member) });
 
-export const revisionVersion = record<RevisionVersion>({ epoch: count, number: count });
+export const revisionVersion = record<RevisionVersion>({ generation: optional(count), epoch: count, number: count });
 
 export const role = enumeration(enums.Role, ["Stopped", "Started", "Unpromoted", "Promoted"]);
 

@@ -1,7 +1,14 @@
 /** Codecs for cluster keys and join tokens (proto/revision.proto). */
-import type { ClusterKeys, Credentials, JoinTokenInfo, JoinTokenRecord } from "../../core/cib/credentials.js";
+import type {
+  AdmissionRecord,
+  ClusterKeys,
+  Credentials,
+  JoinTokenInfo,
+  JoinTokenRecord,
+} from "../../core/cib/credentials.js";
 import type { CredentialChange } from "../../core/protocol/client-api.js";
-import { count, flag, list, number, optional, record, text, union } from "../codec.js";
+import { count, flag, list, number, optional, optionalItems, record, text, union } from "../codec.js";
+import { quorumOptions } from "./membership-config.js";
 
 const publicFields = { id: text, author: text, expires: number, maxUses: count, usedBy: list(text) };
 
@@ -11,6 +18,9 @@ export const credentials = record<Credentials>({
   tokens: list(record<JoinTokenRecord>({ ...publicFields, secret: text, created: number, pending: list(text) })),
   keys: optional(
     record<ClusterKeys>({ current: text, next: optional(text), previous: optional(text), retired: list(text) }),
+  ),
+  admissions: optionalItems(
+    list(record<AdmissionRecord>({ node: text, addresses: list(text), quorumBefore: optional(quorumOptions) })),
   ),
   rotationRequested: flag,
   excluded: list(text),

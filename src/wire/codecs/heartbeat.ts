@@ -1,8 +1,7 @@
 /** Codecs for heartbeats (proto/heartbeat.proto). */
 
 import * as enums from "#enums";
-import type { NodeFault } from "../../core/membership/faults.js";
-import { FAULT_KINDS } from "../../core/membership/faults.js";
+import { FAULT_KINDS, type NodeFault } from "../../core/membership/faults.js";
 import type {
   Absence,
   DownLinks,
@@ -71,12 +70,13 @@ export const heartbeat = record<Heartbeat>({
       requiredLevel: optional(count),
       tokenMs: optional(number),
       timing: optional(timing),
-      hasWrongKeyFile: optional(flag),
+      keyFileProblem: optional(publicText),
       fileDigest: optional(text),
       fileProblem: optional(publicText),
       gateProblem: optional(text),
       etcdProblem: optional(text),
       bootId: optional(count),
+      heardGeneration: optional(count),
     }),
   ),
 });

@@ -39,7 +39,7 @@ export interface JoinWelcome {
   readonly cluster: string;
   /** The cluster key. */
   readonly key: Uint8Array;
-  /** Identifies earlier keys of this cluster, so that an outdated key file can be replaced safely. */
+  /** Identifies earlier keys of this cluster, so that a daemon of another cluster with the same name is not stopped. */
   readonly knownKeyIds: readonly string[];
   readonly tokenMs: Millis;
   readonly port: number;

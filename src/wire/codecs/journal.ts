@@ -96,7 +96,14 @@ const event = union<JournalEvent>({
     why: text,
     uneventfulMonitors: count,
   },
-  revision: { version: revisionVersion, author: text, comment: text, time: number, orphaned: flag },
+  revision: {
+    version: revisionVersion,
+    author: text,
+    comment: text,
+    time: number,
+    orphaned: flag,
+    deleted: optionalItems(list(text)),
+  },
   fencing: { record: fencingRecord },
   command: {
     author: text,

@@ -48,7 +48,7 @@ export const etcdOptions = record<EtcdOptions>({
 
 export const ticketOptions = record<TicketOptions>({ leaseMs: number, preferredSite: optional(text) });
 
-const quorumOptions = record<QuorumOptions>({
+export const quorumOptions = record<QuorumOptions>({
   expectedVotes: optional(count),
   twoNode: flag,
   waitForAll: flag,
@@ -61,7 +61,13 @@ const quorumOptions = record<QuorumOptions>({
 export const membershipConfig = record<MembershipConfig>({
   nodes: dictionary(record<MembershipNode>({ id: number, addresses: list(text), votes: count })),
   quorum: quorumOptions,
-  adjustments: optional(record<QuorumAdjustments>({ voters: optional(nameList), tieBreaker: optional(text) })),
+  adjustments: optional(
+    record<QuorumAdjustments>({
+      voters: optional(nameList),
+      tieBreaker: optional(text),
+      confirmedOff: optional(nameList),
+    }),
+  ),
   etcd: optional(etcdOptions),
   tickets: optionalItems(dictionary(ticketOptions)),
 });

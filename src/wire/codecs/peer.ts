@@ -41,6 +41,7 @@ import { fenceAgentResult, fenceAgentSpec, operationSpec } from "./operations.js
 import { revision } from "./revision.js";
 import {
   addressFindings,
+  alertFailures,
   checkResults,
   clusterStatus,
   fencingRecord,
@@ -127,6 +128,7 @@ const sentMessage = union<SentMessage>({
     problems: readinessProblems,
     addresses: addressFindings,
     checks: checkResults,
+    alerts: alertFailures,
     round: count,
   },
   "check-readiness": { view: viewId, round: count },
@@ -161,7 +163,7 @@ const sentMessage = union<SentMessage>({
   "change-status": { view: viewId, number: count, changes: list(statusChange) },
   "write-revision": { view: viewId, number: count, revision },
   recovered: { view: viewId, number: count },
-  acknowledge: { view: viewId, number: count, error: text },
+  acknowledge: { view: viewId, number: count, error: text, isInDoubt: optional(flag) },
   execute: { view: viewId, callId: count, operation: operationSpec, expectedRc: number, digest: text },
   "run-preflight": { view: viewId, preflight },
   "preflight-result": { view: viewId, id: text, problem: text },
@@ -216,7 +218,8 @@ export const peerMessage: Codec<PeerMessage> = {
 /** Rethrows the original error if the message has no readable envelope. */
 function decodeUnreadable(wire: unknown, error: DecodeError): PeerMessage {
   try {
-    const [message, reason] = [envelope.fromWire(wire), error.message];
+    const message = envelope.fromWire(wire);
+    const reason = error.message;
     if (message.kind === "request") return { ...message, kind: "unreadable-request", reason };
     const { revision: header, ...rest } = message;
     return { ...rest, kind: "unreadable-revision", version: header.version, reason };

@@ -1,18 +1,21 @@
 /** Codecs for revisions, on the wire and on disk (proto/revision.proto). */
 
-import type { PendingChange, Revision } from "../../core/cib/revision.js";
-import { count, dictionary, flag, number, optional, optionalItems, record, strict, text } from "../codec.js";
+import type { AppliedFile, PendingChange, Revision } from "../../core/cib/revision.js";
+import { count, dictionary, flag, list, number, optional, optionalItems, record, strict, text } from "../codec.js";
 import { revisionVersion, stringMap, timing } from "./common.js";
 import { configuration } from "./configuration.js";
 import { credentials } from "./credentials.js";
 import { managedFiles } from "./managed-files.js";
 import { membershipConfig } from "./membership-config.js";
 
+export const appliedFile = record<AppliedFile>({ declared: list(text), digests: list(text), time: number });
+
 const pendingChange = record<PendingChange>({
   comment: text,
   configuration,
   secrets: optionalItems(dictionary(stringMap)),
   files: optional(managedFiles),
+  applied: optional(appliedFile),
 });
 
 export const revision = strict(
@@ -34,6 +37,7 @@ export const revision = strict(
     secrets: optionalItems(dictionary(stringMap)),
     credentials: optional(credentials),
     files: optional(managedFiles),
+    applied: optional(appliedFile),
     pending: optional(pendingChange),
   }),
 );

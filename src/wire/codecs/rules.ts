@@ -1,8 +1,20 @@
 /** Codecs for rules and attribute sets (proto/rules.proto). */
 import * as enums from "#enums";
 import type { AttributeSet, Condition, Rule } from "../../core/cib/configuration.js";
-import type { Codec, FieldCodecs } from "../codec.js";
-import { enumeration, lazy, list, number, optional, optionalItems, record, text, union, variant } from "../codec.js";
+import {
+  type Codec,
+  enumeration,
+  type FieldCodecs,
+  lazy,
+  list,
+  number,
+  optional,
+  optionalItems,
+  record,
+  text,
+  union,
+  variant,
+} from "../codec.js";
 import { role, stringMap } from "./common.js";
 
 export const spelling = optionalItems(stringMap);

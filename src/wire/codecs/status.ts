@@ -1,8 +1,16 @@
 /** Codecs for the status section of the CIB (proto/status.proto). */
 
 import * as enums from "#enums";
-import type { CheckResult } from "../../core/cib/check-results.js";
-import type { FileReport, MachineFacts, NodeConditions, RolloutVerdict, SbdDaemon } from "../../core/cib/conditions.js";
+import { BACKEND_TRENDS } from "../../core/cib/backend-attributes.js";
+import type { CheckEvidence, CheckResult } from "../../core/cib/check-results.js";
+import type {
+  AlertFailure,
+  FileReport,
+  MachineFacts,
+  NodeConditions,
+  RolloutVerdict,
+  SbdDaemon,
+} from "../../core/cib/conditions.js";
 import type { ReadinessProblem } from "../../core/cib/readiness.js";
 import type {
   ClusterStatus,
@@ -84,6 +92,7 @@ export const checkResults = dictionary(
     reason: publicText,
     output: optional(text),
     attribute: optional(record<NonNullable<CheckResult["attribute"]>>({ name: text, value: number })),
+    evidence: optional(record<CheckEvidence>({ series: number, after: list(text) })),
   }),
 );
 
@@ -107,14 +116,18 @@ export const machineFacts = record<MachineFacts>({
   ),
 });
 
+export const alertFailures = optionalItems(list(record<AlertFailure>({ alert: text, reason: text })));
+
 export const nodeConditions = record<NodeConditions>({
   readiness: readinessProblems,
   outdated: readinessProblems,
   addresses: addressFindings,
   checks: checkResults,
+  backends: optionalItems(dictionary(enumeration(enums.BackendTrend, BACKEND_TRENDS))),
   files: optional(fileReport),
   installing: optional(text),
   machine: optional(machineFacts),
+  alerts: alertFailures,
 });
 
 export const nodeStatus: Codec<NodeStatus> = record<Live<NodeStatus>>({
@@ -147,6 +160,7 @@ export const fencingRecord = record<FencingRecord>({
   until: optional(number),
   seen: optional(flag),
   tookMs: optional(number),
+  interrupted: optional(flag),
   cause: optional(publicText),
 });
 

@@ -53,6 +53,7 @@ export const witnessFrame = union<WitnessFrame>({
     retryMs: number,
     longestLeaseMs: optional(number),
     holderEpoch: optional(count),
+    otherNodes: optional(nameList),
     reason: text,
     claimAcknowledged: optional(flag),
     otherClaims: optionalItems(list(record<RemainingClaim>({ node: name, leftMs: number }))),

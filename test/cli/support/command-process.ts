@@ -60,6 +60,11 @@ export class CommandProcess {
     return { stdout, stderr, exitCode };
   }
 
+  /** Like Ctrl-C. */
+  interrupt(): void {
+    this.child.kill("SIGINT");
+  }
+
   /** Waits for the end of the process, so that its CPU time counts as the test's. */
   async close(): Promise<void> {
     this.child.ref();

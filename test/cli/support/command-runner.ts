@@ -29,6 +29,10 @@ export class CommandRunner {
     return this.child.run({ tool, argv }, stopWhen);
   }
 
+  interrupt(): void {
+    this.child.interrupt();
+  }
+
   async close(): Promise<void> {
     await this.child.close();
     await rm(this.folder, { recursive: true, force: true });

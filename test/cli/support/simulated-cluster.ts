@@ -1,7 +1,7 @@
 /**
  * A simulated three-node cluster behind a real IPC socket, so that commands talk to the production core.
  *
- * Virtual time runs 40 times as fast as real time, but only while a client or the test reads the state. Call
+ * Virtual time runs up to 40 times as fast as real time, but only while a client or the test reads the state. Call
  * `settle` to complete the effects of a command.
  */
 
@@ -31,6 +31,8 @@ const NODES = ["lb1", "lb2", "lb3"];
 const LOCAL_NODE = "lb1";
 const TICK_MS = 10;
 const VIRTUAL_MS_PER_TICK = 400;
+/** At full speed, the heartbeats of an idle cluster would take a whole core while a command watches it. */
+const IDLE_VIRTUAL_MS_PER_TICK = 20;
 /** A subscriber reads the state every 50 ms, and so keeps the clock running. */
 const TICKS_AFTER_READ = 10;
 /** The limit, in virtual time, for a request or for becoming idle. */
@@ -156,7 +158,8 @@ export class SimulatedCluster {
   }
 
   private tick(): void {
-    if (this.ticksLeft-- > 0) this.runFor(VIRTUAL_MS_PER_TICK);
+    if (this.ticksLeft-- > 0)
+      this.runFor(this.scenario.world.isBusy() ? VIRTUAL_MS_PER_TICK : IDLE_VIRTUAL_MS_PER_TICK);
   }
 
   private submit(request: Request, client: Client): void {

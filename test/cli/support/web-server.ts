@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import type { TestContext } from "node:test";
 import { eventually } from "../../lab/support/eventually.js";
@@ -38,5 +39,16 @@ export async function startWeb(context: TestContext, socket: string, ...args: re
     const response = await open(path, options);
     return { status: response.statusCode, headers: response.headers, body: await text(response) };
   };
-  return { child, port, open, get, waitForLog, log: () => log };
+  /** The first event of the dashboard's stream. */
+  const firstEvent = async (): Promise<string> => {
+    const stream = await open("/api/v1/stream");
+    try {
+      for await (const line of createInterface(stream).on("error", () => undefined))
+        if (line.startsWith("data: ")) return line;
+      throw new Error("the stream ended without an event");
+    } finally {
+      stream.destroy();
+    }
+  };
+  return { child, port, open, get, firstEvent, waitForLog, log: () => log };
 }

@@ -42,7 +42,8 @@ export function thirdPartyAgents(): readonly AgentName[] {
 
 /** Creates an executor with the daemon's paths. The caller must have a private /run and /var. */
 export function privateExecutor(): Executor {
-  const [runDirectory, stateDirectory] = ["/run/quorate", "/var/lib/quorate"];
+  const runDirectory = "/run/quorate";
+  const stateDirectory = "/var/lib/quorate";
   const ignore = () => undefined;
   const listeners = { processGone: ignore, addressGone: ignore, handoverData: ignore, warn: ignore };
   return new Executor({ runDirectory, stateDirectory, socket: `${runDirectory}/quorated.sock` }, listeners);

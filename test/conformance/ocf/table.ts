@@ -10,7 +10,9 @@ export function formatSurvey(findings: readonly AgentFinding[]): readonly string
   ]);
   const count = (kind: Verdict) => findings.filter(({ verdict }) => verdict === kind).length;
   const parsed = findings.filter(({ metadata }) => metadata.kind === "metadata").length;
-  const [all, valid, rejected] = [findings.length, count("valid"), count("rejected")];
+  const all = findings.length;
+  const valid = count("valid");
+  const rejected = count("rejected");
   return [
     ...alignedLines([["agent", "meta-data", "verdict", "validate-all"], ...rows]),
     "",

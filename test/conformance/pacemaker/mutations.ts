@@ -144,7 +144,9 @@ function withConstraint(constraints: XmlElement, random: Random, cib: XmlElement
   if (resources.length < 2 || nodes.length === 0) return constraints;
   const [one = "", other = ""] = [0, 1].map(() => random.pick(resources).attributes.id);
   if (one === other) return constraints;
-  const [id, score, node = ""] = [newId(random), random.pick(SCORES), random.pick(nodes).attributes.uname];
+  const id = newId(random);
+  const score = random.pick(SCORES);
+  const node = random.pick(nodes).attributes.uname ?? "";
   const constraint = random.pick([
     element("rsc_location", { id, rsc: one, node, score }),
     element("rsc_colocation", { id, rsc: one, "with-rsc": other, score }),

@@ -23,7 +23,7 @@ test("crm_mon handles keys, an action and a resize in an 80x24 terminal", { skip
   context.after(() => Promise.all([terminal.close(), daemon.close()]));
   await terminal.waitFor(/^ HEALTHY {2}web · quorum 3 of 3 votes · DC lb1.*vip +● Started +lb1 .*lb2 ready/s);
 
-  terminal.press("Down", "a");
+  terminal.press("Tab", "Down", "a");
   await terminal.waitFor(/1 {2}crm node standby lb2/);
   terminal.press("1", "y");
   await terminal.waitFor(/standby node lb2/);
@@ -37,7 +37,7 @@ test("crm_mon handles keys, an action and a resize in an 80x24 terminal", { skip
   );
 
   terminal.press("Escape");
-  terminal.resize(60, 12);
+  terminal.resize(60, 15);
   await terminal.waitFor(/RESOURCE.* \d-\d\/5\n/);
   terminal.resize(140, 40);
   await terminal.waitFor(/AGENT.*ocf:quorate:haproxy/s);
@@ -46,13 +46,14 @@ test("crm_mon handles keys, an action and a resize in an 80x24 terminal", { skip
 });
 
 test("an idle screen in plain ASCII repaints only the clock, and reconnects", { skip }, async (context) => {
-  const [socket, painted] = [join(directory, "socket"), join(directory, "painted")];
+  const socket = join(directory, "socket");
+  const painted = join(directory, "painted");
   const first = await cannedDaemon(clusterState());
   const second = await cannedDaemon(clusterState({ state: { quorumNote: publicText`back again` } }));
   symlinkSync(first.socket, socket);
   const terminal = new Tmux(join(directory, "idle"), `LC_ALL=C NO_COLOR=1 QUORATE_SOCKET=${socket} ${CRM_MON}`);
   context.after(() => Promise.all([terminal.close(), first.close(), second.close()]));
-  const screen = await terminal.waitFor(/HEALTHY.*>lb1 .*\* online.*\? help/s);
+  const screen = await terminal.waitFor(/HEALTHY.*>g-web .*\* online.*\? help/s);
   assert.doesNotMatch(screen, /[^ -~\n]/);
   const beganMs = performance.now();
   terminal.run("pipe-pane", `cat > ${painted}`);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { chmodSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { NO_REVISION } from "../../../src/core/cib/history.js";
 import type { MembershipConfig } from "../../../src/core/cib/membership-config.js";
@@ -82,4 +82,27 @@ test("a deleted file is reported as missing", async (context) => {
   rmSync(path);
   await commit();
   assert.match(problems().at(-1) ?? "", /is missing.*restore it from \S+quorate.yaml.last-valid/);
+});
+
+test("a file that others can write is reported, and neither copied nor rewritten", async (context) => {
+  const text = print(membershipConfig("lb1"));
+  const { path, commit, problems } = watch(context, text);
+  await commit();
+  chmodSync(path, 0o666);
+  writeFileSync(path, `${text}log: debug\n`);
+  await commit(membershipConfig("lb1 lb2 lb3"));
+  assert.match(problems().at(-1) ?? "", /has no effect.*chmod go-w \S+real.yaml/);
+  assert.equal(readFileSync(`${path}.last-valid`, "utf8"), text);
+  assert.doesNotMatch(readFileSync(path, "utf8"), /lb2/);
+});
+
+test("a password is reported while others can read it", async (context) => {
+  const setup = "setup:\n  - address: { vip: 198.18.0.100, check: 'http://me:hunter2@127.0.0.1/' }\n";
+  const { path, commit, problems } = watch(context, print(membershipConfig("lb1")) + setup);
+  chmodSync(dirname(path), 0o755);
+  for (const mode of [0o644, 0o600]) {
+    chmodSync(path, mode);
+    await commit();
+    assert.equal(problems().at(-1)?.includes("has a password"), mode === 0o644);
+  }
 });

@@ -373,3 +373,18 @@ test("only a daemon whose cluster uses etcd starts etcd-worker and loads the etc
   );
   assert.deepEqual(withEtcd, { startsWorker: true, loadsClient: true });
 });
+
+test("files that others can write are refused, but a node that has crashed returns without them", async (context) => {
+  const setup = await setUpNode(context);
+  chmodSync(setup.config, 0o666);
+  const refused = await quorated(context, ["--config", setup.config]).exited;
+  assert.equal(refused.code, 78);
+  assert.match(refused.output, /chmod go-w/);
+  chmodSync(setup.config, 0o644);
+  const first = await startDaemon(context, setup);
+  while (!existsSync(`${setup.config}.last-valid`)) await delay(20);
+  first.child.kill("SIGKILL");
+  await first.exited;
+  for (const file of [setup.config, join(setup.directory, "key")]) chmodSync(file, 0o666);
+  await startDaemon(context, setup, "has no effect, because users other than root");
+});

@@ -118,7 +118,8 @@ test("a rebuild replaces the bundle and leaves no extra files", (context) => {
 
 test("a code cache is used only with the bundle that it was made from", (context) => {
   const fixture = createProject(context);
-  const [bundle, cache] = [fixture.at("dist/bundles/crm.cjs"), fixture.at("dist/bundles/crm.cjs.cache")];
+  const bundle = fixture.at("dist/bundles/crm.cjs");
+  const cache = fixture.at("dist/bundles/crm.cjs.cache");
   fixture.bundle();
   const firstCache = readFileSync(cache);
   // The digest and the length stay the same, so only the cache can still know the old word.
@@ -131,6 +132,23 @@ test("a code cache is used only with the bundle that it was made from", (context
   for (const unusable of [firstCache, thirdCache.subarray(0, 200), ""]) {
     writeFileSync(cache, unusable);
     assert.equal(fixture.run("crm").stdout, "third");
+  }
+});
+
+test("the daemon and its executor use their code caches, although they change V8's flags", (context) => {
+  const fixture = createProject(context);
+  const body = '{ console.log("first"); return 0; }';
+  fixture.write("dist/src/daemon/main.js", `export function quorated() ${body}`);
+  fixture.write("dist/src/daemon/executor/executor-worker.js", `export function runExecutorWorker() ${body}`);
+  fixture.bundle();
+  const commandLines = {
+    quorated: [fixture.at("bin/quorated.js")],
+    "executor-worker": ["--max-old-space-size=100", fixture.at("bin/tool.js"), "executor-worker"],
+  };
+  for (const [name, args] of Object.entries(commandLines)) {
+    const bundle = fixture.at(`dist/bundles/${name}.cjs`);
+    writeFileSync(bundle, readFileSync(bundle, "utf8").replace('"first"', '"other"'));
+    assert.equal(execFileSync(process.execPath, args, { encoding: "utf8" }), "first\n", name);
   }
 });
 

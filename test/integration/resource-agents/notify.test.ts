@@ -12,7 +12,8 @@ let log: string;
 
 beforeEach(() => {
   agent = new AgentUnderTest("notify");
-  [script, log] = [join(agent.directory, "script"), join(agent.directory, "log")];
+  script = join(agent.directory, "script");
+  log = join(agent.directory, "log");
   writeFileSync(script, `#!/bin/sh\necho "$*" >>${log}\nexit 1\n`, { mode: 0o755 });
 });
 afterEach(() => agent.dispose());
@@ -33,6 +34,14 @@ test("each change of state is reported once, with keepalived's arguments", async
     logLines(),
     ["BACKUP", "MASTER", "BACKUP", "STOP"].map((state) => `first INSTANCE VI ${state} 110`),
   );
+});
+
+test("a recurring monitor leaves a promoted instance in the state MASTER", async () => {
+  assert.deepEqual(
+    await exitCodes("start promote monitor", { any: script, subject: "VI", priority: "1", CRM_meta_interval: "2000" }),
+    [0, 0, 8],
+  );
+  assert.deepEqual(logLines(), ["VI BACKUP 1", "VI MASTER 1"]);
 });
 
 test("a failing check or a missing interface turns BACKUP into FAULT", async () => {

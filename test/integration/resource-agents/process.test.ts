@@ -179,7 +179,8 @@ function sharedDirectory(subject: AgentUnderTest): string {
 
 test("does not write through links that another user can have planted", () =>
   withProcess({ command: "sh -c 'echo written; exec sleep 1000'" }, async (subject) => {
-    const [shared, victim] = [sharedDirectory(subject), join(subject.directory, "victim")];
+    const shared = sharedDirectory(subject);
+    const victim = join(subject.directory, "victim");
     writeFileSync(victim, "precious");
     for (const name of ["log", "pid", "pid.new"]) symlinkSync(victim, join(shared, name));
     symlinkSync(subject.directory, join(shared, "up"));
@@ -213,3 +214,28 @@ test(
       assert.ok(!existsSync(`${shared}/root`));
     }),
 );
+
+test(
+  "root's private environment file takes effect only for the user",
+  { skip: process.getuid?.() !== 0 && "needs root" },
+  () =>
+    withProcess({ command: "sleep 1000", user: "nobody" }, async (subject) => {
+      chmodSync(subject.directory, 0o755);
+      const shared = sharedDirectory(subject);
+      const envfile = join(subject.directory, "env");
+      writeFileSync(`${shared}/setpriv`, "#!/bin/sh\nexit 9\n", { mode: 0o755 });
+      writeFileSync(envfile, `PATH=${shared}:$PATH\nREADER=$(id -un)\n`, { mode: 0o600 });
+      const check = '[ "$(printenv READER)" = nobody ] && [ ! -e /dev/fd/3 ] && ! env | grep OCF_RESKEY';
+      for (const action of ["start", "monitor"]) assert.equal((await subject.run(action, { envfile, check })).rc, 0);
+    }),
+);
+
+test("root does not run an environment file that another user can change", () =>
+  withProcess({ command: "sleep 1000", check: "true" }, async (subject) => {
+    const envfile = `${sharedDirectory(subject)}/env`;
+    writeFileSync(envfile, `touch ${envfile}.ran\n`);
+    assert.equal((await subject.run("start", { envfile })).rc, 5);
+    await subject.run("start");
+    assert.equal((await subject.run("monitor", { envfile })).rc, 190);
+    assert.ok(!existsSync(`${envfile}.ran`));
+  }));

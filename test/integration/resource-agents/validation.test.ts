@@ -35,7 +35,7 @@ const cases: readonly Case[] = [
   { agent: "vip", params: { ip, conflict_wait: "soon" }, rc: 6, reason: /parameter conflict_wait: 'soon'/ },
   { agent: "vip", params: { ip, nic: "../x" }, rc: 6, reason: /parameter nic: '..\/x'/ },
   { agent: "ping", params: {}, rc: 6, reason: /parameter host_list is required/ },
-  { agent: "ping", params: { host_list: "lo", dampen: "soon" }, rc: 6, reason: /parameter dampen: 'soon'/ },
+  { agent: "ping", params: { host_list: "lo", dampen: "soon" }, rc: 6, reason: /parameter dampen 'soon'/ },
   { agent: "process", params: {}, rc: 6, reason: /parameter command is required/ },
   { agent: "process", params: { command: "/no/such" }, rc: 5, reason: /parameter command: \/no\/such was not found/ },
   {

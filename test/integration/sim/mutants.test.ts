@@ -20,6 +20,7 @@ it("each invariant has a mutant", () => {
   assert.deepEqual([...new Set(MUTANTS.map(({ invariant }) => invariant))].sort(), [
     "S1",
     "S10",
+    "S12",
     "S2",
     "S3",
     "S4",

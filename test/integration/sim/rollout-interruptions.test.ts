@@ -6,7 +6,8 @@ import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
 import { runScenario } from "../../../sim/scenario/run.js";
 
 /** The rollout takes about 200 ms, of which a reload takes 30. Each interruption starts at another offset. */
-const [DURATION_MS, STEP_MS] = [220, 30];
+const DURATION_MS = 220;
+const STEP_MS = 30;
 
 const INTERRUPTIONS: Readonly<Record<string, string>> = {
   "the DC, which has the address, loses power": "crash alpha",

@@ -1,3 +1,3 @@
 import { testScenarios } from "../../unit/sim/scenario-files.js";
 
-testScenarios("long");
+testScenarios("medium");

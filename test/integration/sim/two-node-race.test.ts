@@ -8,8 +8,9 @@ import { productionCore } from "../../../sim/node-core.js";
 import { Random } from "../../../sim/random.js";
 import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
 import { runScenario } from "../../../sim/scenario/run.js";
+import { sampled } from "../../runner/sample.js";
 
-const RACES = 100;
+const RACES = sampled(100);
 const NODES = ["alpha", "beta"] as const;
 
 interface Race {

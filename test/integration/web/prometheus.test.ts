@@ -12,8 +12,7 @@ import { type TestContext, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { parse, stringify } from "yaml";
 import { PUBLIC_PROJECTION, projectState } from "../../../src/core/access/projection.js";
-import type { NodeConditions } from "../../../src/core/cib/conditions.js";
-import { NO_CONDITIONS } from "../../../src/core/cib/conditions.js";
+import { NO_CONDITIONS, type NodeConditions } from "../../../src/core/cib/conditions.js";
 import type { Values } from "../../../src/core/cib/configuration.js";
 import { NO_FILES } from "../../../src/core/cib/managed-files.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
@@ -70,7 +69,8 @@ function site(
     author: "",
     time: 0,
   };
-  const healthy = { ...NO_CONDITIONS, files: { installed: { [PATH]: "r" }, drift: {} } };
+  const checks = { haproxy: { state: "passing", since: NOW, reason: publicText`connected` } };
+  const healthy = { ...NO_CONDITIONS, checks, files: { installed: { [PATH]: "r" }, drift: {} } };
   const nodes = Object.entries(status.nodes).map(([name, node]) => [
     name,
     name === "lb2"

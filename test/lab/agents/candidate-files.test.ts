@@ -54,7 +54,8 @@ await inLab(import.meta.url, () => {
     test(`${type} validates all candidates together, and the live files stay`, {
       skip: missing(program),
     }, async (context) => {
-      const [directory, own] = [temporaryDirectory(context), temporaryDirectory(context)];
+      const directory = temporaryDirectory(context);
+      const own = temporaryDirectory(context);
       const executor = new Executor(testPaths(own), NO_CALLBACKS);
       context.after(() => executor.close());
       const conf = join(directory, "server.conf");
@@ -96,7 +97,8 @@ await inLab(import.meta.url, () => {
   }
 
   test("a full disk leaves every file as it was", async (context) => {
-    const [roomy, full] = [temporaryDirectory(context), temporaryDirectory(context)];
+    const roomy = temporaryDirectory(context);
+    const full = temporaryDirectory(context);
     await withSmallFileSystem(full, async (disk) => {
       const paths = [roomy, full].map((directory) => join(directory, "file"));
       for (const path of paths) writeFileSync(path, "old");

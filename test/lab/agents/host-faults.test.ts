@@ -107,7 +107,8 @@ await inLab(import.meta.url, () => {
   }
 
   serverTest(haproxy, "is not ready without its chroot, or if it cannot create its stats socket", async (subject) => {
-    const [root, run] = [join(subject.directory, "root"), join(subject.directory, "run")];
+    const root = join(subject.directory, "root");
+    const run = join(subject.directory, "run");
     editConfiguration(subject, "defaults\n", `  chroot ${root}\ndefaults\n`);
     await expect(subject, "ready", 1, /chroot .* does not exist/);
     mkdirSync(root);
@@ -144,7 +145,8 @@ await inLab(import.meta.url, () => {
   });
 
   serverTest(haproxy, "logs to a syslog socket outside its chroot", async (subject) => {
-    const [root, socket] = [join(subject.directory, "root"), join(subject.directory, "log")];
+    const root = join(subject.directory, "root");
+    const socket = join(subject.directory, "log");
     mkdirSync(join(root, subject.directory), { recursive: true });
     const syslog = spawn("socat", ["-u", `UNIX-RECV:${socket}`, "-"]);
     let messages = "";

@@ -80,6 +80,16 @@ await inLab(import.meta.url, () => {
     await eventually("the file is active", async () => (await httpGet(subject.url).catch(() => "")) === "new");
   });
 
+  serverTest(haproxy, "servers are counted without a stats socket", async (subject) => {
+    const withoutSocket = readFileSync(subject.conf, "utf8").replace(/.*stats socket.*\n/, "");
+    writeFileSync(subject.conf, `${withoutSocket}backend app\n  server one 127.0.0.1:1 check inter 100ms\n`);
+    await subject.run("start");
+    await eventually("the server counts as down", async () => {
+      await subject.monitor();
+      return subject.attributes["servers-down.web.app"] === "1";
+    });
+  });
+
   serverTest(haproxy, "a quiet monitor restores a server state that was changed by hand", async (subject) => {
     appendFileSync(subject.conf, "backend app\n  server one 127.0.0.1:1\n  server two 127.0.0.1:2\n");
     const params = { server_states: "app/one=maint" };

@@ -90,6 +90,21 @@ await inLab(import.meta.url, () => {
     await cluster.waitFor("the address is restored", () => holdsAddress(holder, last));
   });
 
+  test("an address is added and removed without a restart", async () => {
+    const [, , , last] = ADDRESSES;
+    const added = "198.18.1.107";
+    const before = await cluster.waitUntilSettled();
+    for (const addresses of [[last, added], [last]]) {
+      await cluster.crm("resource", "param", "vip4", "set", "ip", addresses.join(" "));
+      const after = await cluster.waitUntilSettled();
+      assert.deepEqual(
+        [last, added].filter((address) => holdsAddress(holder, address)),
+        addresses,
+      );
+      for (const id of ["vip4", "web"]) assert.equal(lastStartCallId(after, id), lastStartCallId(before, id));
+    }
+  });
+
   test("the old address is removed when the ip parameter changes or the resource is deleted", async () => {
     const [, , , last] = ADDRESSES;
     await cluster.crm("resource", "param", "vip4", "set", "ip", "198.18.1.105");

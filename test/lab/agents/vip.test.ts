@@ -1,5 +1,6 @@
 /** The `vip` agent on one machine, with a second machine to observe its announcements. */
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { join } from "node:path";
 import { beforeEach, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
@@ -223,6 +224,13 @@ await inLab(import.meta.url, () => {
     });
   }
 
+  test("an IPv6 address conflict is found from an interface without a link-local address", async (context) => {
+    await node.runOrFail(["ip", "-6", "addr", "flush", "dev", "eth0", "scope", "link"]);
+    context.after(() => node.runOrFail(["ip", "addr", "add", "fe80::11/64", "dev", "eth0", "nodad"]));
+    const { reason } = await vip("start", { ip: "fd00:18::51", conflict_wait: "1s" });
+    assert.match(reason, /is in use by another host/);
+  });
+
   test("announcements are repeated for 30 s, and then end", async () => {
     const ips = FAMILIES.map((family) => family.ip);
     const announcements = await Announcements.listen(neighbour, ips);
@@ -337,6 +345,25 @@ await inLab(import.meta.url, () => {
     assert.equal((await propose("198.18.0.254")).code, 0);
     assert.equal((await propose("198.18.0.255", { cidr_netmask: "23" })).code, 0);
   });
+
+  for (const { name, ip } of FAMILIES) {
+    test(`${name}: a stop aborts the node's own connections to the address, and no others`, async () => {
+      assert.equal((await vip("start", { ip })).code, 0);
+      const script = `const ignoreErrors = (socket) => socket.on("error", () => undefined);
+      net.createServer(ignoreErrors).listen(7000, () => {
+        for (const host of process.argv.slice(1)) ignoreErrors(net.connect(7000, host));
+      });
+      process.stdin.resume().on("end", process.exit);`;
+      const program = node.spawn([process.execPath, "-e", script, ip, node.address], ["pipe", "ignore", "inherit"]);
+      const clients = () => node.runOrFail(["ss", "-Htn", "state", "established", "dport = 7000"]);
+      await eventually("both clients are connected", async () => (await clients()).match(/:7000/g)?.length === 2);
+      assert.equal((await vip("stop", { ip })).code, 0);
+      const remaining = await clients();
+      program.stdin?.end();
+      await once(program, "exit");
+      assert.deepEqual(remaining.match(/\S+:7000/g), [`${node.address}:7000`]);
+    });
+  }
 
   test("ready names a missing capability", async () => {
     for (const [capability, expected] of [

@@ -9,9 +9,16 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { Lab, type LabSettings } from "../../../lab/lab.js";
 import { insideLab, runIsolated, whyLabUnavailable } from "../../../lab/namespaces/isolation.js";
+import { requireExitAfterLastTest } from "../../runner/exit-deadline.js";
+
+/** Closing a lab ends its machines and deletes their disks. */
+const EXIT_DEADLINE_MS = 30_000;
 
 export async function inLab(url: string, tests: () => void): Promise<void> {
-  if (insideLab()) return tests();
+  if (insideLab()) {
+    requireExitAfterLastTest(EXIT_DEADLINE_MS);
+    return tests();
+  }
   const reason = whyLabUnavailable();
   if (reason) {
     test("lab tests", { skip: reason });

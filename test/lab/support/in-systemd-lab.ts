@@ -4,7 +4,12 @@ import { insideLab } from "../../../lab/namespaces/isolation.js";
 import { prepareSystemdLab, type SystemdLabOptions, whySystemdLabUnavailable } from "../../../lab/systemd/host.js";
 import { inLab } from "./in-lab.js";
 
-export async function inSystemdLab(url: string, tests: () => void, options?: SystemdLabOptions): Promise<void> {
+interface Options extends SystemdLabOptions {
+  /** Runs last before the lab is entered, while a mirror can still be reached. */
+  readonly prepare?: () => Promise<void>;
+}
+
+export async function inSystemdLab(url: string, tests: () => void, options?: Options): Promise<void> {
   if (!insideLab()) {
     const reason = whySystemdLabUnavailable();
     if (reason) {
@@ -12,6 +17,7 @@ export async function inSystemdLab(url: string, tests: () => void, options?: Sys
       return;
     }
     await prepareSystemdLab(options);
+    await options?.prepare?.();
   }
   await inLab(url, tests);
 }

@@ -8,7 +8,7 @@ import { eventually } from "./eventually.js";
  * Lists the files to compare before and after. Excludes backups of the account files, such as `/etc/shadow-`, and does
  * not descend into /var/lib, where apt keeps state.
  */
-const LIST_FILES = "find /etc /opt /usr ! -name '*-'; ls -d /var/lib/*";
+const LIST_FILES = "find /etc /opt /usr ! -name '*-'; ls -d /var/lib/*; find /run -maxdepth 1 -name 'quorate*'";
 /** Verifies the unit files if systemd is installed, which it is not on a minimal system. */
 const CHECK_UNITS =
   "! command -v systemd-analyze >/dev/null || systemd-analyze verify --man=no /usr/lib/systemd/system/quorate*.service 2>&1";
@@ -109,7 +109,7 @@ async function testWebServer(machine: Machine): Promise<void> {
     const script = `fetch("http://127.0.0.1:9700${path}").then((response) => response.text()).then(console.log)`;
     return (await machine.run(["/usr/lib/quorate/bin/node", "-e", script])).stdout;
   };
-  await eventually("the overview is served", async () => (await get("/api/v1/overview")).includes('"site"'));
+  await eventually("the status is served", async () => (await get("/api/v1/status")).includes('"site"'));
   assert.match(await get("/"), /<script/);
   await machine.runOrFail(["sh", "-ec", "kill $(cat /run/test-web.pid)"]);
 }

@@ -25,7 +25,8 @@ test("an included file finds other files and scripts in its own node's copy", (c
 test("a pattern is untrusted if another user can change a match or add one", (context) => {
   const folder = mkdtempSync(join(tmpdir(), "keepalived-"));
   context.after(() => rmSync(folder, { recursive: true }));
-  const [directory, file] = [join(folder, "conf.d"), join(folder, "conf.d/a.conf")];
+  const directory = join(folder, "conf.d");
+  const file = join(folder, "conf.d/a.conf");
   mkdirSync(directory, { mode: 0o755 });
   writeFileSync(file, "", { mode: 0o644 });
   const find = () =>

@@ -14,7 +14,8 @@ const OTHER_USER = 4321;
 /** `home` belongs to another user, and `secrets/file` to root. */
 function setUp(context: TestContext) {
   const top = temporaryDirectory(context);
-  const [home, secrets] = [join(top, "home"), join(top, "secrets")];
+  const home = join(top, "home");
+  const secrets = join(top, "secrets");
   for (const directory of [home, secrets]) fs.mkdirSync(directory);
   fs.chownSync(home, OTHER_USER, OTHER_USER);
   const file = join(secrets, "file");

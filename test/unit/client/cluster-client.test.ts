@@ -149,6 +149,22 @@ test("denied writes are reported to the node, with a rate limit", async (context
   assert.match((await refused.take()).message, /only root and members of the group haclient may fence/);
 });
 
+test("the queries of crm why are denied without a report, unlike other inspections", async (context) => {
+  const { readOnly, refused } = await daemon(context);
+  const reader = await client(context, readOnly);
+  for (const task of ["diagnose", "find-duplicates", "read-files"] as const)
+    assert.equal((await reader.request({ kind: "inspect-host", node: "lb1", task, subject: "a" })).kind, "refused");
+  assert.equal(refused.size, 1);
+});
+
+test("a refusal does not suggest haclient for what only root may do", NEEDS_ROOT, async (context) => {
+  const { readOnly } = await daemon(context);
+  const { send, frames } = rawClientOf(context, NOBODY, readOnly);
+  send(HELLO);
+  send({ kind: "request", id: 1, request: { kind: "inspect-host", node: "lb1", task: "test-alert", subject: "" } });
+  assert.match(await frames.take(), /"only root may test alerts"/);
+});
+
 test("a subscriber receives the current state immediately, and the newest one after changes", async (context) => {
   const { socket, change } = await daemon(context);
   const watching = (await client(context, socket)).watch()[Symbol.asyncIterator]();
@@ -211,7 +227,7 @@ test("the read-only socket masks passwords and refuses changes", async (context)
     const response = reader.request({ kind: "get-state" });
     server.reply((await received.take()).id, { kind: "state", state: stateWithActivity("") });
     assert.match(JSON.stringify(await response), new RegExp(`"password":"${password.replaceAll("*", "\\*")}"`));
-    const [first] = [await reader.watch()[Symbol.asyncIterator]().next()];
+    const first = await reader.watch()[Symbol.asyncIterator]().next();
     assert.match(JSON.stringify(first.value), new RegExp(`"password":"${password.replaceAll("*", "\\*")}"`));
   }
   assert.equal(statSync(readOnly).mode & 0o777, 0o666);

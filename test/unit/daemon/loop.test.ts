@@ -30,6 +30,7 @@ function setUp(change: Partial<EffectHandlers> = {}) {
   const unexpected = ({ kind }: NodeEffect) => Promise.reject(new Error(`unexpected effect ${kind}`));
   const effects: EffectHandlers = {
     heartbeat: noop,
+    announce: noop,
     send: noop,
     persist: ({ correlationId, record }) =>
       new Promise((resolve) =>
@@ -59,6 +60,7 @@ function setUp(change: Partial<EffectHandlers> = {}) {
     route: noop,
     alert: noop,
     "network-healed": noop,
+    "probe-firewall": noop,
     "probe-machine": noop,
     lease: noop,
     "set-check": noop,

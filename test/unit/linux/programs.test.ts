@@ -1,23 +1,13 @@
 import assert from "node:assert/strict";
 import { type SpawnOptions, spawn } from "node:child_process";
 import { once } from "node:events";
-import {
-  chmodSync,
-  chownSync,
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { listTcpSockets } from "../../../src/linux/netlink/tcp-sockets.js";
 import { findProcesses, isSystemUser, runsProgram, socketsOf, unitInCgroups } from "../../../src/linux/programs.js";
-import { findUntrustedComponent } from "../../../src/linux/root-controlled.js";
 
 const NEEDS_ROOT = { skip: process.getuid?.() !== 0 && "needs root" };
 const NOBODY = 65534;
@@ -58,7 +48,8 @@ test("a set-user-ID executable proves nothing, whatever its file is called", asy
 
 test("the program counts only for the users that the caller accepts", NEEDS_ROOT, async (context) => {
   const { server, start } = installServer(context);
-  const [service] = [await start(server, { uid: 33 }), await start(server, { uid: NOBODY })];
+  const service = await start(server, { uid: 33 });
+  await start(server, { uid: NOBODY });
   assert.deepEqual([findProcesses(server), findProcesses(server, isSystemUser)], [[], [service]]);
 });
 
@@ -79,35 +70,4 @@ test("a listener is matched to its process", async (context) => {
   const [socket] = listTcpSockets({ states: ["listening"], addresses: ["127.0.0.1"], ports });
   assert.ok(socket && socketsOf(process.pid).has(socket.inode));
   assert.equal(socket.uid, process.geteuid?.());
-});
-
-test("a path is untrusted from the first entry that another user can change", NEEDS_ROOT, (context) => {
-  const { folder } = installServer(context);
-  const at = (name: string) => join(folder, name);
-  for (const [name, mode] of Object.entries({ safe: 0o755, group: 0o775, sticky: 0o1777, theirs: 0o755 })) {
-    mkdirSync(at(name));
-    chmodSync(at(name), mode);
-    writeFileSync(at(`${name}/file`), "", { mode: 0o644 });
-  }
-  chownSync(at("theirs"), NOBODY, NOBODY);
-  writeFileSync(at("safe/open"), "");
-  chmodSync(at("safe/open"), 0o646);
-  symlinkSync("../theirs/file", at("safe/link"));
-  symlinkSync(at("safe"), at("sticky/link"));
-  symlinkSync("loop", at("loop"));
-  const expected = {
-    "safe/file": undefined,
-    "safe/missing/file": undefined,
-    "sticky/file": undefined,
-    "sticky/link/file": undefined,
-    "sticky/missing": at("sticky"),
-    sticky: at("sticky"),
-    "safe/open": at("safe/open"),
-    "safe/link": at("theirs"),
-    "group/file": at("group"),
-    "theirs/../safe/file": at("theirs"),
-    loop: at("loop"),
-  };
-  for (const [path, culprit] of Object.entries(expected))
-    assert.equal(findUntrustedComponent(`${folder}/${path}`), culprit, path);
 });

@@ -66,7 +66,8 @@ export class AgentUnderTest {
 export function runAgent(argv: readonly string[], env: Record<string, string>, input = ""): Promise<AgentRun> {
   const [program = "", ...args] = argv;
   const child = spawn(program, args, { env });
-  let [stdout, stderr] = ["", ""];
+  let stdout = "";
+  let stderr = "";
   child.stdout.setEncoding("utf8").on("data", (text: string) => {
     stdout += text;
   });

@@ -23,7 +23,8 @@ setsid "$0" main "$pidfile" </dev/null >/dev/null 2>&1 &
 
 test("stop repeats the signal if the server misses the first one", async () => {
   const subject = new AgentUnderTest("haproxy");
-  const [binary, conf] = [join(subject.directory, "fake-haproxy"), join(subject.directory, "haproxy.cfg")];
+  const binary = join(subject.directory, "fake-haproxy");
+  const conf = join(subject.directory, "haproxy.cfg");
   writeFileSync(binary, FAKE_SERVER, { mode: 0o755 });
   writeFileSync(conf, "");
   const run = (action: string) => subject.run(action, { binary, conf });

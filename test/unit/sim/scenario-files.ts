@@ -1,4 +1,4 @@
-/** Divides the scenarios in test/scenario between `npm test` and `npm run test:full`. */
+/** Divides the scenarios in test/scenario between `npm test`, `test:full` and `test:nightly`. */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -13,31 +13,46 @@ const FOLDER = join(process.env.QUORATE_ROOT ?? process.cwd(), "test", "scenario
 
 /** A `check` step draws its own faults and records no times, so this is a guess. */
 const CHECK_MS = 60_000;
+/** A scenario is long from this simulated time on, at the default token timeout. */
+const LONG_MS = 180_000;
+const DEFAULT_TOKEN_MS = 1000;
 
 /**
  * Defines a test for each scenario of this length: it must produce the output recorded in its file. The `short` ones
  * are the shortest of each folder, which is one subject.
  */
-export function testScenarios(length: "short" | "long"): void {
+export function testScenarios(length: "short" | "medium" | "long"): void {
   const scenarios = readdirSync(FOLDER, { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".scn"))
     .map((file) => {
       const text = readFileSync(join(FOLDER, file), "utf8");
-      return { file, text, simulatedMs: parseScenario(text).reduce((sum, step) => sum + minimumDurationMs(step), 0) };
+      return { file, text, simulatedMs: equivalentDurationMs(parseScenario(text)) };
     })
-    // Most of the simulator's work is heartbeats, so a scenario's cost follows the time that it simulates.
     .sort((a, b) => a.simulatedMs - b.simulatedMs || a.file.localeCompare(b.file));
-  for (const [index, { file, text }] of scenarios.entries()) {
+  for (const [index, { file, text, simulatedMs }] of scenarios.entries()) {
     const isShortest = index === scenarios.findIndex((each) => dirname(each.file) === dirname(file));
-    if (length !== (isShortest ? "short" : "long")) continue;
+    const byDuration = simulatedMs < LONG_MS ? "medium" : "long";
+    if (length !== (isShortest ? "short" : byDuration)) continue;
     test(file, () => assert.equal(runScenario(text, productionCore, readConfiguration).text, text));
   }
 }
 
-/** The duration of `run for=DURATION`, or else the time of the step's last recorded event. */
+/** Most of the simulator's work is heartbeats, so a scenario's cost follows its time and the rate of its heartbeats. */
+function equivalentDurationMs(steps: readonly ScenarioStep[]): number {
+  const tokenMs = namedDurationMs(steps.find(({ verb }) => verb === "cluster")?.words ?? [], "token");
+  const durationMs = steps.reduce((sum, step) => sum + minimumDurationMs(step), 0);
+  return (durationMs * DEFAULT_TOKEN_MS) / (tokenMs ?? DEFAULT_TOKEN_MS);
+}
+
+function namedDurationMs(words: readonly string[], name: string): number | undefined {
+  const value = words.find((word) => word.startsWith(`${name}=`))?.slice(name.length + 1);
+  return value === undefined ? undefined : requireDuration(value);
+}
+
+/** The value of `for=DURATION`, or else the time of the step's last recorded event. */
 function minimumDurationMs({ verb, words, expected }: ScenarioStep): number {
   if (verb === "check") return CHECK_MS;
-  const duration = verb === "run" && words.find((word) => word.startsWith("for="))?.slice("for=".length);
-  if (duration) return requireDuration(duration);
+  const durationMs = ["run", "outage", "served"].includes(verb) && namedDurationMs(words, "for");
+  if (durationMs) return durationMs;
   return Math.max(0, ...expected.map((line) => 1000 * Number(/^\+([\d.]+)s /.exec(line)?.[1] ?? 0)));
 }

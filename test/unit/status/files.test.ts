@@ -12,10 +12,10 @@ test("a certificate is a warning for 14 days, and critical once it has expired",
   const advice = "renew it, and run `crm file push /etc/site.pem`";
   assert.deepEqual(problemsOn("2029-12-31"), []);
   assert.deepEqual(problemsOn("2030-01-02"), [
-    { critical: false, text: "certificate /etc/site.pem expires on 2030-01-15", advice },
+    { critical: false, text: "certificate /etc/site.pem expires on 2030-01-15", advice, topic: "files" },
   ]);
   assert.deepEqual(problemsOn("2030-01-16"), [
-    { critical: true, text: "certificate /etc/site.pem expired on 2030-01-15", advice },
+    { critical: true, text: "certificate /etc/site.pem expired on 2030-01-15", advice, topic: "files" },
   ]);
 });
 

@@ -103,7 +103,7 @@ test("critical: no quorum, an unclean node, a failed resource", () => {
   assert.equal(health(clusterState({ nodes: { lb3: lost } })), "2 CLUSTER CRIT: unclean node: lb3");
   const failed = record(VIP, "monitor", { interval: 10_000, callId: 99, rc: 1 });
   const state = clusterState({ nodes: { lb1: member([...running(FENCE, VIP, HAPROXY, API), failed]) } });
-  assert.equal(health(state), "2 CLUSTER CRIT: failed resource: vip, 1 failed resource action");
+  assert.equal(health(state), "2 CLUSTER CRIT: failed resource: vip");
 });
 
 test("critical: a primitive that is active on two nodes", () => {
@@ -171,7 +171,7 @@ test("a failure that the cluster has recovered from is a warning for five minute
   };
   assert.equal(after(4), "1 CLUSTER WARN: 1 failed resource action");
   assert.match(after(6), /^0/);
-  assert.match(after(6, { "fail-count-vip#monitor_10000": "INFINITY" }), /1 failed resource action/);
+  assert.match(after(6, { "fail-count-vip#monitor_10000": "INFINITY" }), /WARN: banned resource: vip on lb1$/);
 });
 
 test("a fenced node keeps its reason", () => {
@@ -183,4 +183,14 @@ test("a fenced node keeps its reason", () => {
     health({ ...state, status: { ...state.status, fencing } }),
     "1 CLUSTER WARN: offline node: lb3 (fenced: stop of db failed there)",
   );
+});
+
+test("the servers of a backend that is down are not reported a second time", () => {
+  const attributes = {
+    "servers-up.haproxy.app": "0",
+    "servers-down.haproxy.app": "1",
+    "servers.haproxy.app": "app web1,ready,down,1",
+  };
+  const lb1 = member(running(FENCE, VIP, HAPROXY, API), { attributes });
+  assert.equal(health(clusterState({ nodes: { lb1 } })), "2 CLUSTER CRIT: no server up: haproxy.app on lb1");
 });

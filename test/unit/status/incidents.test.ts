@@ -1,13 +1,10 @@
 /** Incidents found in the journals of simulated clusters. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { productionCore } from "../../../sim/node-core.js";
-import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
-import { Scenario } from "../../../sim/scenario/scenario.js";
-import { parseScenario } from "../../../sim/scenario/syntax.js";
-import { runVerb } from "../../../sim/scenario/verbs.js";
 import type { JournalEntry } from "../../../src/core/journal/entry.js";
 import { findIncidents, type Incident } from "../../../src/status/incidents.js";
+import { worldAfter } from "../core/node/simulated-cluster.js";
 
 const FENCE = "primitive fence-all stonith:fence_sim";
 const DB = ["primitive db ocf:test:Dummy op monitor interval=10s", "location l db 100: gamma"];
@@ -15,11 +12,7 @@ const VIP = ["primitive vip ocf:quorate:vip meta requires=lease allow-migrate=fa
 const PROXIES = ["primitive proxy ocf:test:Dummy op monitor interval=1s", "clone proxies proxy"];
 
 function journalAfter(configuration: readonly string[], steps: readonly string[]): readonly JournalEntry[] {
-  const setup = ["cluster alpha beta gamma token=1s boot=never", "config", ...configuration.map((line) => `  ${line}`)];
-  const scenario = new Scenario(productionCore, "events");
-  for (const { verb, words, body } of parseScenario([...setup, "run until=idle", ...steps].join("\n")))
-    runVerb(scenario, verb, words, body, readConfiguration);
-  return scenario.world.journalOf("beta");
+  return worldAfter(configuration, steps).journalOf("beta");
 }
 
 /** Oldest first, without the start of the cluster. */
@@ -258,4 +251,72 @@ test("a move that an agent's attribute causes is not blamed on root", () => {
   const configuration = [...VIP, "location online vip rule -inf: link eq 0"];
   const [incident] = incidentsAfter(configuration, "attribute gamma link 0", "run until=idle");
   assert.equal(incident?.title, "Attribute link changed on gamma");
+});
+
+for (const earlier of [
+  ["attribute beta load 1", "run for=5s"],
+  ["attribute beta load 1"],
+  ["crm configure property stonith-timeout=30s", "run for=5s"],
+])
+  test(`a shutdown is the cause of its move after "${earlier.join(", ")}"`, () => {
+    const incidents = incidentsAfter(VIP, ...earlier, "shutdown gamma", "run until=idle");
+    assert.deepEqual(incidents.map(outline), ["node-shutdown info completed: gamma shut down; vip started on alpha"]);
+  });
+
+const REPAIRS = {
+  "a failed start of a clone instance": {
+    fault: ["op-fail proxy start rc=1 times=1", "kill-resource proxy on gamma"],
+    repair: "crm resource cleanup proxy",
+  },
+  "failed fencing": { fault: ["fence-device fence-all fails", "crash gamma"], repair: "boot gamma" },
+};
+
+test("deleting a failed resource ends its incident, also if it is not a service", () => {
+  const { fault } = REPAIRS["a failed start of a clone instance"];
+  const [incident] = incidentsAfter([FENCE, ...PROXIES], ...fault, "run for=6s", `config\n  ${FENCE}`, "run for=5s");
+  assert.equal(incident?.outcome, "recovered");
+});
+
+for (const [name, { fault, repair }] of Object.entries(REPAIRS))
+  test(`${name} is unresolved until "${repair}"`, () => {
+    const steps = [...fault, "run for=6s"];
+    assert.equal(incidentsAfter([FENCE, ...PROXIES], ...steps)[0]?.outcome, "unresolved");
+    const [incident] = incidentsAfter([FENCE, ...PROXIES], ...steps, repair, "run for=10s");
+    assert.equal(incident?.outcome, "recovered");
+    assert.ok((incident.durationMs ?? 0) > 5000);
+  });
+
+for (const [state, ...steps] of [
+  ["unknown", "cut alpha->beta", "cut gamma->beta"],
+  ["unknown", "shutdown beta", "run for=5s", "partition beta | alpha gamma", "restart beta"],
+  ["ongoing", "shutdown alpha", "run for=5s", "shutdown gamma"],
+])
+  test(`the former holder's outage is ${state} after "${steps.join(", ")}"`, () => {
+    const incidents = incidentsAfter([...VIP, "location here vip 200: beta"], ...steps, "run for=10s");
+    const states = incidents.flatMap(({ outage }) => (outage && outage.state !== "ended" ? outage.state : []));
+    assert.deepEqual(states, [state]);
+  });
+
+test("a failure after a recovery is a new incident if it is of another kind, or follows a cleanup", () => {
+  const kill = "kill-resource proxy on gamma";
+  const countAfter = (...steps: string[]) =>
+    incidentsAfter([FENCE, ...PROXIES], kill, "run for=10s", ...steps, "run for=5s").filter(
+      ({ kind }) => kind === "resource-failure",
+    ).length;
+  assert.equal(countAfter(kill), 1);
+  assert.equal(countAfter("op-fail proxy monitor rc=1 times=1"), 2);
+  assert.equal(countAfter("crm resource cleanup proxy", "run for=2s", kill), 2);
+});
+
+test("a pulled cable is named when the node is back, and its incident absorbs no later shutdown", () => {
+  const pull = ["link-down gamma 0", "run for=9s", "link-up gamma 0", "run for=10s"];
+  const before = incidentsAfter([...VIP, ...PROXIES, "rsc_defaults requires=nothing"], ...pull).map(outline);
+  assert.match(before.join("\n"), /gamma lost the carrier/);
+  const after = incidentsAfter(
+    [...VIP, ...PROXIES, "rsc_defaults requires=nothing"],
+    ...pull,
+    "shutdown alpha",
+    "run for=5s",
+  );
+  assert.deepEqual(after.slice(0, before.length).map(outline), before);
 });

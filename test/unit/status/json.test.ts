@@ -1,11 +1,10 @@
-/** The JSON status and the overview match their schemas: no field is missing and none is undocumented. */
+/** The JSON status matches its schema: no field is missing and none is undocumented. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
-import { statusJson } from "../../../src/status/json.js";
+import { statusJson, statusJsonWithoutScheduler } from "../../../src/status/json.js";
 import { STATUS } from "../../../src/status/json-schema.js";
 import { buildStatusModel } from "../../../src/status/model.js";
-import { OVERVIEW } from "../../../src/status/overview/schema.js";
 import { buildOverview } from "../../../src/status/overview.js";
 import {
   API,
@@ -65,11 +64,17 @@ const DRIFTED_CLUSTER = stateWithFile({ lb1: { drift: { [SITE_PEM.path]: "the co
 const STATES = { healthy: clusterState(), failing: FAILING_CLUSTER, drifted: DRIFTED_CLUSTER };
 
 for (const [name, state] of Object.entries(STATES)) {
-  test(`the status and the overview of a ${name} cluster match their schemas`, () => {
+  test(`the status of a ${name} cluster matches its schema, with and without the scheduler`, () => {
     const model = buildStatusModel(state, NOW);
     // Parsing drops the fields that the schema does not have.
-    const [status, overview] = JSON.parse(JSON.stringify([statusJson(model), buildOverview(model)]));
-    assert.deepEqual(STATUS.parse(status), status);
-    assert.deepEqual(OVERVIEW.parse(overview), overview);
+    for (const render of [statusJson, statusJsonWithoutScheduler]) {
+      const status = JSON.parse(JSON.stringify(render(model)));
+      assert.deepEqual(STATUS.parse(status), status);
+    }
   });
 }
+
+test("the status has the verdict of the screens", () => {
+  const model = buildStatusModel(FAILING_CLUSTER, NOW);
+  assert.deepEqual(statusJson(model).verdict, buildOverview(model).verdict);
+});

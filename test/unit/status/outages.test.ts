@@ -139,3 +139,21 @@ test("after a power failure of all nodes, the outage is a lower bound", () => {
     "vip down: gamma went down while no other node was watching: recovered, no service for at least T",
   ]);
 });
+
+test("the loss of a node's servers and the move that follows are one incident", () => {
+  const set = (node: string, up: number) => [
+    `attribute ${node} servers-up.proxy.web ${up}`,
+    `attribute ${node} servers-down.proxy.web ${2 - up}`,
+  ];
+  const { journal } = observe(
+    LOAD_BALANCER,
+    [],
+    [...set("alpha", 2), ...set("gamma", 2), "run for=40s", ...set("gamma", 0)],
+  );
+  assert.deepEqual(
+    findIncidents(journal)
+      .slice(0, -1)
+      .map(({ summary }) => summary),
+    ["vip down on gamma: all servers behind proxy are down; vip started on alpha"],
+  );
+});

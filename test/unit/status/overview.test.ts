@@ -38,6 +38,18 @@ test("a link-local address is shown with its interface", () => {
   assert.equal(verdict.service.text, "Up: fe80::1%eth1 on lb1");
 });
 
+test("a dual-stack service that has lost only its IPv6addr is partly down", () => {
+  const agent = { class: "ocf", provider: "heartbeat", type: "IPv6addr" } as const;
+  const vip6 = { ...VIP, id: "vip6", agent, params: optionsOf({ ipv6addr: "2001:2::10" }) };
+  const together = { kind: "colocation", id: "together", score: INFINITY, resource: "vip6", with: VIP.id } as const;
+  const idle = member(stopped(FENCE, VIP, vip6));
+  const { verdict } = overview({
+    configuration: { ...CONFIGURATION, resources: [FENCE, VIP, vip6], constraints: [together] },
+    nodes: { lb1: member([...running(FENCE, VIP), ...stopped(vip6)]), lb2: idle, lb3: idle },
+  });
+  assert.equal(verdict.service.text, "Partly down: vip6 (2001:2::10) not running");
+});
+
 test("a healthy cluster names the address, its node and the standby", () => {
   const vip = { ...VIP, params: optionsOf({ ip: "198.18.0.100" }) };
   const { verdict, resources } = overview({

@@ -100,17 +100,17 @@ test("escape sequences and markup in an exit reason are shown as text", () => {
 
 test("keys move the selection, which stays visible in a small terminal", () => {
   for (const model of [liveModel(), liveModel(6, 30)]) {
-    assert.equal(selectedText(press(model, "down")), "lb2");
-    assert.equal(selectedText(press(model, "j", "k", "up")), "lb1");
+    assert.equal(selectedText(press(model, "tab", "down")), "lb2");
+    assert.equal(selectedText(press(model, "j", "k", "up")), "g-web");
     assert.equal(selectedText(press(model, "end")), "api");
-    assert.equal(selectedText(press(model, "tab")), "fence-lb1");
-    assert.equal(selectedText(press(model, "tab", "tab")), "lb1");
+    assert.equal(selectedText(press(model, "tab", "tab")), "fence-lb1");
+    assert.equal(selectedText(press(model, "tab", "tab", "tab")), "g-web");
     assert.equal(selectedText(press(model, "S-tab")), "fence-lb1");
   }
 });
 
 test("the selection is preserved when the status changes", () => {
-  const vip = press(liveModel(), "tab", "down", "down");
+  const vip = press(liveModel(), "tab", "tab", "down", "down");
   assert.equal(selectedText(applyState(vip, FAILING_CLUSTER, NOW)), "vip");
 });
 
@@ -119,9 +119,9 @@ test("among 300 resources, the failed one comes first and all can be reached", (
   assert.match(screenText(many), /RESOURCE.* 1-\d+\/301\n r250 +✗ FAILED/);
   assert.match(screenText(many), /NODE.*INCIDENTS/s);
   assert.equal(selectedText(press(many, "end")), "r299");
-  assert.deepEqual(screenText(press(many, "p")).match(/^.r\d+/gm), ["›r250"]);
+  assert.deepEqual(screenText(press(many, "p")).match(/^.r\d+/gm), ["›r250", " r250"]);
   const filtered = press(many, "/", "R", "1", "7", "x", "backspace", "7", "enter");
-  assert.deepEqual(screenText(filtered).match(/^.r\d+/gm), ["›r177"]);
+  assert.deepEqual(screenText(filtered).match(/^.r\d+/gm), ["›r177", " r177"]);
   assert.match(screenText(press(filtered, "escape")), /\/301\n/);
 });
 
@@ -129,12 +129,12 @@ test("--node and --resource restrict the tables; other display options open the 
   const open = (display: typeof DEFAULT_DISPLAY) =>
     screenText(applyState(newLiveModel(display, 40, 80), clusterState(), NOW));
   assert.match(open({ ...DEFAULT_DISPLAY, onlyResource: "vip" }), /RESOURCE.*\n g-web .*\n └ vip .*\n\n/);
-  assert.match(open({ ...DEFAULT_DISPLAY, onlyNode: "lb2" }), /NODE.*\n›lb2 .*\n\n RESOURCE.*\n api .*\n\n/);
+  assert.match(open({ ...DEFAULT_DISPLAY, onlyNode: "lb2" }), /NODE.*\n lb2 .*\n\n RESOURCE.*\n api .*\n\n/);
   assert.match(open(withSections(DEFAULT_DISPLAY, ["operations"])), /Operations:/);
 });
 
 test("an action is chosen, confirmed and run as a crm command", () => {
-  const menu = press(liveModel(), "down", "a");
+  const menu = press(liveModel(), "tab", "down", "a");
   assert.match(
     screenText(menu),
     /1 {2}crm node standby lb2\n 2 {2}crm node maintenance lb2\n 3 {2}crm node fence lb2\n/,
@@ -156,12 +156,12 @@ test("actions are refused while disconnected, and while the selection is not on 
   assert.match(screenText(press(liveModel(), "v", "a")), /in the tables first$/);
 });
 
-test("Enter runs crm explain for a resource and shows details for a node", () => {
+test("Enter runs crm why for a resource and shows details for a node", () => {
   const pending = pressKey(press(liveModel(), "/", "v", "i", "p", "enter"), "enter", NOW);
   assert.ok(pending !== "quit");
-  assert.deepEqual(pending.crm, ["explain", "vip"]);
+  assert.deepEqual(pending.crm, ["why", "vip"]);
   assert.match(screenText(showOutput(pending.model, "resource vip", ["because"])), /RESOURCE vip.*\n because/s);
-  const node = press(liveModel(), "enter");
+  const node = press(liveModel(), "tab", "enter");
   assert.match(screenText(node), /NODE lb1.*If it fails +● g-web moves to lb2/s);
   assert.doesNotMatch(screenText(press(node, "escape")), /NODE lb1/);
 });
@@ -172,6 +172,15 @@ test("routine incidents do not push a node loss off the screen; J hides them all
   assert.match(screenText(model), /INCIDENTS\n.* n29 joined[\s\S]*✗ lb3 lost/);
   assert.match(screenText(press(model, "S-tab", ...Array(15).fill("down"))), /^›.* n14 joined/m);
   assert.doesNotMatch(screenText(press(model, "J")), /INCIDENTS/);
+});
+
+test("at 80x24 the services come first, and nothing pushes one off the screen", () => {
+  const joins = Array.from({ length: 30 }, (_, index) => viewEntry(index + 1, { joined: [`n${index}`] }));
+  const model = applyJournal(liveModel(24, 80, manyResources(12, -1)), joins);
+  for (const keys of [[], ["end"]])
+    assert.match(screenText(press(model, ...keys)), /Failover.*\n SERVICE.*(\n.r\d+ +● up .*){12}/);
+  const opened = pressKey(model, "enter", NOW);
+  assert.deepEqual(opened !== "quit" && opened.crm, ["why", "r0"]);
 });
 
 test("each display key toggles its section", () => {

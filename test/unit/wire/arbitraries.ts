@@ -77,7 +77,7 @@ const values = dictionary(text);
 const viewId = fc.record({ epoch: count, node: name, incarnation: count });
 const member = fc.record({ node: name, incarnation: count });
 const members = fc.array(member, few);
-const version = fc.record({ epoch: count, number: count });
+const version = withOptional({ epoch: count, number: count }, { generation: count });
 const literals = <T extends string>(...all: T[]) => fc.constantFrom(...all);
 const agent = withOptional(
   { class: literals("ocf", "stonith", "systemd", "lsb", "service"), type: text },
@@ -273,7 +273,7 @@ const membershipConfig: fc.Arbitrary<MembershipConfig> = withOptional(
   {
     etcd: etcdOptions,
     tickets: dictionary(ticketOptions),
-    adjustments: withOptional({}, { voters: fc.array(text, few), tieBreaker: text }),
+    adjustments: withOptional({}, { voters: fc.array(text, few), tieBreaker: text, confirmedOff: fc.array(text, few) }),
   },
 );
 
@@ -285,7 +285,13 @@ const credentials: fc.Arbitrary<Credentials> = withOptional(
     rotationRequested: fc.boolean(),
     excluded: texts,
   },
-  { keys: withOptional({ current: text, retired: texts }, { next: text, previous: text }) },
+  {
+    keys: withOptional({ current: text, retired: texts }, { next: text, previous: text }),
+    admissions: fc.array(
+      withOptional({ node: text, addresses: texts }, { quorumBefore: membershipConfig.map(({ quorum }) => quorum) }),
+      few,
+    ),
+  },
 );
 const credentialChange = oneOf<CredentialChange>({
   "create-token": fc.record({ id: text, secret: text, ttlMs: number, maxUses: count }),
@@ -333,6 +339,7 @@ const revision: fc.Arbitrary<Revision> = withOptional(
       { rollout: withOptional({ id: text, files: fileList }, { keepPrevious: texts }) },
     ),
     secrets: fc.constant({ db: { password: "x" } }),
+    applied: fc.constant({ declared: ["resources/db"], digests: ["0123"], time: 1 }),
   },
 );
 
@@ -381,13 +388,25 @@ const machineFacts = withOptional(
 const checks: fc.Arbitrary<NodeConditions["checks"]> = dictionary(
   withOptional(
     { state: fc.constantFrom("passing", "failing"), since: count, reason: text.map(assumePublic) },
-    { output: text, attribute: fc.record({ name: text, value: count }) },
+    {
+      output: text,
+      attribute: fc.record({ name: text, value: count }),
+      evidence: fc.record({ series: count, after: fc.array(text, few) }),
+    },
   ),
 );
 
+const alerts = fc.array(fc.record({ alert: text, reason: text }), { maxLength: 2 });
+
 const conditions: fc.Arbitrary<NodeConditions> = withOptional(
   { readiness: readinessProblems, outdated: readinessProblems, addresses: addressFindings, checks },
-  { files: fileReport, installing: text, machine: machineFacts },
+  {
+    files: fileReport,
+    installing: text,
+    machine: machineFacts,
+    alerts,
+    backends: dictionary(fc.constantFrom("up", "down", "changing")),
+  },
 );
 
 const nodeStatus: fc.Arbitrary<NodeStatus> = withOptional(
@@ -419,7 +438,7 @@ const fencingRecord: fc.Arbitrary<FencingRecord> = withOptional(
     progress: text,
     time: number,
   },
-  { until: number, tookMs: number, seen: fc.boolean() },
+  { until: number, tookMs: number, seen: fc.boolean(), interrupted: fc.boolean() },
 );
 
 const oneShotRequest = oneOf<OneShotRequest>({
@@ -532,6 +551,7 @@ const requestBody = oneOf<Request>({
   "change-credentials": fc.record({ change: credentialChange, comment: text }),
   "switch-ticket": fc.record({ ticket: text, site: text, force: fc.boolean() }),
   "cancel-wait-for-all": fc.record({}),
+  "force-quorum": fc.record({ nodes: fc.array(text, few), comment: text }),
   "query-device": withOptional({ device: text, query: fc.constantFrom("monitor", "list", "status") }, { node: text }),
   "force-operation": withOptional({ resource: text, operation: text }, { timeoutMs: number, level: text }),
   fail: fc.record({ resource: text, node: text }),
@@ -644,7 +664,10 @@ const journalEvent = oneOf<JournalEvent>({
     why: text,
     uneventfulMonitors: count,
   }),
-  revision: fc.record({ version, author: text, comment: text, time: number, orphaned: fc.boolean() }),
+  revision: withOptional(
+    { version, author: text, comment: text, time: number, orphaned: fc.boolean() },
+    { deleted: nodeList },
+  ),
   fencing: fc.record({ record: fencingRecord }),
   command: withOptional(
     {
@@ -768,6 +791,7 @@ export const heartbeat: fc.Arbitrary<Heartbeat> = withOptional(
     peerInfo: fc.record({
       version: text,
       clock: count,
+      heardGeneration: count,
       bootId: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
       fileDigest: text,
     }),
@@ -819,7 +843,10 @@ export const peerMessage = oneOf<SentMessage>({
   "notify-revision": fc.record({ revision }),
   "notify-fenced": fc.record({ incarnation: count }),
   "handover-data": fc.record({ resource: name, text }),
-  readiness: fc.record({ view: viewId, problems: readinessProblems, addresses: addressFindings, checks, round: count }),
+  readiness: withOptional(
+    { view: viewId, problems: readinessProblems, addresses: addressFindings, checks, round: count },
+    { alerts },
+  ),
   "check-readiness": fc.record({ view: viewId, round: count }),
   "check-resource": fc.record({ view: viewId, node: name, id: count, operation: operationSpec }),
   "read-file": fc.record({ view: viewId, node: name, id: count, path: text }),
@@ -852,7 +879,7 @@ export const peerMessage = oneOf<SentMessage>({
   "change-status": fc.record({ view: viewId, number: count, changes: fc.array(statusChange, few) }),
   "write-revision": fc.record({ view: viewId, number: count, revision }),
   recovered: fc.record({ view: viewId, number: count }),
-  acknowledge: fc.record({ view: viewId, number: count, error: text }),
+  acknowledge: withOptional({ view: viewId, number: count, error: text }, { isInDoubt: fc.boolean() }),
   execute: fc.record({ view: viewId, callId: count, operation: operationSpec, expectedRc: number, digest: text }),
   cancel: fc.record({ view: viewId, resource: text, operation: text, interval: number }),
   executed: fc.record({ view: viewId, record: operationRecord }),
@@ -958,6 +985,7 @@ export const witnessFrame = oneOf<WitnessFrame>({
       otherClaims: fc.array(fc.record({ node: name, leftMs: number }), few),
       longestLeaseMs: number,
       holderEpoch: count,
+      otherNodes: fc.array(text, few),
     },
   ),
   goodbye: fc.record({ reason: text }),

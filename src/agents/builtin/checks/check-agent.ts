@@ -5,24 +5,33 @@
 import { join } from "node:path";
 import { applyAttempt, type CheckAttempt, type CheckProgress } from "../../../core/cib/check-results.js";
 import { type CheckSettings, type CheckTarget, parseCheck } from "../../../core/cib/check-settings.js";
+import { pathsOfCheck } from "../../../core/cib/privileged-paths.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../../core/model/names.js";
 import { OcfRc } from "../../../core/model/ocf.js";
-import type { AgentCall, BuiltInAgent } from "../agent.js";
-import { AgentFailure, failure, notConfigured, readIfPresent, replaceRunFile } from "../agent.js";
+import {
+  type AgentCall,
+  AgentFailure,
+  type BuiltInAgent,
+  failure,
+  notConfigured,
+  readIfPresent,
+  replaceRunFile,
+} from "../agent.js";
 import { runProgram } from "../programs.js";
+import { refuseExposedPaths } from "../proposed-paths.js";
 import { CHECK_DESCRIPTION, PING_DESCRIPTION } from "./description.js";
-import { commandProbe, interfaceProbe, NO_SUCH_USER, ProcessProbe, UNPROTECTED, UnitProbe } from "./local-probes.js";
+import { commandProbe, interfaceProbe, ProcessProbe, UnitProbe } from "./local-probes.js";
 import { dnsProbe, httpProbe, pingProbe, tcpProbe } from "./network-probes.js";
 import { type Probe, type ProbeContext, runAttempt } from "./probe.js";
 
 export function createProbe(target: CheckTarget, context: ProbeContext): Probe {
   switch (target.kind) {
     case "http":
-      return httpProbe(target);
+      return httpProbe(target, context);
     case "tcp":
-      return tcpProbe(target);
+      return tcpProbe(target, context);
     case "dns":
       return dnsProbe(target, context);
     case "ping":
@@ -75,8 +84,7 @@ function readSettings(call: AgentCall): CheckSettings {
   const params = Object.fromEntries(parameters.map(({ name }) => [name, call.parameter(name)]));
   const parsed = parseCheck(owner, primitiveId(call.instance), params);
   if (parsed.ok) return parsed.settings;
-  const separator = parsed.problem.startsWith("is required") ? " " : ": ";
-  throw notConfigured(`parameter ${parsed.parameter}${separator}${parsed.problem}`);
+  throw notConfigured(`parameter ${parsed.parameter} ${parsed.problem}`);
 }
 
 async function stop(call: AgentCall): Promise<void> {
@@ -88,8 +96,14 @@ async function stop(call: AgentCall): Promise<void> {
   call.clearState("started");
 }
 
-/** A failure is only a warning, because the check may pass on other nodes. */
+/** A failed attempt is only a warning, because the check may pass on other nodes. */
 async function tryProposal(call: AgentCall, settings: CheckSettings): Promise<void> {
+  if (settings.target.kind === "command") {
+    const { command, user = "" } = settings.target;
+    await refuseExposedPaths(
+      pathsOfCheck({ id: primitiveId(call.instance), owner: "check", params: { command, user } }),
+    );
+  }
   const { hasPassed, reason, output } = await probeOnce(call, settings);
   const subject = `${call.instance} (${settings.target.kind}) fails`;
   if (!hasPassed) throw new AgentFailure(OcfRc.degraded, [subject, reason, output].filter(Boolean).join(": "));
@@ -102,7 +116,8 @@ function probeOnce(call: AgentCall, { target, timeoutMs }: CheckSettings): Promi
 }
 
 async function attemptOnce(call: AgentCall, settings: CheckSettings): Promise<void> {
-  const [file, at] = [call.stateFile("answers"), Date.now()];
+  const file = call.stateFile("answers");
+  const at = Date.now();
   const attempt = await probeOnce(call, settings);
   const isStart = call.action === "start";
   const progress = applyAttempt((!isStart && readProgress(file)) || { startedAt: at }, attempt, at, settings);
@@ -116,7 +131,7 @@ async function attemptOnce(call: AgentCall, settings: CheckSettings): Promise<vo
   if (isStart) return;
   if (settings.failsMonitor)
     throw failure(`${name}=${value} is below failure_score=${call.parameter("failure_score")}: ${problem}`);
-  if ([NO_SUCH_USER, UNPROTECTED].includes(attempt.reason)) throw new AgentFailure(OcfRc.degraded, problem);
+  if (attempt.isMisconfigured) throw new AgentFailure(OcfRc.degraded, problem);
 }
 
 /** Does nothing outside a cluster. */

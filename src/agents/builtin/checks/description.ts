@@ -47,9 +47,19 @@ Run it as a clone and use the attribute in a location rule. For example, to keep
       "If true, the check fails until the success threshold is reached. If false, the first attempt decides.",
     ),
     parameter(
+      ["timer", "boolean", "false"],
+      "Only count time",
+      "If true, the check is a delay and not a health check: it starts as failed, and its results are not shown or alerted. Use it with command=true and rise.",
+    ),
+    parameter(
       ["passes_on", "string", "all", "reloadable"],
       "Nodes on which it should pass",
       "all, or one if the check passes on one node by design, as for a database primary. It is then no problem that it fails on the others.",
+    ),
+    parameter(
+      ["strict", "boolean", "false", "reloadable"],
+      "Never fail open",
+      "If true, the address of a set-up stops when the check fails on every node.",
     ),
     parameter(
       ["status", "string", "200-399", "reloadable"],
@@ -79,7 +89,7 @@ Run it as a clone and use the attribute in a location rule. For example, to keep
     parameter(
       ["user", "string", "", "reloadable"],
       "User",
-      "For a command, the USER or USER:GROUP that runs it; of several, separated by spaces, the first that exists. Defaults to root. For a process, the users whose processes count. Defaults to root and the system users, because any user can give a process any name.",
+      "For a command, the USER or USER:GROUP that runs it; of several, separated by spaces, the first that exists. Defaults to root. For a process, the users whose processes count. Defaults to root and the system users, because any user can give a process any name. For HTTP, TCP and DNS, the names or uids of the users who may listen on the port, which must be on this node. Nothing is sent to another user. Defaults to any user.",
     ),
     parameter(
       ["command_timeout", "time", "10", "reloadable"],

@@ -1,4 +1,5 @@
 /** The checks that look at this machine. Those of a unit, a process and an interface also report the kernel's events. */
+
 import { readdir, realpath } from "node:fs/promises";
 import { basename } from "node:path";
 import { setImmediate as yieldToEvents } from "node:timers/promises";
@@ -6,26 +7,40 @@ import type { CheckAttempt } from "../../../core/cib/check-results.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { Name } from "../../../core/model/names.js";
 import { publicText } from "../../../core/model/public-text.js";
+import { programsOf } from "../../../core/model/shell-programs.js";
 import { NetworkMonitor } from "../../../linux/netlink/network-monitor.js";
 import { watchExit } from "../../../linux/process.js";
 import { processStartTime } from "../../../linux/process-start-time.js";
 import { executableOf, isSystemUser, runsProgram } from "../../../linux/programs.js";
+import type { User } from "../../as-user.js";
+import { findExposure } from "../../path-audit.js";
 import { BusFailure, SystemdBus } from "../../systemd/systemd-bus.js";
 import { unitName } from "../../systemd/unit-name.js";
+import type { AttemptLimit } from "../attempt-limit.js";
 import { readProcessFile } from "../processes.js";
-import { asUser, type Caller, findUser, runProgram, safeFile, type User } from "../programs.js";
-import type { Target } from "./network-probes.js";
-import { type AttemptLimit, failed, type Probe, type ProbeContext, passed, refreshed, timedOut } from "./probe.js";
+import { type Caller, findUser, runProgram, safeFile } from "../programs.js";
+import {
+  failed,
+  misconfigured,
+  type Probe,
+  type ProbeContext,
+  passed,
+  refreshed,
+  type Target,
+  timedOut,
+} from "./probe.js";
 
 const USER_AGE_MS: Millis = 10_000;
 /** The time that a command has to exit after its timeout, so that the result can include its output. */
 const EXIT_MS: Millis = 100;
+/** How long the main process stands in for an answer of systemd, which is silent while it reloads or restarts. */
+const SYSTEMD_SILENCE_MS: Millis = 10_000;
 const SCAN_SLICE = 100;
 /** A search that has found no process is repeated only after this multiple of its duration. */
 const SCAN_PAUSE_FACTOR = 20;
 
 export const NO_SUCH_USER = publicText`not run: the user does not exist`;
-export const UNPROTECTED = publicText`not run as root: the program is missing, or another user can replace it`;
+const UNPROTECTED = publicText`not run as root: the program is missing, or another user can replace it`;
 
 export function interfaceProbe({ name }: Target<"interface">, { changed }: ProbeContext): Probe {
   let monitor: NetworkMonitor;
@@ -55,6 +70,7 @@ export class UnitProbe implements Probe {
   /** The unit's object, once this connection receives its signals. */
   private path: string | undefined;
   private mainProcess: { readonly pid: number; readonly startTime: string } | undefined;
+  private silentSince: Millis | undefined;
 
   constructor(
     private readonly target: Target<"systemd">,
@@ -69,13 +85,15 @@ export class UnitProbe implements Probe {
 
   async attempt(): Promise<CheckAttempt> {
     try {
-      return await this.query(performance.now() + this.context.timeoutMs);
+      const attempt = await this.query(performance.now() + this.context.timeoutMs);
+      this.silentSince = undefined;
+      return attempt;
     } catch (error) {
       if (!(error instanceof BusFailure)) throw error;
-      // A reload or restart of systemd or D-Bus does not affect the service.
+      this.silentSince ??= performance.now();
       const isAlive = this.mainProcess && processStartTime(this.mainProcess.pid) === this.mainProcess.startTime;
-      return isAlive
-        ? passed(publicText`the unit is active`)
+      return isAlive && performance.now() - this.silentSince < SYSTEMD_SILENCE_MS
+        ? passed(publicText`systemd does not answer, but the unit's main process is running`)
         : failed(publicText`systemd does not answer`, error.message);
     }
   }
@@ -183,30 +201,32 @@ export function commandProbe({ command, user, isSecure }: Target<"command">, con
     limitMs: timeoutMs + EXIT_MS,
     async attempt() {
       const found = await users();
-      if (hasUser && found.length === 0) return failed(NO_SUCH_USER, `user ${user} does not exist`);
+      if (hasUser && found.length === 0) return misconfigured(NO_SUCH_USER, `user ${user} does not exist`);
       const unsafe = isSecure && !found[0]?.uid ? await findUnprotected(caller, command) : undefined;
-      if (unsafe) return failed(UNPROTECTED, `check 'namei -l ${unsafe}'`);
+      if (unsafe) return misconfigured(UNPROTECTED, `check 'namei -l ${unsafe}'`);
       // The command is not an argument, because a `pgrep -f` or `ps | grep` in it would find it there.
-      const shell = asUser(found[0], ["sh", "-c", 'exec 2>&1; eval "$QUORATE_COMMAND"']);
+      const shell = ["sh", "-c", 'exec 2>&1; eval "$QUORATE_COMMAND"'];
       const environment = { QUORATE_COMMAND: command, LC_ALL: context.environment.LC_ALL };
-      const { rc, stdout, stderr, timedOut: isLate } = await runProgram(caller, shell, { timeoutMs, environment });
+      const options = { timeoutMs, environment, user: found[0], limitsLeftovers: true };
+      const { rc, stdout, stderr, timedOut: isLate } = await runProgram(caller, shell, options);
       if (isLate) return timedOut(timeoutMs, stdout);
       return rc === 0 ? passed(publicText`exit code 0`) : failed(publicText`exit code ${rc}`, stdout + stderr);
     },
   };
 }
 
-/** The command's program, or the script that it passes to an interpreter, if another user can replace it. */
+/** A program or script of the command that another user can replace, or its first program if that is missing. */
 export async function findUnprotected(caller: Caller, command: string): Promise<string | undefined> {
-  const words = command.trim().split(/\s+/, 2);
-  const [program = "", script = ""] = words.map((word) => word.replace(/^["']|["']$/g, ""));
-  for (const path of /^(sh|bash|dash|perl|python.*)$/.test(basename(program)) ? [program, script] : [program])
-    if (path.startsWith("/") && (await safeFile(caller, "trusted", path)).rc !== 0) return path;
+  for (const [index, path] of programsOf(command).entries()) {
+    if ((await safeFile(caller, "trusted", path)).rc === 0) continue;
+    // A later program may be an alternative that this node does not have.
+    if (index === 0 || (await findExposure(path))) return path;
+  }
   return undefined;
 }
 
 /** Looks up those of the space-separated users that exist. */
-function userLookup(names: string | undefined, context: ProbeContext): () => Promise<readonly User[]> {
+export function userLookup(names: string | undefined, context: ProbeContext): () => Promise<readonly User[]> {
   if (!names) return async () => [];
   return refreshed(USER_AGE_MS, async () => {
     const found = await Promise.all((names.match(/\S+/g) ?? []).map((name) => findUser(callerOf(context), name)));

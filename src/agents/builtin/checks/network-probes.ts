@@ -1,135 +1,130 @@
 /** The checks that ask over the network. Each attempt makes a new connection, as a new client would. */
 import { promises as dns, type LookupAddress } from "node:dns";
-import { existsSync } from "node:fs";
-import { readFile } from "node:fs/promises";
-import { isIP } from "node:net";
+import { once } from "node:events";
+import { connect, isIP } from "node:net";
+import type { ConnectionOptions } from "node:tls";
 import type { CheckAttempt } from "../../../core/cib/check-results.js";
-import type { CheckTarget } from "../../../core/cib/check-settings.js";
+import { unbracketedHost, urlPort } from "../../../core/cib/check-settings.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { publicText } from "../../../core/model/public-text.js";
 import { linkIndex } from "../../../linux/netlink/links.js";
 import { ping } from "../../../linux/ping.js";
-import { type ReplyListener, sendRequest } from "../../../linux/tcp-client.js";
-import { SYSTEM_AUTHORITIES } from "../servers/requests.js";
-import { parseHttpReply } from "./http-reply.js";
-import { type AttemptLimit, CUT_OFF, failed, type Probe, type ProbeContext, passed, refreshed } from "./probe.js";
+import type { AttemptLimit } from "../attempt-limit.js";
+import { type HttpReply, httpGet, loadAuthorities } from "../http-client.js";
+import { listenerGuard, WrongListener } from "./listeners.js";
+import { CUT_OFF, failed, type Probe, type ProbeContext, passed, refreshed, type Target } from "./probe.js";
 
-export type Target<Kind> = Extract<CheckTarget, { readonly kind: Kind }>;
-
-const MAX_REPLY_BYTES = 1024 * 1024;
 const NOT_CONNECTED = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH", "EADDRNOTAVAIL", "EAFNOSUPPORT"];
 const LOOKUP_AGE_MS: Millis = 10_000;
 const CA_AGE_MS: Millis = 60_000;
 
 /** All lookups share a few threads, so an attempt must not wait for one each time. */
-function addressesOf(host: string): () => Promise<LookupAddress[]> {
+export function addressesOf(host: string): () => Promise<LookupAddress[]> {
   const family = isIP(host);
   return family
     ? async () => [{ address: host, family }]
     : refreshed(LOOKUP_AGE_MS, () => dns.lookup(host, { all: true }));
 }
 
-/** Sends a request to one address. Returns a function that closes the connection. */
-type Transport = (address: string, listener: ReplyListener) => () => void;
-
-/** Tries the addresses in turn, until one accepts the connection. `judge` gets the reply so far. */
-async function ask(
+/** Tries the addresses in turn, until one accepts the connection. */
+async function tryEach(
   addresses: readonly LookupAddress[],
-  transport: Transport,
-  limit: AttemptLimit,
-  judge: (reply: string, hasEnded: boolean) => CheckAttempt | undefined,
+  ask: (address: string) => Promise<CheckAttempt>,
 ): Promise<CheckAttempt> {
-  const [first, ...others] = addresses;
-  try {
-    return await new Promise<CheckAttempt>((resolve, reject) => {
-      let reply = "";
-      const evaluate = (hasEnded: boolean) => {
-        const attempt = judge(reply, hasEnded);
-        if (attempt) resolve(attempt);
-      };
-      const received = (text: string) => {
-        reply += text;
-        evaluate(text === "");
-      };
-      limit.onEnd(transport(first?.address ?? "", { sent: () => evaluate(false), received, failed: reject }));
-    });
-  } catch (error) {
-    if (others.length === 0 || !NOT_CONNECTED.includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
-    return ask(others, transport, limit, judge);
+  const errors: unknown[] = [];
+  for (const { address } of addresses) {
+    try {
+      return await ask(address);
+    } catch (error) {
+      const { code = "" } = error as NodeJS.ErrnoException;
+      if (!(error instanceof WrongListener || NOT_CONNECTED.includes(code))) throw error;
+      errors.push(error);
+    }
   }
+  throw errors.find((error) => error instanceof WrongListener && error.listener === "other-user") ?? errors.at(-1);
 }
 
-export function tcpProbe({ host, port }: Target<"tcp">): Probe {
+export function tcpProbe({ host, port, user }: Target<"tcp">, context: ProbeContext): Probe {
   const lookUp = addressesOf(host);
-  const transport: Transport = (address, listener) => sendRequest(address, port, Buffer.alloc(0), listener);
-  return { attempt: async (limit) => ask(await lookUp(), transport, limit, () => passed(publicText`connected`)) };
+  const guard = listenerGuard(user, "tcp", context);
+  const ask = async (address: string, limit: AttemptLimit) => {
+    const confirmServer = await guard(address, port);
+    // A reset that follows the connection does not matter.
+    const socket = connect(port, address).on("error", () => undefined);
+    limit.onEnd(() => socket.destroy());
+    await once(socket, "connect");
+    confirmServer();
+    return passed(publicText`connected`);
+  };
+  return { attempt: async (limit) => tryEach(await lookUp(), (address) => ask(address, limit)) };
 }
 
-/** Redirects are not followed. */
-export function httpProbe(target: Target<"http">): Probe {
+export function httpProbe(target: Target<"http">, context: ProbeContext): Probe {
   const url = new URL(target.url);
-  const isTls = url.protocol === "https:";
-  const [host, port] = [url.hostname.replace(/^\[|\]$/g, ""), Number(url.port) || (isTls ? 443 : 80)];
-  const credentials = url.username && btoa(unescape(`${url.username}:${url.password}`));
-  const header = [
-    `GET ${url.pathname}${url.search} HTTP/1.1`,
-    ...[`Host: ${target.host ?? url.host}`, "User-Agent: quorate-check", "Accept: */*", "Connection: close"],
-    ...(credentials ? [`Authorization: Basic ${credentials}`] : []),
-  ];
-  const request = Buffer.from(`${header.join("\r\n")}\r\n\r\n`);
-  const plain: Transport = (address, listener) => sendRequest(address, port, request, listener);
-  const secure = isTls ? tlsTransport(target, target.host?.replace(/:\d+$/, "") ?? host, port, request) : undefined;
-  const lookUp = addressesOf(host);
-  const judge = (reply: string, hasEnded: boolean) => judgeReply(reply, hasEnded, target);
-  return { attempt: async (limit) => ask(await lookUp(), secure ? await secure() : plain, limit, judge) };
+  const headers = { Host: target.host ?? url.host, "User-Agent": "quorate-check" };
+  const loadTls = url.protocol === "https:" ? tlsOptions(target, headers.Host) : undefined;
+  const lookUp = addressesOf(unbracketedHost(url));
+  const guard = listenerGuard(target.user, "tcp", context);
+  // The body counts even if no text is expected, because a server that cannot finish a reply is not sound.
+  const needsBody = (status: number) => isPassingStatus(status, target);
+  const ask = async (address: string, limit: AttemptLimit) => {
+    const tls = await loadTls?.();
+    const confirmServer = await guard(address, urlPort(url));
+    const request = { url, address, headers, tls, confirmServer, needsBody };
+    return judgeReply(await httpGet(request, limit), target);
+  };
+  return { attempt: async (limit) => tryEach(await lookUp(), (address) => ask(address, limit)) };
 }
 
-/** The certificate must be valid for `name`. */
-function tlsTransport(
-  { caFile, verify }: Target<"http">,
-  name: string,
-  port: number,
-  request: Buffer,
-): () => Promise<Transport> {
-  return refreshed(caFile ? CA_AGE_MS : 60 * CA_AGE_MS, async (): Promise<Transport> => {
-    const { connect, createSecureContext, checkServerIdentity } = await import("node:tls");
-    const file = verify && (caFile ?? SYSTEM_AUTHORITIES.find(existsSync));
-    const secureContext = createSecureContext({ ca: file ? await readFile(file) : [] });
-    const options = { port, secureContext, rejectUnauthorized: verify, ...(!isIP(name) && { servername: name }) };
-    return (host, { received, failed }) => {
-      const socket = connect({ ...options, host, checkServerIdentity: (_, peer) => checkServerIdentity(name, peer) });
-      socket.on("secureConnect", () => socket.write(request));
-      socket
-        .setEncoding("latin1")
-        .on("data", received)
-        .on("end", () => received(""))
-        .on("error", failed);
-      return () => socket.destroy();
+/** The certificate must be valid for the host in the Host header. */
+function tlsOptions({ caFile, verify }: Target<"http">, hostHeader: string): () => Promise<ConnectionOptions> {
+  const name = hostHeader.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
+  return refreshed(caFile ? CA_AGE_MS : 60 * CA_AGE_MS, async (): Promise<ConnectionOptions> => {
+    const { createSecureContext, checkServerIdentity } = await import("node:tls");
+    return {
+      secureContext: verify ? await loadAuthorities(caFile) : createSecureContext({ ca: [] }),
+      rejectUnauthorized: verify,
+      checkServerIdentity: (_, peer) => checkServerIdentity(name, peer),
     };
   });
 }
 
-/** Waits for the whole body even if no text is expected, because a server that cannot finish a reply is not sound. */
-function judgeReply(text: string, hasEnded: boolean, { statuses, expect }: Target<"http">): CheckAttempt | undefined {
-  if (text.length > MAX_REPLY_BYTES) return failed(publicText`the reply is larger than 1 MiB`);
-  const reply = parseHttpReply(text, hasEnded);
-  if (reply.kind === "invalid") return failed(publicText`the reply is not HTTP`);
-  const { status } = reply;
-  const reason = publicText`HTTP status ${status}`;
-  if (status && !statuses.some(([first, last]) => first <= status && status <= last)) return failed(reason);
-  if (reply.kind === "incomplete") return hasEnded ? failed(CUT_OFF) : undefined;
-  const isFound = !expect || Buffer.from(reply.body, "latin1").includes(expect);
-  return isFound ? passed(reason) : failed(publicText`${reason} without the expected text`);
+function isPassingStatus(status: number, { statuses }: Target<"http">): boolean {
+  return statuses.some(([first, last]) => first <= status && status <= last);
 }
 
-export function dnsProbe({ server, name, type, expect }: Target<"dns">, { timeoutMs }: ProbeContext): Probe {
+function judgeReply(reply: HttpReply, target: Target<"http">): CheckAttempt {
+  switch (reply.kind) {
+    case "too-large":
+      return failed(publicText`the reply is larger than 1 MiB or 4096 chunks`);
+    case "not-http":
+      return failed(publicText`the reply is not HTTP`);
+    case "cut-off":
+      return failed(CUT_OFF);
+    case "untrusted":
+      throw reply.error;
+    case "complete": {
+      const reason = publicText`HTTP status ${reply.status}`;
+      if (!isPassingStatus(reply.status, target)) return failed(reason);
+      const isFound = !target.expect || reply.body.includes(target.expect);
+      return isFound ? passed(reason) : failed(publicText`${reason} without the expected text`);
+    }
+  }
+}
+
+export function dnsProbe({ server, name, type, expect, user }: Target<"dns">, context: ProbeContext): Probe {
+  const { timeoutMs } = context;
+  const url = new URL(`dns://${server}`);
+  const guard = listenerGuard(user, "udp", context);
   return {
     async attempt(limit) {
+      const confirmServer = await guard(unbracketedHost(url), urlPort(url));
       // A resolver caches answers, so each attempt has its own. Its timeout is longer than that of the attempt.
       const resolver = new dns.Resolver({ timeout: Math.min(2 * timeoutMs, 2 ** 30), tries: 2 });
       resolver.setServers([server]);
       limit.onEnd(() => resolver.cancel());
       const records = [await resolver.resolve(name, type)].flat();
+      confirmServer();
       const fields = records.flatMap((record) =>
         typeof record === "string" ? record : Object.values(record).map(String),
       );

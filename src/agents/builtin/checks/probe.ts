@@ -1,5 +1,6 @@
 /** What the kinds of health check have in common: the time limit of an attempt, and the form of its reason and output. */
 import type { CheckAttempt } from "../../../core/cib/check-results.js";
+import type { CheckTarget } from "../../../core/cib/check-settings.js";
 import { OBSCURED } from "../../../core/cib/passwords.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
@@ -8,6 +9,21 @@ import { type PublicText, publicText } from "../../../core/model/public-text.js"
 import { getOwn } from "../../../core/model/records.js";
 import { timerDelay } from "../../../core/model/timer-delay.js";
 import { type Environment, isShortage } from "../agent.js";
+import { AttemptLimit } from "../attempt-limit.js";
+
+export type Target<Kind> = Extract<CheckTarget, { readonly kind: Kind }>;
+
+/** Ends an attempt with this reason. */
+export class FailedAttempt extends Error {
+  constructor(
+    readonly reason: PublicText,
+    readonly isRefused = false,
+  ) {
+    super(reason);
+  }
+}
+
+export class MisconfiguredAttempt extends FailedAttempt {}
 
 /** Tests one target. It lives across attempts, which the caller makes one at a time. */
 export interface Probe {
@@ -26,22 +42,6 @@ export interface ProbeContext {
   readonly changed: () => void;
 }
 
-/** A cheaper AbortSignal. */
-export class AttemptLimit {
-  hasEnded = false;
-  private readonly cleanUps: (() => void)[] = [];
-
-  onEnd(cleanUp: () => void): void {
-    if (this.hasEnded) cleanUp();
-    else this.cleanUps.push(cleanUp);
-  }
-
-  end(): void {
-    this.hasEnded = true;
-    for (const cleanUp of this.cleanUps) cleanUp();
-  }
-}
-
 const MAX_OUTPUT_LINES = 3;
 const MAX_OUTPUT_LENGTH = 300;
 /** A timer that is this late shows that this process was paused, which says nothing about the target. */
@@ -49,7 +49,6 @@ const PAUSE_MS: Millis = 250;
 
 export const CUT_OFF = publicText`connection closed without a complete reply`;
 const ERRORS: Readonly<Record<string, PublicText>> = {
-  ECONNREFUSED: publicText`connection refused`,
   ECONNRESET: CUT_OFF,
   EHOSTUNREACH: publicText`host unreachable`,
   ENETUNREACH: publicText`network unreachable`,
@@ -69,11 +68,19 @@ export function failed(reason: PublicText, output?: string): CheckAttempt {
   return { hasPassed: false, reason, output };
 }
 
+function refused(reason: PublicText): CheckAttempt {
+  return { hasPassed: false, reason, isRefused: true };
+}
+
+export function misconfigured(reason: PublicText, output?: string): CheckAttempt {
+  return { ...failed(reason, output), isMisconfigured: true };
+}
+
 export function timedOut(timeoutMs: Millis, output?: string): CheckAttempt {
   return failed(publicText`timed out after ${timeoutMs / 1000} s`, output);
 }
 
-/** Makes one attempt within the time limit. Rejects only with a shortage (`isShortage`), which is no verdict. */
+/** Makes one attempt within the time limit. Never rejects: an attempt that cannot be made has failed. */
 export async function runAttempt(probe: Probe, timeoutMs: Millis, secrets: readonly string[]): Promise<CheckAttempt> {
   const limit = new AttemptLimit();
   let timer: NodeJS.Timeout | undefined;
@@ -98,8 +105,11 @@ export async function runAttempt(probe: Probe, timeoutMs: Millis, secrets: reado
 
 /** The codes of errors are constants of Node.js and OpenSSL. Their messages can quote the target or its reply. */
 function describeError(error: unknown): CheckAttempt {
-  if (isShortage(error)) throw error;
+  if (error instanceof MisconfiguredAttempt) return misconfigured(error.reason);
+  if (error instanceof FailedAttempt) return error.isRefused ? refused(error.reason) : failed(error.reason);
   const code: Name = /^[A-Z\d_]{1,60}$/.exec((error as NodeJS.ErrnoException).code ?? "")?.[0] ?? "unknown";
+  if (isShortage(error)) return failed(publicText`not run: the node lacks descriptors, memory or processes (${code})`);
+  if (code === "ECONNREFUSED") return refused(publicText`connection refused`);
   const known = getOwn(ERRORS, code);
   if (known) return failed(known);
   const isTls = /CERT|SSL|TLS|SIGNATURE|EPROTO$/.test(code);

@@ -9,10 +9,11 @@ import { join } from "node:path";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
+import type { User } from "../../as-user.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, readIfPresent, waitUntil } from "../agent.js";
 import { findUnprotected } from "../checks/local-probes.js";
 import { readParameters } from "../parameters.js";
-import { asUser, findUser, setPromotionScore, startDetached, type User } from "../programs.js";
+import { findUser, setPromotionScore, startDetached } from "../programs.js";
 import { resourceOf } from "../servers/server-attributes.js";
 import { Network } from "../vip/network.js";
 import { NOTIFY_DESCRIPTION } from "./description.js";
@@ -84,8 +85,9 @@ async function startCommand(call: AgentCall, event: string, args: readonly strin
       `${unsafe} would run as root, but is missing, or another user can replace it: check 'namei -l ${unsafe}'`,
     );
   // The command is not an argument, because a `pgrep -f` or `ps | grep` in it would find it there.
-  const shell = asUser(user, ["sh", "-c", 'eval "$NOTIFY_COMMAND"', "notify", ...args]);
-  return startDetached(call, shell, { NOTIFY_COMMAND: args.length > 0 ? `${command} "$@"` : command });
+  const shell = ["sh", "-c", 'eval "$NOTIFY_COMMAND"', "notify", ...args];
+  const environment = { NOTIFY_COMMAND: args.length > 0 ? `${command} "$@"` : command };
+  return startDetached(call, shell, { user, environment });
 }
 
 /** The first of the users that exists. Undefined stands for root. */

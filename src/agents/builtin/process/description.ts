@@ -21,7 +21,7 @@ several commands, use a script.`,
       ["envfile", "string", ""],
       "Environment file",
       `A shell file with NAME=value lines, which become the program's environment.
-It is read as the program's user unless only root can change it.`,
+The program's user evaluates it, but need not be able to read a file of root. For root, no other user may be able to change it.`,
     ),
     parameter(
       ["logfile", "string", "/dev/null"],
@@ -58,8 +58,8 @@ healthy.`,
     parameter(
       ["unit", "string", ""],
       "Competing systemd unit",
-      `The systemd unit that would run the same service outside the cluster. The resource is reported as degraded while
-that unit is enabled or active. Set this to 'none' if the unit runs a separate instance on purpose. Defaults to the name of the program.`,
+      `The systemd unit that would otherwise run the service. The resource is degraded while that unit is enabled or active.
+'none' ignores the unit. Defaults to the name of the program.`,
     ),
   ],
   actions: actions(10, "ready"),

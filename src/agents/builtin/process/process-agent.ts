@@ -10,12 +10,19 @@ import { basename, dirname } from "node:path";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { removeFile, replaceFile } from "../../safe-path.js";
-import type { AgentCall, BuiltInAgent } from "../agent.js";
-import { AgentFailure, failure, notConfigured, notInstalled, waitUntil } from "../agent.js";
+import {
+  type AgentCall,
+  AgentFailure,
+  type BuiltInAgent,
+  failure,
+  notConfigured,
+  notInstalled,
+  waitUntil,
+} from "../agent.js";
 import { readParameters, timeToMs } from "../parameters.js";
 import { noteChildren, ProcessGroup } from "../process-group.js";
 import { listChildren, readProcess, sessionSerialOf } from "../processes.js";
-import { asUser, DISK_PROBLEM, findUser, runProgram, SAFE_FILE, safeFile, startDetached } from "../programs.js";
+import { DISK_PROBLEM, findUser, runProgram, SAFE_FILE, safeFile, startDetached } from "../programs.js";
 import { checkUnit } from "../servers/competitors.js";
 import { PROCESS_DESCRIPTION } from "./description.js";
 
@@ -75,8 +82,9 @@ async function start(call: AgentCall, settings: Settings): Promise<void> {
     call.log(`killing the leftover children of process ${state.group.id}`);
     await state.group.kill(call);
   }
-  const command = [...(await logWrapper(call, settings)), ...(await shell(call, settings, `exec ${settings.command}`))];
-  const program = await startDetached(call, command, PROGRAM_ENVIRONMENT, async (pid) => {
+  const { command, options } = await shell(call, settings, `exec ${settings.command}`);
+  const wrapper = [...(await logWrapper(call, settings)), ...options.wrapper];
+  const program = await startDetached(call, command, { ...options, wrapper }, async (pid) => {
     await writePidFile(call, settings, pid);
     call.saveState("start", `${pid} ${readProcess(pid)?.startTicks} ${sessionSerialOf(pid) ?? ""}`);
   });
@@ -87,7 +95,7 @@ async function start(call: AgentCall, settings: Settings): Promise<void> {
   const advice =
     settings.logfile === NO_LOG
       ? "set logfile to see why; the program must stay in the foreground"
-      : lastLine((await safeFile(call, "read", settings.logfile, "tail", "-n", "1")).stdout);
+      : lastLine((await safeFile(call, "read", settings.logfile, "tail", "-c", "1000")).stdout);
   throw failure(`the program exited within ${settings.grace} s with exit code ${program.exitCode()}: ${advice}`);
 }
 
@@ -104,8 +112,8 @@ async function monitor(call: AgentCall, settings: Settings): Promise<void> {
   call.writeWatchFile([String(pid)]);
   noteChildren(pid, listChildren(pid));
   if (settings.check) {
-    const command = await shell(call, settings, settings.check);
-    const { rc, stdout } = await runProgram(call, command, { environment: PROGRAM_ENVIRONMENT });
+    const { command, options } = await shell(call, settings, settings.check);
+    const { rc, stdout } = await runProgram(call, command, options);
     if (rc !== 0) throw failure(`the check failed with exit code ${rc}: ${lastLine(stdout)}`);
   }
   if (!call.isProbe) warnOfCompetingUnit(settings);
@@ -131,7 +139,7 @@ async function validate(call: AgentCall, settings: Settings): Promise<void> {
     throw notConfigured(`parameter stop_signal: '${signal}' is not a signal: use a name such as TERM or INT`);
   await requireOnNode(call, '[ -d "$1" ]', [directory], `directory: ${directory} does not exist on this node`);
   if (envfile) await requireOnNode(call, '[ -r "$1" ]', [envfile], `envfile: cannot read ${envfile} on this node`);
-  await otherUser(call, settings);
+  if (!(await otherUser(call, settings))) await requireTrustedEnvfile(call, settings);
   const program = programOf(settings);
   // If the first word contains shell syntax, the shell reports any error at the start.
   if (!/^[\w./+-]*$/.test(program)) return;
@@ -169,17 +177,28 @@ async function otherUser(call: AgentCall, { user: name }: Settings) {
   return user?.uid === process.getuid?.() ? undefined : user;
 }
 
-/** The command line that runs a shell command with the program's user, directory and environment. */
-async function shell(call: AgentCall, settings: Settings, command: string): Promise<string[]> {
+/** Returns how to run a shell command with the program's user, directory and environment. */
+async function shell(call: AgentCall, settings: Settings, command: string) {
   const { envfile, directory } = settings;
   const user = await otherUser(call, settings);
-  // The environment file is a shell script, so it runs without privileges if another user can change it.
-  const isTrusted = envfile !== "" && (!user || (await safeFile(call, "trusted", envfile)).rc === 0);
-  const readEnvfile = 'exec 2>&1; [ -z "$1" ] || { set -a; . "$1"; set +a; }';
-  const script = `${readEnvfile}; cd "$2" || exit 1; set --; ${command}`;
-  const inner = asUser(user, ["/bin/sh", "-c", script, "sh", isTrusted ? "" : envfile, directory]);
-  const outer = ["/bin/sh", "-c", 'exec 2>&1; set -a; . "$0"; set +a; exec "$@"', envfile];
-  return isTrusted ? [...outer, ...inner] : inner;
+  if (!user) await requireTrustedEnvfile(call, settings);
+  // Root opens its own file, which the user may be unable to read, but only the user's shell evaluates it.
+  const isOpenedByRoot = user && envfile && (await safeFile(call, "trusted", envfile)).rc === 0;
+  const load = isOpenedByRoot ? 'load() { eval "$(cat <&3)"; }; load; exec 3<&-' : '[ -z "$1" ] || . "$1"';
+  const script = `exec 2>&1; set -a; ${load}; set +a; cd "$2" || exit 1; set --; ${command}`;
+  const wrapper = isOpenedByRoot ? ["/bin/sh", "-c", 'exec "$@" 2>&1 3<"$0"', envfile] : [];
+  return {
+    command: ["/bin/sh", "-c", script, "sh", envfile, directory],
+    options: { user, wrapper, environment: PROGRAM_ENVIRONMENT },
+  };
+}
+
+/** The file is a shell script. A program that already runs is only degraded, because it could not be started again. */
+async function requireTrustedEnvfile(call: AgentCall, { envfile }: Settings): Promise<void> {
+  if (!envfile || (await safeFile(call, "trusted", envfile)).rc === 0) return;
+  const problem = `${envfile} would run as root, but is missing, or another user can change it: check 'namei -l ${envfile}', or set user`;
+  if (call.action === "monitor") throw new AgentFailure(OcfRc.degraded, `the check is not run: ${problem}`);
+  throw notInstalled(`parameter envfile: ${problem}`);
 }
 
 /** The words that send a command's output to the log file. A full or read-only disk does not prevent a start. */

@@ -10,7 +10,10 @@ import { hostPrefix } from "../../../linux/inet.js";
 import { descriptorOf, peerCredentials } from "../../../linux/socket.js";
 import { type AgentCall, AgentFailure, failure, isShortage, notInstalled } from "../agent.js";
 
-const LAST_LINE = /(^|\n)\d{4} [^\n]*\n$/;
+/** BIRD runs as another user. It describes a protocol in about 2 KiB. */
+const MAX_REPLY_LENGTH = 4 * 1024 * 1024;
+/** IPv4 and IPv6. Each channel repeats the details of its protocol, so their number must be bounded. */
+const MAX_CHANNELS = 2;
 
 /** The IPv4 or IPv6 channel of a protocol. */
 interface Channel {
@@ -68,9 +71,10 @@ export class Bird {
   /** Without BFD, a router keeps the route of a dead node until the BGP hold time has passed. */
   async checkBfd(address: string): Promise<void> {
     const sessions = await this.sessionsFor(address);
-    const rows = (await this.ask("show bfd sessions")).split("\n").map((line) => line.split(/\s+/));
+    const rows = (await this.ask("show bfd sessions")).matchAll(/^(\S+) +\S+ +Up\b/gm);
+    const upPeers = new Set([...rows].map(([, peer]) => peer));
     for (const { neighbor } of sessions)
-      if (!rows.some(([peer, , state]) => peer === neighbor && state === "Up"))
+      if (!upPeers.has(neighbor))
         this.warnings.add(
           `BFD to ${neighbor} is down, so that router would notice a failure late: set 'bfd on' at both ends`,
         );
@@ -114,7 +118,9 @@ export class Bird {
     const socket = connect({ path }).setEncoding("utf8");
     let timer: NodeJS.Timeout;
     return new Promise<string>((resolve, reject) => {
-      let [text, isGreeted] = ["", false];
+      let text = "";
+      let lastLine = "";
+      let isGreeted = false;
       // Deferred, so that a process that was paused first reads what has arrived in the meantime.
       const timeOut = () => setImmediate(() => reject(hung()));
       timer = setTimeout(timeOut, Math.min(1000 * seconds, this.call.remainingMs));
@@ -126,11 +132,20 @@ export class Bird {
       });
       socket.on("data", (chunk: string) => {
         text += chunk;
-        if (!LAST_LINE.test(text)) return;
+        if (text.length > MAX_REPLY_LENGTH)
+          return reject(failure(`BIRD's reply on ${path} is larger than 4 MiB: check 'birdc ${command}'`));
+        // Only the new chunk is searched, because a reply may arrive byte by byte.
+        const lineStart = chunk.slice(0, -1).lastIndexOf("\n") + 1;
+        lastLine = lineStart > 0 ? chunk.slice(lineStart) : lastLine + chunk;
+        if (!chunk.endsWith("\n")) return;
+        const isComplete = /^\d{4} /.test(lastLine);
+        lastLine = "";
+        if (!isComplete) return;
         if (isGreeted) return resolve(text.replace(/^(\d{4}[ -]| )/gm, ""));
         if (text.includes("BIRD 1.")) return reject(notInstalled("BIRD 1 is not supported: install the package bird2"));
         this.pid = peerCredentials(descriptorOf(socket) as number).pid;
-        [text, isGreeted] = ["", true];
+        text = "";
+        isGreeted = true;
         socket.write(`${command}\n`);
       });
     }).finally(() => {
@@ -142,12 +157,14 @@ export class Bird {
 
 /** The reply has a block for each protocol, whose details are indented. */
 function parseChannels(reply: string): Channel[] {
-  return reply.split(/\n(?=\S)/).flatMap((block) => {
+  const blocks = reply.split(/\n(?=\S)/).filter((block) => block.includes("Channel"));
+  return blocks.flatMap((block) => {
     const [name = "", type = ""] = block.split(/\s+/, 2);
     const field = (label: string) => new RegExp(`^ +${label}: *(.*)`, "m").exec(block)?.[1];
     const neighbor = field("Neighbor address")?.replace(/%.*/, "") ?? "";
     const detail = [field("BGP state"), field("Last error")].filter(Boolean).join(", ");
-    return [...block.matchAll(/^ {2}Channel ipv([46])\n +State: +(\w+)/gm)].map(([, version = "", state]) => {
+    const channels = [...block.matchAll(/^ {2}Channel ipv([46])\n +State: +(\w+)/gm)];
+    return channels.slice(0, MAX_CHANNELS).map(([, version = "", state]) => {
       return { name, type, version, isUp: state === "UP", neighbor, detail };
     });
   });

@@ -17,7 +17,9 @@ import { advisory, onDisk, readText, SourceReader, stampOf, statFile } from "./f
 import { findPortConflict } from "./ports.js";
 import { type Configuration, problemOf, type Server, trySaveState } from "./server.js";
 
-const [ACTIVE, PENDING, REJECTED] = ["active", "active.pending", "active.rejected"];
+const ACTIVE = "active";
+const PENDING = "active.pending";
+const REJECTED = "active.rejected";
 
 /** Reads the administrator's files. */
 export async function readConfiguration(
@@ -155,7 +157,8 @@ export class ConfigurationWatch {
 
   /** Makes the active copy the last good one if it differs and has served. Call after `activeText`. */
   async saveIfServed(call: AgentCall, hasServed: () => Promise<boolean>): Promise<void> {
-    const [file, { stamp, text }] = [lastGoodFile(call), this.active];
+    const file = lastGoodFile(call);
+    const { stamp, text } = this.active;
     const save = async () => {
       const stamps = `${stamp},${stampOf(await statFile(call, file))}`;
       if (stamps === this.saved || text === (await readText(call, file))) this.saved = stamps;
@@ -177,7 +180,8 @@ export class ConfigurationWatch {
   }
 
   private async findChange(server: Server, text: string): Promise<Configuration | undefined> {
-    const [{ call, settings }, known] = [server, this.unchanged];
+    const { call, settings } = server;
+    const known = this.unchanged;
     if (known?.file === settings.conf && known.text === text && !(await known.sources.hasChanged(call))) return;
     this.unchanged = undefined;
     const sources = new SourceReader(call);

@@ -4,14 +4,17 @@
  *   running    the process in the pid file has the server's name and is root's, or the last one that did is still alive
  *   orphaned   the main process was killed, but its workers still hold the sockets
  */
-import { closeSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../core/model/duration.js";
-import { errorSummary } from "../../../core/model/invariant.js";
-import { listTcpSockets } from "../../../linux/netlink/tcp-sockets.js";
+import { errorSummary, unlessThrown } from "../../../core/model/invariant.js";
+import { mapValues } from "../../../core/model/records.js";
+import { createMemoryFile, forbidGrowth } from "../../../linux/memory-file.js";
+import { listTcpSockets, type TcpState } from "../../../linux/netlink/tcp-sockets.js";
 import { isSystemUser, socketsOf, userOf } from "../../../linux/programs.js";
-import { type AgentCall, failure, isShortage, readIfPresent, waitUntil } from "../agent.js";
+import { findUntrustedComponent } from "../../trusted-path.js";
+import { type AgentCall, failure, isShortage, readFileStart, waitUntil } from "../agent.js";
 import { ProcessGroup } from "../process-group.js";
 import {
   handlesSignal,
@@ -28,15 +31,48 @@ import { listDrainedAddresses } from "../vip/handover/routes.js";
 import { listSockets } from "../vip/handover/sockets.js";
 import { statFile } from "./files.js";
 import { errorIn, type Server, trySaveState } from "./server.js";
+import { NO_UNIT_OPTIONS, withLimits } from "./unit-options.js";
 
+/** The time for a server to write its pid file. A short timeout reduces only the first part. */
 const START_MS: Millis = 5000;
+const EXTRA_START_MS: Millis = 1000;
+/** A server that is finishing a reload may be rewriting its pid file. */
+const PID_FILE_REWRITE_MS: Millis = 500;
+const PID_FILE_REMOVAL_MS: Millis = 1000;
+/** The time for a new main process to install its signal handlers. */
+const SIGNAL_HANDLER_MS: Millis = 1000;
+
 const RELOAD_MS: Millis = 10_000;
+/** The share of that time to wait after each signal. A main process that has just started may miss the first. */
+const RELOAD_WAIT_SHARES = [0.3, 0.7];
+
+const DEFAULT_STOP_TIMEOUT_MS: Millis = 20_000;
 /** The time for open requests on a node that drains no address. */
 const GRACEFUL_STOP_MS: Millis = 5000;
+/** The stop signal is repeated, because HAProxy's main process can lose one that arrives just after it starts. */
+const STOP_SIGNAL_INTERVAL_MS: Millis = 1000;
+/** The times to exit after SIGTERM, after SIGTERM in a recovery, and after SIGKILL. */
 const TERMINATE_MS: Millis = 2000;
-const SECOND: Millis = 1000;
+const URGENT_TERMINATE_MS: Millis = 500;
+const KILL_MS: Millis = 2000;
 const DRAIN_POLL_MS: Millis = 200;
-const NOBODY = 65534;
+/** The kernel keeps sending in these states after the server has closed a socket, but not after a reboot. */
+const FLUSHING_STATES: readonly TcpState[] = ["fin-wait-1", "last-ack", "closing"];
+
+const NOBODY_UID = 65534;
+/** Workers inherit the file with the output of the start, so another user decides its size. */
+const MAX_START_OUTPUT_BYTES = 1024 * 1024;
+
+/** The main process as it was last seen. Stored as `PID START_TICKS [SERIAL]`. */
+interface SavedProcess {
+  readonly pid: number;
+  readonly startTicks: number;
+  /** Identifies its session (`sessionSerialOf`), if it led its process group. */
+  readonly serial: string | undefined;
+}
+
+/** How far a stop has come. A `suspended` process cannot finish its connections, so there is nothing to wait for. */
+type ShutdownState = "running" | "suspended" | "exited";
 
 /** The configuration may have been edited since the start, which therefore records the path. */
 export function pidFileOf({ call, settings }: Server): string {
@@ -47,7 +83,15 @@ export function pidFileOf({ call, settings }: Server): string {
 export function findMain(server: Server): ServerProcess | undefined {
   const pid = readPidFile(pidFileOf(server));
   const main = pid === undefined ? undefined : readProcess(pid);
-  if (main && hasName(server, main) && isOwnProcess(main.pid)) return main;
+  const saved = findSavedMain(server);
+  if (!main || !hasName(server, main) || !isOwnProcess(main.pid)) return saved;
+  if (!saved || saved.pid === main.pid) return main;
+  // Whoever can write to the directory could have renamed the pid file of another instance.
+  const isTrustedPath = unlessThrown(() => findUntrustedComponent(pidFileOf(server)) === undefined);
+  return isTrustedPath ? main : saved;
+}
+
+function findSavedMain(server: Server): ServerProcess | undefined {
   const saved = loadMain(server);
   const current = saved && readProcess(saved.pid);
   return current?.startTicks === saved?.startTicks ? current : undefined;
@@ -59,11 +103,12 @@ function hasName({ name, kind }: Server, candidate: ServerProcess): boolean {
 }
 
 export function saveMain({ call }: Server, { pid, group, startTicks }: ServerProcess): void {
-  const value = [pid, startTicks, (group === pid && sessionSerialOf(pid)) || []].flat().join(" ");
+  const serial = group === pid ? sessionSerialOf(pid) : undefined;
+  const value = serial ? `${pid} ${startTicks} ${serial}` : `${pid} ${startTicks}`;
   if (call.loadState("process") !== value) trySaveState(call, "process", value);
 }
 
-function loadMain({ call }: Server) {
+function loadMain({ call }: Server): SavedProcess | undefined {
   const [pid, startTicks, serial] = call.loadState("process")?.split(" ") ?? [];
   return pid ? { pid: Number(pid), startTicks: Number(startTicks), serial } : undefined;
 }
@@ -77,7 +122,7 @@ export function findOrphans(server: Server): ProcessGroup | undefined {
     if (!hasName(server, member)) return false;
     if (saved?.pid === pid && saved.serial) return sessionSerialOf(member.pid) === saved.serial;
     const uid = userOf(member.pid);
-    return uid !== undefined && (isSystemUser(uid) || uid === NOBODY);
+    return uid !== undefined && (isSystemUser(uid) || uid === NOBODY_UID);
   });
 }
 
@@ -116,31 +161,52 @@ export async function preparePidFile(call: AgentCall, file: string): Promise<boo
 }
 
 /** Runs a command that daemonises, and waits for its pid file. Resolves with what it has printed. */
-export async function startDaemon(server: Server, command: readonly string[], pidFile: string): Promise<string> {
+export async function startDaemon(
+  server: Server,
+  command: readonly string[],
+  pidFile: string,
+  unit = NO_UNIT_OPTIONS,
+): Promise<string> {
   const { call } = server;
   // HAProxy would start without its pid file, and then run unmanaged.
   if (!(await preparePidFile(call, pidFile)))
     throw failure(`cannot write the pid file ${pidFile}: check the free space, or set the parameter pidfile`);
   trySaveState(call, "pidfile", pidFile);
-  // Error messages quote lines of the configuration.
-  const privateFile = call.stateFile("out");
-  const outputFile = succeeds(() => closeSync(openSync(privateFile, "w", 0o600))) ? privateFile : "/dev/null";
-  const { rc } = await runProgram(call, command, { outputFile });
-  if (rc !== 0) throw failure(errorIn(server, readIfPresent(outputFile)));
-  if (!(await waitUntil(call, call.limitToTimeout(START_MS) + SECOND, () => findMain(server) !== undefined)))
-    throw failure(
-      `${pidFile} has no running pid, check the server's log: ${errorIn(server, readIfPresent(outputFile))}`,
-    );
-  return readIfPresent(outputFile);
+  // The server's workers run as another user, and would inherit the parameters, which may be secrets.
+  const environment = mapValues({ ...call.environment, ...unit.environment }, (value, name) =>
+    name.startsWith("OCF_RESKEY_") ? undefined : value,
+  );
+  const output = createMemoryFile("start-output");
+  const outputFile = `/proc/${process.pid}/fd/${output}`;
+  const readOutput = () => readFileStart(outputFile, MAX_START_OUTPUT_BYTES);
+  try {
+    const { rc } = await runProgram(call, withLimits(unit, command), { outputFile, environment });
+    if (rc !== 0) throw failure(errorIn(server, readOutput()));
+    if (!(await waitForMain(server, call.limitToTimeout(START_MS) + EXTRA_START_MS)))
+      throw failure(`${pidFile} has no running pid, check the server's log: ${errorIn(server, readOutput())}`);
+    for (const message of readOutput().match(/^prlimit: .*/m) ?? []) call.log(message);
+    return readOutput();
+  } finally {
+    // Without error_log, nginx would go on to write a line to this file for every bad request.
+    unlessThrown(() => forbidGrowth(output));
+    closeSync(output);
+  }
+}
+
+async function waitForMain(server: Server, limitMs: Millis): Promise<ServerProcess | undefined> {
+  let main: ServerProcess | undefined;
+  await waitUntil(server.call, limitMs, () => {
+    main = findMain(server);
+    return main !== undefined;
+  });
+  return main;
 }
 
 /** Sends a signal to the main process, once it has installed its handler. Until then the signal would kill it. */
 export async function signalMain(server: Server, signal: NodeJS.Signals): Promise<ServerProcess> {
-  // A server that is finishing an earlier reload may be rewriting its pid file.
-  await waitUntil(server.call, SECOND / 2, () => findMain(server) !== undefined);
-  const main = findMain(server);
+  const main = await waitForMain(server, PID_FILE_REWRITE_MS);
   if (!main) throw failure(`${server.name} is not running: start it instead`);
-  await waitUntil(server.call, SECOND, () => handlesSignal(main.pid, signal));
+  await waitUntil(server.call, SIGNAL_HANDLER_MS, () => handlesSignal(main.pid, signal));
   sendSignal(main.pid, signal);
   return main;
 }
@@ -148,14 +214,13 @@ export async function signalMain(server: Server, signal: NodeJS.Signals): Promis
 /** Makes the main process start new workers, which take over the sockets while the old ones drain. */
 export async function replaceWorkers(server: Server, signal: NodeJS.Signals): Promise<void> {
   const { call, name } = server;
-  const childrenOf = (main: ServerProcess | undefined) => (main ? listChildren(main.pid) : []);
-  await waitUntil(call, SECOND / 2, () => findMain(server) !== undefined);
-  const before = new Set(childrenOf(findMain(server)));
+  const current = await waitForMain(server, PID_FILE_REWRITE_MS);
+  const oldWorkers = new Set(current ? listChildren(current.pid) : []);
   const limitMs = call.limitToTimeout(RELOAD_MS);
-  // A main process that has just started may miss the first signal.
-  for (const share of [0.3, 0.7]) {
+  for (const share of RELOAD_WAIT_SHARES) {
     const main = await signalMain(server, signal);
-    if (await waitUntil(call, share * limitMs, () => childrenOf(main).some((pid) => !before.has(pid)))) return;
+    const hasNewWorker = () => listChildren(main.pid).some((pid) => !oldWorkers.has(pid));
+    if (await waitUntil(call, share * limitMs, hasNewWorker)) return;
   }
   throw failure(`${name} started no new worker within ${Math.floor(limitMs / 1000)} s of ${signal}: check its log`);
 }
@@ -168,7 +233,8 @@ export async function stopServer(server: Server, configuration: string): Promise
   else await killOrphans(server);
   const pidFile = pidFileOf(server);
   if (dirname(pidFile) === call.stateDirectory) succeeds(() => rmSync(pidFile));
-  else if (readPidFile(pidFile)) await runProgram(call, [SAFE_FILE, "remove", pidFile], { timeoutMs: SECOND });
+  else if (readPidFile(pidFile))
+    await runProgram(call, [SAFE_FILE, "remove", pidFile], { timeoutMs: PID_FILE_REMOVAL_MS });
   for (const key of ["pidfile", "process"]) succeeds(() => call.clearState(key));
 }
 
@@ -196,41 +262,44 @@ class Shutdown {
     const { call, kind, name } = this.server;
     // In a recovery, an address may be waiting for this stop.
     const isUrgent = call.parameter("CRM_meta_recovery") === "true" && kind.stopSignal !== "SIGTERM";
-    // A failed stop gets the node fenced, so an error in watching the drain only ends the wait.
-    const abandonDrain = (error: unknown) => call.log(`cannot wait for open requests: ${errorSummary(error)}`);
-    if (!isUrgent && (await this.stopGracefully().catch(abandonDrain))) return;
+    try {
+      if (!isUrgent && (await this.stopGracefully()) === "exited") return;
+    } catch (error) {
+      // A failed stop gets the node fenced, so an error in watching the drain only ends the wait.
+      call.log(`cannot wait for open requests: ${errorSummary(error)}`);
+    }
     call.signal.throwIfAborted();
     if (!this.isSuspended()) {
       if (!isUrgent) call.log(`${name} still has connections: closing them`);
-      if (this.isMainAlive()) sendSignal(this.main.pid, "SIGTERM");
-      if (await waitUntil(call, isUrgent ? SECOND / 2 : TERMINATE_MS, () => this.isGone())) return;
+      this.signalIfAlive("SIGTERM");
+      if (await this.waitForExit(isUrgent ? URGENT_TERMINATE_MS : TERMINATE_MS)) return;
     }
-    for (const { pid } of this.survivors()) sendSignal(pid, "SIGKILL");
-    await this.group.kill(call);
-    if (!(await waitUntil(call, TERMINATE_MS, () => this.isGone())))
-      throw failure(`${name} has survived SIGKILL: inspect it with 'ps -eo pid,pgid,stat,wchan,args'`);
+    await this.kill();
   }
 
-  /** Resolves with whether the server has exited. */
-  private async stopGracefully(): Promise<boolean> {
+  private async stopGracefully(): Promise<ShutdownState> {
     const { call, kind } = this.server;
-    const timeoutMs = Number(call.parameter("CRM_meta_timeout")) || 20_000;
+    const timeoutMs = Number(call.parameter("CRM_meta_timeout")) || DEFAULT_STOP_TIMEOUT_MS;
     const drainDeadline = performance.now() + call.limitToTimeout(timeoutMs);
     const deadline = performance.now() + call.limitToTimeout(GRACEFUL_STOP_MS);
-    const hasEnded = async () => this.isSuspended() || (await this.isGone());
-    await waitUntil(call, SECOND, async () => handlesSignal(this.main.pid, kind.stopSignal) || (await hasEnded()));
-    // The signal is repeated, because HAProxy's main process can lose one that arrives just after it starts.
+    const hasEnded = async () => (await this.state()) !== "running";
+    await waitUntil(call, SIGNAL_HANDLER_MS, async () => handlesSignal(this.main.pid, kind.stopSignal) || hasEnded());
     while (performance.now() < deadline && !(await hasEnded())) {
-      if (this.isMainAlive()) sendSignal(this.main.pid, kind.stopSignal);
-      await waitUntil(call, Math.min(SECOND, deadline - performance.now()), hasEnded);
+      this.signalIfAlive(kind.stopSignal);
+      await waitUntil(call, Math.min(STOP_SIGNAL_INTERVAL_MS, deadline - performance.now()), hasEnded);
     }
     if (!(await hasEnded()) && !this.ignoresStop()) await waitWhileDraining(call, drainDeadline, hasEnded);
-    if (!(await this.isGone())) return false;
-    // The kernel keeps sending after the server has closed a socket, but not after a reboot.
-    await waitWhileDraining(call, drainDeadline, (addresses) => {
-      return listSockets(addresses, ["fin-wait-1", "last-ack", "closing"]).connections.length === 0;
-    });
-    return true;
+    const state = await this.state();
+    if (state === "exited") await waitWhileDraining(call, drainDeadline, areSocketsFlushed);
+    return state;
+  }
+
+  private async kill(): Promise<void> {
+    const { call, name } = this.server;
+    for (const { pid } of this.survivors()) sendSignal(pid, "SIGKILL");
+    await this.group.kill(call);
+    if (!(await this.waitForExit(KILL_MS)))
+      throw failure(`${name} has survived SIGKILL: inspect it with 'ps -eo pid,pgid,stat,wchan,args'`);
   }
 
   /** Closing the listeners is the first step of a graceful stop. */
@@ -238,11 +307,13 @@ class Shutdown {
     const { kind } = this.server;
     if (kind.delaysStop?.(this.configuration)) return false;
     const ports = kind.listeners(this.configuration).map((listener) => listener.ports);
-    const listeners = listTcpSockets({ states: ["listening"], ports, maxPerUser: 0 });
-    const survivors = listeners.length > 0 ? this.survivors() : [];
-    return [...survivors.slice(0, 1), ...survivors.slice(-1)].some(({ pid }) => {
+    const rootListeners = listTcpSockets({ states: ["listening"], ports, maxPerUser: 0 });
+    if (rootListeners.length === 0) return false;
+    const survivors = this.survivors();
+    const oldestAndNewest = [...survivors.slice(0, 1), ...survivors.slice(-1)];
+    return oldestAndNewest.some(({ pid }) => {
       const own = socketsOf(pid);
-      return listeners.some(({ inode }) => own.has(inode));
+      return rootListeners.some(({ inode }) => own.has(inode));
     });
   }
 
@@ -253,20 +324,29 @@ class Shutdown {
     });
   }
 
-  private isMainAlive(): boolean {
-    return readProcess(this.main.pid)?.startTicks === this.main.startTicks;
+  private signalIfAlive(signal: NodeJS.Signals): void {
+    if (readProcess(this.main.pid)?.startTicks === this.main.startTicks) sendSignal(this.main.pid, signal);
   }
 
-  /** A suspended process cannot finish its connections, so there is nothing to wait for. */
   private isSuspended(): boolean {
     return this.survivors().some((each) => each.isSuspended);
   }
 
-  private async isGone(): Promise<boolean> {
-    return this.survivors().length === 0 && !(await this.group.isAlive());
+  private async state(): Promise<ShutdownState> {
+    if (this.isSuspended()) return "suspended";
+    return this.survivors().length > 0 || (await this.group.isAlive()) ? "running" : "exited";
+  }
+
+  private waitForExit(limitMs: Millis): Promise<boolean> {
+    return waitUntil(this.server.call, limitMs, async () => (await this.state()) === "exited");
   }
 }
 
+function areSocketsFlushed(addresses: readonly string[]): boolean {
+  return listSockets(addresses, FLUSHING_STATES).connections.length === 0;
+}
+
+/** Waits until `isDone`, the deadline, or the end of this node's last drain. */
 async function waitWhileDraining(
   { signal }: AgentCall,
   deadline: Millis,
@@ -278,6 +358,7 @@ async function waitWhileDraining(
   }
 }
 
+/** Throws only a shortage, which says nothing about the operation. */
 function succeeds(operation: () => void): boolean {
   try {
     operation();

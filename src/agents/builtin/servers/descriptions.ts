@@ -29,8 +29,8 @@ const unit = (byDefault: string) =>
   parameter(
     ["unit", "string", byDefault, "reloadable"],
     "Competing systemd unit",
-    `The systemd unit that would run the same service outside the cluster. The resource is reported as degraded while
-that unit is enabled or active. Set this to 'none' if the unit runs a separate instance on purpose.${byDefault ? "" : " Defaults to the name of the program."}`,
+    `The systemd unit that would otherwise run the service. The resource is degraded while that unit is enabled or active.
+'none' ignores the unit.${byDefault ? "" : " Defaults to the name of the program."}`,
   );
 
 const ACTIONS = actions(5, "ready", "reload", "reload-agent");
@@ -57,9 +57,9 @@ OCF_CHECK_LEVEL sets the monitor depth: 0 checks the process, 10 also queries th
 also requires a status below 400 from the url parameter, if set. Unhealthy backends, another process on one of HAProxy's
 ports, and an enabled haproxy.service degrade the resource, but do not fail it.
 
-If there is a stats socket, the node attributes servers-up.RESOURCE.BACKEND and servers-down.RESOURCE.BACKEND count
+The node attributes servers-up.RESOURCE.BACKEND and servers-down.RESOURCE.BACKEND count
 each backend's available and unavailable (down, in maintenance or draining) servers. crm_mon displays them. The attributes
-servers.RESOURCE.BACKEND describe each server for 'crm backend', which needs no stats socket.`,
+servers.RESOURCE.BACKEND describe each server for 'crm backend'. Neither needs a stats socket.`,
   parameters: [
     conf("/etc/haproxy/haproxy.cfg", "The configuration file, or a directory whose *.cfg files HAProxy reads."),
     binary("haproxy"),
@@ -68,7 +68,7 @@ servers.RESOURCE.BACKEND describe each server for 'crm backend', which needs no 
       ["stats_socket", "string", "", "reloadable"],
       "Stats socket",
       `The Unix socket to query for the state of HAProxy and its servers. Defaults to the first Unix socket in a 'stats
-socket' line of the configuration. Without one, only the process and the URL are monitored.`,
+socket' line of the configuration. Without one, only the URL shows that HAProxy hangs.`,
     ),
     url(`A URL served by the proxy. The resource is degraded unless it responds within one second with a status below 400, and
 fails if HAProxy itself does not respond. In TCP mode, telling the two apart needs a stats socket.`),

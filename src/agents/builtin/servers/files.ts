@@ -97,6 +97,11 @@ export class SourceReader {
 
   constructor(private readonly call: AgentCall) {}
 
+  /** The files and directories that have been read. */
+  paths(): string[] {
+    return [...this.stamps.keys()];
+  }
+
   /** `call` is a later action. */
   async hasChanged(call: AgentCall): Promise<boolean> {
     for (const [path, stamp] of this.stamps) if (stampOf(await statFile(call, path)) !== stamp) return true;

@@ -53,7 +53,8 @@ export function listServers(text: string): Map<string, ConfiguredServer> {
   const servers = new Map<string, ConfiguredServer>();
   /** By name. The empty name stands for the latest `defaults` section. */
   const defaults = new Map<string, string[]>();
-  let [backend, inherited] = ["", [] as string[]];
+  let backend = "";
+  let inherited: string[] = [];
   for (const { words, code, lineIndex } of listStatements(text, new RegExp(`${SECTIONS.source}|^(default-)?server`))) {
     const [keyword = "", name = "", range = ""] = words;
     if (SECTIONS.test(keyword)) {
@@ -67,7 +68,8 @@ export function listServers(text: string): Map<string, ConfiguredServer> {
     else if (backend && keyword === "server-template") {
       // A template is equivalent to one server line per number.
       const [first = 1, last = 0] = (range.includes("-") ? range : `1-${range}`).split("-").map(Number);
-      const [rest, options] = [code.replace(/^\s*\S+\s+\S+\s+\S+/, ""), [...inherited, ...words.slice(4)]];
+      const rest = code.replace(/^\s*\S+\s+\S+\s+\S+/, "");
+      const options = [...inherited, ...words.slice(4)];
       for (let number = first; number <= Math.min(last, first + MAX_TEMPLATE_SERVERS); number++)
         servers.set(`${backend}/${name}${number}`, { lineIndex, code: `  server ${name}${number}${rest}`, options });
     }

@@ -6,6 +6,7 @@ import type { EstimatedTime } from "../../../core/cib/backend-attributes.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { listServers } from "./haproxy-configuration.js";
 import { isUp, type ServerStatistics } from "./haproxy-replies.js";
+import type { CheckIntervals } from "./server-attributes.js";
 
 /** The defaults of `inter` and `fall` (HAProxy Configuration Manual, "Server and default-server options"). */
 const DEFAULT_INTERVAL_MS: Millis = 2000;
@@ -17,6 +18,13 @@ const ROUNDING_MS: Millis = 500;
 export class ServerOutageWatch {
   private hadServer: boolean | undefined;
   private change: EstimatedTime | undefined;
+  private parsed: { readonly configuration: string; readonly intervals: CheckIntervals } | undefined;
+
+  checkIntervals(configuration: string): CheckIntervals {
+    if (this.parsed?.configuration !== configuration)
+      this.parsed = { configuration, intervals: readCheckIntervals(configuration) };
+    return this.parsed.intervals;
+  }
 
   /** Returns the last change that two calls have shown. The result stays the same until the next change. */
   observe(servers: readonly ServerStatistics[], configuration: string, now: number): EstimatedTime | undefined {
@@ -43,12 +51,25 @@ function lastFailureTime(servers: readonly ServerStatistics[], configuration: st
 function failureTime(server: ServerStatistics, options: readonly string[], now: number): EstimatedTime {
   const markedAt = now - server.unchangedMs;
   if (server.status !== "DOWN") return { time: markedAt, errorMs: ROUNDING_MS };
-  const option = (name: string) => {
-    const [, number, unit = "ms"] = /^(\d+)([a-z]+)?$/.exec(options[options.lastIndexOf(name) + 1] ?? "") ?? [];
-    return number === undefined ? undefined : Number(number) * (UNIT_MS[unit] ?? 1);
-  };
+  const option = (name: string) => numericOption(options, name);
   const intervalMs = option("inter") ?? DEFAULT_INTERVAL_MS;
   const fall = option("fall") ?? DEFAULT_FALL;
   const detectionMs = intervalMs / 2 + fall * server.checkMs + (fall - 1) * (option("fastinter") ?? intervalMs);
   return { time: markedAt - detectionMs, errorMs: intervalMs / 2 + ROUNDING_MS };
+}
+
+function readCheckIntervals(configuration: string): CheckIntervals {
+  const intervals = new Map<string, Millis>();
+  for (const [name, { options }] of listServers(configuration)) {
+    const [backend = ""] = name.split("/");
+    const own = ["inter", "downinter"].map((option) => numericOption(options, option) ?? 0);
+    intervals.set(backend, Math.max(intervals.get(backend) ?? 0, ...own));
+  }
+  return intervals;
+}
+
+/** A count, or a time in milliseconds. */
+function numericOption(options: readonly string[], name: string): number | undefined {
+  const [, number, unit = "ms"] = /^(\d+)([a-z]+)?$/.exec(options[options.lastIndexOf(name) + 1] ?? "") ?? [];
+  return number === undefined ? undefined : Number(number) * (UNIT_MS[unit] ?? 1);
 }

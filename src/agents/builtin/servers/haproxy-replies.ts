@@ -24,6 +24,11 @@ export interface HaproxyServer extends ServerState {
   readonly adminFlags: number;
 }
 
+/** More rows of statistics do not fit into a reply. A hostile one could consist of millions of empty lines. */
+const MAX_LINES = 100_000;
+const MAX_COLUMNS = 200;
+const MAX_ROW_LENGTH = 2048;
+const CSV_FIELD = /(?:"((?:[^"]|"")*)"|([^,]*)),/gy;
 const TYPE_FRONTEND = "0";
 const TYPE_SERVER = "2";
 /** Bits of srv_admin_state: forced, inherited, and caused by name resolution. */
@@ -33,7 +38,7 @@ const DRAIN = 0x08 | 0x10;
 const CHECK_ENABLED = 0x04;
 
 export function parseStatistics(reply: string): ServerStatistics[] {
-  return reply.split("\n").flatMap((line) => {
+  return reply.split("\n", MAX_LINES).flatMap((line) => {
     const fields = line.split(",", 39);
     if (fields[32] !== TYPE_SERVER) return [];
     const [backend = "", server = "", queued, , current] = fields;
@@ -43,9 +48,35 @@ export function parseStatistics(reply: string): ServerStatistics[] {
   });
 }
 
+/** The first `limit` servers that are down, each like `app/web1 (192.0.2.21:80): Layer7 wrong status: 503: Service Unavailable`. */
+export function describeDownServers(reply: string, limit: number): string[] {
+  const [header = "", ...rows] = reply.split("\n", MAX_LINES);
+  const columns = header.split(",", MAX_COLUMNS);
+  const down = rows.filter((row) => row.split(",", 18)[17]?.startsWith("DOWN"));
+  return down.slice(0, limit).map((row) => {
+    const fields = [...row.slice(0, MAX_ROW_LENGTH).matchAll(CSV_FIELD)].map(([, quoted, plain]) => quoted ?? plain);
+    const field = (name: string) => fields[columns.indexOf(name)] ?? "";
+    const result = ["check_desc", "check_code", "last_chk"].map(field).filter(Boolean).join(": ");
+    return `${fields[0]}/${fields[1]} (${field("addr")}): ${result || field("status")}`;
+  });
+}
+
+/** The limits that are reached, by the replies to `show info` and `show stat`. HAProxy leaves further clients waiting. */
+export function describeReachedLimits(info: string, statistics: string): string[] {
+  const infoValue = (name: string) => new RegExp(`^${name}: (\\d{1,10})$`, "m").exec(info)?.[1];
+  const frontends = statistics
+    .split("\n", MAX_LINES)
+    .map((line) => line.split(",", 7))
+    .filter(([, server]) => server === "FRONTEND")
+    .map(([name, , , , current, , limit]) => ({ section: `frontend ${name}`, current, limit }));
+  return [{ section: "global", current: infoValue("CurrConns"), limit: infoValue("Maxconn") }, ...frontends]
+    .filter(({ current, limit }) => Number(limit) > 0 && Number(current) >= Number(limit))
+    .map(({ section, limit }) => `${section}: maxconn ${limit} is reached, so new clients wait`);
+}
+
 /** Sums `req_tot` and `scur` over the frontends. A TCP frontend has no requests, so its connections (`stot`) count. */
 export function countTraffic(reply: string, servers: readonly ServerStatistics[]): TrafficCounters {
-  const lines = reply.split("\n").filter((line) => line.includes(",FRONTEND,"));
+  const lines = reply.split("\n", MAX_LINES).filter((line) => line.includes(",FRONTEND,"));
   const frontends = lines.map((line) => line.split(",", 49)).filter((fields) => fields[32] === TYPE_FRONTEND);
   return {
     requests: frontends.reduce((sum, fields) => sum + (Number(fields[48]) || Number(fields[7]) || 0), 0),
@@ -55,7 +86,7 @@ export function countTraffic(reply: string, servers: readonly ServerStatistics[]
 }
 
 export function parseServerTable(reply: string): HaproxyServer[] {
-  return reply.split("\n").flatMap((line) => {
+  return reply.split("\n", MAX_LINES).flatMap((line) => {
     const fields = line.split(" ", 14);
     const [, backend = "", , server = "", , operational, flags, weight = ""] = fields;
     if (line.startsWith("#") || fields.length < 14 || !isServerName(`${backend}/${server}`)) return [];

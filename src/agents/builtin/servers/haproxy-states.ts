@@ -21,7 +21,8 @@ import { resourceOf } from "./server-attributes.js";
 /** The master drops its connections when it executes itself again, shortly after every start and reload. */
 const MASTER_WAIT_MS: Millis = 500;
 /** The bits of srv_admin_state that `set server` controls. */
-const [FORCED_MAINTENANCE, FORCED_DRAIN] = [0x01, 0x08];
+const FORCED_MAINTENANCE = 0x01;
+const FORCED_DRAIN = 0x08;
 
 export interface Enforcement {
   /** The servers afterwards. Undefined if the master CLI does not answer. */
@@ -83,7 +84,8 @@ function planCommands(server: Server, configuration: string, table: readonly Hap
   const configured = listServers(released.size > 0 ? configuration : "");
   return table.flatMap(({ backend, server: serverName, adminFlags, weight: currentWeight }) => {
     const name = `${backend}/${serverName}`;
-    const [override, line] = [overrides.get(name), configured.get(name)];
+    const override = overrides.get(name);
+    const line = configured.get(name);
     const original = line && released.has(name) ? configuredSettings(line) : undefined;
     const state = override?.state ?? (released.get(name)?.state && (original?.state ?? "ready"));
     const weight = state === "drain" ? undefined : (override?.weight ?? original?.weight);
@@ -99,7 +101,7 @@ function planCommands(server: Server, configuration: string, table: readonly Hap
 /** Empty if the master CLI does not answer. */
 export async function queryMaster(call: AgentCall, command: string): Promise<string> {
   const reply = await querySocket(call.stateFile("sock"), command, call.signal);
-  return typeof reply === "string" ? "" : reply.text;
+  return reply.kind === "answered" ? reply.text : "";
 }
 
 /** The servers of the current worker. Undefined if the master CLI does not answer. */

@@ -5,10 +5,12 @@
  * no connection is refused. HAProxy runs from a copy of its configuration, because the master rereads the file at every
  * reload and must read exactly what was validated.
  */
+import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute } from "node:path";
 import { serverChangeAttribute } from "../../../core/cib/backend-attributes.js";
 import { parseServerStates } from "../../../core/cib/server-states.js";
+import type { Millis } from "../../../core/model/duration.js";
 import { type AgentCall, failure, notConfigured, waitUntil } from "../agent.js";
 import type { ServerProcess } from "../processes.js";
 import { runProgram, SAFE_FILE } from "../programs.js";
@@ -18,9 +20,17 @@ import { HAPROXY_DESCRIPTION } from "./descriptions.js";
 import { fromPath, readText, type SourceReader, statFile, toPath } from "./files.js";
 import { listPaths, listStatements } from "./haproxy-configuration.js";
 import { ServerOutageWatch } from "./haproxy-outages.js";
-import type { HaproxyServer, ServerStatistics } from "./haproxy-replies.js";
-import { countSessions, countTraffic, isBackendKnownUp, isUp, parseStatistics } from "./haproxy-replies.js";
 import {
+  countSessions,
+  countTraffic,
+  type HaproxyServer,
+  isBackendKnownUp,
+  isUp,
+  parseStatistics,
+  type ServerStatistics,
+} from "./haproxy-replies.js";
+import {
+  type Enforcement,
   enforceStates,
   launchText,
   queryMaster,
@@ -28,18 +38,52 @@ import {
   storedStates,
   storeStates,
 } from "./haproxy-states.js";
+import { RESPONSE_CHECK_LEVEL } from "./health.js";
 import { parseListener } from "./ports.js";
 import { checkCreatable } from "./readiness.js";
-import { type NoReply, querySocket } from "./requests.js";
-import type { Configuration, Inspection, Server, ServerHealth, ServerKind } from "./server.js";
-import { errorIn, problemOf } from "./server.js";
+import { MAX_SOCKET_REPLY_MIB, type NoReply, querySocket } from "./requests.js";
+import {
+  type Configuration,
+  errorIn,
+  type Inspection,
+  problemOf,
+  type Server,
+  type ServerHealth,
+  type ServerKind,
+  type UnitOptions,
+} from "./server.js";
 import { countAttributes, resourceOf, stateAttributes } from "./server-attributes.js";
 import { TrafficLog } from "./traffic-log.js";
+import { readHaproxyArguments } from "./unit-arguments.js";
+import { readUnitOptions, withLimits } from "./unit-options.js";
 
+/** The arguments select all proxies, the types of row (1: frontends, 4: servers), and all servers. */
 const SHOW_SERVERS = "show stat -1 4 -1";
 const SHOW_FRONTENDS_AND_SERVERS = "show stat -1 5 -1";
 /** HAProxy appends a temporary suffix, and the kernel allows 107 bytes. */
 const MAX_SOCKET_PATH = 95;
+/** The master CLI's prefix for a command to the newest worker. */
+const CURRENT_WORKER = "@1";
+/** The time in which the master must confirm that a worker serves, if the stats socket refuses connections. */
+const CONFIRM_SERVING_MS: Millis = 500;
+/** Attributes go to all nodes, and a worker, which is not root, chooses their number and length. */
+const MAX_ATTRIBUTES = 6000;
+const MAX_ATTRIBUTES_LENGTH = 1024 * 1024;
+
+/** A readiness check ends HAProxy this long before its own timeout, to read what HAProxy has printed so far. */
+const REPORT_MS: Millis = 1000;
+
+const RELATIVE_DEFAULT_PATH = /^([ \t]*default-path[ \t]+)(config|parent)\b/gm;
+const CERTIFICATE_KEYWORDS = /^(crt-base|bind|server|default-server|server-template)$/;
+/** As in `ipv4@` and `tcp6@`. */
+const ADDRESS_FAMILY_PREFIX = /(ipv|tcp)[46]?@/g;
+
+/** What the stats socket has said about the servers. */
+type Statistics =
+  | { readonly kind: "answered"; readonly servers: readonly ServerStatistics[] }
+  | { readonly kind: NoReply | "too-large" | "not-asked" };
+
+const NOT_ASKED: Statistics = { kind: "not-asked" };
 
 /**
  * Mounts a socket in a chroot, and runs a command even if that fails. The arguments are safe-file, the socket, the mount
@@ -59,30 +103,37 @@ export class Haproxy implements ServerKind {
   readonly description = HAPROXY_DESCRIPTION;
   readonly debianPackage = "haproxy";
   readonly stopSignal = "SIGUSR1";
+  readonly readUnitArguments = readHaproxyArguments;
   readonly traffic = new TrafficLog();
   private readonly outages = new ServerOutageWatch();
-  private configured = { text: "", socket: "" };
+  /** The stats socket in the latest configuration, which saves parsing it at every monitor. */
+  private configured: { readonly text: string; readonly socket: string | undefined } | undefined;
 
   async validateSettings({ settings: { stats_socket: socket } }: Server): Promise<void> {
     if (socket && !isAbsolute(socket))
       throw notConfigured(`parameter stats_socket: '${socket}' is not the absolute path of a Unix socket`);
   }
 
-  /** Rewrites `default-path`, so that paths relative to the original file still resolve from the copy. */
-  async render({ settings: { conf } }: Server, reader: SourceReader): Promise<string> {
-    const isDirectory = (await reader.stat(conf))?.isDirectory();
-    const names = isDirectory ? (await reader.list(conf)).filter((name) => /^[^.].*\.cfg$/.test(name)) : undefined;
+  async render(server: Server, reader: SourceReader): Promise<string> {
     let text = "";
-    for (const file of names?.map((name) => `${conf}/${name}`) ?? [conf])
-      text += (text === "" || text.endsWith("\n") ? "" : "\n") + (await reader.read(file));
-    const origin = fromPath(isDirectory ? conf : dirname(conf));
-    return text.replace(/^([ \t]*default-path[ \t]+)(config|parent)\b/gm, (_, start, base) => {
-      return `${start}origin ${origin}${base === "parent" ? "/.." : ""}`;
-    });
+    for (const path of listSources(server, server.settings.conf, await readUnitOptions(server)))
+      text = await appendSource(text, path, reader);
+    return text;
   }
 
   async test(server: Server, { file }: Configuration): Promise<string | undefined> {
-    const { rc, stdout, stderr } = await runProgram(server.call, [server.settings.binary, "-c", "-f", file]);
+    const unit = await readUnitOptions(server);
+    const command = withLimits(unit, [server.settings.binary, "-c", ...sourceOptions(server, file, unit)]);
+    const { call } = server;
+    const timeoutMs = call.action === "ready" ? Math.max(REPORT_MS, call.remainingMs - REPORT_MS) : Infinity;
+    const options = { environment: unit.environment, timeoutMs };
+    const { rc, stdout, stderr, timedOut } = await runProgram(call, command, options);
+    // Without an error, the configuration may be valid, so the action times out instead of failing.
+    if (timedOut && !this.findError(stderr.split("\n"))) {
+      call.setExitReason("HAProxy is still reading its configuration: check that the names of its servers resolve");
+      if (!call.signal.aborted) await once(call.signal, "abort");
+      call.signal.throwIfAborted();
+    }
     return rc === 0 ? undefined : errorIn(server, stdout + stderr);
   }
 
@@ -92,7 +143,7 @@ export class Haproxy implements ServerKind {
 
   listeners(text: string) {
     return listStatements(text, /^bind$/).flatMap(({ words, isConditional }) => {
-      const endpoints = isConditional ? [] : (words[1] ?? "").replace(/(ipv|tcp)[46]?@/g, "").split(",");
+      const endpoints = isConditional ? [] : (words[1] ?? "").replace(ADDRESS_FAMILY_PREFIX, "").split(",");
       return endpoints.flatMap((endpoint) => parseListener(endpoint, words.includes("transparent")));
     });
   }
@@ -100,13 +151,12 @@ export class Haproxy implements ServerKind {
   async certificates({ call }: Server, text: string): Promise<string[]> {
     const names: string[] = [];
     let base = "";
-    for (const { words } of listStatements(text, /^(crt-base|bind|server|default-server|server-template)$/)) {
+    for (const { words } of listStatements(text, CERTIFICATE_KEYWORDS)) {
       if (words[0] === "crt-base") base = `${words[1]}/`;
-      const after = (option: string) => words.filter((_, index) => words[index - 1] === option);
-      const lists = [];
-      for (const file of after("crt-list")) lists.push(await readText(call, toPath(file)));
-      const listed = lists.join("\n").match(/(?<=^[ \t]*)[^\s#]+/gm) ?? [];
-      for (const name of [...after("crt"), ...listed]) names.push(toPath(isAbsolute(name) ? name : base + name));
+      const valuesOf = (option: string) => words.filter((_, index) => words[index - 1] === option);
+      const listed = await Promise.all(valuesOf("crt-list").map((file) => readCertificateList(call, file)));
+      for (const name of [...valuesOf("crt"), ...listed.flat()])
+        names.push(toPath(isAbsolute(name) ? name : base + name));
     }
     return names;
   }
@@ -129,11 +179,14 @@ export class Haproxy implements ServerKind {
     call.clearState("sock");
     // Without a writable state directory, serving matters more than server_states. The monitor then reports it.
     const launchFile = text !== undefined && writeCopy(call, "launch", launchText(server, text));
-    const master = call.stateFile("sock");
-    const hasMaster = launchFile && Buffer.byteLength(master) <= MAX_SOCKET_PATH && !master.includes(",");
-    const options = ["-f", launchFile || file, ...(hasMaster ? ["-S", `${master},mode,600`] : [])];
+    const unit = await readUnitOptions(server);
+    const options = launchFile
+      ? ["-f", launchFile, ...masterSocketOptions(call), ...unit.args.flat()]
+      : sourceOptions(server, file, unit);
+    for (const [name, socket = ""] of unit.args)
+      if (name === "-S" && isAbsolute(socket)) await makeDirectory(call, dirname(socket));
     const command = [settings.binary, "-W", "-D", ...options, "-p", settings.pidfile];
-    const output = await startDaemon(server, await withLogSocket(call, text ?? "", command), settings.pidfile);
+    const output = await startDaemon(server, await withLogSocket(call, text ?? "", command), settings.pidfile, unit);
     for (const message of output.match(/^cannot mount.*/m) ?? []) call.log(message);
     await finishStates(server, text ?? "");
   }
@@ -142,7 +195,7 @@ export class Haproxy implements ServerKind {
     const { call, settings } = server;
     const socket = this.statsSocket(server, text);
     if (socket) return async () => hasUsableServer(await readServers(call, socket));
-    call.log(`no stats socket in ${settings.conf}: the state of HAProxy and its backends will not be monitored`);
+    call.log(`no stats socket in ${settings.conf}: a HAProxy that hangs will not be noticed, unless url is set`);
     return undefined;
   }
 
@@ -163,8 +216,11 @@ export class Haproxy implements ServerKind {
   async applySettings(server: Server, text: string): Promise<boolean> {
     if (!updateStates(server, text)) return false;
     const { problem, needsReload } = await enforceStates(server, text);
-    const reloadProblem = needsReload && text && (await problemOf(this.reload(server, text, text)));
-    for (const message of [problem, reloadProblem]) if (message) server.call.log(message);
+    if (problem) server.call.log(problem);
+    if (needsReload && text) {
+      const reloadProblem = await problemOf(this.reload(server, text, text));
+      if (reloadProblem) server.call.log(reloadProblem);
+    }
     return true;
   }
 
@@ -173,36 +229,77 @@ export class Haproxy implements ServerKind {
   }
 
   async check(inspection: Inspection): Promise<ServerHealth> {
-    const { call, level, configuration, warnings } = inspection;
+    const { call, level, configuration } = inspection;
     const socket = this.statsSocket(inspection, configuration);
     // Asked first, so that a worker that hangs costs only one time limit.
-    const servers = socket && level >= 10 ? await checkSocket(inspection, socket, this.traffic) : undefined;
+    const statistics =
+      socket && level >= RESPONSE_CHECK_LEVEL ? await checkSocket(inspection, socket, this.traffic) : NOT_ASKED;
+    const isResponsive = statistics.kind === "answered";
     if (call.action === "monitor") {
-      if (call.isProbe) updateStates(inspection, configuration);
-      const { table, hasChanged, problem } = await enforceStates(inspection, configuration);
-      if (problem) warnings.push(`server_states is not in force: ${problem}`);
-      const entries = storedStates(inspection).split(/\s+/);
-      const malformed = entries.find((entry) => entry && parseServerStates(entry).size === 0);
-      if (malformed) warnings.push(`parameter server_states: ignoring the invalid entry '${malformed}'`);
-      const current = hasChanged && servers ? await readServers(call, socket) : servers;
-      await publish(inspection, this.outages, typeof current === "object" ? current : [], table);
+      const { table, hasChanged } = await monitorStates(inspection);
+      const current = hasChanged && isResponsive ? await readServers(call, socket) : statistics;
+      await publish(inspection, this.outages, current, table);
     }
-    const hasServed = async () => !socket || hasUsableServer(servers ?? (await readServers(call, socket)));
-    return { isResponsive: servers !== undefined, hasServed };
+    const hasServed = async () =>
+      !socket || hasUsableServer(isResponsive ? statistics : await readServers(call, socket));
+    return { isResponsive, hasServed };
   }
 
   async report(inspection: Inspection): Promise<void> {
-    const socket = this.statsSocket(inspection, inspection.configuration);
-    const servers = socket ? await readServers(inspection.call, socket) : [];
-    if (typeof servers === "object")
-      await publish(inspection, this.outages, servers, await readServerTable(inspection.call));
+    const { call, configuration } = inspection;
+    const statistics = await readServers(call, this.statsSocket(inspection, configuration));
+    if (statistics.kind === "answered" || statistics.kind === "not-asked")
+      await publish(inspection, this.outages, statistics, await readServerTable(call));
   }
 
-  /** Empty if there is no usable one. */
-  private statsSocket({ settings }: Server, text: string): string {
-    if (text !== this.configured.text) this.configured = { text, socket: listPaths(text, "stats socket")[0] ?? "" };
+  private statsSocket({ settings }: Server, text: string): string | undefined {
+    if (this.configured?.text !== text) this.configured = { text, socket: listPaths(text, "stats socket")[0] };
     return settings.stats_socket || this.configured.socket;
   }
+}
+
+/** The unit may name further files beside the administrator's. A copy contains them already. */
+function listSources({ settings }: Server, file: string, unit: UnitOptions): readonly string[] {
+  return file === settings.conf && unit.files.length > 1 ? unit.files : [file];
+}
+
+/** The options for a run without a master socket. */
+function sourceOptions(server: Server, file: string, unit: UnitOptions): string[] {
+  const files = listSources(server, file, unit).map((path) => ["-f", path]);
+  return [...files, ...unit.args.filter(([name]) => name !== "-S")].flat();
+}
+
+/** Rewrites `default-path`, so that paths relative to the original file still resolve from the copy. */
+async function appendSource(before: string, path: string, reader: SourceReader): Promise<string> {
+  const isDirectory = (await reader.stat(path))?.isDirectory();
+  let text = before;
+  for (const file of isDirectory ? await listConfigurationFiles(reader, path) : [path]) {
+    if (text !== "" && !text.endsWith("\n")) text += "\n";
+    text += await reader.read(file);
+  }
+  const origin = fromPath(isDirectory ? path : dirname(path));
+  return text.replace(RELATIVE_DEFAULT_PATH, (_, start, base) => {
+    return `${start}origin ${origin}${base === "parent" ? "/.." : ""}`;
+  });
+}
+
+/** The files that HAProxy reads from a directory. */
+async function listConfigurationFiles(reader: SourceReader, directory: string): Promise<string[]> {
+  const names = await reader.list(directory);
+  return names.filter((name) => name.endsWith(".cfg") && !name.startsWith(".")).map((name) => `${directory}/${name}`);
+}
+
+/** Each line of a `crt-list` begins with the name of a certificate. */
+async function readCertificateList(call: AgentCall, file: string): Promise<string[]> {
+  const text = (await readText(call, toPath(file))) ?? "";
+  return [...text.matchAll(/^[ \t]*([^\s#]+)/gm)].map(([, name = ""]) => name);
+}
+
+/** Empty if HAProxy cannot use the path of the socket. */
+function masterSocketOptions(call: AgentCall): string[] {
+  const path = call.stateFile("sock");
+  const isUsable = Buffer.byteLength(path) <= MAX_SOCKET_PATH && !path.includes(",");
+  return isUsable ? ["-S", `${path},mode,600`] : [];
 }
 
 function listUnixSockets(text: string): string[] {
@@ -220,7 +317,8 @@ async function makeSocketDirectories(call: AgentCall, text: string): Promise<voi
  * haproxy.service, the command mounts the socket there, in a mount namespace that ends with HAProxy.
  */
 async function withLogSocket(call: AgentCall, text: string, command: string[]): Promise<string[]> {
-  const [root, [socket]] = [listPaths(text, "chroot").at(-1), listPaths(text, "log")];
+  const root = listPaths(text, "chroot").at(-1);
+  const [socket] = listPaths(text, "log");
   const isSocket = async (path: string) => (await statFile(call, path))?.isSocket();
   if (!root || !socket || !(await isSocket(socket))) return command;
   // Without systemd, a socket in the chroot is the syslog daemon's own. Unlike a mount, it survives that one's restart.
@@ -245,55 +343,93 @@ async function finishStates(server: Server, text: string): Promise<void> {
   if (storedStates(server)) await enforceStates(server, text);
 }
 
-function hasUsableServer(reply: readonly ServerStatistics[] | NoReply): boolean {
-  return typeof reply === "object" && isBackendKnownUp(reply);
+/** Enforces `server_states`, and adds a warning for what is not in force. */
+async function monitorStates(inspection: Inspection): Promise<Enforcement> {
+  const { call, configuration, warnings } = inspection;
+  if (call.isProbe) updateStates(inspection, configuration);
+  const enforcement = await enforceStates(inspection, configuration);
+  if (enforcement.problem) warnings.push(`server_states is not in force: ${enforcement.problem}`);
+  const entries = storedStates(inspection).split(/\s+/);
+  const malformed = entries.find((entry) => entry && parseServerStates(entry).size === 0);
+  if (malformed) warnings.push(`parameter server_states: ignoring the invalid entry '${malformed}'`);
+  return enforcement;
 }
 
-/**
- * Undefined, with a warning, if only the socket is lost. Another HAProxy with the same configuration replaces the socket
- * file, and a reload does not restore it.
- */
-async function checkSocket({ call, main, warnings }: Inspection, socket: string, traffic: TrafficLog) {
-  const servers = await readServers(call, socket, traffic);
-  if (typeof servers === "object") return servers;
-  const isServing = async () => /^Stopping: 0$/m.test(await queryMaster(call, "@1 show info"));
-  if (servers !== "refused" || !(await waitUntil(call, 500, isServing)))
-    throw failure(`haproxy (pid ${main.pid}) is running, but its stats socket ${socket} did not respond within 1 s`);
-  warnings.push(`the stats socket ${socket} was removed or replaced: run 'crm resource restart ${resourceOf(call)}'`);
-  return undefined;
+function hasUsableServer(statistics: Statistics): boolean {
+  return statistics.kind === "answered" && isBackendKnownUp(statistics.servers);
 }
 
-async function readServers(
-  call: AgentCall,
+/** Throws an AgentFailure if HAProxy hangs. Only adds a warning if it serves, but its statistics cannot be read. */
+async function checkSocket(
+  { call, main, warnings }: Inspection,
   socket: string,
-  traffic?: TrafficLog,
-): Promise<ServerStatistics[] | NoReply> {
+  traffic: TrafficLog,
+): Promise<Statistics> {
+  const statistics = await readServers(call, socket, traffic);
+  if (statistics.kind === "answered") return statistics;
+  if (statistics.kind === "too-large") {
+    warnings.push(
+      `the backends are not monitored: ${socket} sends more than ${MAX_SOCKET_REPLY_MIB} MiB of statistics`,
+    );
+    return statistics;
+  }
+  // Another HAProxy with the same configuration replaces the socket file, and a reload does not restore it.
+  if (statistics.kind === "refused" && (await waitUntil(call, CONFIRM_SERVING_MS, () => isServing(call)))) {
+    warnings.push(`the stats socket ${socket} was removed or replaced: run 'crm resource restart ${resourceOf(call)}'`);
+    return statistics;
+  }
+  throw failure(`haproxy (pid ${main.pid}) is running, but its stats socket ${socket} did not respond within 1 s`);
+}
+
+async function isServing(call: AgentCall): Promise<boolean> {
+  return /^Stopping: 0$/m.test(await queryMaster(call, `${CURRENT_WORKER} show info`));
+}
+
+async function readServers(call: AgentCall, socket: string | undefined, traffic?: TrafficLog): Promise<Statistics> {
+  if (!socket) return NOT_ASKED;
   const reply = await querySocket(socket, SHOW_FRONTENDS_AND_SERVERS, call.signal);
-  if (typeof reply === "string") return reply;
-  if (!/^#/m.test(reply.text)) return "invalid";
+  if (reply.kind !== "answered") return reply;
+  const hasHeader = /^#/m.test(reply.text);
+  if (!hasHeader) return { kind: "invalid" };
   const servers = parseStatistics(reply.text);
   traffic?.record(countTraffic(reply.text, servers), Date.now());
-  return servers;
+  return { kind: "answered", servers };
 }
 
-/** If a worker does not answer, the sessions are left out rather than underestimated. */
+/** Publishes the state of the servers as node attributes. */
 async function publish(
   inspection: Inspection,
   outages: ServerOutageWatch,
-  servers: readonly ServerStatistics[],
+  statistics: Statistics,
   table: readonly HaproxyServer[] = [],
 ): Promise<void> {
-  const { call, configuration, oldWorkers } = inspection;
+  const { call, configuration, warnings } = inspection;
+  const resource = resourceOf(call);
+  const servers = statistics.kind === "answered" ? statistics.servers : [];
   const change = outages.observe(servers, configuration, Date.now());
+  const sessions = table.length > 0 ? await readSessions(inspection) : undefined;
+  const intervals = outages.checkIntervals(configuration);
+  // The table comes from the master process, so it needs no stats socket.
+  const counts =
+    statistics.kind === "not-asked"
+      ? countAttributes(resource, table, ({ admin, health }) => admin === "ready" && health !== "down", intervals)
+      : countAttributes(resource, servers, isUp, intervals);
+  const attributes = {
+    ...counts,
+    ...stateAttributes(resource, table, sessions),
+    ...(change && serverChangeAttribute(resource, change)),
+  };
+  const fits =
+    Object.keys(attributes).length <= MAX_ATTRIBUTES && JSON.stringify(attributes).length <= MAX_ATTRIBUTES_LENGTH;
+  if (!fits) warnings.push("the backends are not monitored: HAProxy reports too many of them");
+  call.publishAttributes(fits ? attributes : {});
+}
+
+/** Those of the servers that are out of service. If a worker does not answer, they are left out, not underestimated. */
+async function readSessions(inspection: Inspection): Promise<ReadonlyMap<string, number>> {
   const overrides = parseServerStates(storedStates(inspection));
-  const request = ["@1", ...oldWorkers.map((pid) => `@!${pid}`)]
-    .map((worker) => `${worker} ${SHOW_SERVERS}`)
-    .join("; ");
-  const needsSessions = table.length > 0 && [...overrides.values()].some(({ state }) => state);
-  const statistics = needsSessions ? parseStatistics(await queryMaster(call, request)) : [];
-  call.publishAttributes({
-    ...countAttributes(resourceOf(call), servers, isUp),
-    ...stateAttributes(resourceOf(call), table, countSessions(overrides, statistics)),
-    ...(change && serverChangeAttribute(resourceOf(call), change)),
-  });
+  if (![...overrides.values()].some(({ state }) => state)) return new Map();
+  const workers = [CURRENT_WORKER, ...inspection.oldWorkers.map((pid) => `@!${pid}`)];
+  const request = workers.map((worker) => `${worker} ${SHOW_SERVERS}`).join("; ");
+  return countSessions(overrides, parseStatistics(await queryMaster(inspection.call, request)));
 }

@@ -3,6 +3,8 @@ import { failure } from "../agent.js";
 import { type NoReply, requestUrl } from "./requests.js";
 import type { Inspection, ServerHealth } from "./server.js";
 
+/** The values of OCF_CHECK_LEVEL from which a server must respond, and must respond without an error. */
+export const RESPONSE_CHECK_LEVEL = 10;
 export const FULL_CHECK_LEVEL = 20;
 
 const URL_PROBLEMS: Readonly<Record<NoReply, string>> = {
@@ -18,7 +20,7 @@ const UNTRUSTED =
 export async function checkHealth(inspection: Inspection): Promise<ServerHealth> {
   const { kind, settings, level } = inspection;
   const health = (await kind.check?.(inspection)) ?? { isResponsive: false, hasServed: async () => true };
-  if (settings.url && level >= 10) await checkUrl(inspection, settings.url, health);
+  if (settings.url && level >= RESPONSE_CHECK_LEVEL) await checkUrl(inspection, settings.url, health);
   return health;
 }
 

@@ -7,7 +7,7 @@
 import { existsSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
 import { SEARCH_PATH } from "../../agent-files.js";
-import { runProgram } from "../programs.js";
+import { runProgram, SAFE_FILE } from "../programs.js";
 import { makeDirectory, replaceWorkers, startDaemon } from "./control.js";
 import { HTTPD_DESCRIPTION } from "./descriptions.js";
 import { toPath } from "./files.js";
@@ -19,6 +19,12 @@ import { errorIn, type Server, type ServerKind } from "./server.js";
 const DIRECTORIES = ["APACHE_RUN_DIR", "APACHE_LOCK_DIR", "APACHE_LOG_DIR"];
 const PRINT_DIRECTORIES = `printf '\\0%s' ${DIRECTORIES.map((name) => `"$${name}"`).join(" ")}`;
 const AVOID_MISSING_DIRECTORIES = DIRECTORIES.map((name) => `[ -d "\${${name}:-/}" ] || ${name}=/`).join("\n");
+/** The arguments are the environment file and safe-file. */
+const LOAD_ENVFILE = `if [ -f "$0" ] && [ -r "$0" ]; then
+  "$1" trusted "$0" || { echo "$0 would run as root, but another user can change it: check 'namei -l $0'" >&2; exit 1; }
+  . "$0"
+fi
+shift`;
 
 export const HTTPD: ServerKind = {
   description: HTTPD_DESCRIPTION,
@@ -68,7 +74,8 @@ export const HTTPD: ServerKind = {
   },
 
   async certificates(server, text) {
-    const [root, files] = [new ServerRoot(server), [] as string[]];
+    const root = new ServerRoot(server);
+    const files: string[] = [];
     for (const line of text.split("\n")) {
       const [directive, file = ""] = root.observe(line);
       if (directive === "sslcertificatefile") files.push(await root.resolve(file));
@@ -100,7 +107,7 @@ function apache({ settings }: Server, file: string): string[] {
 
 /** The command that runs a shell script after the environment file. */
 function withEnvironment({ settings }: Server, script: string, ...args: string[]): string[] {
-  return ["/bin/sh", "-c", `[ ! -r "$0" ] || . "$0"\n${script}`, settings.envfile ?? "", ...args];
+  return ["/bin/sh", "-c", `${LOAD_ENVFILE}\n${script}`, settings.envfile ?? "", SAFE_FILE, ...args];
 }
 
 /** The directive in lower case, and its arguments without quotes. */

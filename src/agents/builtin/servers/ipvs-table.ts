@@ -105,7 +105,7 @@ function isSameAddress(a: Endpoint, b: Endpoint): boolean {
 }
 
 /** Such as `192.0.2.10:80`, `192.0.2.10:53-udp`, `fwmark-1`, or the name of a group. */
-function backendName({ group, keys: [key], protocol = "TCP" }: VirtualServer): string {
+export function backendName({ group, keys: [key], protocol = "TCP" }: VirtualServer): string {
   const suffix = protocol === "TCP" ? "" : `-${protocol.toLowerCase()}`;
   if (group !== undefined || !key) return `${group}${suffix}`.replace(/[^\w.:-]/g, "_");
   return key.kind === "fwmark" ? `fwmark-${key.mark}` : endpointName(key) + suffix;

@@ -19,10 +19,16 @@ import { requireCopy } from "./configuration.js";
 import { listWorkers, signalMain, startDaemon, stopServer } from "./control.js";
 import { LVS_DESCRIPTION } from "./descriptions.js";
 import { fromPath, readText, type SourceReader, toPath } from "./files.js";
-import { compareWithTable, parseIpvsTable, type TableComparison } from "./ipvs-table.js";
+import { backendName, compareWithTable, parseIpvsTable, type TableComparison } from "./ipvs-table.js";
 import { checkCreatable, enableSetting } from "./readiness.js";
-import type { Configuration, Inspection, Server, ServerHealth, ServerKind } from "./server.js";
-import { problemOf } from "./server.js";
+import {
+  type Configuration,
+  type Inspection,
+  problemOf,
+  type Server,
+  type ServerHealth,
+  type ServerKind,
+} from "./server.js";
 import { countAttributes, resourceOf, type ServerState, stateAttributes } from "./server-attributes.js";
 
 const IPVS_TABLE = "/proc/net/ip_vs";
@@ -140,12 +146,12 @@ export class Lvs implements ServerKind {
     if (suspended)
       throw failure(`the health checker is suspended by a signal: resume it with 'kill -CONT ${suspended.pid}'`);
     if (checkers.length === 0) warnings.push(`the health checker has exited, and ${main.name} has yet to restart it`);
-    if (call.action === "monitor") publish(call, servers);
+    if (call.action === "monitor") publish(call, servers, this.parsed.servers);
     return { isResponsive: true, hasServed: async () => servers.some(isUsable) };
   }
 
   async report({ call, configuration }: Inspection): Promise<void> {
-    publish(call, (await this.compare(call, configuration)).servers);
+    publish(call, (await this.compare(call, configuration)).servers, this.parsed.servers);
   }
 
   private async waitForTable(call: AgentCall, text: string): Promise<void> {
@@ -219,9 +225,10 @@ function isUsable({ admin, health }: ServerState): boolean {
   return admin === "ready" && health !== "down";
 }
 
-function publish(call: AgentCall, servers: readonly ServerState[]): void {
+function publish(call: AgentCall, servers: readonly ServerState[], configured: readonly VirtualServer[]): void {
+  const intervals = new Map(configured.map((each) => [backendName(each), each.checkIntervalMs]));
   call.publishAttributes({
-    ...countAttributes(resourceOf(call), servers, isUsable),
+    ...countAttributes(resourceOf(call), servers, isUsable, intervals),
     ...stateAttributes(resourceOf(call), servers),
   });
 }

@@ -15,6 +15,8 @@ import { advisory, fromPath, readText, toPath } from "./files.js";
 import { parseListener } from "./ports.js";
 import { requestUrl } from "./requests.js";
 import { type Configuration, errorIn, type Server, type ServerKind } from "./server.js";
+import { readNginxArguments } from "./unit-arguments.js";
+import { readUnitOptions } from "./unit-options.js";
 
 const INCLUDE = /^([^#]*?[;{}])??[ \t]*include[ \t]+([^;{}]+?)[ \t]*;/;
 /** A directive up to its argument, if that is a path relative to the configuration's directory. */
@@ -26,6 +28,7 @@ export const NGINX: ServerKind = {
   description: NGINX_DESCRIPTION,
   debianPackage: "nginx",
   stopSignal: "SIGQUIT",
+  readUnitArguments: readNginxArguments,
 
   async defaults(call, { conf, pidfile }) {
     if (pidfile || call.loadState("pidfile")) return {};
@@ -67,7 +70,8 @@ export const NGINX: ServerKind = {
   async test(server, configuration, isRunning) {
     if (mainDirective("daemon", configuration.text) === "off") return IN_FOREGROUND;
     const { command } = await planRun(server, configuration);
-    const { rc, stdout, stderr } = await runProgram(server.call, [...command, "-t"]);
+    const { args, environment } = await readUnitOptions(server);
+    const { rc, stdout, stderr } = await runProgram(server.call, [...command, ...args.flat(), "-t"], { environment });
     const problem = rc === 0 ? undefined : errorIn(server, stdout + stderr);
     // The last step of the test binds the listeners. A standby node does not have the virtual address yet.
     return !isRunning && /^bind\(\) to .*\(99: /.test(problem ?? "") ? undefined : problem;
@@ -93,7 +97,8 @@ export const NGINX: ServerKind = {
       pidFile = call.stateFile("pid");
       command = [server.settings.binary, "-c", call.stateFile("active"), "-g", `pid ${pidFile};`];
     }
-    await startDaemon(server, command, pidFile);
+    const unit = await readUnitOptions(server);
+    await startDaemon(server, [...command, ...unit.args.flat()], pidFile, unit);
   },
 
   backendTest({ call, settings: { url } }) {
@@ -108,10 +113,8 @@ export const NGINX: ServerKind = {
 async function planRun({ call, settings: { binary, conf } }: Server, { file }: Configuration) {
   const inMainFile = await readPidDirective(call, conf);
   const pidFile = call.parameter("pidfile") || inMainFile || call.stateFile("pid");
-  const [plain, directive] = [
-    [binary, "-c", file],
-    ["-g", `pid ${pidFile};`],
-  ];
+  const plain = [binary, "-c", file];
+  const directive = ["-g", `pid ${pidFile};`];
   const isInIncludedFile = async () =>
     call.parameter("pidfile") !== "" &&
     (await runProgram(call, [...plain, ...directive, "-t"])).stderr.includes('"pid" directive is duplicate');

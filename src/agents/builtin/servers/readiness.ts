@@ -4,13 +4,16 @@ import { dirname, join } from "node:path";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { canonicalAddress } from "../../../core/model/ip-address.js";
 import { readSetting } from "../../../linux/sysctl.js";
+import { describeExposures, findExposure } from "../../path-audit.js";
 import { type AgentCall, failure, waitUntil } from "../agent.js";
+import { refuseExposedPaths } from "../proposed-paths.js";
 import { checkUnit } from "./competitors.js";
 import { findInvalidity, findRejection, managedFiles, readConfiguration, readLastGood } from "./configuration.js";
 import { findMain } from "./control.js";
-import { advisory, canAccess, listDirectory, readText, statFile } from "./files.js";
+import { advisory, canAccess, listDirectory, onDisk, readText, SourceReader, statFile } from "./files.js";
 import { findPortConflict } from "./ports.js";
 import { type Configuration, problemOf, type Server } from "./server.js";
+import { describeUnsupported, readUnitOptions } from "./unit-options.js";
 
 const CERTIFICATE_WARNING_MS = 14 * 86_400_000;
 /** The certificates that could not be read in this time are skipped. */
@@ -18,11 +21,18 @@ const CERTIFICATE_SEARCH_MS = 2000;
 
 /** Throws an AgentFailure if the server could not start, and otherwise adds to its warnings. Changes nothing. */
 export async function checkReadiness(server: Server): Promise<void> {
-  const { call, warnings } = server;
+  const { call, settings, warnings } = server;
   const [isProposed, isCandidate] = ["proposed", "candidate"].map((is) => call.parameter(`CRM_meta_${is}`) === "true");
   // A new service must not depend on the last good configuration, or compete with a systemd unit after the next boot.
-  const unitWarning = checkUnit(server.settings.unit || server.name);
-  let usable = await readConfiguration(server);
+  const isTakeover = call.parameter("CRM_meta_takeover") === "true";
+  const unitWarning = isTakeover ? undefined : checkUnit(settings.unit || server.name);
+  const unsupported = describeUnsupported(await readUnitOptions(server));
+  const isNew = isProposed || call.parameter("CRM_meta_added") === "true";
+  if (unsupported && isNew) throw failure(unsupported);
+  if (isNew) await refuseExposedPaths(privilegedPaths(call, [settings.binary, settings.conf, settings.pidfile]));
+  const reader = new SourceReader(call);
+  let usable = await readConfiguration(server, reader);
+  if (isNew) await refuseExposedPaths(privilegedPaths(call, reader.paths()));
   const obstacle = await findObstacle(server, usable);
   const objection = [...warnings, unitWarning ?? obstacle].filter(Boolean).join("; ");
   if (isProposed && objection) throw failure(objection);
@@ -41,7 +51,20 @@ export async function checkReadiness(server: Server): Promise<void> {
     usable = good;
   }
   const expiry = await advisory(call, "check the certificates", checkCertificates(server, usable.text ?? ""));
-  warnings.push(...[expiry, unitWarning].filter((warning) => warning !== undefined));
+  const exposure = await advisory(call, "check the included files", checkIncludes(server, reader));
+  warnings.push(...[expiry, unitWarning, unsupported, exposure].filter((warning) => warning !== undefined));
+}
+
+function privilegedPaths({ instance }: AgentCall, paths: readonly string[]) {
+  return paths.map((path) => ({ owner: instance, path }));
+}
+
+/** Warns if another user can change a part of the configuration. The check of the whole node reports the main file. */
+function checkIncludes({ call, settings }: Server, reader: SourceReader): Promise<string | undefined> {
+  const paths = privilegedPaths(call, reader.paths());
+  return onDisk(call, async () =>
+    (await findExposure(settings.conf)) ? undefined : (await describeExposures(paths))[0],
+  );
 }
 
 async function findObstacle(server: Server, configuration: Configuration): Promise<string | undefined> {
@@ -110,7 +133,8 @@ async function checkCertificates(server: Server, text: string): Promise<string |
 
 /** Never, if the file is no certificate: the server's own test reports files that it cannot use. */
 async function readExpiry(call: AgentCall, file: string): Promise<number> {
-  const [{ X509Certificate }, text = ""] = [await import("node:crypto"), await readText(call, file)];
+  const { X509Certificate } = await import("node:crypto");
+  const text = (await readText(call, file)) ?? "";
   return (
     unlessThrown(() => Date.parse(new X509Certificate(Buffer.from(text, "latin1")).validTo)) ?? Number.POSITIVE_INFINITY
   );

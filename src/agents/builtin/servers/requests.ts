@@ -1,93 +1,87 @@
 /** Requests to a server, over HTTP or a Unix socket. A server has one second to answer. */
-import { existsSync, readFileSync } from "node:fs";
-import type { ClientRequest } from "node:http";
 import { connect } from "node:net";
-import type { SecureContext, TLSSocket } from "node:tls";
+import type { SecureContext } from "node:tls";
 import type { Millis } from "../../../core/model/duration.js";
 import { isShortage } from "../agent.js";
+import { AttemptLimit } from "../attempt-limit.js";
+import { httpGet, loadAuthorities } from "../http-client.js";
 
 const TIME_LIMIT_MS: Millis = 1000;
-/** Node.js has its own list, which lacks the authorities that the administrator has added. */
-export const SYSTEM_AUTHORITIES = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"];
+/** HAProxy's statistics take some hundred bytes for each server. */
+export const MAX_SOCKET_REPLY_MIB = 8;
 
 export type NoReply = "refused" | "timeout" | "invalid";
+
+export type SocketReply =
+  | { readonly kind: "answered"; readonly text: string }
+  | { readonly kind: NoReply | "too-large" };
 
 let secureContext: SecureContext | undefined;
 
 /**
- * Resolves with the HTTP status, once the whole response has arrived, or with "untrusted" if the server's certificate
- * cannot be verified. The scheme defaults to http.
+ * Resolves with the HTTP status, once the response or its first MiB has arrived, or with "untrusted" if the server's
+ * certificate cannot be verified. The scheme defaults to http.
  */
 export async function requestUrl(
-  url: string,
+  text: string,
   signal: AbortSignal,
   extraHeaders: Readonly<Record<string, string>> = {},
 ): Promise<number | "untrusted" | NoReply> {
-  const target = url.includes("://") ? url : `http://${url}`;
+  const target = text.includes("://") ? text : `http://${text}`;
   if (!/^https?:/i.test(target) || !URL.canParse(target)) return "invalid";
-  const isSecure = /^https:/i.test(target);
-  const { get } = await (isSecure ? import("node:https") : import("node:http"));
-  const headers = { "User-Agent": "quorate", Accept: "*/*", ...extraHeaders };
-  const tls = isSecure && { secureContext: await systemSecureContext() };
-  return exchange<number | "untrusted">(signal, (resolve, fail): ClientRequest => {
-    const request = get(target, { agent: false, headers, insecureHTTPParser: true, ...tls }, (response) => {
-      response.on("error", fail).on("end", () => resolve(response.statusCode ?? 0));
-      response.resume();
-    });
-    return request.on("error", (error) => {
-      if ((request.socket as TLSSocket | null)?.authorizationError) resolve("untrusted");
-      else fail(error);
-    });
-  });
+  const url = new URL(target);
+  if (url.protocol === "https:") secureContext ??= await loadAuthorities();
+  const request = { url, headers: { "User-Agent": "quorate", ...extraHeaders }, tls: { secureContext } };
+  const reply = await exchange(signal, (limit) => httpGet(request, limit));
+  switch (reply.kind) {
+    case "complete":
+    case "too-large":
+      return reply.status ?? "invalid";
+    case "cut-off":
+    case "not-http":
+      return "invalid";
+    default:
+      return reply.kind;
+  }
 }
 
 /** Sends one line, and resolves with all that the server sends before it closes the connection. */
-export function querySocket(path: string, line: string, signal: AbortSignal): Promise<{ text: string } | NoReply> {
-  return exchange<{ text: string }>(signal, (resolve, fail) => {
+export function querySocket(path: string, line: string, signal: AbortSignal): Promise<SocketReply> {
+  return exchange(signal, async (limit): Promise<SocketReply> => {
+    const socket = connect({ path }).setEncoding("latin1").end(`${line}\n`);
+    limit.onEnd(() => socket.destroy());
     let text = "";
-    return connect({ path })
-      .setEncoding("latin1")
-      .on("data", (chunk) => {
-        text += chunk;
-      })
-      .on("end", () => resolve({ text }))
-      .on("error", fail)
-      .end(`${line}\n`);
+    for await (const chunk of socket) {
+      text += chunk;
+      if (text.length > MAX_SOCKET_REPLY_MIB * 2 ** 20) return { kind: "too-large" };
+    }
+    return { kind: "answered", text };
   });
 }
 
-async function systemSecureContext(): Promise<SecureContext> {
-  const { createSecureContext } = await import("node:tls");
-  const file = SYSTEM_AUTHORITIES.find(existsSync);
-  secureContext ??= createSecureContext(file ? { ca: readFileSync(file) } : {});
-  return secureContext;
-}
-
-/** Rejects only if the action is aborted, or this process lacks resources. */
+/** Applies the time limit. Rejects only if the action is aborted, or this process lacks resources. */
 async function exchange<T>(
   signal: AbortSignal,
-  open: (resolve: (reply: T) => void, fail: (error: Error) => void) => { destroy(): unknown },
-): Promise<T | NoReply> {
+  ask: (limit: AttemptLimit) => Promise<T>,
+): Promise<T | { readonly kind: NoReply }> {
   signal.throwIfAborted();
-  let cleanUp: (() => void) | undefined;
-  return new Promise<T | NoReply>((resolve, reject) => {
-    const connection = open(resolve, (error) => {
-      // A host name with several addresses gives one error for each.
-      const cause: NodeJS.ErrnoException = error instanceof AggregateError ? error.errors[0] : error;
-      // The backlog of a Unix socket is full.
-      if (cause.code === "EAGAIN") resolve("timeout");
-      else if (isShortage(cause)) reject(cause);
-      else resolve(cause.syscall === "connect" ? "refused" : "invalid");
-    });
+  const limit = new AttemptLimit();
+  return new Promise<T | { readonly kind: NoReply }>((resolve, reject) => {
     const abort = () => reject(signal.reason);
-    const stopTimer = startTimer(TIME_LIMIT_MS, () => resolve("timeout"));
     signal.addEventListener("abort", abort);
-    cleanUp = () => {
-      stopTimer();
-      signal.removeEventListener("abort", abort);
-      connection.destroy();
-    };
-  }).finally(() => cleanUp?.());
+    limit.onEnd(() => signal.removeEventListener("abort", abort));
+    limit.onEnd(startTimer(TIME_LIMIT_MS, () => resolve({ kind: "timeout" })));
+    ask(limit).catch(classifyError).then(resolve, reject);
+  }).finally(() => limit.end());
+}
+
+function classifyError(error: Error): { readonly kind: NoReply } {
+  // A host name with several addresses gives one error for each.
+  const cause: NodeJS.ErrnoException = error instanceof AggregateError ? error.errors[0] : error;
+  // The backlog of a Unix socket is full.
+  if (cause.code === "EAGAIN") return { kind: "timeout" };
+  if (isShortage(cause)) throw cause;
+  return { kind: cause.syscall === "connect" ? "refused" : "invalid" };
 }
 
 /**

@@ -7,8 +7,15 @@
 import { constants } from "node:fs";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
-import type { AgentCall, BuiltInAgent } from "../agent.js";
-import { AgentFailure, failure, notConfigured, notInstalled, waitUntil } from "../agent.js";
+import {
+  type AgentCall,
+  AgentFailure,
+  type BuiltInAgent,
+  failure,
+  notConfigured,
+  notInstalled,
+  waitUntil,
+} from "../agent.js";
 import { timeToMs } from "../parameters.js";
 import { noteChildren } from "../process-group.js";
 import { readProcess, type ServerProcess, sendSignal } from "../processes.js";

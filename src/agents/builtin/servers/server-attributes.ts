@@ -1,6 +1,8 @@
 /** The node attributes in which a proxy reports the servers of its backends. */
 
+import { checkIntervalAttribute } from "../../../core/cib/backend-attributes.js";
 import { groupBy } from "../../../core/model/collections.js";
+import type { Millis } from "../../../core/model/duration.js";
 import type { AgentCall } from "../agent.js";
 
 export interface ServerState {
@@ -11,22 +13,27 @@ export interface ServerState {
   readonly weight: string;
 }
 
+/** The longest time between two checks of a server, by backend. */
+export type CheckIntervals = ReadonlyMap<string, Millis>;
+
 /** The id of the resource, without the number of a clone instance. */
 export function resourceOf({ instance }: AgentCall): string {
   return instance.replace(/:.*/, "");
 }
 
-/** The attributes servers-up.* and servers-down.*, which core/cib/backend-attributes.ts reads. */
+/** The attributes servers-up.*, servers-down.* and servers-interval.*, which core/cib/backend-attributes.ts reads. */
 export function countAttributes<T extends { readonly backend: string }>(
   resource: string,
   servers: readonly T[],
   isUp: (server: T) => boolean,
+  checkIntervals: CheckIntervals,
 ): Record<string, string> {
   const entries = [...groupBy(servers, ({ backend }) => backend)].flatMap(([backend, all]) => {
     const up = all.filter(isUp).length;
     return [
       [`servers-up.${resource}.${backend}`, String(up)],
       [`servers-down.${resource}.${backend}`, String(all.length - up)],
+      ...Object.entries(checkIntervalAttribute(`${resource}.${backend}`, checkIntervals.get(backend) ?? 0)),
     ];
   });
   return Object.fromEntries(entries);

@@ -3,6 +3,7 @@
  * writes a pid file and leads a process group of workers. A `ServerKind` describes the rest.
  */
 import { basename } from "node:path";
+import type { Values } from "../../../core/cib/configuration.js";
 import { type AgentCall, AgentFailure } from "../agent.js";
 import type { AgentDescription } from "../description.js";
 import { readParameters } from "../parameters.js";
@@ -42,6 +43,23 @@ export interface Configuration {
   readonly text: string | undefined;
 }
 
+/** The command line with which a systemd unit starts the server. */
+export interface UnitArguments {
+  /** The options to carry over, each with its value. */
+  readonly args: readonly (readonly string[])[];
+  /** The configuration files and directories, in order. */
+  readonly files: readonly string[];
+  /** Describes what cannot be carried over. */
+  readonly unsupported: readonly string[];
+}
+
+/** See unit-options.ts. */
+export interface UnitOptions extends UnitArguments {
+  readonly environment: Values;
+  /** Options of prlimit(1). */
+  readonly limits: readonly string[];
+}
+
 /** A TCP listener in a configuration. */
 export interface Listener {
   /** In canonical form. */
@@ -71,6 +89,8 @@ export interface ServerKind {
 
   /** The defaults that depend on the node. */
   defaults?(call: AgentCall, settings: Settings): Promise<Partial<Settings>>;
+  /** Present if the server gets the options of its systemd unit. */
+  readonly readUnitArguments?: (words: readonly string[]) => UnitArguments;
   validateSettings?(server: Server): Promise<void>;
 
   /** Returns the configuration as a single text, from which the server can run in any directory. */

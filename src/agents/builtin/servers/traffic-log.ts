@@ -1,6 +1,10 @@
 /** Turns the counters that each monitor reads into request rates, and keeps those of the last hour. */
-import type { Traffic, TrafficSample } from "../../../core/protocol/traffic.js";
-import { TRAFFIC_HISTORY_MS, TRAFFIC_STEP_MS } from "../../../core/protocol/traffic.js";
+import {
+  TRAFFIC_HISTORY_MS,
+  TRAFFIC_STEP_MS,
+  type Traffic,
+  type TrafficSample,
+} from "../../../core/protocol/traffic.js";
 
 export interface TrafficCounters extends Pick<Traffic, "servers"> {
   /** Since the worker process started. */

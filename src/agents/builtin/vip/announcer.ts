@@ -23,7 +23,8 @@ const POLL_MS: Millis = 10;
 /** After a second the old holder has sent its next ARP request, which empties its queue. */
 const MAX_WAIT_MS: Millis = 1000;
 /** The period is kept within these bounds. Node.js runs a timer of more than 24 days at once. */
-const [MIN_PERIOD_MS, MAX_PERIOD_MS] = [1000, 86_400_000];
+const MIN_PERIOD_MS = 1000;
+const MAX_PERIOD_MS = 86_400_000;
 
 export class Announcer {
   private timer: NodeJS.Timeout | undefined;

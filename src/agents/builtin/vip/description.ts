@@ -22,7 +22,7 @@ timeout.`,
     parameter(
       ["ip", "string", "", "required", "unique"],
       "IP addresses",
-      "One or more IPv4 or IPv6 addresses without a prefix length, separated by spaces or commas.",
+      "One or more IPv4 or IPv6 addresses without a prefix length, separated by spaces or commas. Adding or removing one does not interrupt the others.",
     ),
     parameter(
       ["cidr_netmask", "integer", ""],

@@ -95,6 +95,15 @@ export class Network {
     return this.links.get(route?.nextHops[0]?.index ?? 0);
   }
 
+  /** The routes without a gateway on other interfaces, in the family of the address, except those that contain it. */
+  otherNetworks(address: string, nic: string): Route[] {
+    const index = this.link(nic)?.index;
+    return this.routes(address).filter(
+      ({ destination, prefix, nextHops: [hop] }) =>
+        prefix > 0 && hop?.index !== index && !isInNetwork(address, destination, prefix),
+    );
+  }
+
   /** The default gateways that the interface has for the family of the address. */
   gateways(address: string, { index }: Link): string[] {
     const hops = this.routes(address).flatMap(({ prefix, nextHops }) => (prefix === 0 ? nextHops : []));

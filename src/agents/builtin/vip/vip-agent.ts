@@ -12,6 +12,8 @@
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { PREVIOUS_ADDRESSES } from "../../../core/cib/address-operations.js";
+import { unlessThrown } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { AF_INET, familyOf, isInNetwork } from "../../../linux/inet.js";
 import { readSetting } from "../../../linux/sysctl.js";
@@ -30,11 +32,13 @@ import {
 } from "./addresses.js";
 import { Announcer } from "./announcer.js";
 import { DrainProcess } from "./handover/drain-process.js";
+import { tickleUnforwardedClients } from "./handover/local-clients.js";
 import { acceptAddresses, releaseAddresses, silenceLoopback } from "./handover/moves.js";
 import { RecordedConnections } from "./handover/recorded-connections.js";
+import { abortLocalClients } from "./handover/sockets.js";
 import { type Assignment, Network, type PresentAddress } from "./network.js";
 import { checkReadiness } from "./readiness.js";
-import { readSettings, type VipSettings } from "./settings.js";
+import { parseAddresses, readSettings, type VipSettings } from "./settings.js";
 
 /** The addresses that a start keeps and those that it must add. */
 interface StartPlan {
@@ -68,8 +72,10 @@ export class VipAgent implements BuiltInAgent {
         return checkReadiness(call, settings);
       // The other reloadable parameters are read each time they are used.
       case "reload":
-      case "reload-agent":
         return this.announcer.refresh(settings);
+      case "reload-agent":
+        if (!call.parameter(PREVIOUS_ADDRESSES)) return this.announcer.refresh(settings);
+        return this.withoutDrainProcess(call, () => this.changeAddresses(call, settings));
       case "validate-all":
         return;
       default:
@@ -94,6 +100,21 @@ export class VipAgent implements BuiltInAgent {
     this.connections.resetClients(call);
   }
 
+  /** Removes and adds only the addresses that differ from the previous value of `ip`. */
+  private async changeAddresses(call: AgentCall, settings: VipSettings): Promise<void> {
+    const dropped = parseAddresses(call.parameter(PREVIOUS_ADDRESSES)).filter(
+      (each) => !settings.addresses.includes(each),
+    );
+    const network = new Network();
+    silenceLoopback(call, dropped, network);
+    remove(call, network.ownCopies(dropped, settings));
+    const plan = planStart(call, settings);
+    // A renewal of the lease adds every address that the file lists, and the activation may end without writing it.
+    call.writeWatchFile(watchLines(plan.kept));
+    await requireNoConflict(plan.missing, settings.conflictWaitMs, call.signal);
+    await this.activate(call, settings, plan);
+  }
+
   private async migrateFrom(call: AgentCall, settings: VipSettings): Promise<void> {
     const plan = planStart(call, settings);
     // New connections are waiting, so the probe runs while the forwarding rules are loaded.
@@ -105,7 +126,8 @@ export class VipAgent implements BuiltInAgent {
     if (probed.status === "rejected") throw probed.reason;
     if (accepted.status === "rejected") throw accepted.reason;
     await this.activate(call, settings, plan, accepted.value?.busyPorts);
-    if (!accepted.value) this.connections.resetClients(call);
+    if (accepted.value) tickleUnforwardedClients(accepted.value.forwards);
+    else this.connections.resetClients(call);
   }
 
   private async activate(call: AgentCall, settings: VipSettings, plan: StartPlan, ports?: readonly number[]) {
@@ -144,7 +166,11 @@ export class VipAgent implements BuiltInAgent {
     const present = network.ownCopies(settings.addresses, settings);
     remove(call, present);
     // After a migration the addresses have gone already, and their connections continue.
-    if (present.length > 0) this.connections.recordAll(call, settings.addresses);
+    if (present.length > 0) {
+      this.connections.recordAll(call, settings.addresses);
+      // The next holder waits for the result of this stop.
+      setImmediate(() => unlessThrown(() => abortLocalClients(present.map(({ address }) => address))));
+    }
     this.drain.resume(call);
   }
 

@@ -1,7 +1,11 @@
 /** Checks and commits a change to the overrides of backend servers. */
 import { isDeepStrictEqual } from "node:util";
-import type { ServerOverride } from "../../../core/cib/server-states.js";
-import { formatServerStates, haproxyResources, withServerStates } from "../../../core/cib/server-states.js";
+import {
+  formatServerStates,
+  haproxyResources,
+  type ServerOverride,
+  withServerStates,
+} from "../../../core/cib/server-states.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { type BackendServer, backendServers, serverName } from "../../../status/backends.js";

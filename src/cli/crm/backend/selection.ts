@@ -38,7 +38,7 @@ export function readProxies(state: ClusterState, options: Invocation["options"],
 
 function selectResources(state: ClusterState, name: unknown): readonly ResourceId[] {
   const { configuration } = state.revision;
-  const id = name === undefined ? undefined : requireResource(state, String(name));
+  const id = name === undefined ? undefined : requireResource(state, String(name), "server");
   const primitives = primitivesIn(state, id);
   const proxies = reportingProxies(configuration).filter((proxy) => id === undefined || primitives.includes(proxy));
   if (proxies.length > 0) return proxies.map((proxy) => proxy.id);

@@ -5,8 +5,13 @@ import type { Configuration, Options, Values } from "../../../core/cib/configura
 import { mapResources } from "../../../core/cib/editing/map-resources.js";
 import { nodeReferences, withoutNode } from "../../../core/cib/editing/node-references.js";
 import { renameNodes } from "../../../core/cib/editing/node-renaming.js";
-import type { MembershipConfig, TieBreaker } from "../../../core/cib/membership-config.js";
-import { isEtcdWitness, nodesById } from "../../../core/cib/membership-config.js";
+import { upgradeSetups } from "../../../core/cib/legacy/setups.js";
+import {
+  isEtcdWitness,
+  type MembershipConfig,
+  nodesById,
+  type TieBreaker,
+} from "../../../core/cib/membership-config.js";
 import { mapSets } from "../../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../../core/cib/options/changes.js";
 import { QUORUM_OPTION_NAMES, quorumValues } from "../../../core/cib/options/quorum-options.js";
@@ -80,7 +85,7 @@ export function planRestore(backup: Backup, target: MembershipConfig, options: R
   const renamed = renameNodes(dropped.reduce(withoutNode, original), kept);
   const devices = options.keepFencing ? [] : fenceDevices(renamed).map(({ id }) => id);
   const properties = { "cluster-name": clusterName(backup), ...(options.stopped && { "stop-all-resources": "true" }) };
-  const configuration = withProperties(withStopped(renamed, devices), properties);
+  const configuration = withProperties(withStopped(upgradeSetups(renamed), devices), properties);
   const membership = planMembership(saved, target, kept);
   const warnings = [
     ...dropped.flatMap((node) => nodeReferences(original, node).map((object) => `dropped with ${node}: ${object}`)),

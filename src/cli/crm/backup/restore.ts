@@ -11,6 +11,7 @@
 import { randomBytes } from "node:crypto";
 import { connect } from "node:net";
 import type { Backup } from "../../../client/backup-file.js";
+import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
 import { fileState } from "../../../core/cib/file-status.js";
 import { isEtcdWitness, linkCount, type MembershipConfig, nodesById } from "../../../core/cib/membership-config.js";
 import { formatVersion } from "../../../core/cib/revision.js";
@@ -273,11 +274,11 @@ function machineWarnings(
 
 async function applyPlan({ session, line }: Invocation, backup: Backup, plan: RestorePlan, question: string) {
   const { configuration, membershipEdits } = plan;
-  const { version, secrets = {}, files } = backup.revision;
+  const { version, secrets = {}, files, applied = NO_APPLIED_FILE } = backup.revision;
   const comment = session.options.comment ?? `${line} (revision ${formatVersion(version)} of ${backup.cluster})`;
   for (const content of Object.values(backup.contents)) session.contents.add(Buffer.from(content, "base64"));
   await session.request(
-    { kind: "restore-backup", configuration, secrets, ...(files && { files }), comment },
+    { kind: "restore-backup", configuration, secrets, ...(files && { files }), applied, comment },
     { question },
   );
   if (membershipEdits.length > 0)

@@ -4,7 +4,9 @@ import { clusterProperty } from "../../../core/cib/options/registry.js";
 import { watchdogTimeout } from "../../../core/fencing/watchdog.js";
 import { claimExpiredAt, gatedClaimMs, leaseExpiredAt } from "../../../core/lease/timing.js";
 import { HEARTBEATS_PER_TOKEN } from "../../../core/membership/state.js";
+import { memberNames } from "../../../core/membership/view.js";
 import { formatDuration } from "../../../core/model/duration.js";
+import { sortedKeys } from "../../../core/model/names.js";
 import { TIMING_PROFILES } from "../../../core/model/timing.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { quorumLines } from "../../../status/text/quorum-lines.js";
@@ -69,8 +71,9 @@ export const CLUSTER: Commands = {
   backup: BACKUP,
   restore: RESTORE,
   quorum: {
-    arguments: "[show|set|unset|cancel-wait] [settings...]",
-    summary: "Show or change the quorum options: set NAME VALUE..., unset NAME..., or cancel-wait to end wait_for_all.",
+    arguments: "[show|set|unset|force|cancel-wait] [settings...]",
+    summary:
+      "Show or change the quorum options: set NAME VALUE..., unset NAME...; force serves without the nodes that are powered off, until they rejoin; cancel-wait ends wait_for_all.",
     run: quorumCommand,
   },
   add: {
@@ -102,6 +105,9 @@ async function quorumCommand(call: Invocation): Promise<void> {
     case "unset":
       if (rest.length === 0) throw usageError("specify the options to reset: crm cluster quorum unset NAME...");
       return changeMembership(call, { kind: "quorum", set: {}, remove: rest.map(checkQuorumOption) });
+    case "force":
+      if (rest.length > 0) throw usageError(`unexpected argument '${rest[0]}' after force`);
+      return forceQuorum(call);
     case "cancel-wait": {
       const warning = "If one of the missing nodes is running, two partitions may start resources at the same time.";
       if (!(await session.confirm("Do you confirm that all missing nodes are powered off", [warning])))
@@ -109,12 +115,29 @@ async function quorumCommand(call: Invocation): Promise<void> {
       return session.info(await session.request({ kind: "cancel-wait-for-all" }));
     }
     default:
-      throw usageError(`unknown action '${action}': use show, set, unset or cancel-wait`);
+      throw usageError(`unknown action '${action}': use show, set, unset, force or cancel-wait`);
   }
 }
 
+async function forceQuorum({ session, line }: Invocation): Promise<void> {
+  const { membership, view, self, quorate } = await session.state();
+  const nodes = sortedKeys(membership.nodes).filter((node) => node !== self && !memberNames(view).includes(node));
+  // There is nothing to confirm, and the DC's refusal says why.
+  if (quorate || nodes.length === 0)
+    return session.info(await session.request({ kind: "force-quorum", nodes: [], comment: line }));
+  const question = `Do you confirm that these nodes are powered off: ${nodes.join(", ")}`;
+  const notice = [
+    `If a missing node is running, or boots while it cannot reach ${self}, services may run twice and corrupt their data.`,
+    "Configuration changes that only the missing nodes have are discarded.",
+  ];
+  session.info(await session.request({ kind: "force-quorum", nodes, comment: line }, { question, notice }));
+}
+
 async function addNode(call: Invocation): Promise<void> {
+  const { membership } = await call.session.state();
   await changeMembership(call, addNodeEdit(call.args));
+  if (membership.quorum.twoNode && !call.session.options.force)
+    return call.session.info(`${call.args[0]} is joining, and is removed again if that fails; see \`crm status\``);
   call.session.info(
     `added ${call.args[0]} to the cluster; give it the current key file and a quorate.yaml that lists all nodes, then run \`crm cluster start\` there`,
   );

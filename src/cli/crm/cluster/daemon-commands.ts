@@ -7,6 +7,7 @@ import { execFile } from "node:child_process";
 import { statSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { promisify } from "node:util";
+import { describeUntrusted, examinePathSync } from "../../../agents/trusted-path.js";
 import type { Change } from "../../../core/impact/change.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { describeMissingVotes } from "../../../core/quorum/missing-votes.js";
@@ -57,15 +58,15 @@ export const DAEMON_COMMANDS: Commands = {
   },
   health: {
     summary:
-      "Check for common misconfigurations: clocks, links, versions, fencing, standby readiness, key file and disk space.",
+      "Repeat the readiness checks, list the problems of `crm_mon -s` by topic, and add notes on this installation.",
     run: async ({ session }) => {
       const checks = checkHealth(await stateWithFreshReadiness(session), await readLocalHealth());
-      for (const { subject, problems, okText } of checks) {
-        const lines =
-          problems.length > 0
-            ? problems.map((problem) => `BAD  ${subject}: ${problem}`)
-            : [`ok   ${subject}: ${okText}`];
-        session.print(lines);
+      for (const { subject, problems, notes = [], okText } of checks) {
+        const lines = [
+          ...problems.map((problem) => `BAD  ${subject}: ${problem}`),
+          ...notes.map((note) => `note ${subject}: ${note}`),
+        ];
+        session.print(lines.length > 0 ? lines : [`ok   ${subject}: ${okText}`]);
       }
       return checks.every(({ problems }) => problems.length === 0) ? ExitCode.ok : ExitCode.error;
     },
@@ -169,6 +170,8 @@ async function readLocalHealth(): Promise<LocalHealth> {
 function checkKeyFile(path: string): string {
   const file = statSync(path, { throwIfNoEntry: false });
   if (!file) return `${path} is missing, so quorated cannot restart; copy it from another node`;
+  const { untrusted } = examinePathSync(path);
+  if (untrusted) return describeUntrusted(untrusted);
   return file.mode & 0o077 ? `${path} is accessible to other users; run: chmod 600 ${path}` : "";
 }
 

@@ -85,7 +85,7 @@ export const INIT: Command = {
       summary: `UDP and TCP port of all nodes (default: ${DEFAULT_PORT}, or ${SPARE_PORT} if corosync has that).`,
     },
     { flags: "--timing <profile>", summary: "Failure detection: fast, default, relaxed, or a duration." },
-    { flags: "-u, --unicast", summary: "Ignored: unicast is always used." },
+    { flags: "-u, --unicast", summary: "Ignored: unicast is always used.", isInapplicable: true },
     { flags: "-q, --quiet", summary: "Print only the join command." },
     { flags: "--qnetd-hostname <host>", summary: "Stage qdevice: host of the witness." },
     { flags: "--etcd", summary: "Stage qdevice: use the cluster's etcd instead of a witness host." },
@@ -95,6 +95,7 @@ export const INIT: Command = {
     ...Object.values(UNSUPPORTED_OPTIONS).map(([flags, alternative]) => ({
       flags: flags.replace("...", ""),
       summary: `Not supported: ${alternative}.`,
+      isInapplicable: true,
     })),
   ],
   run: init,

@@ -3,39 +3,49 @@
  *
  * The network is tested first (client/join-path-test.ts).
  * Nothing is written locally until a member has accepted the request (client/join-client.ts). The member accepts
- * repeated requests until the node has first come online, so an interrupted join can be run again. The two-node
- * quorum options are set once the second node has joined (core/joining/admission.ts).
+ * repeated requests until the node has joined, so an interrupted join can be run again. Once the daemon runs, the DC
+ * completes or undoes the join by itself (core/node/config/admissions.ts), and this command only waits for the result.
  */
-import type { JoinToken, JoinWelcome } from "../../../client/join-client.js";
-import { findSourceAddresses, MemberUnreachable, parseJoinToken, requestJoin } from "../../../client/join-client.js";
+import {
+  findSourceAddresses,
+  type JoinToken,
+  type JoinWelcome,
+  MemberUnreachable,
+  parseJoinToken,
+  requestJoin,
+} from "../../../client/join-client.js";
 import { findBlockedPorts } from "../../../client/join-path-test.js";
 import { usesWatchdogFencing } from "../../../core/cib/options/registry.js";
-import { type JoiningNode, NEW_TOKEN_HINT, quorumForSize } from "../../../core/joining/admission.js";
+import { hasJoined } from "../../../core/client/join-progress.js";
+import { isAvailabilityMode } from "../../../core/fencing/availability-mode.js";
+import { type JoiningNode, NEW_TOKEN_HINT } from "../../../core/joining/admission.js";
+import { memberNames } from "../../../core/membership/view.js";
 import type { Millis } from "../../../core/model/duration.js";
+import { unlessThrown } from "../../../core/model/invariant.js";
 import type { RefusalCode } from "../../../core/model/refusal.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
-import { CommandError, commandFailed, notSupported, RequestError, usageError } from "../../common/command-error.js";
+import {
+  alreadyExists,
+  CommandError,
+  commandFailed,
+  notSupported,
+  RequestError,
+  usageError,
+} from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { readText } from "../../operations/configuration-text.js";
+import { waitForState } from "../../operations/fence.js";
 import { pairWarning } from "../../operations/pair-quorum.js";
 import type { Session } from "../../operations/session.js";
 import type { Command, Invocation } from "../command.js";
 import { SETUP_HINT } from "../setup/hint.js";
 import { STAGE_ADVICE } from "./init.js";
+import { hasKeyOf, installNodeFiles } from "./leftovers.js";
 import { chooseAddresses, machineName, refuseVirtualAddresses } from "./local-identity.js";
-import { membershipChangeRequest } from "./membership-requests.js";
-import {
-  configStep,
-  keyStep,
-  readNodeConfig,
-  refuseOtherCluster,
-  refuseOtherWatchdog,
-  removeOutdatedKey,
-} from "./node-files.js";
-import { isDaemonReachable } from "./service.js";
+import { NODE_PATHS, readNodeConfig, refuseOtherWatchdog } from "./node-files.js";
+import { isDaemonReachable, localService } from "./service.js";
 import { runOverSsh } from "./ssh.js";
-import { startStep, waitUntilMember } from "./startup.js";
+import { JOIN_TIMEOUT_MS, startStep } from "./startup.js";
 import { type ProgressLog, runSteps } from "./steps.js";
 
 const RETRY_TIMEOUT_MS: Millis = 30_000;
@@ -63,15 +73,13 @@ export const JOIN: Command = {
   run: join,
 };
 
-/** The comment for the configuration history. It omits the token, because many users can read the history. */
-const HISTORY_COMMENT = "crm cluster join";
-
 async function join(call: Invocation): Promise<void> {
   const { options, session } = call;
   const token = parseToken(await readTokenText(call));
-  const existingConfig = readNodeConfig();
-  refuseOtherCluster(existingConfig, token.cluster);
-  refuseOtherWatchdog(existingConfig, options.watchdog);
+  const running = (await isDaemonReachable()) ? await session.liveState() : undefined;
+  if (running && running.cluster !== token.cluster) throw belongsToOtherCluster(`the cluster ${running.cluster}`);
+  const existingConfig = unlessThrown(readNodeConfig);
+  if (existingConfig?.cluster === token.cluster) refuseOtherWatchdog(existingConfig, options.watchdog);
   const interfaces = options.interface as string[] | undefined;
   const addresses = interfaces
     ? await chooseAddresses(interfaces)
@@ -82,42 +90,48 @@ async function join(call: Invocation): Promise<void> {
 
   let welcome: JoinWelcome | undefined;
   const receivedWelcome = () => welcome as JoinWelcome;
-  const watchdog = options.watchdog === undefined ? {} : { watchdog: { device: String(options.watchdog) } };
+  const isMember = () => running !== undefined && isInViewOfIssuer(running, token);
   const requestAdmission = async () => {
     welcome = await requestWithRetry(token, joiner);
     session.noteCommitted();
-    await removeOutdatedKey(welcome);
+  };
+  const stopDaemon = async () => {
+    if (!hasKeyOf(receivedWelcome(), existingConfig) && running?.quorate)
+      throw belongsToOtherCluster(`another cluster that is also named ${token.cluster}`);
+    await localService().stop();
+  };
+  const writeFiles = async () => {
+    const watchdog = options.watchdog === undefined ? existingConfig?.watchdog : { device: String(options.watchdog) };
+    const archive = installNodeFiles(receivedWelcome(), joiner.node, watchdog);
+    if (archive) log(`the files of this machine's earlier membership are kept in ${archive}`);
   };
   const description = `ask ${token.addresses[0]} to add ${joiner.node} (${addresses.join(", ")}) to the cluster ${token.cluster}`;
-  const steps = [
-    {
-      description: `test UDP and TCP port ${token.port} in both directions with every online node`,
-      isDone: isDaemonReachable,
-      run: () => testNetwork(session, token, addresses),
-    },
-    { description, isDone: () => hasJoined(session), run: requestAdmission },
-    keyStep(() => receivedWelcome().key),
-    configStep(() => printQuorateYaml({ ...receivedWelcome(), membership: receivedWelcome().membership, ...watchdog })),
+  const testStep = {
+    description: `test UDP and TCP port ${token.port} in both directions with every online node`,
+    isDone: () => false,
+    run: () => testNetwork(session, token, addresses),
+  };
+  const mustStop = running !== undefined && !isMember();
+  if (mustStop && !session.options.dryRun) await session.approve([{ kind: "stop-nodes", nodes: [running.self] }]);
+  await runSteps(session, log, [
+    // A running daemon has the port.
+    ...(running ? [] : [testStep]),
+    { description, isDone: isMember, run: requestAdmission },
+    ...(mustStop ? [{ description: "stop quorated, which is not a member", isDone: isMember, run: stopDaemon }] : []),
+    { description: `write the cluster key and ${NODE_PATHS.configFile}`, isDone: isMember, run: writeFiles },
     startStep(),
-  ];
-  await runSteps(session, log, steps);
-  const { membership, revision } = await waitUntilJoined(session, token.port);
+  ]);
+  const state = await waitUntilJoined(session, token);
+  const { membership, revision } = state;
   const nodeNames = Object.keys(membership.nodes);
-  const quorumSettings = quorumForSize(membership, revision.configuration);
-  // The node has joined, so a refusal would leave a pair that cannot fail over. A script gets a warning instead.
-  if (!session.terminal.isTty) session.beginCommand({ ...session.options, yes: true });
-  session.noteCommitted();
-  if (quorumSettings)
-    await session.request(
-      membershipChangeRequest({ kind: "quorum", set: quorumSettings, remove: [] }, HISTORY_COMMENT, false),
-    );
-  if (quorumSettings) log("enabled two_node: either node has quorum alone");
+  if (membership.quorum.twoNode) log("enabled two_node: either node has quorum alone");
   if (nodeNames.length === 2 && !membership.quorum.witness && usesWatchdogFencing(revision.configuration))
     log("watchdog fencing needs a third node or a witness: until then, the loss of one node can reset the other");
   log(
     `${joiner.node} joined ${token.cluster}; the other nodes are ${nodeNames.filter((name) => name !== joiner.node).join(" ")}`,
   );
-  const state = await session.state();
+  if (revision.configuration.resources.length > 0 && isAvailabilityMode(revision.configuration, membership))
+    session.warn("until a third node or a witness is added, both nodes may hold an address during a network split");
   const warning = pairWarning(state, state.revision.configuration);
   if (warning) session.warn(`until a third node joins, ${warning}`);
   if (state.revision.configuration.resources.length === 0) log(`when all machines have joined, ${SETUP_HINT}`);
@@ -133,17 +147,25 @@ async function testNetwork(session: Session, token: JoinToken, addresses: readon
   );
 }
 
+function belongsToOtherCluster(cluster: string): CommandError {
+  return alreadyExists(
+    `this machine is a running node of ${cluster}; to leave it, run \`crm cluster stop\`, and join again`,
+  );
+}
+
 /** The test can be skipped, and omits offline nodes, so a timeout names those that do not answer. */
-async function waitUntilJoined(session: Session, port: number): Promise<ClusterState> {
+async function waitUntilJoined(session: Session, { cluster, port }: JoinToken): Promise<ClusterState> {
   try {
-    return await waitUntilMember(session);
+    return await waitForState(session.states(), JOIN_TIMEOUT_MS, `this node has not joined ${cluster}`, (state) =>
+      hasJoined(state) ? state : undefined,
+    );
   } catch (error) {
     if (!(error instanceof CommandError) || error.exitCode !== ExitCode.timeout) throw error;
     const silent = new Set((await session.liveState()).links.flatMap(({ peer, up }) => (up ? [] : peer)));
     const cause = silent.size > 0 ? `, and receives no heartbeats from ${[...silent].join(" ")}` : "";
     throw new CommandError(
       ExitCode.timeout,
-      `${error.message}${cause}; check that every node allows UDP and TCP port ${port}`,
+      `${error.message}${cause}; check that every node allows UDP and TCP port ${port}, see ${localService().log}, and run this command again`,
     );
   }
 }
@@ -185,8 +207,10 @@ function parseToken(text: string): JoinToken {
 }
 
 /** A member is never sent the key again, so a join that was interrupted after the daemon's start skips the request. */
-async function hasJoined(session: Session): Promise<boolean> {
-  return (await isDaemonReachable()) && ((await session.liveState()).view?.members.length ?? 0) > 1;
+function isInViewOfIssuer({ view, membership }: ClusterState, token: JoinToken): boolean {
+  const members = memberNames(view);
+  const addresses = members.flatMap((node) => membership.nodes[node]?.addresses ?? []);
+  return members.length > 1 && addresses.some((address) => token.addresses.includes(address));
 }
 
 /** Retries for up to `RETRY_TIMEOUT_MS`, because the cluster admits one machine at a time. */

@@ -6,14 +6,9 @@ import type { Values } from "../../../core/cib/configuration.js";
 import { linkCount, type MembershipConfig } from "../../../core/cib/membership-config.js";
 import { QUORUM_OPTION_NAMES, QUORUM_OPTIONS, UNSUPPORTED_OPTIONS } from "../../../core/cib/options/quorum-options.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
-import type { Request } from "../../../core/protocol/client-api.js";
 import type { MembershipEdit } from "../../../core/quorum/membership-edits.js";
 import { notSupported, usageError } from "../../common/command-error.js";
 import type { CommandContext } from "../../operations/session.js";
-
-export function membershipChangeRequest(edit: MembershipEdit, comment: string, force = false): Request {
-  return { kind: "change-membership", edits: [edit], force, comment };
-}
 
 /** Requests the change, and prints the cluster's reply, or else `summary`. */
 export async function changeMembership(

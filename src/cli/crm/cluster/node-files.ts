@@ -1,40 +1,65 @@
 /**
  * Reads and creates the two files that a node needs: quorate.yaml and the cluster key.
  *
- * Never: an existing file is overwritten (except an outdated key), or a partly written file is visible. If an existing
+ * Never: an existing file is overwritten (except by leftovers.ts), or a partly written file is visible. If an existing
  * file conflicts with the request, the command fails before it changes anything.
  */
 
 import { randomBytes } from "node:crypto";
-import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  linkSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname } from "node:path";
-import { type JoinWelcome, keyId } from "../../../client/join-client.js";
+import { describeUntrusted, examinePathSync } from "../../../agents/trusted-path.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { mapValues } from "../../../core/model/records.js";
 import { formatProblem } from "../../../formats/common/problem.js";
 import { DEFAULT_PATHS, lastValidPath, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
-import { alreadyExists, CommandError, commandFailed, invalidConfiguration } from "../../common/command-error.js";
+import { alreadyExists, CommandError, invalidConfiguration } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { isDaemonReachable } from "./service.js";
 import type { SetupStep } from "./steps.js";
 
 /** Tests hide the files of an installed node by setting `QUORATE_NODE_ROOT` to an empty directory. */
-const { configFile, keyFile, stateDir } = mapValues(
+export const NODE_PATHS = mapValues(
   DEFAULT_PATHS,
   (path) => (process.env.QUORATE_NODE_ROOT ?? "") + path,
 ) as typeof DEFAULT_PATHS;
 
-/** Parses the local quorate.yaml. Returns undefined if there is none; throws CommandError if no version is valid. */
+const { configFile, keyFile, stateDir } = NODE_PATHS;
+
+/** Parses the local quorate.yaml. Returns undefined if there is none; throws CommandError if no version is usable. */
 export function readNodeConfig(): QuorateConfig | undefined {
   if (!existsSync(configFile)) return undefined;
-  const parsed = parseQuorateYaml(readFileSync(configFile, "utf8"), configFile);
+  try {
+    return parseTrustedFile(configFile);
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    const copy = unlessThrown(() => parseTrustedFile(lastValidPath(configFile)));
+    if (!copy || !hasState(copy.stateDir)) throw error;
+    process.stderr.write(`WARNING: ${error.message}\nWARNING: using the last valid version of ${configFile}\n`);
+    return copy;
+  }
+}
+
+function parseTrustedFile(path: string): QuorateConfig {
+  refuseUntrusted(path);
+  const parsed = parseQuorateYaml(readFileSync(path, "utf8"), path);
   if (parsed.kind === "ok") return parsed.config;
-  const problems = parsed.problems.map(formatProblem).join("\n");
-  const copy = unlessThrown(() => parseQuorateYaml(readFileSync(lastValidPath(configFile), "utf8"), configFile));
-  if (copy?.kind !== "ok" || !hasState(copy.config.stateDir)) throw invalidConfiguration(problems);
-  process.stderr.write(`WARNING: ${problems}\nWARNING: using the last valid version of ${configFile}\n`);
-  return copy.config;
+  throw invalidConfiguration(parsed.problems.map(formatProblem).join("\n"));
+}
+
+export function refuseUntrusted(path: string): void {
+  const { untrusted } = examinePathSync(path);
+  if (untrusted) throw invalidConfiguration(`cannot use ${path}: ${describeUntrusted(untrusted)}`);
 }
 
 /**
@@ -99,28 +124,24 @@ export function generateKey(): Uint8Array {
   return randomBytes(32);
 }
 
-/** Removes a key file that holds an earlier key of this cluster. Throws CommandError if it holds an unrelated key. */
-export async function removeOutdatedKey({ key, knownKeyIds }: JoinWelcome): Promise<void> {
-  if (!existsSync(keyFile)) return;
-  const existingKey = Buffer.from(readFileSync(keyFile, "latin1").trim(), "hex");
-  if (existingKey.equals(key)) return;
-  if (!knownKeyIds.includes(keyId(existingKey))) {
-    throw alreadyExists(
-      `${keyFile} already exists and holds the key of another cluster; move it elsewhere and try again`,
-    );
-  }
-  if (await isDaemonReachable())
-    throw commandFailed("quorated is running with an outdated key: run `crm cluster stop`, then join again");
-  rmSync(keyFile);
+/** Fails if `path` exists. */
+function createAtomically(path: string, text: string, mode: number): void {
+  writeAtomically(path, text, mode, linkSync);
 }
 
-/** Creates the file atomically by linking a complete temporary file. Fails if `path` exists. */
-function createAtomically(path: string, text: string, mode: number): void {
+/** Follows a symbolic link, as the daemon does when it updates these files. */
+export function replaceAtomically(path: string, text: string, mode: number): void {
+  writeAtomically(existsSync(path) ? realpathSync(path) : path, text, mode, renameSync);
+}
+
+/** `publish` gives a complete temporary file its name. */
+function writeAtomically(path: string, text: string, mode: number, publish: typeof renameSync): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
+  refuseUntrusted(path);
   const temporary = `${path}.${process.pid}`;
   try {
     writeFileSync(temporary, text, { mode, flag: "wx", flush: true });
-    linkSync(temporary, path);
+    publish(temporary, path);
   } finally {
     rmSync(temporary, { force: true });
   }

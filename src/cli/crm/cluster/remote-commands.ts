@@ -22,8 +22,7 @@ import { type NodeCopy, printDifferences } from "../../operations/changes/files.
 import type { Session } from "../../operations/session.js";
 import type { Commands, Invocation } from "../command.js";
 import { validateWithAgent } from "../ra.js";
-import type { ProcessResult, RemoteNode } from "./ssh.js";
-import { forEachNode, resolveTargetNodes, runOnNode, runProcess } from "./ssh.js";
+import { forEachNode, type ProcessResult, type RemoteNode, resolveTargetNodes, runOnNode, runProcess } from "./ssh.js";
 
 export const REMOTE_COMMANDS: Commands = {
   run: {

@@ -8,7 +8,7 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { buffer } from "node:stream/consumers";
+import type { Readable } from "node:stream";
 import type { NodeName } from "../../../core/model/names.js";
 import { CommandError, errorLines, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -35,6 +35,7 @@ export interface ProcessResult {
   readonly stderr: string;
 }
 
+const MAX_OUTPUT_MIB = 64;
 const SSH_OPTIONS = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=5"];
 /** The exit code of ssh for its own errors. Any other code comes from the remote command. */
 const SSH_ERROR_EXIT_CODE = 255;
@@ -90,7 +91,7 @@ export async function runOverSsh(
     : { ...result, stderr: `${result.stderr.trimEnd()}\n${advice} ${destination.join(" ")}\n` };
 }
 
-/** Runs a local program and collects its output. Rejects with CommandError only if the program cannot be started. */
+/** Runs a local program and collects its output. Rejects with CommandError if it cannot start, or prints too much. */
 export async function runProcess(program: string, args: readonly string[], input?: Buffer): Promise<ProcessResult> {
   const child = spawn(program, args);
   child.stdin.on("error", () => undefined).end(input);
@@ -101,7 +102,22 @@ export async function runProcess(program: string, args: readonly string[], input
       `cannot run ${program}${error.code === "ENOENT" ? advice : `: ${error.message}`}`,
     );
   });
-  const [[code], stdout, stderr] = await Promise.all([closed, buffer(child.stdout), buffer(child.stderr)]);
+  const collect = async (stream: Readable) => {
+    const chunks: Buffer[] = [];
+    let length = 0;
+    for await (const chunk of stream) {
+      chunks.push(chunk);
+      length += chunk.length;
+      if (length <= MAX_OUTPUT_MIB * 2 ** 20) continue;
+      child.kill();
+      throw new CommandError(
+        ExitCode.error,
+        `${program} printed more than ${MAX_OUTPUT_MIB} MiB: redirect the output to a file`,
+      );
+    }
+    return Buffer.concat(chunks);
+  };
+  const [[code], stdout, stderr] = await Promise.all([closed, collect(child.stdout), collect(child.stderr)]);
   // A program that a signal has ended has no exit code.
   return { code: code ?? 1, stdout, stderr: stderr.toString() };
 }

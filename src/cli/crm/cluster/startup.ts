@@ -6,7 +6,7 @@ import type { Session } from "../../operations/session.js";
 import { isDaemonReachable, localService } from "./service.js";
 import type { SetupStep } from "./steps.js";
 
-const JOIN_TIMEOUT_MS: Millis = 30_000;
+export const JOIN_TIMEOUT_MS: Millis = 30_000;
 
 export function startStep(): SetupStep {
   const service = localService();

@@ -61,13 +61,14 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
     ...withoutAliases("crash_test geo_init geo_join geo_init_arbitrator"),
   },
   setup: withoutAliases(
-    "load-balancer address service remove from-keepalived to-keepalived from-pacemaker to-pacemaker",
+    "load-balancer address service list show remove from-keepalived to-keepalived from-pacemaker to-pacemaker",
   ),
   corosync: withoutAliases("status show get set link edit diff log push pull reload add-node del-node"),
   cib: withoutAliases("new use commit diff delete reset list import"),
   cibstatus: withoutAliases("load save origin show node op quorum ticket run simulate"),
   ra: { ...withoutAliases("classes list providers validate"), info: ["meta"] },
   maintenance: withoutAliases("on off action"),
+  alert: withoutAliases("test"),
   fence: withoutAliases("test show"),
   site: withoutAliases("ticket switchover"),
   script: withoutAliases("list show verify run"),
@@ -100,10 +101,12 @@ const QUERIES: Readonly<Record<string, string>> = {
   configure:
     "get_property show refresh verify upgrade schema validate-all save export simulate ptest plan history diff",
   cluster: "status health wait_for_startup diff backup",
+  setup: "list show",
   corosync: "status show get reload",
   cib: "use diff list",
   cibstatus: "load save origin show node op quorum ticket run simulate",
   ra: "classes list providers validate info",
+  alert: "test",
   fence: "show",
   options: "show",
   history:

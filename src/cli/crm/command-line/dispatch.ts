@@ -15,11 +15,12 @@ import { preference } from "../preferences.js";
 import { isQuery } from "./command-table.js";
 import { joinMasked } from "./join-arguments.js";
 import { loadCommand } from "./levels.js";
-import type { CommonFlags, LineTarget } from "./parser.js";
 import {
+  type CommonFlags,
   commandHelp,
   effectiveOptions,
   findTarget,
+  type LineTarget,
   mergeOptions,
   parseCommandLine,
   refuseConflictingOptions,
@@ -103,7 +104,7 @@ async function runCommand(
   // Child processes and `configure edit` find the editor in VISUAL.
   process.env.VISUAL = preference("editor") || process.env.VISUAL || "";
   const line = session.options.comment ?? joinMasked([fullName, ...rest]);
-  const call = { args: parsed.args, written: parsed.written, line, options: parsed.commandOptions, session };
+  const call = { args: parsed.args, written: parsed.written, line, options: parsed.commandOptions, session, isStaged };
   return session.runCommand(async () => {
     const run = async () => (await command.run(call)) ?? ExitCode.ok;
     const exitCode = context.level === "configure" ? await run() : await runAndCommit(run, session);

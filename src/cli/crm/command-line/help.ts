@@ -1,6 +1,6 @@
 /** `crm help [LEVEL [COMMAND]]` and the shell's `ls`. */
 import { formatColumns, wrapText } from "../columns.js";
-import { commandName } from "../command.js";
+import { commandName, describeSuperseded } from "../command.js";
 import { LEVELS, SHELL_COMMANDS, TOP_COMMANDS } from "./command-table.js";
 import { EXAMPLES } from "./examples.js";
 import { loadLevel, SUPPORTED_LEVELS } from "./levels.js";
@@ -11,8 +11,8 @@ const COMMON_COMMANDS: readonly (readonly [synopsis: string, description: string
   ["cluster init", "Create a cluster on this machine."],
   ["cluster join TOKEN", "Add this machine to a cluster."],
   ["setup KIND", "Set up a load-balancer, an address or a service."],
-  ["status", "Show the nodes, the services and any problems."],
-  ["why RESOURCE", "Explain where a resource runs, or why it does not."],
+  ["status", "Show the services and any problems."],
+  ["why [SERVICE]", "Explain what broke, and what to do."],
   ["node standby|online NODE", "Take a node out of service, or put it back."],
   ["resource move RESOURCE NODE", "Move a service to another node."],
   ["configure show|edit|apply", "Show or change the configuration."],
@@ -84,9 +84,12 @@ async function formatOverview(): Promise<readonly string[]> {
 }
 
 async function formatLevelHelp(level: string | undefined): Promise<readonly string[]> {
-  const commands = Object.entries(await loadLevel(level));
-  if (commands.length === 0) return [unsupportedCommandError(level, "").message];
-  return commands.map(([name, command]) => formatRow(`${name} ${command.arguments ?? ""}`.trimEnd(), command.summary));
+  const commands = await loadLevel(level);
+  if (Object.keys(commands).length === 0) return [unsupportedCommandError(level, "").message];
+  const rows = Object.entries(commands)
+    .filter(([, command]) => !command.supersededBy)
+    .map(([name, command]) => formatRow(`${name} ${command.arguments ?? ""}`.trimEnd(), command.summary));
+  return [...rows, ...describeSuperseded(commands).flatMap((text) => wrapText(text, "  ", HELP_WIDTH))];
 }
 
 const INDENT = " ".repeat(32);

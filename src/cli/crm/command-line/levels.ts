@@ -37,7 +37,7 @@ export const SUPPORTED_LEVELS: Readonly<Record<string, Level>> = {
     load: async () => (await import("../cib.js")).CIB,
   },
   cibstatus: {
-    description: "Simulate node and operation failures.",
+    description: "For compatibility; use `crm simulate`.",
     load: async () => (await import("../cibstatus.js")).CIBSTATUS,
   },
   cluster: {
@@ -52,6 +52,7 @@ export const SUPPORTED_LEVELS: Readonly<Record<string, Level>> = {
     description: "Manage tickets, which decide the site at which a service runs.",
     load: async () => (await import("../site/commands.js")).SITE,
   },
+  alert: { description: "Test alerts.", load: async () => (await import("../alert.js")).ALERT },
   fence: { description: "Inspect and test fencing.", load: async () => (await import("../fence.js")).FENCE },
   corosync: {
     description: "Show links and quorum in corosync's formats.",

@@ -263,15 +263,12 @@ function commandParser(name: string, command: Command): Parser {
   if (command.arguments) parser.arguments(command.arguments);
   const commandOptions = command.options ?? [];
   const options = [...commandOptions, ...commonOptionsFor(commandOptions)];
-  const unsupported = options.filter((each) => !isSupported(each));
+  const applicable = options.filter(({ isInapplicable }) => !isInapplicable);
+  const inapplicable = options.filter(({ isInapplicable }) => isInapplicable);
   const hasArguments = Boolean(command.arguments);
-  addOptions(parser, options.filter(isSupported), hasArguments);
-  addOptions(parser.optionsGroup("Options that do not apply to Quorate:"), unsupported, hasArguments);
+  addOptions(parser, applicable, hasArguments);
+  addOptions(parser.optionsGroup("Options that do not apply to Quorate:"), inapplicable, hasArguments);
   return parser;
-}
-
-function isSupported({ summary }: CommandOption): boolean {
-  return !/^(Not supported|Ignored)\b/.test(summary);
 }
 
 function addOptions(parser: Parser, options: readonly CommandOption[], hasArguments = true): void {
@@ -353,6 +350,7 @@ export function effectiveOptions(
   return {
     ...parsed,
     wait: parsed.wait || parseBoolean(preference("wait")) === true,
+    isScreen: stdoutIsTty,
     colour: style === "color-always" || (style === "color" && supportsColour),
   };
 }

@@ -6,9 +6,10 @@
 
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { runToCompletion } from "../../common/terminal.js";
 import type { OptionKeyword } from "../../operations/cluster-options.js";
 import { reportIssues } from "../../operations/configuration-issues.js";
-import type { Command, Commands, Invocation } from "../command.js";
+import { type Command, type Commands, type Invocation, NO_UNDO } from "../command.js";
 import { edit } from "./edit.js";
 import { modifyGroup } from "./group-members.js";
 import { history } from "./history.js";
@@ -25,15 +26,17 @@ const RESOURCE_SETTINGS_SYNTAX =
   "[params NAME=VALUE...] [meta NAME=VALUE...] [op NAME interval=TIME timeout=TIME...]...";
 
 const SIMULATE: Command = {
+  supersededBy: "commit --dry-run",
   arguments: "[details...]",
   summary: "Show what the cluster would do after the pending changes. Syntax: [scores] [actions] [utilization]",
   run: async (call) => (await import("./plan.js")).simulate(call),
 };
 
-const RESET_STATE = {
-  flags: "--reset-state",
-  summary: "End the standby, maintenance, stops, bans and drains that FILE does not name.",
-};
+const FILE_OPTIONS = [
+  { flags: "--prune", summary: "Also delete what commands have added and FILE lacks." },
+  { flags: "--reset-state", summary: "End the standby, maintenance, stops, bans and drains that FILE does not name." },
+  { flags: "--detailed-exit-code", summary: "Exit with 2 instead of 0 if there are changes." },
+];
 
 export const CONFIGURE: Commands = {
   primitive: definitionCommand(
@@ -198,20 +201,25 @@ export const CONFIGURE: Commands = {
   commit: { arguments: "[keywords...]", summary: "Commit the pending changes.", run: commit },
   refresh: { summary: "Discard the pending changes and reload the configuration.", run: refresh },
   plan: {
+    supersededBy: "apply --dry-run",
     arguments: "[file]",
     summary: "Preview FILE or the pending changes: the differences, the resulting actions and the expected downtime.",
-    options: [RESET_STATE],
+    options: FILE_OPTIONS,
     run: async (call) => (await import("./plan.js")).plan(call),
   },
   apply: {
     arguments: "<file>",
     summary:
-      "Replace the configuration with FILE (idempotent). Keeps the standby, maintenance, stops, bans and drains that commands have set.",
+      "Apply FILE (idempotent), and undo that if a service goes down. Deletes what only the previous file had, and keeps what commands have added.",
     options: [
       { flags: "--base <version>", summary: "Fail unless the current configuration has this version." },
-      RESET_STATE,
+      ...FILE_OPTIONS,
+      NO_UNDO,
     ],
-    run: async (call) => (await import("./plan.js")).apply(call),
+    run: async (call) =>
+      call.session.options.dryRun
+        ? (await import("./plan.js")).previewApply(call)
+        : runToCompletion(async () => (await import("./apply.js")).apply(call)),
   },
   simulate: SIMULATE,
   ptest: SIMULATE,

@@ -17,12 +17,13 @@ export async function modifyGroup(call: Invocation): Promise<number> {
 }
 
 function modifiedGroup(state: ClusterState, args: readonly string[]): Configuration {
-  const [id = "", action = "", member = "", position, neighbour, ...extraArgs] = args;
+  const [id = "", action = "", word = "", position, neighbour, ...extraArgs] = args;
   const { configuration } = state.revision;
   const resources = allResources(configuration);
   const group = resources.find((each) => each.id === requireResource(state, id));
   if (group?.kind !== "group") throw usageError(`${id} is a ${group?.kind}, not a group`);
-  const resource = resources.find((each) => each.id === requireResource(state, member));
+  const member = requireResource(state, word);
+  const resource = resources.find((each) => each.id === member);
   if (action === "remove" && position === undefined) return withoutMember(configuration, group, member);
   const hasValidPosition =
     position === undefined || ((position === "after" || position === "before") && neighbour !== undefined);
@@ -32,6 +33,8 @@ function modifiedGroup(state: ClusterState, args: readonly string[]): Configurat
     throw usageError(`${member} is a ${resource?.kind}; a group can contain only primitives`);
   if (!configuration.resources.includes(resource) && !group.members.includes(resource))
     throw usageError(`${member} belongs to another group or clone; remove it from there first`);
+  if (neighbour === member)
+    throw usageError(`cannot place ${member} ${position} itself; name another member of ${group.id}`);
   const members = group.members.filter((each) => each !== resource);
   const memberPosition =
     neighbour === undefined ? members.length : memberIndex(group, members, neighbour) + (position === "after" ? 1 : 0);

@@ -17,14 +17,14 @@ import type { NodeFile } from "../../../formats/keepalived/translation.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { ALERT_AGENTS } from "../../common/installation.js";
-import { detectFormat, readText } from "../../operations/configuration-text.js";
+import { detectFormat, readInput, warnOfUntrustedInput } from "../../operations/configuration-text.js";
 import { reportDeclined, type Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { loadText } from "./load.js";
 import { readForPreview } from "./offline.js";
 
 export async function importFiles(call: Invocation): Promise<number> {
-  const files = await Promise.all(call.args.map(readInputFile));
+  const files = await Promise.all(call.args.map((argument) => readInputFile(call, argument)));
   const [first] = files;
   const text = first?.text ?? "";
   if (/^\s*(totem|nodelist)\s*\{/m.test(text)) return importMembership(call, files);
@@ -43,12 +43,16 @@ interface InputFile {
 }
 
 /** `NODE=FILE` or `FILE`. */
-async function readInputFile(argument: string): Promise<InputFile> {
+async function readInputFile({ session }: Invocation, argument: string): Promise<InputFile> {
   const [, node, path] = /^([^=/]+)=(.+)$/.exec(argument) ?? [];
   const file = path ?? argument;
   if (node !== undefined && !isNodeName(node))
     throw usageError(`'${node}' in '${argument}' is not a valid node name; use a host name, as in lb1=FILE`);
-  return { ...(node === undefined ? {} : { node }), file: file === "-" ? "stdin" : file, text: await readText(file) };
+  return {
+    ...(node === undefined ? {} : { node }),
+    file: file === "-" ? "stdin" : file,
+    text: await readInput(session, file),
+  };
 }
 
 // ---- keepalived ----
@@ -58,7 +62,7 @@ async function importKeepalivedFiles(call: Invocation, files: readonly InputFile
   const { importKeepalived } = await import("../../../formats/keepalived/translation.js");
   const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
   const quorum = call.options.apply ? (await session.pendingChanges.state()).membership.quorum : undefined;
-  const { include, readScript } = new CopiedFiles();
+  const copies = new CopiedFiles();
   const {
     configuration,
     membership,
@@ -67,11 +71,12 @@ async function importKeepalivedFiles(call: Invocation, files: readonly InputFile
     notes,
     files: managedFiles,
   } = importKeepalived(assignFilesToNodes(files), {
-    include,
-    readScript,
+    include: copies.include,
+    readScript: copies.readScript,
     alertAgents: ALERT_AGENTS,
     needsMajority: quorum !== undefined && !quorum.twoNode,
   });
+  await warnOfUntrustedInput(session, copies.includedFiles());
   checkProblems(session, problems);
   printNotes(session, notes);
   const text = printWithSources(configuration, (path) => sources.find(path));
@@ -189,7 +194,9 @@ async function importConfiguration(call: Invocation, files: readonly InputFile[]
   const { session } = call;
   const { text, file } = singleFile(files);
   const { force } = session.options;
-  const readOptions = { file, method: "replace", checkAgents: !force, dropInvalid: force } as const;
+  const policy = call.options.apply && !force ? "refuse" : "warn";
+  const importPolicy = detectFormat(text) === "yaml" ? undefined : policy;
+  const readOptions = { file, method: "replace", checkAgents: !force, dropInvalid: force, importPolicy } as const;
   if (call.options.apply) {
     if (/<lrm_rsc_op\b/.test(text)) session.warn(STATUS_NOT_LOADED);
     return loadText(call, text, readOptions);

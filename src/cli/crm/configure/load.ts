@@ -1,9 +1,12 @@
-/** `crm configure load`: loads a configuration from YAML, crm syntax or CIB XML. `apply` and `import` use this too. */
+/** `crm configure load`: loads a configuration from YAML, crm syntax or CIB XML. `import` uses this too. */
+
+import { recordFile } from "../../../core/cib/applied-file/record.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { notSupported, usageError } from "../../common/command-error.js";
+import { CommandEnded, notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { readText } from "../../operations/configuration-text.js";
+import { readInput } from "../../operations/configuration-text.js";
+import type { Session } from "../../operations/session.js";
 import { stageChange } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 import { LOAD_METHODS, type LoadMethod, type ReadOptions, readConfiguration } from "./reader.js";
@@ -27,26 +30,26 @@ function parseMethod(word: string): LoadMethod {
   throw usageError(`unknown method '${word}': use replace, update or push`);
 }
 
-export async function loadFile(
-  call: Invocation,
-  readOptions: ReadOptions & { readonly file: string },
-): Promise<number> {
-  return loadText(call, await readText(readOptions.file), readOptions);
+async function loadFile(call: Invocation, readOptions: ReadOptions & { readonly file: string }): Promise<number> {
+  return loadText(call, await readInput(call.session, readOptions.file), readOptions);
 }
 
 export async function loadText(call: Invocation, text: string, readOptions: ReadOptions): Promise<number> {
   const { session } = call;
   const state = await session.pendingChanges.state();
-  const history = () => session.revisions();
-  const { configuration, warnings } = await readConfiguration(text, state, { ...readOptions, history });
-  if (removesAllResources(configuration, state) && !(await session.confirm("Do you want to delete all resources"))) {
-    session.info("nothing was changed");
-    return ExitCode.error;
-  }
-  return stageChange(call, state, configuration, warnings, readOptions.method !== "update");
+  const { configuration, declared, warnings } = await readConfiguration(text, state, readOptions);
+  await confirmRemovalOfAll(session, state, configuration);
+  const isWhole = readOptions.method !== "update";
+  const exitCode = await stageChange(call, state, configuration, warnings, isWhole);
+  if (isWhole && session.pendingChanges.hasChanges)
+    session.pendingChanges.stageAppliedFile(recordFile(state.revision.applied, declared, Date.now()));
+  return exitCode;
 }
 
-/** Loading a file without resources usually means that the file was truncated. */
-function removesAllResources(configuration: Configuration, { revision }: ClusterState): boolean {
-  return configuration.resources.length === 0 && revision.configuration.resources.length > 0;
+/** A file without resources has usually been truncated. Throws CommandError unless the user confirms it. */
+export async function confirmRemovalOfAll(session: Session, { revision }: ClusterState, { resources }: Configuration) {
+  if (resources.length > 0 || revision.configuration.resources.length === 0) return;
+  if (await session.confirm("Do you want to delete all resources")) return;
+  session.info("nothing was changed");
+  throw new CommandEnded(ExitCode.error);
 }

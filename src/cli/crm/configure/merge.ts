@@ -4,16 +4,17 @@
  *
  * A resource that the update puts into a group or clone is removed from its old position, so ids stay unique.
  */
-import type {
-  Configuration,
-  Group,
-  NodeConfig,
-  Options,
-  Primitive,
-  Resource,
-  XmlNote,
+import {
+  type Configuration,
+  descendantsOf,
+  formatLevelTarget,
+  type Group,
+  type NodeConfig,
+  type Options,
+  type Primitive,
+  type Resource,
+  type XmlNote,
 } from "../../../core/cib/configuration.js";
-import { descendantsOf, formatLevelTarget } from "../../../core/cib/configuration.js";
 import {
   DEFAULT_SET_IDS,
   effectiveValues,

@@ -9,6 +9,7 @@ import { hasNodeStates } from "../../../formats/cib-xml/status.js";
 import { CommandError, RequestError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { detectFormat, readText } from "../../operations/configuration-text.js";
+import { requirePermissionToPlan } from "../../operations/hidden-values.js";
 import type { Session } from "../../operations/session.js";
 import { type ParsedConfiguration, type ReadOptions, readConfiguration } from "./reader.js";
 
@@ -18,6 +19,8 @@ const PLACEHOLDER_NODES = ["node1", "node2"];
 export interface Preview extends ParsedConfiguration {
   /** The cluster that the configuration would be loaded into. */
   readonly state: ClusterState;
+  /** Whether `state` is that of a running cluster, whose nodes can try a change. */
+  readonly isLive: boolean;
 }
 
 /**
@@ -29,8 +32,10 @@ export async function readForPreview(session: Session, text: string, options: Re
     if (error instanceof CommandError && error.exitCode === ExitCode.disconnected) return undefined;
     throw error;
   });
+  if (state && (options.method === "apply" || options.method === "prune"))
+    await requirePermissionToPlan(session, state);
   const preview = state
-    ? { ...(await readConfiguration(text, state, { ...options, history: () => session.revisions() })), state }
+    ? { ...(await readConfiguration(text, state, options)), state, isLive: session.isLive }
     : await readOffline(session, text, options);
   for (const warning of preview.warnings) session.warn(warning);
   if (state?.quorate && session.isLive) await validateWithCluster(session, preview.configuration);
@@ -77,10 +82,10 @@ async function readOffline(session: Session, text: string, options: ReadOptions)
   const parsed = await readConfiguration(text, idleState(cibNodes), options);
   if (document && hasNodeStates(document.status)) {
     session.info("no daemon answers; using the nodes and the status in the file");
-    return { ...parsed, state: documentState(document) };
+    return { ...parsed, state: documentState(document), isLive: false };
   }
   const named = cibNodes.length > 0 ? cibNodes : mentionedNodes(parsed.configuration);
   const nodes = named.length > 0 ? named : PLACEHOLDER_NODES;
   session.info(`no daemon answers; assuming an idle cluster with the nodes ${nodes.join(", ")}`);
-  return { ...parsed, state: idleState(nodes) };
+  return { ...parsed, state: idleState(nodes), isLive: false };
 }

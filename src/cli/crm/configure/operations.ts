@@ -5,6 +5,7 @@ import { withPrimitive } from "../../../core/cib/editing/map-resources.js";
 import { withOperation } from "../../../core/cib/editing/operation-edits.js";
 import { primitiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { parseDuration } from "../../../core/model/duration.js";
+import { parseIpAddress } from "../../../core/model/ip-address.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { withSpelling } from "../../../formats/common/spelling.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
@@ -15,11 +16,11 @@ import type { Invocation } from "../command.js";
 /** `RSC[:ROLE] INTERVAL[:TIMEOUT]` */
 export async function addMonitor(call: Invocation): Promise<number> {
   const [target = "", timing = ""] = call.args;
-  const [id = "", role] = target.split(":");
+  const [word = "", role] = parseIpAddress(target) ? [target] : target.split(":");
   const [interval = "", timeout] = timing.split(":");
   const state = await call.session.pendingChanges.state();
   const { configuration } = state.revision;
-  requireConfiguredPrimitive(state, id);
+  const { id } = requireConfiguredPrimitive(state, word);
   const options = { ...(timeout === undefined ? {} : { timeout }), ...(role === undefined ? {} : { role }) };
   const monitor = withSpelling({ name: "monitor", interval: requireDuration(interval), options }, { interval });
   const after = withPrimitive(configuration, id, (primitive) => ({
@@ -34,8 +35,8 @@ export async function defaultTimeouts(call: Invocation): Promise<number> {
   const { readAgentMetadata } = await import("../../../agents/metadata-run.js");
   const state = await call.session.pendingChanges.state();
   let { configuration } = state.revision;
-  for (const id of call.args) {
-    const { agent } = requireConfiguredPrimitive(state, id);
+  for (const word of call.args) {
+    const { id, agent } = requireConfiguredPrimitive(state, word);
     const result = await readAgentMetadata(agent);
     if (result.kind !== "metadata")
       throw noSuchObject(
@@ -73,8 +74,7 @@ function withRecommendedTimeouts(primitive: Primitive, recommended: readonly Rec
 }
 
 function requireConfiguredPrimitive(state: ClusterState, id: string): Primitive {
-  requireResource(state, id);
-  const resource = definitionOf(state, id);
+  const resource = definitionOf(state, requireResource(state, id));
   if (resource?.kind === "primitive") return resource;
   throw usageError(`${id} is a ${resource?.kind}; only a primitive has an agent`);
 }

@@ -17,8 +17,12 @@ import { parseBoolean } from "../../../core/model/boolean.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import type { OptionKeyword } from "../../operations/cluster-options.js";
-import { applyOptionChanges, requireProperty, SECTION_BY_KEYWORD } from "../../operations/cluster-options.js";
+import {
+  applyOptionChanges,
+  type OptionKeyword,
+  requireProperty,
+  SECTION_BY_KEYWORD,
+} from "../../operations/cluster-options.js";
 import { currentValues } from "../../operations/current-values.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";

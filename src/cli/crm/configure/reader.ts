@@ -1,11 +1,13 @@
 /** Parses and validates a configuration in any supported format, reporting all errors with their source positions. */
 
-import type { Configuration } from "../../../core/cib/configuration.js";
-import { EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
+import type { DeclaredFile } from "../../../core/cib/applied-file/declarations.js";
+import { mergeFile } from "../../../core/cib/applied-file/merge.js";
+import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import { describeOperatingState, keepOperatingState } from "../../../core/cib/operating-state.js";
+import { definedNames, effectiveValues } from "../../../core/cib/options/attribute-sets.js";
+import { changeUnconditionalSets } from "../../../core/cib/options/changes.js";
 import type { Path } from "../../../core/cib/path.js";
-import { isSameVersion, type Revision } from "../../../core/cib/revision.js";
 import { pick } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { formatProblem, type Problem, problemText, sortedProblems } from "../../../formats/common/problem.js";
@@ -13,6 +15,7 @@ import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { changedResources, findAgentIssues } from "../../operations/configuration-issues.js";
 import { detectFormat, type TextFormat } from "../../operations/configuration-text.js";
+import type { ImportPolicy } from "./import-review.js";
 import { mergeConfiguration } from "./merge.js";
 
 /**
@@ -26,7 +29,11 @@ export type LoadMethod = (typeof LOAD_METHODS)[number];
 export interface ReadOptions {
   /** The file name for messages (`-` is standard input). Omitted for a command line, whose errors have no position. */
   readonly file?: string;
-  readonly method: LoadMethod;
+  /**
+   * `apply` keeps what neither this text nor the previous file has declared (core/cib/applied-file). `prune` keeps only
+   * the cluster's name.
+   */
+  readonly method: LoadMethod | "apply" | "prune";
   /** Whether to check parameters against the metadata of the locally installed agents. */
   readonly checkAgents: boolean;
   /** Whether to skip unsupported or invalid objects with a warning instead of failing. */
@@ -35,14 +42,15 @@ export interface ReadOptions {
   readonly isEdited?: boolean;
   /** Whether to end the operating state that the text does not name (core/cib/operating-state.ts). */
   readonly resetsState?: boolean;
-  /** Fetches the revisions, which tell the state that an earlier file has set from that of a command. */
-  readonly history?: () => Promise<readonly Revision[]>;
   /** The required format. By default it is detected from the text. */
   readonly format?: TextFormat;
+  /** Set if the text is a configuration of Pacemaker. */
+  readonly importPolicy?: ImportPolicy | undefined;
 }
 
 export interface ParsedConfiguration {
   readonly configuration: Configuration;
+  readonly declared: DeclaredFile;
   readonly warnings: readonly string[];
   /** Finds the source position of a part of the configuration. */
   readonly locate: (path: Path) => Problem;
@@ -57,26 +65,61 @@ export async function readConfiguration(
   const { file, method, checkAgents, dropInvalid = false, format } = options;
   const base = state.revision.configuration;
   const merge = method === "update" ? { merge: (loaded: Configuration) => mergeConfiguration(base, loaded) } : {};
-  const context = { nodeIds: nodeIdsByName(state.membership), base, dropInvalid, ...merge };
+  const complete = (declared: DeclaredFile) => mergeFile(base, state.revision.applied, declared);
+  const context = {
+    nodeIds: nodeIdsByName(state.membership),
+    base,
+    dropInvalid,
+    ...merge,
+    ...(method === "apply" && { complete }),
+  };
   const formatter = file === undefined ? problemText : formatProblem;
   const parse = await loadParser(text, format ?? detectFormat(text));
   const result = parse(text, file === "-" ? "stdin" : (file ?? ""), context);
   if (result.kind === "problems")
     throw problemsError(result.problems, formatter, result.wrongFormat ? ExitCode.data : undefined);
-  const loaded = method === "push" ? applyPush(base, result.configuration) : result.configuration;
-  const { configuration, warnings: stateWarnings } = await mergeOperatingState(state, loaded, options);
+  const loaded = withKeptParts(method, base, result.configuration);
+  const { configuration, warnings: stateWarnings } = mergeOperatingState(state, loaded, options);
   const issues = checkAgents ? await findAgentIssues(changedResources(configuration, base), configuration) : [];
   const errors = issues.filter(({ severity }) => severity === "error");
   if (errors.length > 0) throw problemsError(errors.map(result.locate), formatter);
   const warnings = [...result.warnings, ...issues.map(result.locate)];
+  const policy = options.importPolicy ?? (comesFromPacemaker(result.configuration, base) ? "warn" : undefined);
+  const importWarnings = policy
+    ? (await import("./import-review.js")).reviewImport(text, result.configuration, policy)
+    : [];
   const locate = (path: Path) => result.locate({ severity: "warning", path, part: "key", message: "" });
-  return { configuration, warnings: [...sortedProblems(warnings).map(formatter), ...stateWarnings], locate };
+  return {
+    configuration,
+    declared: result.declared,
+    warnings: [...sortedProblems(warnings).map(formatter), ...importWarnings, ...stateWarnings],
+    locate,
+  };
+}
+
+function withKeptParts(method: ReadOptions["method"], base: Configuration, loaded: Configuration): Configuration {
+  if (method === "push") return applyPush(base, loaded);
+  return method === "prune" ? keepClusterName(base, loaded) : loaded;
+}
+
+/** `crm cluster init` and `crm cluster rename` set the name, so a file rarely has it. */
+function keepClusterName(base: Configuration, loaded: Configuration): Configuration {
+  const name = effectiveValues(base.properties)["cluster-name"];
+  if (name === undefined || definedNames(loaded.properties).includes("cluster-name")) return loaded;
+  const properties = changeUnconditionalSets(loaded.properties, { set: { "cluster-name": name }, remove: [] });
+  return { ...loaded, properties };
 }
 
 /** Keeps the options and node attributes of `base`, and takes all other objects from `loaded`. */
 function applyPush(base: Configuration, loaded: Configuration): Configuration {
   const kept = pick(base, "properties", "rscDefaults", "opDefaults", "nodes", "xmlNotes");
   return mergeConfiguration({ ...EMPTY_CONFIGURATION, ...kept }, loaded);
+}
+
+/** Pacemaker writes its version into every CIB, so even a plain load can tell that a file comes from there. */
+function comesFromPacemaker(loaded: Configuration, base: Configuration): boolean {
+  const version = effectiveValues(loaded.properties)["dc-version"];
+  return version !== undefined && version !== effectiveValues(base.properties)["dc-version"];
 }
 
 /** Loads only the parser that is needed. */
@@ -99,17 +142,14 @@ function problemsError(
 }
 
 /** Keeps a loaded file from silently undoing commands such as `crm node standby`. Reports what it keeps and ends. */
-async function mergeOperatingState({ revision }: ClusterState, loaded: Configuration, options: ReadOptions) {
+function mergeOperatingState({ revision }: ClusterState, loaded: Configuration, options: ReadOptions) {
   const base = revision.configuration;
   if (options.isEdited) return { configuration: loaded, warnings: [] };
-  let result = options.resetsState ? { configuration: loaded, kept: [] } : keepOperatingState(base, loaded);
-  if (result.kept.length > 0 && options.history) {
-    // A CIB file has no history, and an ACL may hide it. Keeping the state is then the safe choice.
-    const history = await options.history().catch(() => []);
-    const position = history.findIndex(({ version }) => isSameVersion(version, revision.version));
-    result = keepOperatingState(base, loaded, history.slice(0, position + 1));
-  }
-  const { configuration, kept } = result;
+  // An update is no successor of the applied file.
+  const applied = options.method === "update" ? undefined : revision.applied;
+  const { configuration, kept } = options.resetsState
+    ? { configuration: loaded, kept: [] }
+    : keepOperatingState(base, loaded, applied);
   const remaining = describeOperatingState(configuration);
   const ended = describeOperatingState(base).filter((each) => !remaining.includes(each));
   const advice = "to end that, give another value, or run `crm configure apply FILE --reset-state`";

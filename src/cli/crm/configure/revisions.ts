@@ -1,5 +1,8 @@
 /** `crm configure diff` and `rollback`. Revisions are identified by the versions that `history` lists. */
+
+import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
 import { findRevision, isEmptyVersion } from "../../../core/cib/history.js";
+import { upgradeSetups } from "../../../core/cib/legacy/setups.js";
 import { formatVersion, type Revision } from "../../../core/cib/revision.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { formatChanges } from "../../operations/change-lines.js";
@@ -25,9 +28,12 @@ export async function diff({ args, session }: Invocation): Promise<void> {
 export async function rollback(call: Invocation): Promise<number> {
   const { args, session } = call;
   const state = await session.pendingChanges.state();
-  const { configuration } = findByVersion(args[0] ?? "", await session.revisions());
+  const { configuration: stored, applied = NO_APPLIED_FILE } = findByVersion(args[0] ?? "", await session.revisions());
+  const configuration = upgradeSetups(stored);
   for (const line of formatChanges(state.revision.configuration, configuration)) session.info(line);
-  return validateAndStage(call, state, configuration, true);
+  const exitCode = await validateAndStage(call, state, configuration, true);
+  if (state.revision.applied && session.pendingChanges.hasChanges) session.pendingChanges.stageAppliedFile(applied);
+  return exitCode;
 }
 
 /** Finds a revision by its full version (`7.3`), or by its number alone (`3`) if that is unambiguous. */

@@ -7,6 +7,8 @@
  */
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
+import { expandResourceName, resourceNames } from "../../../core/cib/resource-names.js";
+import { parseIpAddress } from "../../../core/model/ip-address.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { crmStatements, type PrintedStatement } from "../../../formats/crm/printer.js";
@@ -24,8 +26,7 @@ export function selectObjects(
   const context = {
     statements: crmStatements(revision.configuration, nodeIds),
     before: crmStatements(before, nodeIds),
-    tags: revision.configuration.tags ?? [],
-    objects: objectIds(revision.configuration),
+    configuration: revision.configuration,
   };
   const allIds = context.statements.map(({ id }) => id);
   const matchesByAlternative = splitAlternatives(words).map((filters) =>
@@ -56,14 +57,14 @@ function splitAlternatives(words: readonly string[]): readonly (readonly string[
 interface FilterContext {
   readonly statements: readonly PrintedStatement[];
   readonly before: readonly PrintedStatement[];
-  readonly tags: NonNullable<Configuration["tags"]>;
-  readonly objects: readonly string[];
+  readonly configuration: Configuration;
 }
 
 const FILTERS = ["type", "tag", "related", "obscure"];
 
-function applyFilter(word: string, { statements, before, tags, objects }: FilterContext): readonly string[] {
-  const [, filter = "", value = ""] = /^([a-z]+):(.+)$/.exec(word) ?? [];
+function applyFilter(word: string, { statements, before, configuration }: FilterContext): readonly string[] {
+  const { tags = [] } = configuration;
+  const [, filter = "", value = ""] = parseIpAddress(word) ? [] : (/^([a-z]+):(.+)$/.exec(word) ?? []);
   const idsWhere = (matches: (statement: PrintedStatement) => boolean) =>
     statements.filter(matches).map(({ id }) => id);
   switch (filter) {
@@ -81,7 +82,13 @@ function applyFilter(word: string, { statements, before, tags, objects }: Filter
       if (word === "changed") return idsWhere(({ id, lines }) => statementText(before, id) !== lines.join("\n"));
       const ids = idsWhere(({ id }) => id === word);
       if (ids.length > 0) return ids;
-      throw unknownObject(word, [...objects, ...idsWhere(() => true)]);
+      const parts = expandResourceName(configuration, word, "all");
+      if (!parts.includes(word)) return parts;
+      throw unknownObject(word, [
+        ...objectIds(configuration),
+        ...resourceNames(configuration),
+        ...idsWhere(() => true),
+      ]);
     }
     default:
       throw usageError(`unknown filter '${filter}:'${suggestName(filter, FILTERS)}; known: ${FILTERS.join(", ")}`);

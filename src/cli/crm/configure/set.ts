@@ -24,13 +24,14 @@ import { changeUnconditionalSets } from "../../../core/cib/options/changes.js";
 import { findOption } from "../../../core/cib/options/option.js";
 import { ALERT_META, RESOURCE_META } from "../../../core/cib/options/registry.js";
 import { formatPath } from "../../../core/cib/path.js";
+import { resolveConstraintNames, resourceNames } from "../../../core/cib/resource-names.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { withSpelling } from "../../../formats/common/spelling.js";
 import { type CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { applyOptionChanges, type OptionKeyword } from "../../operations/cluster-options.js";
-import { objectIds, unknownObject } from "../../operations/object-names.js";
+import { objectIds, requireResource, unknownObject } from "../../operations/object-names.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 import { requireDuration, withOption } from "./operations.js";
@@ -39,7 +40,7 @@ import { withConstraintValue } from "./set-constraint.js";
 export async function set(call: Invocation): Promise<number> {
   const [path = "", value = ""] = call.args;
   const state = await call.session.pendingChanges.state();
-  return validateAndStage(call, state, withValue(state, path, value));
+  return validateAndStage(call, state, resolveConstraintNames(withValue(state, path, value)));
 }
 
 const OPTION_SETS: Readonly<Record<string, OptionKeyword>> = {
@@ -53,9 +54,11 @@ function withValue(state: ClusterState, path: string, value: string): Configurat
   const { configuration } = state.revision;
   const nodes = Object.keys(state.membership.nodes);
   const knownIds = [...objectIds(configuration), ...nodes, ...Object.keys(OPTION_SETS)];
-  const id = knownIds.filter((each) => path.startsWith(`${each}.`)).sort((a, b) => b.length - a.length)[0];
-  if (id === undefined) throw unknownPath(configuration, path, knownIds);
-  const components = path.slice(id.length + 1).split(".");
+  const names = [...knownIds, ...resourceNames(configuration)];
+  const word = names.filter((each) => path.startsWith(`${each}.`)).sort((a, b) => b.length - a.length)[0];
+  if (word === undefined) throw unknownPath(configuration, path, names);
+  const id = knownIds.includes(word) ? word : requireResource(state, word);
+  const components = path.slice(word.length + 1).split(".");
   const [name = ""] = components;
   if (components.includes("")) throw usageError(`invalid path '${path}': the attribute name is missing`);
   const { templates = [], constraints, alerts = [] } = configuration;

@@ -4,8 +4,14 @@ import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { isSameData } from "../../../core/cib/file-changes.js";
 import { fileState } from "../../../core/cib/file-status.js";
-import type { FileData, FileSettings, FileTemplate, FileUpdate } from "../../../core/cib/managed-files.js";
-import { findFile, listPaths } from "../../../core/cib/managed-files.js";
+import {
+  type FileData,
+  type FileSettings,
+  type FileTemplate,
+  type FileUpdate,
+  findFile,
+  listPaths,
+} from "../../../core/cib/managed-files.js";
 import { deepEqual } from "../../../core/model/deep-equal.js";
 import { pick } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -38,7 +44,7 @@ export async function addFiles(call: Invocation): Promise<number> {
     const settings = secure(session, path, requested, content);
     if (options.mode !== undefined && settings.mode !== requested.mode)
       throw usageError(`${path} is secret, so others must have no access: use --mode ${settings.mode.toString(8)}`);
-    const resources = settings.resources.map((id) => requireResource(state, id));
+    const resources = [...new Set(settings.resources.map((id) => requireResource(state, id, "server")))];
     if (resources.length === 0) session.warn(`without --resource, nothing validates ${path} or is reloaded for it`);
     updates.push({
       path,

@@ -87,7 +87,8 @@ export async function showHistory({ args, session }: Invocation): Promise<void> 
 
 async function lastChange(session: Session, state: ClusterState, file: ManagedFile): Promise<string[]> {
   const previous = previousVersion(state, file);
-  const [before, after] = [await fetchVersion(session, previous), await fetchVersion(session, file)];
+  const before = await fetchVersion(session, previous);
+  const after = await fetchVersion(session, file);
   const values = (version: FileVersion, each: ManagedFile) => ({
     ...version,
     content: Buffer.from(

@@ -1,9 +1,11 @@
 /** Reads the new content of managed files. Unlike a destination, a source may be a symbolic link or a pipe. */
-import { createReadStream } from "node:fs";
-import { stat } from "node:fs/promises";
+import type { ReadStream } from "node:fs";
+import { open, readlink, stat } from "node:fs/promises";
+import { examinePath, hasTrustedOwner } from "../../../agents/trusted-path.js";
 import { FILE_LIMITS } from "../../../core/cib/managed-files.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { isDescriptor } from "../../operations/configuration-text.js";
 
 const NEWLINE = Buffer.from("\n");
 
@@ -46,7 +48,7 @@ async function readBounded(source: string): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
   try {
-    for await (const chunk of source === "-" ? process.stdin : createReadStream(source)) {
+    for await (const chunk of source === "-" ? process.stdin : await openSource(source)) {
       chunks.push(chunk);
       size += chunk.length;
       if (size > FILE_LIMITS.fileBytes) break;
@@ -55,4 +57,27 @@ async function readBounded(source: string): Promise<Buffer> {
     throw new CommandError(ExitCode.noInput, `cannot read ${source}: ${(error as Error).message}`);
   }
   return Buffer.concat(chunks);
+}
+
+/**
+ * The owner of a source, such as the account that renews certificates, could replace it with a link to the cluster key,
+ * and then read the managed file. So a path may leave another user's directory only for a file of that user.
+ */
+async function openSource(source: string): Promise<ReadStream> {
+  const file = await open(source);
+  try {
+    const stats = await file.stat();
+    const untrusted = stats.isFile() && !isDescriptor(source) && (await examinePath(source)).untrusted;
+    if (!untrusted) return file.createReadStream();
+    const realPath = await readlink(`/proc/self/fd/${file.fd}`);
+    const isInside = `${realPath}/`.startsWith(`${untrusted.path}/`);
+    const isOwn = stats.uid === untrusted.stats.uid && !hasTrustedOwner(stats);
+    if (isInside || isOwn) return file.createReadStream();
+    throw new Error(
+      `it leads to ${realPath} through ${untrusted.path}, which another user can change: specify the real path`,
+    );
+  } catch (error) {
+    await file.close();
+    throw error;
+  }
 }

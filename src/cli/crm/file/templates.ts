@@ -56,7 +56,8 @@ export function checkValues(
   content: Buffer,
   template: FileTemplate,
 ): void {
-  const [nodes, names] = [sortedKeys(state.membership.nodes), placeholdersIn(content)];
+  const nodes = sortedKeys(state.membership.nodes);
+  const names = placeholdersIn(content);
   const current = findFile(state.revision.files?.current ?? [], path);
   for (const name of names) {
     const lacking = nodes.filter((node) => !Object.hasOwn(valuesOn(template, node), name));

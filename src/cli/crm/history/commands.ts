@@ -5,11 +5,13 @@
  * once, so that they are useful as single commands.
  */
 
+import { expandResourceName } from "../../../core/cib/resource-names.js";
+import { findSetup } from "../../../core/cib/setups.js";
 import type { JournalEvent } from "../../../core/journal/event.js";
 import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
 import { defined } from "../../../formats/common/defined.js";
 import { formatDate } from "../../../status/text/date.js";
-import { usageError } from "../../common/command-error.js";
+import { ignoring, usageError } from "../../common/command-error.js";
 import { requireNode } from "../../operations/object-names.js";
 import { type CommandOption, type Commands, type Invocation, wantsJson } from "../command.js";
 import { concernsNode, concernsResource, isNotable } from "./filters.js";
@@ -94,7 +96,7 @@ export const HISTORY: Commands = {
     arguments: "<rsc...>",
     summary: "Show the entries that concern the given resources.",
     options: TIME_RANGE,
-    run: (call) => showEntries(call, (entry) => call.args.some((resource) => concernsResource(entry, resource))),
+    run: resourceCommand,
   },
   node: {
     arguments: "<node...>",
@@ -132,7 +134,8 @@ function diffCommand(summary: string) {
 
 async function infoCommand({ session, options }: Invocation): Promise<void> {
   const entries = await readJournal(session);
-  const [first, last] = [entries[0], entries.at(-1)];
+  const first = entries[0];
+  const last = entries.at(-1);
   const count = (kind: JournalEvent["kind"]) => entries.filter(({ event }) => event.kind === kind).length;
   const summary = {
     entries: entries.length,
@@ -206,6 +209,18 @@ async function sourceCommand(call: Invocation): Promise<void> {
 
 async function reportUpToDate({ session }: Invocation): Promise<void> {
   session.info("nothing to do: the journal covers all nodes and is always up to date");
+}
+
+async function resourceCommand(call: Invocation): Promise<void> {
+  // The journal can also be read from a report, or while the daemon is down.
+  const state = call.session.report === undefined ? await call.session.state().catch(ignoring()) : undefined;
+  const ids = call.args.flatMap((word) => {
+    if (!state) return word;
+    const { configuration } = state.revision;
+    const parts = findSetup(configuration, word)?.resources.map(({ id }) => id) ?? [];
+    return [...parts, ...expandResourceName(configuration, word, "all")];
+  });
+  return showEntries(call, (entry) => ids.some((id) => concernsResource(entry, id)));
 }
 
 async function nodeCommand(call: Invocation): Promise<void> {

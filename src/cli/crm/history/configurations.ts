@@ -64,7 +64,8 @@ export async function diff(call: Invocation): Promise<void> {
   const [from = "", to = "", ...keywords] = args;
   const unknown = keywords.find((word) => word !== "status" && word !== "html");
   if (unknown !== undefined) throw usageError(`unknown argument '${unknown}': use status or html`);
-  const [before, after] = [await resolveSnapshot(from, session), await resolveSnapshot(to, session)];
+  const before = await resolveSnapshot(from, session);
+  const after = await resolveSnapshot(to, session);
   const versions = [before, after].map(({ revision }) => formatVersion(revision.version));
   const lines = formatChanges(before.revision.configuration, after.revision.configuration);
   if (lines.length === 0) session.info(`the configurations are identical (${versions.join(", ")})`);

@@ -1,7 +1,8 @@
 /** Predicates that select journal entries: notable ones, and those that concern a resource or a node. */
+import { isBookkeeping } from "../../../core/journal/bookkeeping.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
 import { primitiveId } from "../../../core/model/names.js";
-import { isBookkeeping, isFailure } from "../../../status/text/journal-entries.js";
+import { isFailure } from "../../../status/text/journal-entries.js";
 
 export function isNotable({ event }: JournalEntry): boolean {
   switch (event.kind) {

@@ -11,8 +11,12 @@ import { closeSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } f
 import { arch, hostname, release, tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { openForWriting, removeFile, withPinnedPath, writePrivateFile } from "../../../agents/safe-path.js";
-import type { Projection } from "../../../core/access/projection.js";
-import { PUBLIC_PROJECTION, projectJournal, projectResponse } from "../../../core/access/projection.js";
+import {
+  type Projection,
+  PUBLIC_PROJECTION,
+  projectJournal,
+  projectResponse,
+} from "../../../core/access/projection.js";
 import { reportProjection } from "../../../core/access/redaction.js";
 import { errorMessage } from "../../../core/model/invariant.js";
 import { asCommandError, failingAs, notSupported, usageError } from "../../common/command-error.js";
@@ -98,7 +102,8 @@ function toStringList(option: unknown): readonly string[] {
 
 function parseTimeRange({ from = "12h", to = "now" }: Invocation["options"]): TimeRange {
   const now = Date.now();
-  const [since, until] = [parseTimeArgument(String(from), now), parseTimeArgument(String(to), now)];
+  const since = parseTimeArgument(String(from), now);
+  const until = parseTimeArgument(String(to), now);
   if (since >= until) throw usageError("the start time (-f) must be earlier than the end time (-t)");
   return { from: formatLocalTime(since), to: formatLocalTime(until + 1000) };
 }

@@ -25,5 +25,6 @@ function maskMatch({ head = "", quote = "" }: Readonly<Record<string, string | u
 function namePatternToRegex(name: string): string {
   if (!/^[\w-]+(?:\.?\*[\w-]*)*$/.test(name))
     throw usageError(`invalid name pattern '${name}': use letters, digits and *, as in usern*`);
-  return name.replace(/\.?\*/g, String.raw`[\w-]*`);
+  // Without a bound, a log that repeats the start of a name would take quadratic time.
+  return name.replace(/\.?\*/g, String.raw`[\w-]{0,128}`);
 }

@@ -14,7 +14,7 @@ export async function checkCommand({ args, session }: Invocation): Promise<numbe
   const [name, nodeName] = args;
   const state = await session.state();
   const { configuration } = state.revision;
-  const id = name === undefined ? undefined : requireResource(state, name);
+  const id = name === undefined ? undefined : requireResource(state, name, "service");
   const ids = primitivesIn(state, id).map((each) => each.id);
   const checks = listChecks(configuration).filter(
     (check) =>

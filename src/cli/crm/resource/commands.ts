@@ -19,8 +19,8 @@ import { CommandError, commandFailed, usageError } from "../../common/command-er
 import { ExitCode } from "../../common/exit-codes.js";
 import { currentValues } from "../../operations/current-values.js";
 import { scheduleCurrentState } from "../../operations/explanation.js";
-import { cleanupRequest } from "../../operations/fail-counts.js";
-import { definitionOf, requireNode, requireResource } from "../../operations/object-names.js";
+import { cleanupRequests } from "../../operations/fail-counts.js";
+import { definitionOf, requireNode, requireResource, requireResources } from "../../operations/object-names.js";
 import { locationLines } from "../../operations/resource-location.js";
 import type { ValueKind } from "../../operations/resource-values.js";
 import type { CommandContext, Session } from "../../operations/session.js";
@@ -164,7 +164,7 @@ export const RESOURCE: Commands = {
   },
   scores: { summary: "Show the score of every resource on every node.", run: showScores },
   explain: EXPLAIN,
-  why: WHY,
+  why: { ...WHY, supersededBy: "crm why" },
 };
 
 function valueSubcommand(summary: string, kind: ValueKind): Command {
@@ -188,7 +188,7 @@ async function status({ args, session }: Invocation): Promise<void> {
     session.print(session.options.colour ? lines : lines.map(plainText));
     return;
   }
-  for (const id of args.map((word) => requireResource(state, word))) {
+  for (const id of args.flatMap((word) => requireResources(state, word, "address"))) {
     const resource = findResource(model.view.resources, id);
     if (resource) session.print(locationLines(id, resource));
   }
@@ -200,7 +200,9 @@ const IS_MANAGED = "is-managed";
 /** Sets target-role on the clone, even if its child was named. */
 async function setRole(call: Invocation, role: "Promoted" | "Unpromoted"): Promise<void> {
   const state = await call.session.state();
-  const args = call.args.map((word) => promotableClone(state, requireResource(state, word)));
+  const args = call.args
+    .flatMap((word) => requireResources(state, word, "address"))
+    .map((id) => promotableClone(state, id));
   return setMetaAttribute({ ...call, args }, TARGET_ROLE, role);
 }
 
@@ -215,7 +217,7 @@ function promotableClone({ revision }: ClusterState, id: string): string {
 
 async function setMetaAttribute({ args, session, line }: Invocation, option: string, value: string): Promise<void> {
   const state = await session.state();
-  const ids = args.map((word) => requireResource(state, word));
+  const ids = args.flatMap((word) => requireResources(state, word, "serving"));
   const resumes = option === IS_MANAGED ? value === "true" : option === "maintenance" && value === "false";
   const requests: Request[] = [];
   for (const id of ids) {
@@ -283,7 +285,7 @@ function isSameValue(a: string, b: string): boolean {
 async function restart({ args, options, session }: Invocation): Promise<void> {
   const { restartResource } = await import("./restart.js");
   const state = await session.state();
-  const ids = args.map((word) => requireResource(state, word));
+  const ids = args.flatMap((word) => requireResources(state, word, "server"));
   if (ids.length > 1) await session.approve(ids.map((resource) => ({ kind: "restart", resource })));
   for (const id of ids)
     await restartResource(id, await session.state(), session, options.timeoutMs as number | undefined);
@@ -371,7 +373,7 @@ async function clear({ args, options, session, line }: Invocation): Promise<void
   const state = await session.state();
   const edit: Edit = {
     kind: "clear-locations",
-    resource: requireResource(state, args[0] ?? ""),
+    resource: requireResource(state, args[0] ?? "", "leader"),
     ...(args[1] === undefined ? {} : { node: requireNode(state, args[1]) }),
     ...(options.expired === true ? { expiredBy: Date.now() } : {}),
   };
@@ -379,17 +381,18 @@ async function clear({ args, options, session, line }: Invocation): Promise<void
 }
 
 async function clearHistory({ args, session }: Invocation, kind: "cleanup" | "refresh"): Promise<void> {
-  session.info(await session.request(clearHistoryRequest(kind, args, await session.state())));
+  for (const request of clearHistoryRequests(kind, args, await session.state()))
+    session.info(await session.request(request));
 }
 
 /** `args` is `[RSC] [NODE] [force]`. `force` is accepted for crmsh compatibility and ignored. */
-export function clearHistoryRequest(
+export function clearHistoryRequests(
   kind: "cleanup" | "refresh",
   args: readonly string[],
   state: ClusterState,
-): Request {
+): Request[] {
   const names = args.at(-1) === "force" ? args.slice(0, -1) : args;
   const [id, name, extraArg] = names;
   if (extraArg !== undefined) throw usageError(`unexpected argument '${extraArg}'; expected [RSC] [NODE] [force]`);
-  return cleanupRequest(kind, { resource: id, node: name }, state);
+  return cleanupRequests(kind, { resource: id, node: name }, state);
 }

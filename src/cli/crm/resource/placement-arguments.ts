@@ -19,7 +19,7 @@ export interface PlacementArguments {
 /** `now` is in milliseconds since the epoch. Throws CommandError for an invalid argument. */
 export function parsePlacement(args: readonly string[], state: ClusterState, now: number): PlacementArguments {
   const [id = "", ...rest] = args;
-  const resource = requireResource(state, id);
+  const resource = requireResource(state, id, "leader");
   let parsed: PlacementArguments = { resource, force: false };
   for (const word of rest) {
     if (word === "force" && !parsed.force) parsed = { ...parsed, force: true };

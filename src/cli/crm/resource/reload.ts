@@ -7,7 +7,7 @@ import type { Invocation } from "../command.js";
 export async function reloadCommand({ args, session }: Invocation): Promise<void> {
   const [name = "", nodeName] = args;
   const state = await session.state();
-  const resource = requireResource(state, name);
+  const resource = requireResource(state, name, "server");
   const node = nodeName === undefined ? {} : { node: requireNode(state, nodeName) };
   const ids = primitivesIn(state, resource).map(({ id }) => id);
   const paths = fileRows(state).flatMap(({ path, resources }) =>

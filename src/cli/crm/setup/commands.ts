@@ -1,20 +1,28 @@
 /** The `crm setup` level. */
 
-import type { SetupKind } from "../../../formats/setups/options.js";
+import type { SetupKind } from "../../../core/cib/setup-owner.js";
 import { runToCompletion } from "../../common/terminal.js";
-import type { Command, CommandOption, Commands } from "../command.js";
+import { type Command, type CommandOption, type Commands, NO_UNDO } from "../command.js";
+
+const SHOW_RESOURCES: CommandOption = {
+  flags: "--show-resources",
+  summary: "Show the plan as resources, constraints and actions.",
+};
 
 function setupCommand(kind: SetupKind, summary: string, defaultName: string, options: CommandOption[]): Command {
   return {
     arguments: "",
-    summary: `${summary} Run it again to change the setup.`,
+    summary: `${summary} A later run changes only the options that it names.`,
     options: [
       { flags: "--vip <address...>", summary: "An unused IPv4 or IPv6 address, with an optional /PREFIX. Required." },
       ...options,
       { flags: "--prefer <node>", summary: "Return to this node whenever it can serve." },
       { flags: "--nic <interface>", summary: "The interface (default: the one in the address's network)." },
-      { flags: "--name <name>", summary: `The prefix of the resource ids (default: ${defaultName}).` },
+      { flags: "--name <name>", summary: `The name of the set-up (default: ${defaultName}).` },
+      { flags: "--unset <option...>", summary: "Remove an option from the set-up, such as prefer." },
       { flags: "--timing <profile>", summary: "Failure detection: fast, default, relaxed, or a duration." },
+      SHOW_RESOURCES,
+      NO_UNDO,
     ],
     run: (call) => runToCompletion(async () => (await import("./set-up.js")).setUp(kind, call)),
   };
@@ -33,6 +41,7 @@ export const SETUP: Commands = {
       summary:
         "The proxy's configuration on every node (default: the program's own; for lvs, /etc/keepalived/lvs.conf).",
     },
+    { flags: "--check <target...>", summary: "A health check, such as http://127.0.0.1/health." },
   ]),
   address: setupCommand("address", "Keep a virtual IP on a node where your own service works.", "address", [
     { flags: "--check <target...>", summary: "A health check that must pass, such as tcp://127.0.0.1:53." },
@@ -43,9 +52,19 @@ export const SETUP: Commands = {
     { flags: "--check <target...>", summary: "A health check of the unit, or an interface: or ping: check." },
     { flags: "--may-run-twice", summary: "Two instances at once do no harm, so the unit needs no fencing." },
   ]),
+  list: {
+    summary: "List the set-ups, with their addresses and the nodes that hold them.",
+    run: async (call) => (await import("./queries.js")).list(call),
+  },
+  show: {
+    arguments: "[setup]",
+    summary: "Print a set-up, or all of them, as the setup: section of quorate.yaml.",
+    run: async (call) => (await import("./queries.js")).show(call),
+  },
   remove: {
-    arguments: "<name>",
-    summary: "Stop a setup, and delete its resources and constraints.",
+    arguments: "<setup>",
+    summary: "Stop a set-up, and delete its resources and constraints.",
+    options: [SHOW_RESOURCES],
     run: (call) => runToCompletion(async () => (await import("./set-up.js")).remove(call)),
   },
   "from-keepalived": {

@@ -2,25 +2,30 @@
 
 import { DEFAULT_CONFIGURATIONS } from "../../../agents/host-programs.js";
 import { checkAgentType } from "../../../core/cib/check-settings.js";
+import { type ConfiguredCheck, findCheck } from "../../../core/cib/checks.js";
 import { allResources, type Primitive, type Values } from "../../../core/cib/configuration.js";
 import { findFile } from "../../../core/cib/managed-files.js";
 import { effectiveValues, optionsOf } from "../../../core/cib/options/attribute-sets.js";
+import { addressesOf } from "../../../core/cib/setups.js";
+import { withCheckResults } from "../../../core/impact/health-checks.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
-import { mapValues } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { LVS_FILE } from "../../../formats/keepalived/lvs.js";
-import { addressesOf, type SetupPlan } from "../../../formats/setups/configuration.js";
+import type { SetupPlan } from "../../../formats/setups/configuration.js";
 import { CommandError, RequestError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { printCheckNotes } from "../../operations/changes/check-notes.js";
 import { printDifferences, readCopies } from "../../operations/changes/files.js";
 import type { Session } from "../../operations/session.js";
 
 const CHECK_TIMEOUT_MS = 15_000;
+/** A node refuses more than eight checks at a time (core/node/readiness/proposals.ts), and other commands may need some. */
+const BATCH_SIZE = 4;
 
 interface Finding {
   readonly node: NodeName;
-  readonly severity: "FAILED" | "warning";
+  readonly severity: "FAILED" | "warning" | "note";
   readonly text: string;
   /** The health check that fails. One node that passes all health checks is enough. */
   readonly check?: Primitive;
@@ -32,15 +37,41 @@ interface Finding {
  */
 export async function checkHosts(session: Session, state: ClusterState, plan: SetupPlan): Promise<ClusterState> {
   const { vips, checks, server } = plan;
-  const resources = [...vips, ...checks, ...(server ? [server] : [])].map((each) => withProposal(each, state, plan));
-  const findings = await runHostChecks(session, state, () => resources);
+  // A check cannot pass before the proxy that it tests has started. The watch after the commit judges it.
+  const testable = addsProxy(state, plan) ? [] : checks;
+  const resources = [...vips, ...testable, ...(server ? [server] : [])].map((each) => withProposal(each, state, plan));
+  // A change may be the repair that the loss of a node calls for.
+  const isChange = allResources(state.revision.configuration).some(({ id }) =>
+    resources.some((each) => each.id === id),
+  );
+  const findings = await runHostChecks(session, state, () => resources, isChange ? "warning" : "FAILED");
   if (server?.agent.class === "ocf") await compareProxyFiles(session, state, proxyFile(server));
-  const nodes = mapValues(state.status.nodes, (status, node) => {
-    const fails = (id: string) => findings.some((each) => each.node === node && each.check?.id === id);
-    const results = Object.fromEntries(checks.map(({ id }) => [id, fails(id) ? "0" : "1"]));
-    return { ...status, attributes: { ...status.attributes, ...results } };
-  });
-  return { ...state, status: { ...state.status, nodes } };
+  const tried = checks.flatMap(({ id }) => findCheck(plan.configuration, id) ?? []);
+  const failures = findings.flatMap(({ node, check }) => (check ? { resource: check.id, node } : []));
+  if (!server) askAboutPrimaryChecks(session, state, tried, failures);
+  return withCheckResults(state, tried, failures);
+}
+
+export function addsProxy({ revision }: ClusterState, { server }: SetupPlan): boolean {
+  return server?.agent.class === "ocf" && !allResources(revision.configuration).some(({ id }) => id === server.id);
+}
+
+/** An ordinary check would leave the address on a replica while there is no primary. The confirmation of the plan follows. */
+function askAboutPrimaryChecks(
+  session: Session,
+  state: ClusterState,
+  checks: readonly ConfiguredCheck[],
+  failures: readonly { readonly resource: string; readonly node: NodeName }[],
+): void {
+  const nodes = sortedKeys(state.membership.nodes);
+  for (const { id, isCompared, description } of checks) {
+    const passing = nodes.filter((node) => !failures.some((each) => each.resource === id && each.node === node));
+    if (!isCompared || nodes.length === 1 || passing.length !== 1) continue;
+    session.warn(
+      `${description} passes only on ${passing[0]}. Did you mean --primary-check? ` +
+        "With --check, the address stays up even if the check fails on every node",
+    );
+  }
 }
 
 export function proxyFile({ params, agent }: Primitive): string {
@@ -53,18 +84,22 @@ export async function runHostChecks(
   session: Session,
   state: ClusterState,
   resourcesOn: (node: NodeName) => readonly Primitive[],
+  offlineSeverity: Finding["severity"] = "FAILED",
 ): Promise<readonly Finding[]> {
   const nodes = sortedKeys(state.membership.nodes);
+  const online = nodes.filter((node) => state.status.nodes[node]?.state === "member");
   const checkNode = async (node: NodeName): Promise<Finding[]> => {
-    if (state.status.nodes[node]?.state !== "member")
-      return [{ node, severity: "FAILED", text: "the node is offline: run 'crm cluster start' on it" }];
-    return (await Promise.all(resourcesOn(node).map((resource) => checkResource(session, node, resource)))).flat();
+    if (!online.includes(node))
+      return [{ node, severity: offlineSeverity, text: "the node is offline: run 'crm cluster start' on it" }];
+    return checkInBatches(session, node, resourcesOn(node));
   };
   const findings = (await Promise.all(nodes.map(checkNode))).flat();
-  const isServable = nodes.some((node) => !findings.some((each) => each.node === node && each.check));
+  const isServable = online.some((node) => !findings.some((each) => each.node === node && each.check));
   const isReplica = ({ check }: Finding) => isServable && check && effectiveValues(check.params).passes_on === "one";
-  const shown = findings.filter((finding) => !isReplica(finding));
+  const shown = findings.filter((finding) => finding.severity !== "note" && !isReplica(finding));
   session.print(["Checks:", ...nodes.flatMap((node) => formatFindings(node, shown)), ""]);
+  const notes = findings.filter(({ severity }) => severity === "note");
+  printCheckNotes(session, notes);
   const failed = nodes.filter((node) => findings.some((each) => each.node === node && each.severity === "FAILED"));
   if ((failed.length === 0 && isServable) || session.options.force) return findings;
   const reason = failed.length > 0 ? `the checks failed on ${failed.join(", ")}` : "a health check fails on every node";
@@ -108,6 +143,15 @@ function withProposal(resource: Primitive, { revision }: ClusterState, { vips, s
   return { ...resource, params: optionsOf({ ...effectiveValues(resource.params), ...common, ...details }) };
 }
 
+async function checkInBatches(session: Session, node: NodeName, resources: readonly Primitive[]): Promise<Finding[]> {
+  const findings: Finding[][] = [];
+  for (let start = 0; start < resources.length; start += BATCH_SIZE) {
+    const batch = resources.slice(start, start + BATCH_SIZE);
+    findings.push(...(await Promise.all(batch.map((resource) => checkResource(session, node, resource)))));
+  }
+  return findings.flat();
+}
+
 async function checkResource(session: Session, node: NodeName, resource: Primitive): Promise<Finding[]> {
   const { id, agent, params } = resource;
   const operation = {
@@ -120,7 +164,7 @@ async function checkResource(session: Session, node: NodeName, resource: Primiti
   };
   try {
     const { rc, reason } = await session.runForcedOperation({ kind: "check-resource", node, operation });
-    if (rc === OcfRc.ok) return [];
+    if (rc === OcfRc.ok) return reason ? [{ node, severity: "note", text: reason }] : [];
     const severity = rc === OcfRc.degraded ? "warning" : "FAILED";
     const text = reason || `${id}: ${describeExitCode(rc)}`;
     return [{ node, severity, text, ...(checkAgentType(agent) && severity === "warning" && { check: resource }) }];

@@ -4,8 +4,13 @@ import type { Configuration, Primitive } from "../../../core/cib/configuration.j
 import { extractSchedulerInput } from "../../../core/client/scheduler-input.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import type { ProtectionScope } from "../../../core/scheduler/protection.js";
-import { allowsFailover, describeGap, describeProtection, protectionOf } from "../../../core/scheduler/protection.js";
+import {
+  allowsFailover,
+  describeGap,
+  describeProtection,
+  type ProtectionScope,
+  protectionOf,
+} from "../../../core/scheduler/protection.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import type { SetupPlan } from "../../../formats/setups/configuration.js";
 import { describePauseRisk } from "../../../status/fencing-readiness.js";

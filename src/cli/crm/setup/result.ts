@@ -1,15 +1,11 @@
-/** Tells whether a set-up works, and what to do next. */
-import { isDeepStrictEqual } from "node:util";
 import { buildSchedulerInput } from "../../../client/scheduler-input.js";
-import { findCheck } from "../../../core/cib/checks.js";
 import type { Primitive } from "../../../core/cib/configuration.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
+import { addressesOf } from "../../../core/cib/setups.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
-import { describeExitCode } from "../../../core/model/ocf.js";
-import { getOwn } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { activeNodeNames, currentView, instanceViews } from "../../../core/scheduler/current.js";
-import { addressesOf, type SetupPlan } from "../../../formats/setups/configuration.js";
+import type { SetupPlan } from "../../../formats/setups/configuration.js";
 import type { Setup } from "../../../formats/setups/options.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -20,35 +16,6 @@ import type { Mode } from "./mode.js";
 import { section } from "./steps.js";
 
 const START_TIMEOUT_MS = 30_000;
-
-/** Describes the wait for the first result of the unit's check, which is paused in maintenance. */
-export function describeUnitStart(state: ClusterState, unit: Primitive): string | undefined {
-  const isPaused = instancesOf(state, unit).some(({ maintenance }) => maintenance);
-  if (isPaused || !findCheck(state.revision.configuration, unit.id)) return undefined;
-  const node = nodesOf(state, unit).find((each) => !getOwn(state.status.nodes[each]?.conditions?.checks, unit.id));
-  return node && `the check of ${unit.agent.type} has not passed on ${node}`;
-}
-
-/** Describes a failure of the unit that `before` does not have yet, with the cure. */
-export function findUnitFailure(state: ClusterState, unit: Primitive, before: ClusterState): string | undefined {
-  const { type } = unit.agent;
-  const log = `read 'journalctl -u ${type}' there`;
-  for (const [node, { conditions, operations }] of Object.entries(state.status.nodes)) {
-    const earlier = getOwn(before.status.nodes, node);
-    const check = getOwn(conditions?.checks, unit.id);
-    if (check?.state === "failing" && check.since !== getOwn(earlier?.conditions?.checks, unit.id)?.since) {
-      const cure = "correct --check, or give a slow unit more time with --check 'TARGET start_period=2min'";
-      return `${type} has started on ${node}, but its check fails (${check.reason}): ${log}, ${cure}`;
-    }
-    for (const [key, record] of Object.entries(operations)) {
-      const { resource, operation, interval, outcome, rc, exitReason } = record;
-      const hasFailed = (operation === "start" || interval > 0) && outcome !== "pending" && rc !== 0;
-      if (resource === unit.id && hasFailed && !isDeepStrictEqual(record, getOwn(earlier?.operations, key)))
-        return `${type} has failed on ${node} (${exitReason || describeExitCode(rc)}): ${log}`;
-    }
-  }
-  return undefined;
-}
 
 /**
  * A slow DC looks idle from another node, so this waits while the scheduler would start something that does not run yet.
@@ -93,13 +60,17 @@ export function reportResult(session: Session, state: ClusterState, setup: Setup
       ...mode.advice,
       "Watch the cluster: crm_mon",
       ...(isMovable ? [`Try a planned move: crm resource move ${movable} ${standby}`] : []),
-      ...(standby && !effectiveValues(state.revision.configuration.properties).timing
-        ? ["Fail over faster: crm cluster timing fast"]
-        : []),
+      ...(standby && suitsFastTiming(state) ? ["Fail over faster: crm cluster timing fast"] : []),
       ...(proxy ? fileAdvice(state, proxy) : []),
       `Remove it again: crm setup remove ${setup.name}`,
     ]).slice(0, -1),
   ]);
+}
+
+/** A hypervisor can pause a virtual machine for longer than the fast profile waits. */
+export function suitsFastTiming({ revision, status }: ClusterState): boolean {
+  const hasVirtualNode = Object.values(status.nodes).some(({ conditions }) => conditions?.machine?.virtual);
+  return !hasVirtualNode && !effectiveValues(revision.configuration.properties).timing;
 }
 
 function fileAdvice({ revision }: ClusterState, proxy: Primitive): string[] {

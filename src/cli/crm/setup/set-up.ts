@@ -1,55 +1,48 @@
 /** The commands that create, change and remove a set-up: they check the nodes, show a plan, and commit it. */
 import { isDeepStrictEqual } from "node:util";
-import {
-  allResources,
-  type Configuration,
-  EMPTY_CONFIGURATION,
-  type Resource,
-} from "../../../core/cib/configuration.js";
-import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
+import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { changeOptions } from "../../../core/cib/options/changes.js";
+import type { SetupKind } from "../../../core/cib/setup-owner.js";
 import { schedulerInput } from "../../../core/impact/forecast.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import { problemText } from "../../../formats/common/problem.js";
-import {
-  addressesOf,
-  applySetup,
-  removeSetup,
-  resourcesOfSetup,
-  SetupConflict,
-  type SetupPlan,
-} from "../../../formats/setups/configuration.js";
-import { setupOf } from "../../../formats/setups/objects.js";
-import type { Setup, SetupKind } from "../../../formats/setups/options.js";
-import { parseSetup, SETUP_OPTIONS, SetupOptionError } from "../../../formats/setups/options.js";
-import { CommandError, noSuchObject, unsafe, usageError } from "../../common/command-error.js";
+import { applySetup, removeSetup, SetupConflict, type SetupPlan } from "../../../formats/setups/configuration.js";
+import type { Setup } from "../../../formats/setups/options.js";
+import { CommandError, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { formatChanges } from "../../operations/change-lines.js";
+import { commitAndWatch } from "../../operations/changes/watched-commit.js";
 import { requireValid } from "../../operations/configuration-issues.js";
-import { requireNode } from "../../operations/object-names.js";
-import { describeTimingChange, requireTiming } from "../../operations/timing.js";
+import { requirePermissionToPlan } from "../../operations/hidden-values.js";
+import { requireNode, requireSetup } from "../../operations/object-names.js";
+import { describeTimingChange } from "../../operations/timing.js";
 import { describeActivity, waitUntilIdle, waitUntilQuiet } from "../../operations/wait-idle.js";
 import type { Invocation } from "../command.js";
 import { formatImpact } from "../configure/plan.js";
-import { checkHosts } from "./host-checks.js";
+import { tryThroughAddresses } from "./address-trial.js";
+import { addsProxy, checkHosts } from "./host-checks.js";
 import { refuseMaintenance, requireLiveCluster } from "./hosts.js";
+import { recordUnitListener, withListenerUsers } from "./listener-users.js";
 import { describeSetupMode } from "./mode.js";
-import { describeUnitStart, findUnitFailure, reportResult, waitForStart } from "./result.js";
-import { idsIn, Steps, section } from "./steps.js";
+import { readOptions } from "./options.js";
+import { describeEffects, describeSetupChange } from "./plan-text.js";
+import { reportResult, waitForStart } from "./result.js";
+import { Steps, section } from "./steps.js";
+
+const CONFIRMATION = { question: "Do you want to apply this plan", hasShownChanges: true };
 
 export async function setUp(kind: SetupKind, call: Invocation): Promise<number> {
   const { session } = call;
   const { dryRun, force } = session.options;
-  const setup = readOptions(kind, call.options);
   requireLiveCluster(session);
   const state = await session.state();
+  await requirePermissionToPlan(session, state);
   const before = state.revision.configuration;
+  const setup = await withListenerUsers(session, state, readOptions(kind, call.options, before));
   if (setup.prefer !== undefined) requireNode(state, setup.prefer);
-  if (call.options.name === undefined) refuseUnrelated(before, setup);
-  const planFrom = (current: Configuration) => planSetup(current, setup, call.options.timing as string | undefined);
-  const plan = planFrom(before);
+  const plan = planSetup(before, setup, call.options.timing as string | undefined);
   const hasChanges = !isDeepStrictEqual(plan.configuration, before);
   // The host checks report a missing unit for each node.
   const issues = await requireValid(state, plan.configuration, !force && kind !== "service");
@@ -58,71 +51,45 @@ export async function setUp(kind: SetupKind, call: Invocation): Promise<number> 
   session.print(section(`Mode: ${mode.name}`, mode.explanation));
   for (const issue of issues) session.warn(problemText(issue));
   session.print(
-    hasChanges ? formatPlan(call, expected, plan.configuration) : ["The configuration is already up to date.", ""],
+    hasChanges
+      ? formatPlan(call, setup.name, expected, plan.configuration)
+      : ["The configuration is already up to date.", ""],
   );
   if (dryRun) session.print(mode.advice);
-  if (hasChanges) await commit(call, state, plan, planFrom);
+  if (hasChanges) await commit(call, state, plan);
   else await confirmUnchanged(call, state);
   const settled = await waitUntilQuiet(session, (each) => describeActivity(each) ?? describeTimingChange(each));
-  reportResult(session, await waitForStart(session, settled, plan), setup, plan, mode);
+  const started = await waitForStart(session, settled, plan);
+  await recordUnitListener(session, setup, call.line);
+  reportResult(session, started, setup, plan, mode);
+  await tryThroughAddresses(session, started, plan);
   return ExitCode.ok;
 }
 
-/** New checks start first, because a running address would stop until they have a result. */
-async function commit(
-  call: Invocation,
-  state: ClusterState,
-  plan: SetupPlan,
-  planFrom: (current: Configuration) => SetupPlan,
-) {
-  const isNew = ({ id }: Resource) => !allResources(state.revision.configuration).some((each) => each.id === id);
-  const newChecks = plan.configuration.resources.filter(
-    (each) => each.kind === "clone" && isNew(each) && plan.checks.some(({ id }) => id === each.child.id),
-  );
-  const dependents = newChecks.length > 0 ? idsIn([...plan.vips, ...(plan.server ? [plan.server] : [])]) : [];
-  const steps = await approve(call, state, plan.configuration, dependents);
-  if (newChecks.length > 0 && !plan.vips.every(isNew)) {
-    await steps.configure((current) => ({ ...current, resources: [...current.resources, ...newChecks] }));
-    await waitUntilIdle(call.session);
-  }
-  await steps.configure((current) => planFrom(current).configuration);
-  if (!call.session.options.force) await undoIfUnitFails(steps, state, plan);
-}
-
-/** A unit cannot be tested before it runs, so a change that breaks it is undone. Throws CommandError in that case. */
-async function undoIfUnitFails(steps: Steps, before: ClusterState, plan: SetupPlan): Promise<void> {
-  const { server: unit } = plan;
-  if (unit?.agent.class !== "systemd") return;
-  let failure: string | undefined;
-  const { revision } = await waitUntilQuiet(steps.session, (state) => {
-    failure ??= findUnitFailure(state, unit, before);
-    return failure ? undefined : (describeActivity(state) ?? describeUnitStart(state, unit));
-  });
-  if (failure === undefined) return;
-  // Somebody else has changed the configuration meanwhile.
-  if (!isDeepStrictEqual(revision.configuration, plan.configuration)) throw new CommandError(ExitCode.error, failure);
-  await steps.configure(() => before.revision.configuration);
-  await waitUntilIdle(steps.session);
-  throw new CommandError(ExitCode.error, `${failure}; the change was undone`);
+function commit(call: Invocation, before: ClusterState, plan: SetupPlan): Promise<void> {
+  const { configuration, server, checks } = plan;
+  // A unit cannot be tested before it runs, so even a new set-up is undone if its unit fails. The same
+  // holds for the checks of a new proxy.
+  const isUntested = server?.agent.class === "systemd" || (checks.length > 0 && addsProxy(before, plan));
+  const required = server && isUntested ? [server.id] : [];
+  const mayUndo = call.options.undo !== false;
+  return commitAndWatch(call, { before, configuration, required, mayUndo, confirmation: CONFIRMATION });
 }
 
 export async function remove(call: Invocation): Promise<number> {
   const { session } = call;
-  const [name = ""] = call.args;
   requireLiveCluster(session);
   const state = await session.state();
+  await requirePermissionToPlan(session, state);
   const { configuration: current } = state.revision;
-  const ids = resourcesOfSetup(current, name).map(({ id }) => id);
-  if (ids.length === 0) {
-    const names = [...new Set(allResources(current).flatMap((resource) => setupOf(resource)?.name ?? []))];
-    throw noSuchObject(`there is no set-up named ${name}; the cluster has ${names.join(", ") || "none"}`);
-  }
+  const { name, resources: parts } = requireSetup(state, call.args[0] ?? "");
+  const ids = parts.map(({ id }) => id);
   // The resources would keep running, with nothing left to stop them.
   refuseMaintenance(state);
   refuseUnmanaged(state, ids);
-  const configuration = removeSetup(current, name);
+  const configuration = reportingConflicts(() => removeSetup(current, name));
   await requireValid(state, configuration, false);
-  session.print(formatPlan(call, state, configuration));
+  session.print(formatPlan(call, name, state, configuration));
   const paths = (state.revision.files?.current ?? [])
     .filter(({ resources }) => resources.length > 0 && resources.every((id) => ids.includes(id)))
     .map(({ path }) => path);
@@ -146,55 +113,41 @@ function refuseUnmanaged(state: ClusterState, ids: readonly string[]): void {
   throw unsafe(`${resource.id} is ${problem}: run \`crm resource ${command}\` first; nothing was changed`);
 }
 
-function readOptions(kind: SetupKind, options: Invocation["options"]): Setup {
-  if (options.timing !== undefined) requireTiming(String(options.timing));
-  const values = SETUP_OPTIONS[kind].map((option) => {
-    const value = options[option.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase())] ?? [];
-    return [option, [value].flat().map(String)];
-  });
-  try {
-    return parseSetup(kind, Object.fromEntries(values));
-  } catch (error) {
-    throw error instanceof SetupOptionError ? usageError(`--${error.option} ${error.message}`) : error;
-  }
-}
-
 function planSetup(current: Configuration, setup: Setup, timing: string | undefined): SetupPlan {
   // A cluster whose quorate.yaml lists only nodes has not had the defaults of `crm cluster init`.
   const base = isDeepStrictEqual(current, EMPTY_CONFIGURATION) ? initialConfiguration(undefined) : current;
+  const properties = changeOptions(base.properties, { set: timing ? { timing } : {}, remove: [] });
+  return reportingConflicts(() => applySetup({ ...base, properties }, setup));
+}
+
+function reportingConflicts<T>(plan: () => T): T {
   try {
-    const properties = changeOptions(base.properties, { set: timing ? { timing } : {}, remove: [] });
-    return applySetup({ ...base, properties }, setup);
+    return plan();
   } catch (error) {
     if (!(error instanceof SetupConflict)) throw error;
     throw new CommandError(ExitCode.invalidConfiguration, `${error.message}; nothing was changed`);
   }
 }
 
-/** Another address with other checks is more likely a second set-up that lacks a name than a change of the first. */
-function refuseUnrelated(current: Configuration, { kind, name, families, checks }: Setup): void {
-  const existing = resourcesOfSetup(current, name);
-  const addresses = existing.flatMap(addressesOf);
-  const known = [...addresses, ...existing.map(({ params }) => effectiveValues(params).target)];
-  const wanted = [...families.flatMap((family) => family.addresses), ...checks.map(({ target }) => target)];
-  if (kind !== "address" || addresses.length === 0 || wanted.some((each) => known.includes(each))) return;
-  throw usageError(
-    `a set-up of ${addresses.join(", ")} exists: add another with --name NAME, or replace it with --name ${name}`,
-  );
-}
-
-function formatPlan({ session }: Invocation, state: ClusterState, configuration: Configuration): string[] {
-  const changes = section("Changes to the configuration:", formatChanges(state.revision.configuration, configuration));
-  const impact = formatImpact({ ...state, revision: { ...state.revision, configuration } });
-  // The review of a dry run lists the changes itself.
-  return [...(session.options.dryRun ? [] : changes), ...impact, ""];
+function formatPlan(
+  { options }: Invocation,
+  name: string,
+  state: ClusterState,
+  configuration: Configuration,
+): string[] {
+  const before = state.revision.configuration;
+  const proposed = { ...state, revision: { ...state.revision, configuration } };
+  if (!options.showResources)
+    return [...describeSetupChange(name, before, configuration), ...describeEffects(proposed)];
+  const changes = section("Changes to the configuration:", formatChanges(before, configuration));
+  return [...changes, ...formatImpact(proposed, before), ""];
 }
 
 /** For the resources `explained`, the printed plan replaces the usual warnings. */
 async function approve(call: Invocation, state: ClusterState, configuration: Configuration, explained: string[]) {
   const { session, line: comment } = call;
   const change = { kind: "replace-configuration", configuration, base: state.revision.version, comment } as const;
-  const send = await session.approveSteps([change], explained, { question: "Do you want to apply this plan" });
+  const send = await session.approveSteps([change], explained, CONFIRMATION);
   return new Steps(session, send, comment);
 }
 

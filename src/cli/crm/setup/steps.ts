@@ -1,29 +1,38 @@
 /** The steps from which a set-up, a takeover and the way back are made. See docs/internals/takeover.md. */
-import { setTimeout as delay } from "node:timers/promises";
+
 import { isDeepStrictEqual } from "node:util";
 import { buildSchedulerInput } from "../../../client/scheduler-input.js";
-import type { Configuration, Resource } from "../../../core/cib/configuration.js";
-import { allResources, EMPTY_CONFIGURATION, primitivesOf } from "../../../core/cib/configuration.js";
+import {
+  allResources,
+  type Configuration,
+  EMPTY_CONFIGURATION,
+  primitivesOf,
+  type Resource,
+} from "../../../core/cib/configuration.js";
+import { addressesOf } from "../../../core/cib/setups.js";
 import type { Millis } from "../../../core/model/duration.js";
-import type { NodeName, ResourceId } from "../../../core/model/names.js";
+import { errorMessage } from "../../../core/model/invariant.js";
+import { type NodeName, type ResourceId, sortedKeys } from "../../../core/model/names.js";
 import { INFINITY } from "../../../core/model/score.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import type { HOST_CHANGES } from "../../../core/protocol/host-tasks.js";
 import { activeNodeNames, currentView, instanceViews } from "../../../core/scheduler/current.js";
-import { addressesOf } from "../../../formats/setups/configuration.js";
 import { describeDrain, listDrains } from "../../../status/drains.js";
-import { CommandError } from "../../common/command-error.js";
+import { CommandError, commandFailed } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import { describeActivity } from "../../operations/wait-idle.js";
+import { THIS_MACHINE } from "./surroundings.js";
 
-/** The tag of all resources that a takeover has added. */
-export const TAG = "from-keepalived";
 /** The ids of the constraints that exist only between two steps begin with this. */
 const TEMPORARY = "takeover-step-";
-/** Outweighs all imported scores, but leaves a resource where it is if no other node can run it. */
-const AVOID = -0.9 * INFINITY;
+/**
+ * To avoid a node, a resource prefers all others by this much, which outweighs all imported scores. A negative score
+ * would stop it if no other node can run it.
+ */
+const PREFERENCE = 0.9 * INFINITY;
 const STEP_TIMEOUT_MS: Millis = 60_000;
+const INTERRUPTIONS = ["SIGINT", "SIGTERM"] as const;
 const POLL_MS: Millis = 100;
 /** A node's view lags behind the DC's, so an idle cluster counts only if it stays idle for this long. */
 const QUIET_MS: Millis = 500;
@@ -38,6 +47,20 @@ export interface Restriction {
 /** Returns what is still missing, or undefined when the step is complete. Throws CommandError if it has failed. */
 type Check = (state: ClusterState) => string | undefined | Promise<string | undefined>;
 
+/** A change from one manager of the resources to another. */
+interface Transfer {
+  /** The steps that can be undone. */
+  readonly forward: () => Promise<void>;
+  /** Runs if `forward` fails or the user interrupts it. Returns a clause that names the manager in charge. */
+  readonly backward: () => Promise<string>;
+  /** Follows `forward`, and is neither interrupted nor undone. */
+  readonly finish: () => Promise<void>;
+  /** Says who is in charge, or what to do, if `finish` fails. */
+  readonly unfinished: string;
+  /** The command to run if `backward` fails. */
+  readonly repair: string;
+}
+
 export class Steps {
   private isInterrupted = false;
 
@@ -46,40 +69,51 @@ export class Steps {
     readonly session: Session,
     private readonly send: (request: Request) => Promise<string>,
     readonly comment: string,
+    readonly surroundings = THIS_MACHINE,
   ) {}
 
   /**
-   * Runs `forward`, and `backward` if that fails or the user interrupts it. Throws CommandError in both cases. A
-   * hangup is ignored, because the administrator's connection may use one of the addresses. `outcome` describes the
-   * result of `backward`, unless that returns another. `repair` is the command to run if it fails too.
+   * Throws CommandError unless the transfer is complete. A hangup is ignored, because the administrator's connection may
+   * use one of the addresses. An interruption of the rollback ends the process.
    */
-  async runOrRollBack(forward: () => Promise<void>, backward: () => Promise<unknown>, outcome: string, repair: string) {
+  async transfer({ forward, backward, finish, unfinished, repair }: Transfer): Promise<void> {
     const ignore = () => undefined;
     const interrupt = () => {
       this.isInterrupted = true;
     };
-    process.on("SIGHUP", ignore).on("SIGINT", interrupt).on("SIGTERM", interrupt);
-    try {
-      await forward();
-    } catch (error) {
-      process.off("SIGINT", interrupt).off("SIGTERM", interrupt);
-      this.isInterrupted = false;
-      const reason = messageOf(error);
+    const rollBack = async (error: unknown) => {
+      const reason = errorMessage(error);
       this.session.warn(`${reason.split("\n")[0]}; rolling back`);
-      const result = await backward().catch((second: unknown) => {
+      const outcome = await backward().catch((second: unknown) => {
         const advice = `check \`crm status\`, and then run: ${repair}`;
-        throw new CommandError(ExitCode.error, `${reason}\nthe rollback failed too: ${messageOf(second)}\n${advice}`);
+        throw commandFailed(`${reason}\nthe rollback failed too: ${errorMessage(second)}\n${advice}`);
       });
-      throw new CommandError(ExitCode.error, `${reason}; ${typeof result === "string" ? result : outcome}`);
+      throw commandFailed(`${reason}; ${outcome}`);
+    };
+    await this.withHandler(["SIGHUP"], ignore, async () => {
+      await this.withHandler(INTERRUPTIONS, interrupt, forward).catch(rollBack);
+      await this.withHandler(INTERRUPTIONS, ignore, finish).catch((error: unknown) => {
+        throw commandFailed(`${errorMessage(error)}; ${unfinished}`);
+      });
+    });
+  }
+
+  /** An interruption applies only to the phase in which it arrives. */
+  private async withHandler(names: readonly NodeJS.Signals[], handler: () => void, phase: () => Promise<void>) {
+    const { signals } = this.surroundings;
+    for (const name of names) signals.on(name, handler);
+    try {
+      await phase();
     } finally {
-      process.off("SIGHUP", ignore).off("SIGINT", interrupt).off("SIGTERM", interrupt);
+      for (const name of names) signals.off(name, handler);
+      this.isInterrupted = false;
     }
   }
 
   /** Commits a change of the current configuration. `restrictions` replace those of the previous step. */
   async configure(change: (current: Configuration) => Configuration, ...restrictions: readonly Restriction[]) {
-    const { revision } = await this.session.state();
-    const configuration = withRestrictions(change(revision.configuration), restrictions);
+    const { revision, membership } = await this.session.state();
+    const configuration = withRestrictions(change(revision.configuration), restrictions, sortedKeys(membership.nodes));
     if (isDeepStrictEqual(configuration, revision.configuration)) return;
     await this.send({ kind: "replace-configuration", configuration, base: revision.version, comment: this.comment });
   }
@@ -90,10 +124,7 @@ export class Steps {
 
   /** Runs the task on all nodes at once, and waits for all of them even if one fails. */
   async changeHosts(nodes: readonly NodeName[], task: (typeof HOST_CHANGES)[number], subject: string): Promise<void> {
-    const results = await Promise.allSettled(
-      nodes.map((node) => this.send({ kind: "change-host", node, task, subject })),
-    );
-    for (const result of results) if (result.status === "rejected") throw result.reason;
+    await completeAll(nodes.map((node) => this.send({ kind: "change-host", node, task, subject })));
   }
 
   async request(request: Request): Promise<void> {
@@ -102,17 +133,17 @@ export class Steps {
 
   /** Waits until the check passes. Throws CommandError after a minute, or if the user has interrupted the command. */
   async waitFor(check: Check, { holdMs = 0, isInterruptible = true } = {}): Promise<ClusterState> {
-    let deadline = performance.now() + STEP_TIMEOUT_MS;
-    for (let passingSince = Number.POSITIVE_INFINITY; ; await delay(POLL_MS)) {
+    const { now, sleep } = this.surroundings;
+    let deadline = now() + STEP_TIMEOUT_MS;
+    for (let passingSince = Number.POSITIVE_INFINITY; ; await sleep(POLL_MS)) {
       if (this.isInterrupted && isInterruptible) throw new CommandError(ExitCode.error, "interrupted");
       const state = await this.session.state();
       const missing = await check(state);
-      passingSince = missing ? Number.POSITIVE_INFINITY : Math.min(passingSince, performance.now());
-      if (performance.now() >= passingSince + holdMs) return state;
+      passingSince = missing ? Number.POSITIVE_INFINITY : Math.min(passingSince, now());
+      if (now() >= passingSince + holdMs) return state;
       // A drain has a deadline of its own.
-      if (listDrains(state).some((drain) => drain.deadline > Date.now()))
-        deadline = performance.now() + STEP_TIMEOUT_MS;
-      if (missing && performance.now() > deadline) throw new CommandError(ExitCode.error, missing);
+      if (listDrains(state).some((drain) => drain.deadline > Date.now())) deadline = now() + STEP_TIMEOUT_MS;
+      if (missing && now() > deadline) throw new CommandError(ExitCode.error, missing);
     }
   }
 
@@ -133,7 +164,8 @@ export class Steps {
     const reported = new Set<string>();
     await this.settle((state) => {
       const left = resources.find((id) => runningNodes(state, id).some((node) => nodes.includes(node)));
-      if (left) return `no other node takes ${left} from ${nodes.join(", ")}`;
+      if (left)
+        return `no other node takes ${left} from ${nodes.join(", ")}: one must have its instance and pass its checks`;
       const drain = listDrains(state).find(({ node }) => nodes.includes(node));
       if (drain && !reported.has(drain.node + drain.address)) {
         reported.add(drain.node + drain.address);
@@ -192,23 +224,29 @@ function viewsOf(state: ClusterState, id: ResourceId) {
   return currentView(buildSchedulerInput(state, Date.now())).resources.filter((each) => each.id === id);
 }
 
-function withRestrictions(configuration: Configuration, restrictions: readonly Restriction[]): Configuration {
+function withRestrictions(
+  configuration: Configuration,
+  restrictions: readonly Restriction[],
+  allNodes: readonly NodeName[],
+): Configuration {
   const temporary = restrictions
-    .flatMap(({ kind, resources, nodes }) =>
-      resources.flatMap((resource) => nodes.map((node) => ({ kind, resource, node }))),
-    )
+    .flatMap(({ kind, resources, nodes }) => {
+      const scored = kind === "ban" ? nodes : allNodes.filter((node) => !nodes.includes(node));
+      return resources.flatMap((resource) => scored.map((node) => ({ kind, resource, node })));
+    })
     .filter(({ resource }) => configuration.resources.some(({ id }) => id === resource))
     .map(({ kind, resource, node }, index) => ({
       kind: "location" as const,
       id: `${TEMPORARY}${index + 1}`,
       resource,
       node,
-      ...(kind === "ban" ? { score: -INFINITY, discovery: "never" as const } : { score: AVOID }),
+      ...(kind === "ban" ? { score: -INFINITY, discovery: "never" as const } : { score: PREFERENCE }),
     }));
   const lasting = configuration.constraints.filter(({ id }) => !id.startsWith(TEMPORARY));
   return { ...configuration, constraints: [...lasting, ...temporary] };
 }
 
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+/** Like `Promise.all`, but rejects only after every task has ended. */
+export async function completeAll(tasks: readonly Promise<unknown>[]): Promise<void> {
+  for (const result of await Promise.allSettled(tasks)) if (result.status === "rejected") throw result.reason;
 }

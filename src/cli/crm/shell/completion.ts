@@ -6,8 +6,9 @@
  * candidates and never causes an error.
  */
 
-import { allResources } from "../../../core/cib/configuration.js";
 import { definedNames } from "../../../core/cib/options/attribute-sets.js";
+import { resourceNames } from "../../../core/cib/resource-names.js";
+import { listSetups } from "../../../core/cib/setups.js";
 import { sortedNames } from "../../../core/model/names.js";
 import { isPrintable } from "../../../core/model/printable.js";
 import { splitStatements } from "../../../formats/crm/lexer.js";
@@ -129,7 +130,9 @@ async function candidatesByName(
     case "nodes":
       return source.nodes;
     case "rsc":
-      return allResources(source.configuration).map(({ id }) => id);
+      return resourceNames(source.configuration);
+    case "setup":
+      return listSetups(source.configuration).map(({ name }) => name);
     case "server":
       return source.servers();
     case "backend":

@@ -15,6 +15,7 @@ import {
   propertyNames,
   RESOURCE_META,
 } from "../../../core/cib/options/registry.js";
+import { resourceNames } from "../../../core/cib/resource-names.js";
 import type { CompletionSource } from "./completion-source.js";
 
 interface PartialStatement {
@@ -75,9 +76,10 @@ const COMPLETERS: Readonly<Record<string, (statement: PartialStatement) => Candi
   show: ({ words, names }) => [
     ...(words.length === 0 ? ["xml", "yaml", "changed"] : []),
     ...objectIdCandidates(names),
+    ...resourceNames(names.configuration),
     ...names.nodes,
   ],
-  edit: ({ names }) => objectIdCandidates(names),
+  edit: ({ names }) => [...objectIdCandidates(names), ...resourceNames(names.configuration)],
   "validate-all": ({ names }) => resourceIdCandidates(names),
   "default-timeouts": ({ names }) => resourceIdCandidates(names),
   load: ({ words, word, names }) => (words.length === 0 ? ["update", "replace", "push", "xml"] : names.files(word)),

@@ -116,7 +116,8 @@ function withChild(
  * A version that the caller has raised is kept.
  */
 export function withNextVersion(after: XmlElement, before: XmlElement): XmlElement {
-  const [old, given] = [versionOf(before.attributes), versionOf(after.attributes)];
+  const old = versionOf(before.attributes);
+  const given = versionOf(after.attributes);
   if (given.epoch > old.epoch || (given.epoch === old.epoch && given.number > old.number)) return after;
   const [oldSection, newSection] = [before, after].map((cib) => printXml(childOf(cib, "configuration") ?? cib));
   const counters =

@@ -14,7 +14,7 @@ import { applyEdit } from "../../../core/cib/editing/edits.js";
 import { isSameVersion } from "../../../core/cib/revision.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import type { CibDocument } from "../../../formats/cib-xml/reader.js";
-import { problemText } from "../../../formats/common/problem.js";
+import { quoted } from "../../../formats/common/problem.js";
 import { withCommentsOf } from "../../../formats/xml/comments.js";
 import type { XmlElement } from "../../../formats/xml/element.js";
 import { printXml } from "../../../formats/xml/printer.js";
@@ -128,12 +128,12 @@ export class CibFile implements CibBackend {
   private async updateLocked(change: Change): Promise<void> {
     for (;;) {
       const text = await this.text();
-      const { warnings } = parseText(text, this.path, STRUCTURE_ONLY);
+      const original = parseText(text, this.path, STRUCTURE_ONLY);
       const before = rootOf(text);
       const after = change(before, () => parseText(text, this.path));
       refuseControlCharacters(after);
       if (printXml(after) === printXml(before)) return;
-      refuseNewWarnings(parseElement(after, STRUCTURE_ONLY).warnings.map(problemText), warnings.map(problemText));
+      refuseNewDanglingReferences(original, parseElement(after, STRUCTURE_ONLY));
       const result = withCommentsOf(rootOf(text, true), this.versioned(after, before));
       if (await this.store(printXml(result), text)) return;
     }
@@ -145,10 +145,10 @@ export class CibFile implements CibBackend {
 }
 
 /** The reader ignores dangling references with a warning, but Pacemaker does not let a change introduce one. */
-function refuseNewWarnings(after: readonly string[], before: readonly string[]): void {
-  const added = after.filter((warning) => warning.startsWith("unknown resource") && !before.includes(warning));
+function refuseNewDanglingReferences(before: CibDocument, after: CibDocument): void {
+  const added = after.unknownResources.filter((name) => !before.unknownResources.includes(name));
   if (added.length === 0) return;
-  const reasons = added.map((warning) => `a constraint refers to the ${warning.replace(/;.*/, "")}`);
+  const reasons = added.map((name) => `a constraint refers to the unknown resource ${quoted(name)}`);
   throw invalidConfiguration(reasons.join("\n"));
 }
 

@@ -1,13 +1,18 @@
 /**
  * Gathers the facts for a prediction (core/impact). The first prediction uses only the cluster state. The nodes are
- * asked for more only if a running service is affected, so a harmless change waits for no check.
+ * asked for more only if a running service is affected, or if a health check, a unit or a proxy is redefined.
  */
 
+import { EXPOSED_PATH_RC, PathAudit } from "../../../agents/path-audit.js";
+import { traitsOf } from "../../../core/cib/agent-traits.js";
+import { listPrivilegedPaths } from "../../../core/cib/privileged-paths.js";
 import { haproxyResources, serverStatesOf } from "../../../core/cib/server-states.js";
+import { listSetups } from "../../../core/cib/setups.js";
 import type { Change } from "../../../core/impact/change.js";
 import { type ProposedCheck, proposedChecks } from "../../../core/impact/checks.js";
 import type { Impact } from "../../../core/impact/consequence.js";
 import type { FailedCheck } from "../../../core/impact/forecast.js";
+import { proposedHealthChecks } from "../../../core/impact/health-checks.js";
 import { applyChanges, isInterruption, predictImpact } from "../../../core/impact/predict.js";
 import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
@@ -22,6 +27,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { stateWithFreshReadiness } from "../readiness.js";
 import type { SessionServices } from "../session-services.js";
 import { describeActivity, waitUntilQuiet } from "../wait-idle.js";
+import { type CheckNote, printCheckNotes } from "./check-notes.js";
 
 const SETTLE_TIMEOUT_MS: Millis = 10_000;
 
@@ -56,7 +62,7 @@ async function predict(session: SessionServices, initial: ClusterState, changes:
   const isUnplannedStop = impact.some(({ kind, severity }) => kind === "stop" && severity === "harmful");
   const startsSomething = impact.some(({ kind }) => ["move", "restart", "failed-check"].includes(kind));
   // Fencing is often urgent, and a check would wait for the very node that hangs.
-  const isUrgent = changes.some(({ kind }) => kind === "fence" || kind === "confirm-fenced");
+  const isUrgent = changes.some(({ kind }) => kind === "fence" || kind === "confirm-fenced" || kind === "force-quorum");
   if (!force && !isTool && !isUrgent && (isUnplannedStop || startsSomething)) {
     // The previous command of a script may still be starting something that this change relies on.
     if (isUnplannedStop && describeActivity(state) !== undefined)
@@ -65,21 +71,59 @@ async function predict(session: SessionServices, initial: ClusterState, changes:
     impact = predictImpact(state, changes, [], Date.now());
   }
   const changed = applyChanges(state, changes, Date.now());
-  if (!force && (dryRun || impact.some((each) => each.kind === "reload" || isInterruption(each)))) {
-    const failures = await runChecks(session, proposedChecks(state, changed, Date.now()));
-    if (failures.length > 0) impact = predictImpact(state, changes, failures, Date.now());
+  let exposures = await findExposedPaths(state, changed);
+  // A trial could run the very file that is refused.
+  if (!force && exposures.length === 0) {
+    const checksAll = dryRun || impact.some((each) => each.kind === "reload" || isInterruption(each));
+    const setupParts = listSetups(changed.revision.configuration).flatMap(({ resources }) => resources);
+    const isAlwaysTried = ({ operation: { agent, resource } }: ProposedCheck) =>
+      agent.class === "systemd" || traitsOf(agent).role === "proxy" || setupParts.some(({ id }) => id === resource);
+    const trials = await runChecks(session, [
+      ...proposedChecks(state, changed, Date.now()).filter((check) => checksAll || (!isTool && isAlwaysTried(check))),
+      ...proposedHealthChecks(state, changed, Date.now()),
+    ]);
+    exposures = trials.exposures;
+    if (trials.failures.length > 0) impact = predictImpact(state, changes, trials.failures, Date.now());
   }
-  return [...emptiedBackends(state, changed), ...impact];
+  return [...exposures, ...emptiedBackends(state, changed), ...impact];
+}
+
+/** Examines the new paths on this node. The agents of checks and proxies examine them on the other nodes. */
+async function findExposedPaths(before: ClusterState, after: ClusterState): Promise<Impact> {
+  const known = new Set(listPrivilegedPaths(before.revision.configuration).map(({ path }) => path));
+  const added = listPrivilegedPaths(after.revision.configuration).filter(({ path }) => !known.has(path));
+  if (added.length === 0) return [];
+  return (await new PathAudit().run(added)).map((reason) => exposedPath(before.self, reason));
+}
+
+function exposedPath(node: NodeName, reason: string): Impact[number] {
+  return { kind: "exposed-path", node, reason, severity: "dangerous" };
+}
+
+interface Trials {
+  readonly failures: readonly FailedCheck[];
+  readonly exposures: Impact;
 }
 
 /** Each node runs its checks one after the other. A check that cannot run or does not finish proves nothing. */
-async function runChecks(session: SessionServices, checks: readonly ProposedCheck[]): Promise<FailedCheck[]> {
+async function runChecks(session: SessionServices, checks: readonly ProposedCheck[]): Promise<Trials> {
+  const exposures: Impact[number][] = [];
+  const notes: CheckNote[] = [];
   const checkNode = async (name: string) => {
     const failures: FailedCheck[] = [];
-    for (const { node, operation } of checks.filter((check) => check.node === name)) {
+    for (const { node, operation, isHealthCheck } of checks.filter((check) => check.node === name)) {
       const result = await session.runForcedOperation({ kind: "check-resource", node, operation }).catch(ignoring());
-      if (!result || result.timedOut || PASSING_CODES.includes(result.rc)) continue;
+      if (!result || result.timedOut) continue;
+      if (operation.agent.provider === "quorate" && result.rc === EXPOSED_PATH_RC) {
+        exposures.push(exposedPath(node, result.reason));
+        continue;
+      }
+      if (operation.agent.class === "systemd" && result.rc === OcfRc.ok && result.reason)
+        notes.push({ node, text: result.reason });
+      const hasFailed = isHealthCheck ? result.rc === OcfRc.degraded : !PASSING_CODES.includes(result.rc);
+      if (!hasFailed) continue;
       failures.push({
+        ...(isHealthCheck && { isHealthCheck }),
         resource: primitiveId(operation.resource),
         node,
         reason: result.reason || describeExitCode(result.rc),
@@ -87,7 +131,9 @@ async function runChecks(session: SessionServices, checks: readonly ProposedChec
     }
     return failures;
   };
-  return (await Promise.all([...new Set(checks.map(({ node }) => node))].map(checkNode))).flat();
+  const failures = await Promise.all([...new Set(checks.map(({ node }) => node))].map(checkNode));
+  if (!session.options.isTool) printCheckNotes(session, notes);
+  return { failures: failures.flat(), exposures };
 }
 
 const PASSING_CODES: readonly number[] = [OcfRc.ok, OcfRc.degraded, OcfRc.unimplemented, OcfRc.notRunning];

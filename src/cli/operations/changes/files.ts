@@ -1,8 +1,14 @@
 /** Finds the copies of a file whose content a rollout would destroy, and prints how they differ. */
 
 import { fileState } from "../../../core/cib/file-status.js";
-import type { FileData, FileUpdate, ManagedFile } from "../../../core/cib/managed-files.js";
-import { findFile, NO_FILES, valuesOn } from "../../../core/cib/managed-files.js";
+import {
+  type FileData,
+  type FileUpdate,
+  findFile,
+  type ManagedFile,
+  NO_FILES,
+  valuesOn,
+} from "../../../core/cib/managed-files.js";
 import type { Impact, Severity } from "../../../core/impact/consequence.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";

@@ -1,5 +1,6 @@
 /** The last step of a change with `--wait`: compares the idle cluster with what the change asked for. */
-import { isStateless } from "../../../core/cib/agent-defaults.js";
+
+import { isStateless } from "../../../core/cib/agent-traits.js";
 import type { Change } from "../../../core/impact/change.js";
 import type { Consequence } from "../../../core/impact/consequence.js";
 import { schedulerInput } from "../../../core/impact/forecast.js";

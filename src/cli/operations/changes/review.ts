@@ -3,7 +3,7 @@
  * `Session.approve` is the only caller. See docs/internals/changes.md.
  */
 import type { Change } from "../../../core/impact/change.js";
-import { describeImpact, type Impact, type Severity } from "../../../core/impact/consequence.js";
+import { type Consequence, describeImpact, type Impact, type Severity } from "../../../core/impact/consequence.js";
 import { applyChanges } from "../../../core/impact/predict.js";
 import type { Request } from "../../../core/protocol/client-api.js";
 import { CommandEnded, unsafe } from "../../common/command-error.js";
@@ -11,6 +11,8 @@ import { ExitCode } from "../../common/exit-codes.js";
 import type { Confirmation } from "../pending-changes.js";
 import { reportDeclined, type SessionServices } from "../session-services.js";
 import { assess } from "./assessment.js";
+
+export const DRY_RUN_NOTE = "This was a dry run; nothing was changed.";
 
 export interface Proposal {
   readonly changes: readonly Change[];
@@ -50,11 +52,9 @@ export async function review(session: SessionServices, proposal: Proposal): Prom
   }
   if (dryRun) throw new CommandEnded(ExitCode.ok);
 
-  const stepDown = describeImpact(
-    news.filter((each) => each.kind === "unprotected" && each.protection.kind === "availability-mode"),
-  );
-  if (stepDown.length > 0 && !isInteractive && !yes && !force && !isTool)
-    throw unsafe([...stepDown, "nothing was changed; to accept this, run the command again with --yes"].join("\n"));
+  const unconfirmed = describeImpact(news.filter(needsConsent));
+  if (unconfirmed.length > 0 && !isInteractive && !yes && !force && !isTool)
+    throw unsafe([...unconfirmed, "nothing was changed; to accept this, run the command again with --yes"].join("\n"));
 
   const asksAboutImpact = isInteractive && harms.length > 0;
   if (confirmation || asksAboutImpact) {
@@ -64,6 +64,12 @@ export async function review(session: SessionServices, proposal: Proposal): Prom
   }
   if (!asksAboutImpact) for (const line of lines("dangerous", "harmful")) session.warn(line);
   return impact;
+}
+
+/** A script must accept these with `--yes`, because they are easy to cause by an omission. */
+function needsConsent(consequence: Consequence): boolean {
+  if (consequence.kind === "drop-address") return consequence.isInSetup;
+  return consequence.kind === "unprotected" && consequence.protection.kind === "availability-mode";
 }
 
 async function ask(session: SessionServices, { question, notice }: Confirmation): Promise<void> {
@@ -77,18 +83,23 @@ async function validate(session: SessionServices, changes: readonly Change[]): P
   for (const request of changes.filter(isForDc)) await session.validate(request);
 }
 
-async function printDryRun(session: SessionServices, { changes, isLive }: Proposal, impact: Impact): Promise<void> {
+async function printDryRun(
+  session: SessionServices,
+  { changes, isLive, confirmation }: Proposal,
+  impact: Impact,
+): Promise<void> {
   const section = (title: string, lines: readonly string[]) =>
     lines.length > 0 ? [title, ...lines.map((line) => `  ${line}`), ""] : [];
   const steps = changes.flatMap((change) => (change.kind === "local" ? change.description : []));
   const isLocal = steps.length === changes.length;
+  const differences = confirmation?.hasShownChanges ? [] : await configurationChanges(session, changes, isLive);
   session.print([
     ...steps.map((step) => `Would ${step}.`),
-    ...section("Changes to the configuration:", await configurationChanges(session, changes, isLive)),
+    ...section("Changes to the configuration:", differences),
     ...(isLive && !isLocal
       ? section("Impact:", impact.length > 0 ? describeImpact(impact) : ["no service is affected"])
       : []),
-    "This was a dry run; nothing was changed.",
+    DRY_RUN_NOTE,
   ]);
 }
 

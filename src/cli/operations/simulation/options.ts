@@ -1,8 +1,13 @@
 /** The options of `crm_simulate`, which `crm configure simulate` also uses. */
 
 import { usageError } from "../../common/command-error.js";
-import type { ParsedOptions, ProgramSpec } from "../../common/command-line.js";
-import { parseOptions, refuseUnsupportedOptions, VERSION_OPTION } from "../../common/command-line.js";
+import {
+  type ParsedOptions,
+  type ProgramSpec,
+  parseOptions,
+  refuseUnsupportedOptions,
+  VERSION_OPTION,
+} from "../../common/command-line.js";
 
 export type SimulateOptions = Readonly<ReturnType<typeof readSimulateOptions>>;
 

@@ -42,7 +42,8 @@ function parsePredicates(predicates: string): XPathStep["conditions"] {
 
 /** Whether the XPath selects the last element of `chain`, which is a path that starts at the root. */
 export function selects(xpath: XPath, chain: readonly CibElement[]): boolean {
-  const [lastStep, target] = [xpath.at(-1), chain.at(-1)];
+  const lastStep = xpath.at(-1);
+  const target = chain.at(-1);
   if (!lastStep || !target || !matchesStep(lastStep, target)) return false;
   // All positions at which the steps so far can end. Backtracking would be exponential in the number of `//` steps.
   let endPositions = [-1];

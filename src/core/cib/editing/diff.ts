@@ -1,19 +1,21 @@
 /** Describes the differences between two configurations, one line for each. Passwords are obscured. */
 import { formatDuration } from "../../model/duration.js";
 import { formatScore } from "../../model/score.js";
-import type {
-  Alert,
-  Configuration,
-  Constraint,
-  OperationConfig,
-  Options,
-  Primitive,
-  Resource,
-  Rule,
-  Template,
-  Values,
+import {
+  type Alert,
+  allResources,
+  type Configuration,
+  type Constraint,
+  formatAgent,
+  formatLevelTarget,
+  type OperationConfig,
+  type Options,
+  type Primitive,
+  type Resource,
+  type Rule,
+  type Template,
+  type Values,
 } from "../configuration.js";
-import { allResources, formatAgent, formatLevelTarget } from "../configuration.js";
 import { isPlain } from "../options/attribute-sets.js";
 import { isSecretName, OBSCURED } from "../passwords.js";
 
@@ -60,9 +62,10 @@ function diffEntries(before: LabelledValues, after: LabelledValues): string[] {
   return lines;
 }
 
-/** A changed password is reported, but its value is not. */
+/** A changed password is reported, but its value is not, even in a URL. */
 function displayValue(name: string, value: string): string {
-  return isSecretName(name.split(" ").at(-1) ?? "") ? OBSCURED : value;
+  if (isSecretName(name.split(" ").at(-1) ?? "")) return OBSCURED;
+  return value.replace(/(:\/\/[^\s/:]*:)[^\s/]+@/g, `$1${OBSCURED}@`);
 }
 
 function valueEntries(label: string, values: Values): LabelledValues {
@@ -104,7 +107,8 @@ function nodeEntries({ nodes }: Configuration, formatters: DiffFormatters): Labe
 // ---- resources ----
 
 function diffResources(before: Configuration, after: Configuration, formatters: DiffFormatters): string[] {
-  const [oldResources, newResources] = [resourcesById(before), resourcesById(after)];
+  const oldResources = resourcesById(before);
+  const newResources = resourcesById(after);
   const lines: string[] = [];
   for (const [id, resource] of oldResources)
     if (newResources.get(id)?.kind !== resource.kind) lines.push(`- ${describeResource(resource)}`);

@@ -5,8 +5,14 @@
  * Other fence devices lose its entry in their host lists and maps.
  */
 
-import type { Configuration, Constraint, Primitive, Template, Values } from "../configuration.js";
-import { allResources } from "../configuration.js";
+import {
+  allResources,
+  type Configuration,
+  type Constraint,
+  type Primitive,
+  type Template,
+  type Values,
+} from "../configuration.js";
 import { definedNames, mapSets, possibleValues } from "../options/attribute-sets.js";
 import { parseHostMap, parseHosts } from "../options/host-map.js";
 import { mapResources } from "./map-resources.js";

@@ -50,7 +50,8 @@ export function rewriteReferences(configuration: Configuration, rename: IdMapper
   };
 }
 
-function rewriteConstraint(constraint: Constraint, rename: IdMapper): Constraint | undefined {
+/** Returns undefined if the constraint loses a reference that it needs. */
+export function rewriteConstraint(constraint: Constraint, rename: IdMapper): Constraint | undefined {
   switch (constraint.kind) {
     case "location":
       return withFieldsIfDefined({ resource: rename(constraint.resource) }, constraint);

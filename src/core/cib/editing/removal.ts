@@ -68,7 +68,7 @@ export function filterSections(
   return { properties: filter("properties"), rscDefaults: filter("rscDefaults"), opDefaults: filter("opDefaults") };
 }
 
-function withoutEmptyLists(configuration: Configuration): Configuration {
+export function withoutEmptyLists(configuration: Configuration): Configuration {
   const { templates, tags, alerts, aclRoles, aclTargets, ...others } = configuration;
   return {
     ...others,

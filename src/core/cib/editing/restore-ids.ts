@@ -3,17 +3,18 @@
  * recipients) from the current configuration. Printing a configuration and loading it again then changes nothing.
  */
 import { mapValues } from "../../model/records.js";
-import type {
-  AttributeSet,
-  Configuration,
-  FencingLevel,
-  OperationConfig,
-  Options,
-  Primitive,
-  Resource,
-  Template,
+import {
+  type AttributeSet,
+  allResources,
+  type Configuration,
+  type FencingLevel,
+  formatLevelTarget,
+  type OperationConfig,
+  type Options,
+  type Primitive,
+  type Resource,
+  type Template,
 } from "../configuration.js";
-import { allResources, formatLevelTarget } from "../configuration.js";
 import { isPlain, OPTION_SECTIONS, type OptionSection } from "../options/attribute-sets.js";
 import { mapChildren } from "./map-resources.js";
 
@@ -111,7 +112,8 @@ export function isEquivalent(current: unknown, original: unknown): boolean {
   if (typeof current !== "object" || current === null || typeof original !== "object" || original === null)
     return current === original;
   if (Array.isArray(current) || Array.isArray(original)) return isEquivalentList(current, original);
-  const [currentFields, originalFields] = [withoutRedundancy(current), withoutRedundancy(original)];
+  const currentFields = withoutRedundancy(current);
+  const originalFields = withoutRedundancy(original);
   const keys = new Set([...Object.keys(currentFields), ...Object.keys(originalFields)]);
   return [...keys].every(
     (key) =>

@@ -108,7 +108,8 @@ function mergeList(
 }
 
 function keepsOrder(ids: readonly string[], baseIds: readonly string[]): boolean {
-  const [newIds, oldIds] = [new Set(ids), new Set(baseIds)];
+  const newIds = new Set(ids);
+  const oldIds = new Set(baseIds);
   const newOrder = ids.filter((id) => oldIds.has(id));
   const oldOrder = baseIds.filter((id) => newIds.has(id));
   return newOrder.join("\n") === oldOrder.join("\n");

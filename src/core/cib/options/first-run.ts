@@ -12,7 +12,8 @@ export function startDelayMs({ CRM_meta_start_delay: text }: Values): Millis {
 
 /** The time until the first run of a recurring operation. `start-delay` takes precedence over `interval-origin`. */
 export function firstRunDelayMs({ params, interval }: OperationSpec, wallNowMs: number): Millis {
-  const [delayMs, text] = [startDelayMs(params), params.CRM_meta_interval_origin];
+  const delayMs = startDelayMs(params);
+  const text = params.CRM_meta_interval_origin;
   if (delayMs > 0 || text === undefined) return delayMs;
   const origin = readOption(OPERATION_OPTIONS, { "interval-origin": text }, "interval-origin");
   return origin === undefined ? 0 : (((origin - wallNowMs) % interval) + interval) % interval;

@@ -11,6 +11,7 @@ import { parseRole, type Role } from "../../model/role.js";
 import { INFINITY, parseScore } from "../../model/score.js";
 import { parseTiming, TIMING_PROFILES, TIMING_SYNTAX } from "../../model/timing.js";
 import type { Values } from "../configuration.js";
+import { parseSetupOwner, SETUP_KINDS } from "../setup-owner.js";
 
 export type ValueKind =
   | { readonly kind: "boolean" }
@@ -24,6 +25,7 @@ export type ValueKind =
   | { readonly kind: "time" }
   | { readonly kind: "role" }
   | { readonly kind: "addresses" }
+  | { readonly kind: "setup" }
   | { readonly kind: "text" };
 
 /** The type of a parsed value. Durations are milliseconds. */
@@ -39,6 +41,7 @@ type ParsedValue<K extends ValueKind> = K extends { readonly values: readonly (i
       enum: string;
       role: Role;
       addresses: string;
+      setup: string;
       text: string;
     }[K["kind"]];
 
@@ -162,6 +165,8 @@ function parseValue(valueKind: ValueKind, text: string): ParsedValue<ValueKind> 
       return parseRole(text);
     case "addresses":
       return text.split(/[\s,]+/).every(isHostAddressText) ? text : undefined;
+    case "setup":
+      return parseSetupOwner(text) && text;
     case "text":
       return text;
     default:
@@ -205,6 +210,8 @@ export function describeExpected(valueKind: ValueKind): string {
       return `one of ${ROLES.join(", ")}`;
     case "addresses":
       return "IP addresses, separated by spaces or commas";
+    case "setup":
+      return `KIND:NAME, where KIND is one of ${SETUP_KINDS.join(", ")}`;
     case "text":
       return "text";
   }

@@ -12,14 +12,15 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import { nearestName } from "../../model/nearest-name.js";
 import { getOwn } from "../../model/records.js";
 import type { Values } from "../configuration.js";
-import type {
-  MembershipConfig,
-  MembershipNode,
-  QuorumOptions,
-  TieBreaker,
-  WitnessOptions,
+import {
+  DEFAULT_QUORUM,
+  ETCD_WITNESS,
+  type MembershipConfig,
+  type MembershipNode,
+  type QuorumOptions,
+  type TieBreaker,
+  type WitnessOptions,
 } from "../membership-config.js";
-import { DEFAULT_QUORUM, ETCD_WITNESS } from "../membership-config.js";
 
 /** The description of each option, for help and the option reference. Each ends with its default in parentheses. */
 export const QUORUM_OPTIONS = {

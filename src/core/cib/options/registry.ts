@@ -8,15 +8,16 @@
  */
 
 import type { Configuration, Values } from "../configuration.js";
+import { SETUP_META } from "../setup-owner.js";
 import { LIMITS } from "../validation/limits.js";
 import { effectiveValues } from "./attribute-sets.js";
-import type { OptionTraits, ValueKind } from "./option.js";
 import {
   BOOLEAN,
   COUNT,
   configuredValue,
   DURATION,
   findOption,
+  type OptionTraits,
   oneOf,
   optionNames,
   ROLE,
@@ -24,6 +25,7 @@ import {
   SCORE,
   TEXT,
   TIMEOUT,
+  type ValueKind,
 } from "./option.js";
 
 function option<Name extends string, const Kind extends ValueKind, Default extends string>(
@@ -422,6 +424,13 @@ export const RESOURCE_META = [
     "",
     "Marks a fence device that must unfence a node (restore its access to storage, for example) before the node runs resources.",
   ),
+  option(
+    SETUP_META,
+    { kind: "setup" },
+    "",
+    "The set-up that the resource belongs to. crm setup sets it. It is not inherited.",
+    { ignoresRules: true },
+  ),
   option("remote-node", TEXT, "", "Name of the guest node that this resource provides."),
   option("container", TEXT, "", "The resource, such as a virtual machine, inside which this resource runs."),
   option(
@@ -530,7 +539,13 @@ export const OPERATION_NAMES: readonly string[] = [
 
 /** Options of an operation other than its name and interval. Most can also be set in `op_defaults`. */
 export const OPERATION_OPTIONS = [
-  option("timeout", TIMEOUT, "20s", "Time after which the agent is killed and the operation fails.", DELEGABLE),
+  option(
+    "timeout",
+    TIMEOUT,
+    "20s",
+    "Time after which the agent is killed and the operation fails. A systemd unit first gets its own timeouts.",
+    DELEGABLE,
+  ),
   option(
     "on-fail",
     oneOf("ignore", "block", "stop", "restart", "standby", "fence", "demote"),

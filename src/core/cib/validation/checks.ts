@@ -1,6 +1,7 @@
 /** Validates health checks, so that a typo is refused instead of failing the check on every node. */
 
-import { checkMetaName, parseCheck } from "../check-settings.js";
+import { parseBoolean } from "../../model/boolean.js";
+import { checkMetaName, parseCheck, passwordOrigin } from "../check-settings.js";
 import { type ConfiguredCheck, findCheck } from "../checks.js";
 import type { Configuration, Primitive, Values } from "../configuration.js";
 import { primitiveValues } from "../options/attribute-sets.js";
@@ -9,6 +10,9 @@ import { SECRET_PLACEHOLDER } from "../secret-values.js";
 import type { Issues } from "./issue.js";
 import { resourcesWithPaths } from "./resource-paths.js";
 
+const LOOPBACK = /^(localhost|127\.[\d.]+|\[::1\])$/;
+const FIRST_UNPRIVILEGED_PORT = 1024;
+
 export function checkHealthChecks(issues: Issues, configuration: Configuration): void {
   for (const { resource, path } of resourcesWithPaths(configuration)) {
     if (resource.kind !== "primitive") continue;
@@ -16,11 +20,25 @@ export function checkHealthChecks(issues: Issues, configuration: Configuration):
     const stray = Object.keys(primitiveValues(resource, configuration).meta).find((name) => /^check(-|$)/.test(name));
     if (check?.owner === "resource") checkResourceCheck(issues, path, check);
     else if (check) checkAgent(issues, path, resource, check);
+    if (check) warnOfExposedPassword(issues, path, check);
     if (stray && check?.owner !== "resource") {
       const remedy = check ? "set the parameters of the agent instead" : "set the meta-attribute check too";
       issues.warning([...path, "meta", stray], `${stray} has no effect: ${remedy}`);
     }
   }
+}
+
+function warnOfExposedPassword(issues: Issues, path: Path, { id, owner, params }: ConfiguredCheck): void {
+  const origin = passwordOrigin(params);
+  if (origin === undefined || params.user) return;
+  const { protocol, hostname, port } = new URL(origin);
+  const isVerified = protocol === "https:" && parseBoolean(params.verify ?? "") !== false;
+  if (isVerified || !LOOPBACK.test(hostname) || Number(port) < FIRST_UNPRIVILEGED_PORT) return;
+  const name = owner === "resource" ? checkMetaName("user") : "user";
+  issues.warning(
+    path,
+    `${id} sends its password to any user who listens on port ${port}: set ${name} to the service's user`,
+  );
 }
 
 function checkResourceCheck(issues: Issues, path: Path, { id, params, monitorMs }: ConfiguredCheck): void {

@@ -4,19 +4,20 @@ import { assertNever } from "../../model/invariant.js";
 import { isNodeName, type NodeName, type ResourceId } from "../../model/names.js";
 import { nearestName } from "../../model/nearest-name.js";
 import { patternError } from "../../model/pattern.js";
-import type {
-  Configuration,
-  Constraint,
-  FencingLevel,
-  LocationConstraint,
-  LocationRuleConstraint,
-  OrderConstraint,
-  OrderSetConstraint,
-  Resource,
-  ResourceSet,
-  TicketConstraint,
+import {
+  allResources,
+  type Configuration,
+  type Constraint,
+  type FencingLevel,
+  formatLevelTarget,
+  type LocationConstraint,
+  type LocationRuleConstraint,
+  type OrderConstraint,
+  type OrderSetConstraint,
+  type Resource,
+  type ResourceSet,
+  type TicketConstraint,
 } from "../configuration.js";
-import { allResources, formatLevelTarget } from "../configuration.js";
 import { expiryTime } from "../constraint-expiry.js";
 import type { Path } from "../path.js";
 import { type Issues, quoteInput, reportUnknownName, warnOfUnknownNode } from "./issue.js";

@@ -4,8 +4,13 @@
  */
 import type { ResourceId } from "../../model/names.js";
 import { INFINITY } from "../../model/score.js";
-import type { ColocationSetConstraint, Configuration, Constraint, OrderSetConstraint } from "../configuration.js";
-import { allResources } from "../configuration.js";
+import {
+  allResources,
+  type ColocationSetConstraint,
+  type Configuration,
+  type Constraint,
+  type OrderSetConstraint,
+} from "../configuration.js";
 import { adjacentPairs, dependentsIn, firstInOrder, lastInOrder, primariesIn } from "../resource-set.js";
 import type { KnownNames } from "./constraints.js";
 import { type Edge, findCycle } from "./find-cycle.js";
@@ -91,7 +96,8 @@ function colocationEdges(constraint: Constraint, known: KnownNames): readonly Ed
 
 /** A group member or cloned resource is represented by its top-level resource. */
 function colocationEdge(id: string, dependent: ResourceId, primary: ResourceId, known: KnownNames): readonly Edge[] {
-  const [from, to] = [known.topLevel.get(dependent), known.topLevel.get(primary)];
+  const from = known.topLevel.get(dependent);
+  const to = known.topLevel.get(primary);
   return from === undefined || to === undefined || from === to ? [] : [{ from, to, id }];
 }
 

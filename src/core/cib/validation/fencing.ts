@@ -1,9 +1,17 @@
 /** Checks that the cluster can provide what each resource `requires`: a lease or fencing. */
 
-import { ADDRESS_AGENTS, implementsLease, isRoutedAddress, LEASE_AGENTS } from "../address-agents.js";
 import { defaultRequires } from "../agent-defaults.js";
-import type { AgentName, Configuration, Options, Primitive, Resource } from "../configuration.js";
-import { childResources, formatAgent, primitivesOf } from "../configuration.js";
+import { implementsLease, isAddressAgent, isRoutedAddress, leaseAgents } from "../agent-traits.js";
+import {
+  type AgentName,
+  type Configuration,
+  childResources,
+  formatAgent,
+  type Options,
+  type Primitive,
+  primitivesOf,
+  type Resource,
+} from "../configuration.js";
 import { effectiveValues, inPrecedenceOrder } from "../options/attribute-sets.js";
 import { readOption } from "../options/option.js";
 import { CLUSTER_PROPERTIES, usesWatchdogFencing } from "../options/registry.js";
@@ -39,7 +47,7 @@ function checkLease(issues: Issues, { primitive, candidates }: Requirement): voi
   issues.error(
     lease.path,
     `requires=lease cannot apply to ${primitive.id}, because a lease does not stop ${formatAgent(primitive.agent)}; ` +
-      `set it only on ${LEASE_AGENTS.join(" and ")} resources`,
+      `set it only on ${leaseAgents().join(" and ")} resources`,
   );
 }
 
@@ -93,7 +101,7 @@ function listIds(resources: readonly { readonly id: string }[]): string {
 /** Says how a resource that needs fencing could run without a device, in a cluster that has a majority. */
 export function alternativeToDevice({ id, agent }: { readonly id: string; readonly agent: AgentName }): string {
   if (implementsLease(agent)) return `or protect ${id} with a lease: crm resource meta ${id} set requires lease`;
-  if (ADDRESS_AGENTS.includes(agent.type))
+  if (isAddressAgent(agent))
     return `or change the agent of ${id} to ocf:quorate:vip, which a lease protects: crm configure edit ${id}`;
   return `or, if ${id} may run on two nodes at once: crm resource meta ${id} set requires quorum`;
 }

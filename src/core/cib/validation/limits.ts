@@ -114,7 +114,8 @@ function checkResources(check: LimitCheck, configuration: Configuration, nodeCou
   const templateBytes = new Map(templates.map((template) => [template.id, estimateBytes(template)]));
   for (const { id, operations } of templates)
     check(["templates", id], `operations in ${id}`, operations.length, LIMITS.operations);
-  let [instances, expandedBytes] = [0, 0];
+  let instances = 0;
+  let expandedBytes = 0;
   for (const resource of resources) {
     const path = ["resources", resource.id];
     const count = instanceCount(resource, nodeCount);

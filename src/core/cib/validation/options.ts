@@ -8,8 +8,14 @@
 import { isPrintable } from "../../model/printable.js";
 import type { Values } from "../configuration.js";
 import { translateOption } from "../legacy/options.js";
-import type { OptionSpec, ValueKind } from "../options/option.js";
-import { checkValue, findOption, isDefaultValue, optionNames } from "../options/option.js";
+import {
+  checkValue,
+  findOption,
+  isDefaultValue,
+  type OptionSpec,
+  optionNames,
+  type ValueKind,
+} from "../options/option.js";
 import type { Path } from "../path.js";
 import { type Issues, likelyName, quoteInput, reportUnknownName } from "./issue.js";
 import { LIMITS, utf8Length } from "./limits.js";

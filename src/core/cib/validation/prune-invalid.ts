@@ -3,16 +3,18 @@
  * smallest element that an error refers to (an option, operation, resource or constraint). Later passes remove the
  * elements that depended on it.
  */
-import type {
-  Configuration,
-  NodeConfig,
-  OperationConfig,
-  Options,
-  Primitive,
-  Resource,
-  Template,
+import {
+  allResources,
+  type Configuration,
+  EMPTY_CONFIGURATION,
+  formatLevelTarget,
+  type NodeConfig,
+  type OperationConfig,
+  type Options,
+  type Primitive,
+  type Resource,
+  type Template,
 } from "../configuration.js";
-import { allResources, EMPTY_CONFIGURATION, formatLevelTarget } from "../configuration.js";
 import { isPlain, mapSets } from "../options/attribute-sets.js";
 import { applyValueChanges } from "../options/changes.js";
 import { formatPath, type Path } from "../path.js";

@@ -6,18 +6,19 @@
 import { isValidDuration, MAX_DURATION_DAYS, parseDuration } from "../../model/duration.js";
 import { assertNever } from "../../model/invariant.js";
 import { LOOPBACK_PROBLEM } from "../address-agents.js";
-import type {
-  AgentName,
-  Clone,
-  Group,
-  OperationConfig,
-  Primitive,
-  Resource,
-  Rule,
-  Template,
-  Values,
+import {
+  type AgentName,
+  type Clone,
+  formatAgent,
+  type Group,
+  isInitScriptPath,
+  type OperationConfig,
+  type Primitive,
+  type Resource,
+  type Rule,
+  type Template,
+  type Values,
 } from "../configuration.js";
-import { formatAgent, isInitScriptPath } from "../configuration.js";
 import { effectiveValues } from "../options/attribute-sets.js";
 import { parseHosts } from "../options/host-map.js";
 import { FENCE_DEVICE_PARAMS, OPERATION_NAMES, OPERATION_OPTIONS } from "../options/registry.js";

@@ -4,6 +4,8 @@
  * The scheduler stops it on one node. The other announces it as soon as that stop is recorded as pending, and again
  * when it is done. The stop is delayed, so that the neighbours have switched before the address disappears.
  */
+
+import { addsAddress } from "../../cib/address-operations.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import type { NodeStatus, OperationRecord } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
@@ -16,8 +18,7 @@ const STOP_DELAY_MS: Millis = 300;
 /** Tells the agent that the peer may hold the address too, and asks it to delay the stop if the peer does. */
 export function withDuplicateHints(state: NodeState, spec: OperationSpec): OperationSpec {
   if (state.availability.twoNode?.addresses[spec.resource] === undefined) return spec;
-  if (["start", "migrate_from"].includes(spec.operation))
-    return { ...spec, params: { ...spec.params, CRM_meta_availability: "true" } };
+  if (addsAddress(spec)) return { ...spec, params: { ...spec.params, CRM_meta_availability: "true" } };
   if (spec.operation !== "stop" || holding(peerStatus(state), spec.resource) !== "holds") return spec;
   if (holding(state.status.nodes[state.settings.self], spec.resource) !== "stopping") return spec;
   return { ...spec, params: { ...spec.params, CRM_meta_stop_delay: String(STOP_DELAY_MS) } };

@@ -6,7 +6,9 @@
  *
  * Never: an address is renewed after its lifetime has ended, because a renewal would add it again.
  */
-import { implementsLease } from "../../cib/address-agents.js";
+
+import { addsAddress } from "../../cib/address-operations.js";
+import { implementsLease } from "../../cib/agent-traits.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
@@ -44,9 +46,7 @@ export function renewLifetimes(context: StepContext): void {
 }
 
 function isBeingAdded({ executor }: NodeState, resource: ResourceId): boolean {
-  return Object.values(executor.execution.calls).some(
-    ({ spec }) => spec.resource === resource && ["start", "migrate_from"].includes(spec.operation),
-  );
+  return Object.values(executor.execution.calls).some(({ spec }) => spec.resource === resource && addsAddress(spec));
 }
 
 function renew(context: StepContext, resource: ResourceId, current: Lifetime | undefined): Lifetime {

@@ -13,20 +13,26 @@
  */
 
 import { findAddressConflicts } from "../../cib/address-conflicts.js";
-import type { Configuration } from "../../cib/configuration.js";
+import { type Configuration, primitivesOf } from "../../cib/configuration.js";
 import type { Credentials } from "../../cib/credentials.js";
 import { newestFeatureUsed } from "../../cib/feature-level.js";
 import { isEmptyVersion } from "../../cib/history.js";
 import type { ManagedFiles } from "../../cib/managed-files.js";
-import type { MembershipConfig } from "../../cib/membership-config.js";
-import type { PendingChange, Revision, SecretValues } from "../../cib/revision.js";
-import { formatVersion } from "../../cib/revision.js";
+import { confirmedOffNodes, type MembershipConfig } from "../../cib/membership-config.js";
+import {
+  type AppliedFile,
+  formatVersion,
+  type PendingChange,
+  type Revision,
+  type SecretValues,
+} from "../../cib/revision.js";
 import { referencedSecrets } from "../../cib/secret-values.js";
 import { isError, validateChange } from "../../cib/validation/validate.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
+import { pick } from "../../model/records.js";
 import type { Refusal } from "../../model/refusal.js";
 import { steadyTiming, type Timing } from "../../model/timing.js";
 import { cause, traceCause } from "../../model/trace.js";
@@ -42,6 +48,9 @@ import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { driveFencer } from "../fencer/dispatch.js";
 import { journalRevision } from "../journal/replication.js";
 import { awaitsProbes, newLeaseError } from "../leases/new-leases.js";
+import { hasJustStartedListening } from "../peers/discovery.js";
+import { isOverruled } from "../peers/generations.js";
+import { mismatchReports } from "../peers/mismatches.js";
 import { isWitnessUpToDate } from "../quorum/witness-client.js";
 import { changeStatus, replicate } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
@@ -51,6 +60,8 @@ import type { StepContext } from "./state.js";
 import { setConfigDcState } from "./writer.js";
 
 const PENDING_COMMENT = "prepare a change of protection";
+/** A new generation skips this many numbers, so that people can tell its revisions from those that it supersedes. */
+const GENERATION_GAP = 1000;
 
 /** The content of a revision, before the DC assigns its version. */
 export interface RevisionDraft {
@@ -64,6 +75,8 @@ export interface RevisionDraft {
   readonly credentials?: Credentials | undefined;
   /** Defaults to the current managed files. */
   readonly files?: ManagedFiles | undefined;
+  /** Defaults to the current record. */
+  readonly applied?: AppliedFile | undefined;
   /** The new membership configuration, if the revision changes it. */
   readonly membership?: MembershipConfig | undefined;
   /** The previous membership configuration, in the joint revision of a change (see `Revision`). */
@@ -71,6 +84,8 @@ export interface RevisionDraft {
   /** Defaults to the current timing. */
   readonly timing?: Timing | undefined;
   readonly pending?: PendingChange;
+  /** Set by forced quorum. Defaults to the current generation. */
+  readonly generation?: number;
 }
 
 /** Returns the reason why no new change may be written now, or undefined. */
@@ -88,6 +103,7 @@ export function findChangeObstacle(context: StepContext, configuration?: Configu
   const current = context.dc.replication.revision;
   const { membershipConfig } = context.state;
   if (!obstacle || current.pending || current.previousMembership || !isWritingAlone(context)) return obstacle;
+  if (isOverruled(context.state) || confirmedOffNodes(membershipConfig).includes(context.self)) return obstacle;
   // A notice from the peer can bring a revision that every revision of this view would be older than.
   if (current.version.epoch > context.dc.view.id.epoch) return obstacle;
   if (!isAvailabilityMode(current.configuration, membershipConfig)) return obstacle;
@@ -109,22 +125,29 @@ function isWritingAlone({ dc, state }: StepContext): boolean {
  * The version and ancestry of the revision that follows `parent`. Both nodes of a pair may be alone in views of the same
  * epoch, so the one with the lower id then uses odd numbers, and the other even ones.
  */
-function nextVersion(context: StepContext, parent: Revision): Pick<Revision, "version" | "parent" | "forkedFrom"> {
+function nextVersion(
+  context: StepContext,
+  parent: Revision,
+  generation?: number,
+): Pick<Revision, "version" | "parent" | "forkedFrom"> {
   const { epoch } = context.dc.view.id;
   const number = Math.max(parent.version.number, context.dc.config.lastProposed) + 1;
-  if (!isWritingAlone(context)) return { version: { epoch, number }, parent: parent.version };
+  if (generation) return { version: { generation, epoch, number: number + GENERATION_GAP }, parent: parent.version };
+  const inherited = pick(parent.version, "generation");
+  if (!isWritingAlone(context)) return { version: { ...inherited, epoch, number }, parent: parent.version };
   const { nodeIds } = context.state;
   const parity = Number(nodeIds[context.self] === Math.min(...Object.values(nodeIds)));
   return {
-    version: { epoch, number: number % 2 === parity ? number : number + 1 },
+    version: { ...inherited, epoch, number: number % 2 === parity ? number : number + 1 },
     parent: parent.version,
     forkedFrom: parent.forkedFrom ?? parent.version,
   };
 }
 
-/** Whether the DC is busy with a change that will end without an administrator, so that requests can wait for it. */
+/** Whether the DC is busy with something that will end without an administrator, so that requests can wait for it. */
 export function isWriting(context: StepContext): boolean {
   const { config, replication } = context.dc;
+  if (hasJustStartedListening(context.state)) return true;
   return config.writing || (replication.revision.pending !== undefined && !findCompletionObstacle(context));
 }
 
@@ -137,7 +160,16 @@ function findQuorumObstacle(context: StepContext): string | undefined {
   if (!isQuorate(context.state)) {
     const { status } = context.state;
     const quorumNote = currentQuorum(context.state)?.note ?? publicText`not evaluated yet`;
-    return `this partition has no quorum (${describeMissingVotes({ membership: membershipConfig, view: context.dc.view, status, quorumNote })})`;
+    const partition = {
+      self: context.self,
+      membership: membershipConfig,
+      revision: context.dc.replication.revision,
+      view: context.dc.view,
+      mismatches: mismatchReports(context.state),
+      status,
+      quorumNote,
+    };
+    return `this partition has no quorum (${describeMissingVotes(partition)})`;
   }
   const { configuration, previousMembership } = context.dc.replication.revision;
   // In this mode nothing fences the peer, so the obstacle lasts until an administrator acts.
@@ -183,13 +215,14 @@ export function proposeChange(
   message: string,
 ): void {
   const current = context.dc.replication.revision;
-  const { comment, configuration, files, requestId, author } = draft;
+  const { comment, configuration, files, applied, requestId, author } = draft;
   const secrets = selectSecrets(context, draft);
   const pending = {
     comment,
     configuration,
     ...(secrets && { secrets }),
     ...(files && files !== current.files && { files }),
+    ...(applied && { applied }),
   };
   const first = changesProtection(currentSchedulerInput(context), configuration)
     ? { ...unchangedContent(current), requestId, author, comment: PENDING_COMMENT, pending }
@@ -258,16 +291,18 @@ export function proposeRevision(
     membership = currentMembershipConfig(context.state),
     previousMembership,
     requestId,
+    generation,
     secrets: _secrets,
     credentials = context.dc.replication.revision.credentials,
     timing = context.dc.replication.revision.timing ?? steadyTiming(context.state.fileTokenMs),
     files = context.dc.replication.revision.files,
+    applied = context.dc.replication.revision.applied,
     ...content
   } = draft;
   const secrets = selectSecrets(context, draft);
-  const feature = newestFeatureUsed({ ...draft, timing, files }, context.state.settings.features);
+  const feature = newestFeatureUsed({ ...draft, timing, files, applied }, context.state.settings.features);
   const revision: Revision = {
-    ...nextVersion(context, context.dc.replication.revision),
+    ...nextVersion(context, context.dc.replication.revision, generation),
     membership,
     ...(previousMembership ? { previousMembership } : {}),
     ...(requestId ? { requestId } : {}),
@@ -276,6 +311,7 @@ export function proposeRevision(
     ...(credentials ? { credentials } : {}),
     timing,
     ...(files ? { files } : {}),
+    ...(applied ? { applied } : {}),
     ...(feature ? { featureLevel: feature.level } : {}),
     time: context.now.wall,
   };
@@ -456,7 +492,8 @@ export function activateRevision(context: StepContext, revision: Revision): void
     previousMembership.quorum.twoNode !== revision.membership?.quorum.twoNode;
   setConfigDcState(context, { writing: false });
   setCommittedRevision(context, revision);
-  if (!revision.pending) journalRevision(context, revision);
+  if (!revision.pending)
+    journalRevision(context, revision, false, deletedPrimitives(configuration, revision.configuration));
   if (revision.configuration === configuration && revision.secrets === secrets && !isTwoNodeSwitched) return;
   driveFencer(context, { kind: "changed" });
   clearOperationBackoff(context);
@@ -474,4 +511,15 @@ export function activateRevision(context: StepContext, revision: Revision): void
 export function markWriteInDoubt(context: StepContext, node: NodeName): void {
   if (!context.dc.config.membersWithUncertainWrites.includes(node))
     setConfigDcState(context, { membersWithUncertainWrites: [...context.dc.config.membersWithUncertainWrites, node] });
+}
+
+/** Bounds the size of a journal entry. */
+const MAX_RECORDED_DELETIONS = 50;
+
+function deletedPrimitives(before: Configuration, after: Configuration): string[] {
+  const idsOf = ({ resources }: Configuration) => resources.flatMap(primitivesOf).map(({ id }) => id);
+  const kept = new Set(idsOf(after));
+  return idsOf(before)
+    .filter((id) => !kept.has(id))
+    .slice(0, MAX_RECORDED_DELETIONS);
 }

@@ -1,11 +1,11 @@
 /**
  * The DC creates, revokes and redeems join tokens, and accepts requests to rotate the key.
  *
- * Each change is a revision. A token's use is recorded in the same revision that adds the node, so neither concurrent
- * joins nor a change of DC can exceed its limit.
+ * Each change is a revision. A token's use is committed before the machine gets the key, so neither concurrent joins nor
+ * a change of DC can exceed its limit. admissions.ts continues the join.
  */
 
-import { type Credentials, type JoinTokenInfo, withRotationRequested } from "../../cib/credentials.js";
+import { type Credentials, type JoinTokenInfo, withAdmission, withRotationRequested } from "../../cib/credentials.js";
 import { credentialsOf } from "../../cib/revision.js";
 import {
   admitNode,
@@ -14,17 +14,19 @@ import {
   MAX_TOKENS,
   NEW_TOKEN_HINT,
   unexpiredTokens,
+  withoutExpired,
 } from "../../joining/admission.js";
 import { memberNames } from "../../membership/view.js";
 import { formatDuration } from "../../model/duration.js";
 import type { Refusal } from "../../model/refusal.js";
-import { cause, traceCause } from "../../model/trace.js";
+import { traceCause } from "../../model/trace.js";
 import type { CredentialChange, QueuedRequest, RequestOf } from "../../protocol/client-api.js";
 import { currentMembershipConfig, newestRevision } from "../context/queries.js";
 import { findWriteObstacle, proposeRevision, type RevisionDraft } from "./commit.js";
-import { advanceRotation, type CredentialUpdate, offlineParticipants } from "./key-rotation.js";
-import { changeMembership } from "./reconfiguration.js";
+import { advanceRotation, offlineParticipants } from "./key-rotation.js";
+import { planMembershipChange } from "./reconfiguration.js";
 import type { StepContext } from "./state.js";
+import { setConfigState } from "./writer.js";
 
 type CredentialChangeOf<Kind> = Extract<CredentialChange, { kind: Kind }>;
 
@@ -40,14 +42,10 @@ export function changeCredentials(
   if (change.kind === "redeem-token") {
     const admission = admitNode(currentMembershipConfig(context.state), change);
     if (admission.kind === "refused") return { code: admission.code, message: admission.message };
-    if (admission.kind === "new") {
-      return changeMembership(
-        context,
-        queued,
-        { kind: "change-membership", edits: admission.edits, force: false, comment },
-        credentials,
-      );
-    }
+    const plan = admission.kind === "new" && planMembershipChange(context, admission.edits, false);
+    if (plan && "code" in plan) return plan;
+    // A repeated join gets the full time again.
+    if (context.state.config.awaitedJoin?.node === change.node) setConfigState(context, { awaitedJoin: undefined });
   }
   const client = { node: queued.from, id: queued.id };
   const draft = { ...buildDraft(context, queued.author, comment, credentials), requestId: queued.request.attempt?.id };
@@ -57,7 +55,7 @@ export function changeCredentials(
 
 function applyCredentialChange(context: StepContext, author: string, change: CredentialChange): Credentials | Refusal {
   const stored = credentialsOf(context.dc.replication.revision);
-  const credentials = { ...stored, tokens: unexpiredTokens(stored.tokens, context.now.wall) };
+  const credentials = withoutExpired(stored, context.now.wall);
   switch (change.kind) {
     case "create-token":
       return createToken(credentials, change, author, context.now.wall);
@@ -110,7 +108,7 @@ function revokeToken(credentials: Credentials, { id }: CredentialChangeOf<"revok
 function redeemToken(
   context: StepContext,
   credentials: Credentials,
-  { id, node }: CredentialChangeOf<"redeem-token">,
+  { id, node, addresses }: CredentialChangeOf<"redeem-token">,
 ): Credentials | Refusal {
   const denied = (reason: string): Refusal => ({
     code: "not-permitted",
@@ -122,11 +120,14 @@ function redeemToken(
     const message = `${node} is already a running member of this cluster: if this is another machine, change its host name`;
     return { code: "already-exists", message };
   }
-  if (token.pending.includes(node)) return credentials;
+  const isListed = Object.hasOwn(context.state.nodeIds, node);
+  const earlier = credentials.admissions?.find((each) => isListed && each.node === node);
+  const admitted = withAdmission(credentials, { ...earlier, node, addresses });
+  if (token.pending.includes(node)) return admitted;
   if (token.usedBy.includes(node) || token.usedBy.length >= token.maxUses)
     return denied(`has already been used by ${token.usedBy.join(", ")}`);
   const redeemed = { ...token, usedBy: [...token.usedBy, node], pending: [...token.pending, node] };
-  return { ...credentials, tokens: credentials.tokens.map((each) => (each === token ? redeemed : each)) };
+  return { ...admitted, tokens: credentials.tokens.map((each) => (each === token ? redeemed : each)) };
 }
 
 function requestRotation(
@@ -147,17 +148,14 @@ export function listJoinTokens({ state, now }: StepContext): readonly JoinTokenI
   return tokens.map(({ id, author, expires, maxUses, usedBy }) => ({ id, author, expires, maxUses, usedBy }));
 }
 
-/**
- * Proposes the next automatic credentials revision, if one is due: a completed join or a key rotation phase. Shares its
- * retry backoff with membership changes.
- */
+/** Proposes the next phase of a key rotation, if one is due. Shares its retry backoff with membership changes. */
 export function maintainCredentials(context: StepContext): void {
   const { phase } = context.dc;
   const { writing, proposalRetryAt } = context.dc.config;
   const { revision } = context.dc.replication;
   if (!revision.credentials || revision.previousMembership || phase !== "ready" || writing) return;
   if (proposalRetryAt > context.now.mono || findWriteObstacle(context)) return;
-  const update = completeJoins(context, revision.credentials) ?? advanceRotation(context, revision.credentials);
+  const update = advanceRotation(context, revision.credentials);
   if (!update) return;
   proposeRevision(
     context,
@@ -168,22 +166,6 @@ export function maintainCredentials(context: StepContext): void {
       message: "",
     }),
   );
-}
-
-/** Once a node has been a member, its token no longer yields the key in its name, even while its daemon is stopped. */
-function completeJoins(context: StepContext, credentials: Credentials): CredentialUpdate | undefined {
-  const joined = memberNames(context.dc.view).filter((node) =>
-    credentials.tokens.some(({ pending }) => pending.includes(node)),
-  );
-  if (joined.length === 0) return undefined;
-  const tokens = credentials.tokens.map((token) => ({
-    ...token,
-    pending: token.pending.filter((node) => !joined.includes(node)),
-  }));
-  return {
-    cause: cause("join-completed", [joined], `join completed: ${joined.join(" ")}`),
-    credentials: { ...credentials, tokens },
-  };
 }
 
 function buildDraft(context: StepContext, author: string, comment: string, credentials: Credentials): RevisionDraft {

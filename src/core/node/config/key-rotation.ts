@@ -12,8 +12,15 @@
  * are left behind.
  */
 
-import type { ClusterKey, ClusterKeys, Credentials } from "../../cib/credentials.js";
-import { isRotating, knownKeys, resolveKeyring, WITNESS } from "../../cib/credentials.js";
+import {
+  type ClusterKey,
+  type ClusterKeys,
+  type Credentials,
+  isRotating,
+  knownKeys,
+  resolveKeyring,
+  WITNESS,
+} from "../../cib/credentials.js";
 import { isEtcdWitness } from "../../cib/membership-config.js";
 import { credentialsOf } from "../../cib/revision.js";
 import { actingView } from "../../membership/membership.js";

@@ -10,7 +10,8 @@ import { needsFencing, type PrimitiveSettings, type Settings } from "../../sched
  */
 export function changesProtection(input: ScheduleInput, configuration: Configuration): boolean {
   try {
-    const [before, after] = [resolve(input), resolve({ ...input, configuration })];
+    const before = resolve(input);
+    const after = resolve({ ...input, configuration });
     if (before.primitives.some((each) => isAffected(each, after))) return true;
     return before.primitives.some(({ isExclusive }) => isExclusive) && relaxesOptions(before, after);
   } catch {

@@ -33,8 +33,9 @@
 
 import { pendingRepairs, withRepairs } from "../../cib/address-repair.js";
 import type { Configuration } from "../../cib/configuration.js";
-import { type Credentials, withRotationRequested } from "../../cib/credentials.js";
+import { type Credentials, withAdmission, withRotationRequested } from "../../cib/credentials.js";
 import { nodeReferences, sharedDevicesForNode, withoutNode } from "../../cib/editing/node-references.js";
+import { findRevision } from "../../cib/history.js";
 import { type MembershipConfig, nodeIdsByName } from "../../cib/membership-config.js";
 import { compareVersions, credentialsOf, originOf, type Revision } from "../../cib/revision.js";
 import { isDown } from "../../cib/status.js";
@@ -43,8 +44,9 @@ import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
 import type { Refusal } from "../../model/refusal.js";
-import { cause, traceCause } from "../../model/trace.js";
+import { type Cause, cause, traceCause } from "../../model/trace.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { adaptMembership } from "../../quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../quorum/membership-edits.js";
@@ -65,7 +67,7 @@ import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { markFenced } from "../fencer/dispatch.js";
 import { watchdogConfigError } from "../fencer/watchdog.js";
 import { journalRefusal } from "../journal/dc-events.js";
-import { restartMemberClaims } from "../leases/membership-lease.js";
+import { forgetMissedViews, restartMemberClaims } from "../leases/membership-lease.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
 import { reconfigureLinks } from "../peers/links.js";
 import { markAllSeen } from "../peers/membership.js";
@@ -97,39 +99,88 @@ const JOINT_COMMENT_PREFIX = "prepares: ";
 
 // --- Administrator requests ---
 
-/** `credentials` are written in the same revision. A removal requests a key rotation, to revoke the node's access. */
-export function changeMembership(
+/** Returns the configuration that the edits lead to and their side effects, or why they cannot be made now. */
+export function planMembershipChange(
   context: StepContext,
-  queued: QueuedRequest,
-  request: RequestOf<"change-membership">,
-  credentials?: Credentials,
-): Refusal | undefined {
+  edits: readonly MembershipEdit[],
+  force: boolean,
+): { readonly target: MembershipConfig; readonly notes: readonly string[] } | Refusal {
   const oldConfig = currentMembershipConfig(context.state);
   const unfinished =
     context.dc.replication.revision.previousMembership && "an earlier change of nodes or votes is still in progress";
   if (unfinished) return { code: "try-again", message: `${unfinished}: try again` };
-  const edited = applyMembershipEdits(oldConfig, request.edits);
+  const edited = applyMembershipEdits(oldConfig, edits);
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
 
-  const removed = removedNodes(request.edits);
-  const removalObstacle = findRemovalObstacle(context, removed, request.force);
+  const removed = removedNodes(edits);
+  const removalObstacle = findRemovalObstacle(context, removed, force);
   if (removalObstacle) return { code: "unsafe", message: removalObstacle };
   const { configuration } = context.dc.replication.revision;
   const members = memberNames(context.dc.view);
   const target = adaptMembership(edited.config, members, false)?.config ?? edited.config;
-  const client: RequestOrigin = { node: queued.from, id: queued.id };
-  if (deepEqual(oldConfig, target)) return confirmCurrentRevision(context, client, "no change needed");
+  const plan = { target, notes: edited.notes };
+  if (deepEqual(oldConfig, target)) return plan;
   const featureObstacle = findFeatureObstacle(context, { membership: target });
   if (featureObstacle) return { code: "invalid", message: featureObstacle };
   const watchdogError = watchdogConfigError(context, configuration, context.state.timing.maxMs, target.quorum.twoNode);
   if (watchdogError)
     return { code: "invalid", message: `${watchdogError}; to use two_node, first set stonith-watchdog-timeout=0` };
   const obstacle =
-    checkQuorumForChange(context, target, request.force) ??
+    checkQuorumForChange(context, target, force) ??
     validateRevision(context, removed.reduce(withoutNode, configuration), target) ??
     checkNewTickets(context, target) ??
-    findAddressObstacle(context, target, request.force);
+    findAddressObstacle(context, target, force);
+  return obstacle ?? plan;
+}
+
+/** A third node turns two_node off, so the pair cannot fail over until that node votes. */
+function additionsToPair({ state }: StepContext, edits: readonly MembershipEdit[]) {
+  return currentMembershipConfig(state).quorum.twoNode ? edits.filter((edit) => edit.kind === "add-node") : [];
+}
+
+function findAdditionObstacle(
+  context: StepContext,
+  { edits, force }: RequestOf<"change-membership">,
+): Refusal | undefined {
+  const { rejections } = context.state.peers;
+  const silent = additionsToPair(context, edits).find(({ node }) => !getOwn(rejections, node)?.hasKey);
+  if (force || !silent) return undefined;
+  const remedy = "first start it with the current key file and a quorate.yaml that lists all nodes, or use crm --force";
+  const message = `${context.self} does not hear ${silent.node}, and the pair could not fail over until it is online: ${remedy}`;
+  return { code: "unsafe", message };
+}
+
+/**
+ * A removal requests a key rotation, to revoke the node's access. An addition to a pair is recorded as a join unless it
+ * is forced, so that the DC undoes it if the node does not become a member (admissions.ts).
+ */
+function credentialsAfter(
+  context: StepContext,
+  { edits, force }: RequestOf<"change-membership">,
+): Credentials | undefined {
+  const credentials = credentialsOf(context.dc.replication.revision);
+  if (removedNodes(edits).length > 0) return withRotationRequested(credentials);
+  const [added] = additionsToPair(context, edits);
+  if (force || !added) return undefined;
+  const quorumBefore = currentMembershipConfig(context.state).quorum;
+  return withAdmission(credentials, { node: added.node, addresses: added.addresses, quorumBefore });
+}
+
+export function changeMembership(
+  context: StepContext,
+  queued: QueuedRequest,
+  request: RequestOf<"change-membership">,
+): Refusal | undefined {
+  const plan = planMembershipChange(context, request.edits, request.force);
+  if ("code" in plan) return plan;
+  const obstacle = findAdditionObstacle(context, request);
   if (obstacle) return obstacle;
+  const { target, notes } = plan;
+  const client: RequestOrigin = { node: queued.from, id: queued.id };
+  if (deepEqual(currentMembershipConfig(context.state), target))
+    return confirmCurrentRevision(context, client, "no change needed");
+  const { configuration } = context.dc.replication.revision;
+  const removed = removedNodes(request.edits);
   assumeDown(context, removed);
   const repairNotes = nodesMissingAddressChange(context, target).map(
     (node) => `if ${node} cannot rejoin, update its quorate.yaml and run \`quorated --repair-addresses\` there`,
@@ -140,9 +191,8 @@ export function changeMembership(
     comment: request.comment,
     configuration,
     target,
-    credentials:
-      removed.length > 0 ? withRotationRequested(credentialsOf(context.dc.replication.revision)) : credentials,
-    message: [...edited.notes, ...describeDroppedReferences(configuration, removed), ...repairNotes].join("; "),
+    credentials: credentialsAfter(context, request),
+    message: [...notes, ...describeDroppedReferences(configuration, removed), ...repairNotes].join("; "),
     to: client,
     skipJoint: !isQuorate(context.state),
   };
@@ -181,10 +231,17 @@ function findRemovalObstacle(context: StepContext, removed: readonly NodeName[],
     if (!force && !isKnownDown(context, node) && !isCoveredByLeases(context, node))
       return `${node} may still be running resources: fence it (crm node fence ${node}), confirm that it is down (crm node clearstate ${node}), or use crm --force`;
     const references = nodeReferences(configuration, node);
-    if (!force && references.length > 0)
+    if (!force && references.length > 0 && !isJoining(context, node))
       return `${node} is still referenced by ${references.join(", ")}: delete these first, or use crm --force to remove them too`;
   }
   return undefined;
+}
+
+/** The constraints and fence devices that were prepared for such a node outlast a failed join, for the next attempt. */
+function isJoining({ dc }: StepContext, node: NodeName): boolean {
+  return (
+    dc.replication.revision.credentials?.admissions?.some((each) => each.node === node && each.quorumBefore) ?? false
+  );
 }
 
 function isKnownDown({ state }: StepContext, node: NodeName): boolean {
@@ -228,14 +285,14 @@ function describeDroppedReferences(configuration: Configuration, removed: readon
 /**
  * Returns why this view may not switch to the given configuration, or undefined.
  *
- * A partition without quorum may do so only if the change is forced and every other node is confirmed down. This is how
- * a cluster recovers after permanently losing most of its nodes.
+ * A view without quorum may do so only if the change is forced and no node is missing. This repairs options under which
+ * even all nodes have no quorum. For missing nodes, see requests/forced-quorum.ts.
  */
 function checkQuorumForChange(context: StepContext, target: MembershipConfig, force: boolean): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
-  if (obstacle && (isQuorate(context.state) || !force))
-    return { code: "no-quorum", message: `cannot change nodes or votes: ${obstacle}` };
-  if (obstacle) return requireOthersDown(context);
+  const isAnyMissing = sortedKeys(context.state.nodeIds).some((node) => !isMember(context, node));
+  if (obstacle && force && !isAnyMissing && !isQuorate(context.state)) return undefined;
+  if (obstacle) return { code: "no-quorum", message: `cannot change nodes or votes: ${obstacle}` };
   const oldConfig = currentMembershipConfig(context.state);
   const isWitnessReplaced = replacesWitness(oldConfig, target);
   const result = evaluateViewQuorum(context, target, isWitnessReplaced ? oldConfig : undefined);
@@ -245,16 +302,6 @@ function checkQuorumForChange(context: StepContext, target: MembershipConfig, fo
   const isAnyOffline = sortedKeys(target.nodes).some((node) => !members.includes(node));
   const remedy = isAnyOffline ? "start the other nodes first" : "add a node first, or change the votes";
   const message = `the online nodes would have no quorum after this change (${reason}): ${remedy}`;
-  return { code: "unsafe", message };
-}
-
-function requireOthersDown(context: StepContext): Refusal | undefined {
-  const members = memberNames(context.dc.view);
-  const unconfirmed = sortedKeys(context.state.nodeIds).filter(
-    (node) => !members.includes(node) && !isKnownDown(context, node),
-  );
-  if (unconfirmed.length === 0) return undefined;
-  const message = `first confirm that these nodes are down (crm node clearstate NODE): ${unconfirmed.join(" ")}`;
   return { code: "unsafe", message };
 }
 
@@ -282,7 +329,7 @@ function beginChange(
       requestId,
       author,
       comment,
-      configuration: withoutRemovedNodes(configuration, oldConfig, target),
+      configuration: withoutRemovedNodes(context, configuration, oldConfig, target),
       membership: target,
       credentials,
     };
@@ -305,12 +352,13 @@ function beginChange(
  * Drops references to removed nodes. Only for the final revision: until then such a node may return and need fencing.
  */
 function withoutRemovedNodes(
+  context: StepContext,
   configuration: Configuration,
   oldConfig: MembershipConfig | undefined,
   newConfig: MembershipConfig | undefined,
 ): Configuration {
   return sortedKeys(oldConfig?.nodes ?? {})
-    .filter((node) => !newConfig?.nodes[node])
+    .filter((node) => !newConfig?.nodes[node] && !isJoining(context, node))
     .reduce(withoutNode, configuration);
 }
 
@@ -337,15 +385,15 @@ export function onJointRevisionWritten(
  */
 function proposeFinalRevision(context: StepContext, client: RequestOrigin | undefined, message: string): void {
   const { author, comment, configuration, membership, previousMembership } = context.dc.replication.revision;
-  const attribution = comment.startsWith(JOINT_COMMENT_PREFIX)
-    ? { author, comment: comment.slice(JOINT_COMMENT_PREFIX.length) }
+  const attribution = beginsChange(context, context.dc.replication.revision)
+    ? { author, comment: comment.replace(JOINT_COMMENT_PREFIX, "") }
     : {
         author: "quorated",
         comment: traceCause(context, cause("complete-joint", [], "complete a change of nodes or votes")),
       };
   const draft = {
     ...attribution,
-    configuration: withoutRemovedNodes(configuration, previousMembership, membership),
+    configuration: withoutRemovedNodes(context, configuration, previousMembership, membership),
     membership,
   };
   proposeRevision(context, draft, (revision) => ({
@@ -354,6 +402,13 @@ function proposeFinalRevision(context: StepContext, client: RequestOrigin | unde
     message,
     revision,
   }));
+}
+
+/** Whether a joint revision is the one that proposed its change, and not a later one that inherited or restored it. */
+function beginsChange(context: StepContext, revision: Revision): boolean {
+  if (revision.revertsParent) return false;
+  const parent = revision.parent && findRevision(context.state.revisions, revision.parent);
+  return !deepEqual(parent?.previousMembership, revision.previousMembership);
 }
 
 /**
@@ -452,6 +507,22 @@ export function maintainMembershipConfig(context: StepContext): void {
   beginChange(context, { ...change, message: "", skipJoint: false });
 }
 
+/** Begins a change that has no client, with `credentials` in the same revision. Returns false if it is not possible now. */
+export function changeMembershipAutomatically(
+  context: StepContext,
+  reason: Cause,
+  edits: readonly MembershipEdit[],
+  credentials: Credentials,
+): boolean {
+  const plan = planMembershipChange(context, edits, false);
+  if ("code" in plan) return false;
+  assumeDown(context, removedNodes(edits));
+  const { configuration } = context.dc.replication.revision;
+  const change = { author: "quorated", comment: traceCause(context, reason), configuration, target: plan.target };
+  beginChange(context, { ...change, credentials, message: "", skipJoint: false });
+  return true;
+}
+
 /** Makes this node's offline repair permanent, for the nodes that have joined. Returns true if it started a change. */
 function commitAddressRepairs(context: StepContext): boolean {
   const { settings, revisions } = context.state;
@@ -544,20 +615,29 @@ function isRemoved(context: StepContext, config: MembershipConfig): boolean {
   return true;
 }
 
+function isForcedByOwnView({ state }: StepContext, { version, parent }: Revision): boolean {
+  return version.generation !== parent?.generation && version.epoch === state.membership.view?.id.epoch;
+}
+
 /** Applies the membership configuration of the newest revision as soon as it is known. Returns true if it differs. */
 export function applyMembershipConfig(context: StepContext): boolean {
   const revision = newestRevision(context.state);
   if (revision === context.state.config.examinedRevision) return false;
   if (context.state.config.examinedRevision?.previousMembership) restartMemberClaims(context);
+  if (isForcedByOwnView(context, revision)) forgetMissedViews(context);
   setConfigState(context, { examinedRevision: revision });
   const oldConfig = context.state.membershipConfig;
   const config = effectiveMembershipConfig(context.state);
   if (isRemoved(context, config)) return false;
   updateNodeList(context, oldConfig, config);
   if (deepEqual(oldConfig, config)) return false;
-  setSharedState(context, { membershipConfig: config, nodeIds: nodeIdsByName(config) });
   setConfigState(context, { membershipConfigSince: revision.version });
+  useMembershipConfig(context, config);
+  return true;
+}
+
+export function useMembershipConfig(context: StepContext, config: MembershipConfig): void {
+  setSharedState(context, { membershipConfig: config, nodeIds: nodeIdsByName(config) });
   context.emit({ kind: "membership-config", membership: config });
   reconfigureLinks(context);
-  return true;
 }

@@ -29,6 +29,8 @@ export interface ConfigSlice {
   /** The newest revision that a heartbeat announced before this node had it. */
   readonly peerTiming: { readonly version: RevisionVersion; readonly timing: Timing | undefined } | undefined;
   readonly keys: KeyState;
+  /** The added node whose join this node, as DC, undoes at the monotonic time `until`. It outlasts view changes. */
+  readonly awaitedJoin: { readonly node: NodeName; readonly until: number } | undefined;
   /** The test that the host is running for the DC. */
   readonly runningPreflight: { readonly correlationId: number; readonly view: ViewId; readonly id: string } | undefined;
 }
@@ -64,7 +66,7 @@ export interface MembershipChange {
   /** The reply for the client `to`. An automatic change has no client. */
   readonly message: string;
   readonly to?: RequestOrigin;
-  /** Skips the joint revision, because the administrator has confirmed that all other nodes are down. */
+  /** Skips the joint revision, because even all nodes have no quorum under the old configuration. */
   readonly skipJoint: boolean;
 }
 
@@ -84,6 +86,7 @@ export function initialConfigState({ clusterKey }: NodeSettings): ConfigSlice {
     membershipConfigSince: undefined,
     revisionSentAt: {},
     peerTiming: undefined,
+    awaitedJoin: undefined,
     runningPreflight: undefined,
     keys: { ring: { current: clusterKey ?? "0".repeat(64) } },
   };

@@ -2,10 +2,15 @@
 
 import { isRotating } from "../../cib/credentials.js";
 import type { Revision } from "../../cib/revision.js";
+import { cause } from "../../model/trace.js";
 import type { Subsystem } from "../context/subsystem.js";
+import { hasJustStartedListening } from "../peers/discovery.js";
 import { recordKeyFile } from "../peers/mismatches.js";
 import { awaitsFirstConfiguration } from "../peers/node-file.js";
 import { syncHistory } from "../replication/history-sync.js";
+import { restoreVotes } from "../replication/state-recovery.js";
+import { maintainAdmissions } from "./admissions.js";
+import { handleAnnouncement } from "./adoption.js";
 import {
   commitIfWitnessStored,
   commitRevision,
@@ -28,6 +33,7 @@ import {
 } from "./reconfiguration.js";
 import { initialConfigDcState, initialConfigState, type NodeState } from "./state.js";
 import { applyTiming, maintainTiming, timingDeadline } from "./timing.js";
+import { upgradeConfiguration } from "./upgrade.js";
 
 export const CONFIG = {
   name: "config",
@@ -35,8 +41,10 @@ export const CONFIG = {
   initialState: initialConfigState,
   initialDcState: (_, now) => initialConfigDcState(now),
   inputs: {
+    announcement: handleAnnouncement,
     "preflight-finished": (context, { correlationId, problem }) => reportPreflight(context, correlationId, problem),
-    "key-file": (context, { key }) => recordKeyFile(context, key, context.state.config.keys.ring.current),
+    "key-file": (context, { path, content }) =>
+      recordKeyFile(context, path, content, context.state.config.keys.ring.current),
     "key-generated": (context, { key }) => onKeyGenerated(context, key),
     "witness-key-updated": (context, { correlationId, stored }) => onWitnessKeyUpdated(context, correlationId, stored),
   },
@@ -61,6 +69,13 @@ export const CONFIG = {
       onFinalRevisionWritten(context, to, revision, message, error);
       context.resumeAfterWrite();
     },
+    "quorum-forced"(context, { to, revision, message }, error) {
+      commitRevision(context, to, revision, message, error);
+      // No older revision matters any more, so members with a damaged disk may vote.
+      if (!error) restoreVotes(context);
+      context.abortTransition(cause("quorum-forced", [], "quorum forced by an administrator"));
+      context.resumeAfterWrite();
+    },
     "rollback-written"(context, { to, revision, error }) {
       onRollbackWritten(context, to, revision, error);
       context.resumeAfterWrite();
@@ -76,8 +91,10 @@ export const CONFIG = {
     if (commitIfWitnessStored(context) || completePreflight(context)) context.resumeAfterWrite();
     completePendingChange(context);
     // An automatic change would become the first revision, in place of the file.
-    if (awaitsFirstConfiguration(context.state)) return;
+    if (awaitsFirstConfiguration(context.state) || hasJustStartedListening(context.state)) return;
+    upgradeConfiguration(context);
     maintainMembershipConfig(context);
+    maintainAdmissions(context);
     maintainCredentials(context);
     maintainTiming(context);
   },
@@ -90,6 +107,9 @@ export const CONFIG = {
 /** Whether the DC has to write another revision. It may be waiting for a backoff, a lease or the witness. */
 function isChangeUnfinished({ pending, previousMembership, credentials }: Revision): boolean {
   return (
-    pending !== undefined || previousMembership !== undefined || (credentials !== undefined && isRotating(credentials))
+    pending !== undefined ||
+    previousMembership !== undefined ||
+    credentials?.admissions?.some(({ quorumBefore }) => quorumBefore) ||
+    (credentials !== undefined && isRotating(credentials))
   );
 }

@@ -54,6 +54,12 @@ export type Continuation =
       readonly revision: Revision;
       readonly error: string;
     }
+  | {
+      readonly kind: "quorum-forced";
+      readonly to: RequestOrigin;
+      readonly revision: Revision;
+      readonly message: string;
+    }
   | { readonly kind: "machine-facts-stored"; readonly node: NodeName; readonly facts: MachineFacts }
   | { readonly kind: "watchdog-released"; readonly node: NodeName }
   | { readonly kind: "grant-shutdown" | "grant-restart"; readonly node: NodeName };

@@ -1,6 +1,7 @@
 /** Read-only queries on the node state that most subsystems need. */
 
 import { pendingRepairs, withRepairs } from "../../cib/address-repair.js";
+import { isEmptyVersion } from "../../cib/history.js";
 import type { MembershipConfig, MembershipNode } from "../../cib/membership-config.js";
 import { effectiveValues } from "../../cib/options/attribute-sets.js";
 import { clusterProperty } from "../../cib/options/registry.js";
@@ -35,6 +36,11 @@ export function nodesToRemove({
   previousMembership,
 }: Revision): readonly (readonly [NodeName, MembershipNode])[] {
   return Object.entries(previousMembership?.nodes ?? {}).filter(([node]) => !membership?.nodes[node]);
+}
+
+/** False on a new or reinstalled node, until it has a revision. */
+export function hasConfiguration(state: Pick<SharedState, "revisions">): boolean {
+  return !isEmptyVersion(newestRevision(state).version);
 }
 
 export function newestRevision(state: Pick<SharedState, "revisions">): Revision {

@@ -29,7 +29,7 @@ export type DcSlice<Name extends string, Fields> = { readonly dc: Slice<Name, Fi
 /** The fields that every subsystem reads. Each has one writer. All times are monotonic. */
 export interface SharedState {
   // Written by the methods of Context.
-  /** Constant, except that `tokenMs` is the token in effect (config/timing.ts). */
+  /** Constant, except for `tokenMs` (config/timing.ts) and `membership` (config/adoption.ts). */
   readonly settings: NodeSettings;
   readonly nextCorrelationId: number;
   /** The purpose of each disk write in flight, by correlation ID. */
@@ -110,6 +110,7 @@ export type WritePurpose =
   | { readonly kind: "epoch"; readonly epoch: number; readonly awaited: readonly number[] }
   /** The mark that the state directory is intact again. `number` is the sequence number of the DC's broadcast. */
   | { readonly kind: "recovered"; readonly view: ViewId; readonly number: number }
+  | { readonly kind: "unsynchronised" }
   /** A revision broadcast by the DC, which expects an acknowledgement. */
   | { readonly kind: "revision"; readonly view: ViewId; readonly number: number; readonly revision: Revision }
   /** A revision that this node, as DC, fetched from a member. */

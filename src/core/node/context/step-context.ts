@@ -5,6 +5,7 @@
  * the same step.
  */
 
+import type { MembershipConfig } from "../../cib/membership-config.js";
 import type { JournalEntry } from "../../journal/entry.js";
 import { actingView } from "../../membership/membership.js";
 import type { MembershipInput } from "../../membership/state.js";
@@ -156,6 +157,12 @@ export class Context<State extends SharedState = SharedState> {
   setToken(tokenMs: number): void {
     this.hasChanged = true;
     this[DRAFT].state.settings = { ...this.state.settings, tokenMs };
+  }
+
+  /** Replaces the membership configuration that applies until the first revision. */
+  setInitialMembership(membership: MembershipConfig): void {
+    this.hasChanged = true;
+    this[DRAFT].state.settings = { ...this.state.settings, membership };
   }
 
   allocateCorrelationId(): number {

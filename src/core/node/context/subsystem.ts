@@ -40,23 +40,23 @@ export interface Subsystem<State extends SharedState> extends Handlers<State> {
 
 /** Handlers by `kind`. Several subsystems may handle one kind, so each ignores correlation IDs that are not its own. */
 export interface Handlers<State extends SharedState> {
-  readonly inputs?: ByKind<State, NodeInput, undefined>;
+  readonly inputs?: ByKind<State, NodeInput, []>;
   /** Messages from any permitted sender (peers/senders.ts). */
-  readonly messages?: ByKind<State, PeerMessage, Member>;
+  readonly messages?: ByKind<State, PeerMessage, [from: Member]>;
   /** Messages that are dropped unless the DC of the active view has sent them. */
-  readonly messagesFromDc?: ByKind<State, PeerMessage, Member>;
+  readonly messagesFromDc?: ByKind<State, PeerMessage, [from: Member]>;
   /** Messages that are dropped unless this node is the DC. */
-  readonly messagesToDc?: ByKind<State, PeerMessage, Member>;
+  readonly messagesToDc?: ByKind<State, PeerMessage, [from: Member]>;
   /** Completed disk writes, with the error of a failed one. */
-  readonly writes?: ByKind<State, WritePurpose, string | undefined>;
+  readonly writes?: ByKind<State, WritePurpose, [error: string | undefined, isInDoubt: boolean]>;
   /** Broadcasts that all recipients have acknowledged, with the first error or "". DC only. */
-  readonly continuations?: ByKind<State, Continuation, string>;
+  readonly continuations?: ByKind<State, Continuation, [error: string]>;
 }
 
-type ByKind<State extends SharedState, Event extends { readonly kind: string }, Detail> = {
+type ByKind<State extends SharedState, Event extends { readonly kind: string }, Details extends unknown[]> = {
   readonly [Kind in Event["kind"]]?: (
     context: Context<State>,
     event: Event & { readonly kind: Kind },
-    detail: Detail,
+    ...details: Details
   ) => void;
 };

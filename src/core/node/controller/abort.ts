@@ -5,19 +5,21 @@ import type { NodeName } from "../../model/names.js";
 import { type Cause, cause, traceCause } from "../../model/trace.js";
 import { actionEnded, markAborted } from "../../transition/transition.js";
 import { journalTrigger } from "../journal/dc-events.js";
+import { lastEntryId } from "../journal/replication.js";
 import { startAbortTimer } from "./in-flight-actions.js";
 import type { StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 /**
  * Aborts the current transition, if any, and requests a scheduler run. Call it when the scheduler's input has changed.
+ * `trigger` is the journal entry of that change.
  */
-export function abortTransition(context: StepContext, reason: Cause): void {
+export function abortTransition(context: StepContext, reason: Cause, trigger = lastEntryId(context)): void {
   const reasonText = traceCause(context, reason);
   const transition = context.dc.controller.transition && markAborted(context.dc.controller.transition, reasonText);
   if (context.dc.controller.transition && context.dc.controller.transition.aborted === undefined)
     startAbortTimer(context);
-  if (context.dc.controller.rescheduleReason === undefined) journalTrigger(context);
+  journalTrigger(context, trigger, context.dc.controller.rescheduleReason === undefined);
   setControllerState(context, {
     rescheduleReason: context.dc.controller.rescheduleReason ?? reasonText,
     ...(transition ? { transition } : {}),

@@ -44,7 +44,8 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   // A probe that finds the resource running, or a degraded result, is not a failure but is still unexpected.
   const unexpected = failed || record.rc !== record.expectedRc;
   const text = `${record.operation} ${record.resource} on ${node}: ${describeResult(record)}`;
-  const level = failed ? "warn" : unexpected ? "info" : "debug";
+  // The executor has already warned of a failure on this node.
+  const level = failed && node !== context.self ? "warn" : unexpected ? "info" : "debug";
   context.trace(level, "operation.result", resultFields(node, record), text);
   const outcome = record.outcome === "complete" ? `rc=${record.rc}` : record.outcome;
   const resultCause = cause(record.operation, [`${record.resource}@${node}`, outcome], text);

@@ -10,8 +10,13 @@ import { cause } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { belongsTo } from "../../scheduler/compile/policy.js";
 import type { TransitionGraph } from "../../scheduler/graph.js";
-import type { Transition } from "../../transition/transition.js";
-import { actionEnded, actionStarted, readyActions, runningActions } from "../../transition/transition.js";
+import {
+  actionEnded,
+  actionStarted,
+  readyActions,
+  runningActions,
+  type Transition,
+} from "../../transition/transition.js";
 import { usesLeases } from "../leases/addresses.js";
 import { abortTransition } from "./abort.js";
 import { currentSchedulerInput } from "./scheduler-input.js";

@@ -13,11 +13,10 @@ import type { Cause } from "../../model/trace.js";
 import type { TransitionPlan } from "../../planner/scheduler-job.js";
 import type { TransitionGraph } from "../../scheduler/graph.js";
 import type { ScheduleInput } from "../../scheduler/input.js";
-import { setTransitionTrigger } from "../journal/dc-events.js";
 import { lastEntryId } from "../journal/replication.js";
 import { abortTransition } from "./abort.js";
 import { scoresOfRestarts } from "./promotion-scores.js";
-import type { Revalidation, StepContext } from "./state.js";
+import type { StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 /** Requests a revalidation after an attribute change, or an ordinary scheduler run if no transition is active. */
@@ -71,14 +70,8 @@ export function handleRevalidationResult(
     revalidation:
       unchanged && revalidation.stale ? { ...revalidation, correlationId: undefined, stale: false } : undefined,
   });
-  if (!unchanged) abortForRevalidation(context, revalidation);
+  if (!unchanged) abortTransition(context, revalidation.reason, revalidation.trigger);
   return true;
-}
-
-function abortForRevalidation(context: StepContext, { reason, trigger }: Revalidation): void {
-  const isFirstAbort = context.dc.controller.rescheduleReason === undefined;
-  abortTransition(context, reason);
-  if (isFirstAbort && trigger) setTransitionTrigger(context, trigger);
 }
 
 /** Replaces an unfinished revalidation with an ordinary scheduler run when the transition ends. */
@@ -86,5 +79,5 @@ export function cancelRevalidation(context: StepContext): void {
   const { revalidation } = context.dc.controller;
   if (!revalidation) return;
   setControllerState(context, { revalidation: undefined });
-  abortForRevalidation(context, revalidation);
+  abortTransition(context, revalidation.reason, revalidation.trigger);
 }

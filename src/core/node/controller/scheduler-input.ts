@@ -1,12 +1,17 @@
 /** Builds the scheduler's input from the DC's current state. */
 
+import type { Configuration } from "../../cib/configuration.js";
+import { confirmedOffNodes } from "../../cib/membership-config.js";
 import { isProbe } from "../../cib/operation-result.js";
 import { withSecretValues } from "../../cib/secret-values.js";
 import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";
+import { memberNames } from "../../membership/view.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
+import { memoize } from "../../model/records.js";
 import { leaseInput, type ScheduleInput } from "../../scheduler/input.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
+import { isOverruled } from "../peers/generations.js";
 import { strandedByShutdowns } from "../quorum/departures.js";
 import { findUncommittedMembers } from "../quorum/uncommitted-members.js";
 import type { StepContext } from "./state.js";
@@ -15,8 +20,9 @@ const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalle
 
 export function currentSchedulerInput(context: StepContext): ScheduleInput {
   const { revision } = context.dc.replication;
+  const configuration = withSecretValues(revision);
   return {
-    configuration: withSecretValues(revision),
+    configuration: yieldsToSurvivors(context) ? withStopPolicy(configuration) : configuration,
     status: withImpliedStandby(context),
     nodeIds: context.state.nodeIds,
     quorate: isQuorate(context.state),
@@ -31,18 +37,36 @@ export function currentSchedulerInput(context: StepContext): ScheduleInput {
   };
 }
 
+/** Whether quorum was forced without the members. They must then start and fence nothing, whatever their policy says. */
+function yieldsToSurvivors({ state, dc }: StepContext): boolean {
+  const confirmedOff = confirmedOffNodes(state.membershipConfig);
+  return isOverruled(state) || memberNames(dc.view).every((node) => confirmedOff.includes(node));
+}
+
+const withStopPolicy = memoize((configuration: Configuration): Configuration => {
+  const properties = configuration.properties.map((set) => ({
+    ...set,
+    values: { ...set.values, "no-quorum-policy": "stop" },
+  }));
+  return { ...configuration, properties };
+});
+
 /**
  * A node whose membership is not committed is probed, but scheduled as if in standby. A node that already runs
  * resources is exempt: a DC that knew its membership to be committed placed them there.
  *
  * So is a member that a shutdown will leave without quorum. Its watchdog would reset it in the middle of a slow stop.
+ * So is a member that the survivors of forced quorum may still count as off.
  */
 function withImpliedStandby(context: StepContext): ClusterStatus {
   const { status } = context.state;
-  const stranded = strandedByShutdowns(context);
-  const standby = [...findUncommittedMembers(context), ...stranded].flatMap((node) => {
+  const { previousMembership, membership } = context.dc.replication.revision;
+  const committed = previousMembership ?? membership ?? context.state.membershipConfig;
+  const countedAsOff = isOverruled(context.state) ? memberNames(context.dc.view) : confirmedOffNodes(committed);
+  const evacuated = [...strandedByShutdowns(context), ...countedAsOff];
+  const standby = [...findUncommittedMembers(context), ...evacuated].flatMap((node) => {
     const nodeStatus = status.nodes[node];
-    if (nodeStatus?.state !== "member" || !(stranded.includes(node) || runsNothing(nodeStatus))) return [];
+    if (nodeStatus?.state !== "member" || !(evacuated.includes(node) || runsNothing(nodeStatus))) return [];
     return [[node, { ...nodeStatus, attributes: { ...nodeStatus.attributes, standby: "on" } }] as const];
   });
   if (standby.length === 0) return status;

@@ -92,7 +92,7 @@ export interface Backoff {
 
 export const NO_BACKOFF: Backoff = { operations: {}, lastAborted: "" };
 
-export interface Revalidation {
+interface Revalidation {
   readonly reason: Cause;
   /** The journal entry of the attribute change. */
   readonly trigger: EntryId | undefined;

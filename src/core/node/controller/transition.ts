@@ -26,11 +26,17 @@ import type { ScheduleInput } from "../../scheduler/input.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
 import { resumedFailures } from "../../scheduler/suspended-failures.js";
 import { resourceFailureAttributes } from "../../transition/clear-history.js";
-import type { Transition } from "../../transition/transition.js";
-import { anyReady, beginTransition, isComplete, isFinished, runningActions } from "../../transition/transition.js";
+import {
+  anyReady,
+  beginTransition,
+  isComplete,
+  isFinished,
+  runningActions,
+  type Transition,
+} from "../../transition/transition.js";
 import { driveFencer } from "../fencer/dispatch.js";
 import { awaitsRestartForQuorum } from "../fencer/restart-grace.js";
-import { journalTransitionEnd, journalTransitionStart } from "../journal/dc-events.js";
+import { forgetTrigger, journalTransitionEnd, journalTransitionStart } from "../journal/dc-events.js";
 import { appendEntry } from "../journal/replication.js";
 import { usesLeases } from "../leases/addresses.js";
 import { recordUncommittedMembers } from "../quorum/uncommitted-members.js";
@@ -225,7 +231,10 @@ function startTransition(context: StepContext, plan: TransitionPlan, run: Schedu
   logNewWarnings(context, plan);
   publishRetries(context, plan.retries);
   pruneStartDelays(context, plan.graph.actions);
-  if (plan.graph.actions.length === 0) return !clearOneShotRequests(context, plan);
+  if (plan.graph.actions.length === 0) {
+    forgetTrigger(context);
+    return !clearOneShotRequests(context, plan);
+  }
   const transition = executePlan(context, plan, run);
   return waitsOnlyForFencing(context, transition) && !clearOneShotRequests(context, plan);
 }

@@ -27,7 +27,13 @@ const ROLLBACK_DISPLAY_MS: Millis = 3_600_000;
 /** The problem must fit into a heartbeat. */
 const MAX_PROBLEM_LENGTH = 320;
 
-export const AWAITING_REGISTRATION = "waiting for the first response from etcd";
+const AWAITING_REGISTRATION = "waiting for the first response from etcd";
+
+/** Whether the registration of the cluster's name has neither succeeded nor failed yet. */
+export function isAwaitingRegistration({ etcd: { options, registration } }: NodeState): boolean {
+  if (!options || isRegistered(registration, options)) return false;
+  return otherOwner(registration, options) === undefined && registration.failure === undefined;
+}
 
 /**
  * Why this node must not ask etcd for votes or tickets, or undefined if it may. An outage that begins after the

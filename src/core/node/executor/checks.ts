@@ -5,6 +5,8 @@
  * Never: a result outlives its check; a restart of the daemon removes a result that the status has.
  */
 
+import { mayBeUnit } from "../../cib/agent-traits.js";
+import { peerSeries } from "../../cib/check-evidence.js";
 import type { CheckResult, CheckResults } from "../../cib/check-results.js";
 import { type CheckRun, checkAgentType, parseCheck } from "../../cib/check-settings.js";
 import { type ConfiguredCheck, findCheck, listChecks } from "../../cib/checks.js";
@@ -16,6 +18,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { newestRevision } from "../context/queries.js";
+import { logCheckResult } from "./local-log.js";
 import { checkFailure } from "./monitor-tolerance.js";
 import { restartMonitors } from "./operations.js";
 import type { NodeState, StepContext } from "./state.js";
@@ -27,13 +30,15 @@ const ENDS_SERVICE: readonly string[] = ["stop", "migrate_to"];
 export function updateChecks(context: StepContext): void {
   const { execution, unreported, checks } = context.state.executor;
   const revision = newestRevision(context.state);
-  const inputs = [revision, execution.active, execution.calls, unreported.specs];
+  const { status } = context.state;
+  const needsPeers = listChecks(revision.configuration).some(({ isCompared }) => isCompared);
+  const inputs = [revision, execution.active, execution.calls, unreported.specs, ...(needsPeers ? [status.nodes] : [])];
   if (inputs.every((input, index) => input === checks.inputs[index])) return;
-  const runs: Record<ResourceId, CheckRun> = {};
+  const runs = runsOfDeletedChecks(context.state);
   for (const check of listChecks(revision.configuration)) {
     const spec = runningSpec(context.state, check);
     const run = spec && checkRun(context.state, check, spec.params);
-    if (run) runs[check.id] = run;
+    if (run) runs[check.id] = check.isCompared ? { ...run, peers: peerSeries(status, context.self, check.id) } : run;
   }
   for (const resource of Object.keys({ ...checks.runs, ...runs })) {
     const run = getOwn(runs, resource);
@@ -46,10 +51,27 @@ export function updateChecks(context: StepContext): void {
 }
 
 /**
+ * A deleted check agent keeps its result until it is stopped. This node has a revision before the DC commits it, and until
+ * then the old rules would take the missing attribute for a failure.
+ */
+function runsOfDeletedChecks(state: NodeState): Record<ResourceId, CheckRun> {
+  const { configuration } = newestRevision(state);
+  const isActive = (id: ResourceId) => (["check", "ping"] as const).some((owner) => runningSpec(state, { id, owner }));
+  return Object.fromEntries(
+    Object.entries(state.executor.checks.runs)
+      .filter(([id]) => !findCheck(configuration, id) && isActive(id))
+      .map(([id, run]) => [id, { ...run, isPaused: true }]),
+  );
+}
+
+/**
  * The operation with whose parameters the check's resource runs here. A check agent counts from the beginning of its
  * start, which waits for the first result. Any other resource counts from the end of its start until a stop begins.
  */
-function runningSpec({ executor }: NodeState, { id, owner }: ConfiguredCheck): OperationSpec | undefined {
+function runningSpec(
+  { executor }: NodeState,
+  { id, owner }: Pick<ConfiguredCheck, "id" | "owner">,
+): OperationSpec | undefined {
   const isOwn = ({ resource, agent }: OperationSpec) =>
     primitiveId(resource) === id && (checkAgentType(agent) ?? "resource") === owner;
   const running = Object.values(executor.execution.calls).flatMap(({ spec }) => (isOwn(spec) ? [spec] : []));
@@ -69,11 +91,16 @@ export function restartFailingCheck(context: StepContext, { resource: instance, 
   const resource = primitiveId(instance);
   const running = getOwn(checks.runs, resource);
   if (interval === 0 || !running || !checkFailure(checks, instance)) return;
-  const { [resource]: _result, ...results } = checks.results;
-  setExecutorState(context, { checks: { ...checks, results } });
+  forgetCheckResult(context, resource);
   // With the shortest start period, one pass or `fall` failures decide.
   const fresh = { ...running, settings: { ...running.settings, startPeriodMs: 1 } };
   for (const run of [undefined, fresh]) context.emit({ kind: "set-check", resource, run, resumes: false });
+}
+
+export function forgetCheckResult(context: StepContext, resource: ResourceId): void {
+  const { checks } = context.state.executor;
+  const { [resource]: _result, ...results } = checks.results;
+  setExecutorState(context, { checks: { ...checks, results } });
 }
 
 /** The check as it runs here, or else as it is configured. */
@@ -96,13 +123,15 @@ function checkRun(state: NodeState, check: ConfiguredCheck, params: Values): Che
 export function handleCheckChanged(context: StepContext, resource: ResourceId, result: CheckResult): void {
   const { checks, execution } = context.state.executor;
   if (!Object.hasOwn(checks.runs, resource)) return;
+  logCheckResult(context, resource, result);
   const wasFailing = checkFailure(checks, resource) !== undefined;
   const changed = { ...checks, results: { ...checks.results, [resource]: result } };
   setExecutorState(context, { checks: changed });
   const failure = checkFailure(changed, resource);
   if (wasFailing === (failure !== undefined)) return;
-  for (const instance of Object.keys(execution.active))
-    if (primitiveId(instance) === resource) restartMonitors(context, instance, failure);
+  // The check of a unit also fails during `systemctl restart`, which only its monitor can tell.
+  for (const [instance, { agent }] of Object.entries(execution.active))
+    if (primitiveId(instance) === resource) restartMonitors(context, instance, mayBeUnit(agent) ? undefined : failure);
 }
 
 /** The results to report. A check that an earlier daemon started keeps its `stored` result until it has a new one. */

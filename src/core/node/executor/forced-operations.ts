@@ -78,10 +78,15 @@ function buildOperationSpec(
 }
 
 export function configuredTimeoutMs(configuration: Configuration, id: ResourceId, operationName: string): number {
+  return readOption(OPERATION_OPTIONS, configuredOptions(configuration, id, operationName), "timeout");
+}
+
+/** The options of an operation, including `op_defaults`. Rules are not evaluated. */
+export function configuredOptions(configuration: Configuration, id: ResourceId, operationName: string) {
   const resource = allResources(configuration).find((each) => each.id === id);
   const operations = resource?.kind === "primitive" ? resource.operations : [];
   const options = operations.find((each) => each.name === operationName)?.options;
-  return readOption(OPERATION_OPTIONS, { ...effectiveValues(configuration.opDefaults), ...options }, "timeout");
+  return { ...effectiveValues(configuration.opDefaults), ...options };
 }
 
 /** Replies to the client. Returns false if the finished operation was not a forced one. */

@@ -5,6 +5,8 @@
  * Never: an operation dispatched in another view is run; two runs of a recurring monitor overlap; its schedule drifts.
  */
 
+import { changesAddresses, PREVIOUS_ADDRESSES, possibleAddresses } from "../../cib/address-operations.js";
+import { traitsOf } from "../../cib/agent-traits.js";
 import { isDegraded, isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { firstRunDelayMs } from "../../cib/options/first-run.js";
@@ -15,6 +17,7 @@ import type { StatusChange } from "../../cib/status-changes.js";
 import { addressState } from "../../lease/state.js";
 import { actingView } from "../../membership/membership.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
 import { traceCause } from "../../model/trace.js";
 import type { OperationResult, OperationRun } from "../../protocol/host-io.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
@@ -23,6 +26,7 @@ import { newestRevision } from "../context/queries.js";
 import { alertOnOperation } from "../journal/alerts.js";
 import { recordOwnResult } from "../replication/status-replica.js";
 import { ACTIVE_CODES, recordStart, setActive, trackActiveResource } from "./active-resources.js";
+import { logOperationResult } from "./local-log.js";
 import { checkFailure, NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
 import type { Call, ExecutionState, RecurringOperation, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
@@ -46,6 +50,7 @@ export function executeOperation(
   const { callId, expectedRc, digest } = message;
   const spec = adjust(withFailedCheck(context, withActiveParams(context, message.operation)));
   if (CANCELS_MONITORS.has(spec.operation)) stopMonitors(context, spec.resource);
+  if (changesAddresses(spec)) beginAddressChange(context, spec);
   const call: Call = { callId, spec, expectedRc, digest, isRepeat: false };
   const delayMs = spec.interval > 0 ? firstRunDelayMs(spec, context.now.wall) : 0;
   if (spec.interval > 0)
@@ -79,6 +84,33 @@ function withActiveParams({ state }: StepContext, spec: OperationSpec): Operatio
   const isMeta = ([name]: readonly [string, string]) => name.startsWith("CRM_meta_");
   const instanceParams = Object.entries(active.params).filter((param) => !isMeta(param));
   return { ...spec, params: Object.fromEntries([...instanceParams, ...Object.entries(spec.params).filter(isMeta)]) };
+}
+
+/** Tells the reload of an address resource which addresses it has had, if they change. */
+export function withPreviousAddresses({ state }: StepContext, spec: OperationSpec): OperationSpec {
+  if (spec.operation !== "reload-agent") return spec;
+  // A meta-attribute of this name must not make the agent remove an address.
+  const { [PREVIOUS_ADDRESSES]: _configured, ...params } = spec.params;
+  const active = getOwn(state.executor.execution.active, spec.resource);
+  const previous = traitsOf(spec.agent).reloadsAddresses ? active?.params.ip : undefined;
+  const isChange = previous !== undefined && previous !== params.ip;
+  return { ...spec, params: isChange ? { ...params, [PREVIOUS_ADDRESSES]: previous } : params };
+}
+
+/**
+ * Until the reload has succeeded, a stop must remove both the old and the new addresses. The next run of a monitor comes
+ * after the reload, so it must not expect the old ones.
+ */
+function beginAddressChange(context: StepContext, reload: OperationSpec): void {
+  const withAddresses = (spec: OperationSpec, ip = "") => ({ ...spec, params: { ...spec.params, ip } });
+  const { active, recurring } = context.state.executor.execution;
+  const running = getOwn(active, reload.resource) ?? reload;
+  setActive(context, reload.resource, withAddresses(running, possibleAddresses(reload).join(" ")));
+  for (const [key, monitor] of Object.entries(recurring)) {
+    if (monitor.call.spec.resource !== reload.resource) continue;
+    const spec = withAddresses(monitor.call.spec, reload.params.ip);
+    setRecurring(context, key, { ...monitor, call: { ...monitor.call, spec } });
+  }
 }
 
 /** Tells a stop that the resource may hang, and may therefore never react to a signal. */
@@ -182,7 +214,10 @@ export function handleOperationFinished(context: StepContext, correlationId: num
   setCalls(context, calls);
   const restoring = call.isRepeat && isBeingRestored(context, call.spec.resource);
   if (!restoring) trackActiveResource(context, call.spec, result);
-  if (context.state.fenced) return;
+  if (context.state.fenced) {
+    if (!call.isRepeat) logOperationResult(context, call.spec, buildRecord(context, call, result, undefined));
+    return;
+  }
   const key = specKey(call.spec);
   const recurring = context.state.executor.execution.recurring[key];
   const isCurrentMonitor = recurring?.call.callId === call.callId;
@@ -198,8 +233,10 @@ export function handleOperationFinished(context: StepContext, correlationId: num
   const seemsActive = recurring && ACTIVE_CODES.includes(evaluated.result.rc);
   const failedCheck = seemsActive ? checkFailure(context.state.executor.checks, call.spec.resource) : undefined;
   const record = buildRecord(context, call, failedCheck ?? (recurring ? evaluated.result : result), previousRecord);
-  if (!call.isRepeat || !(restoring || sameResult(previousRecord, record)))
+  if (!call.isRepeat || !(restoring || sameResult(previousRecord, record))) {
+    logOperationResult(context, call.spec, record, call.isRepeat ? previousRecord : undefined);
     reportResult(context, key, record, !call.isRepeat);
+  }
   if (recurring && isCurrentMonitor) scheduleNextRun(context, key, { ...recurring, failures: evaluated.failures });
 }
 
@@ -244,12 +281,12 @@ function buildRecord(
 
 /** Recurring operations need no restart digest, because any parameter change restarts them. */
 function restartDigestFields(
-  { interval, params }: OperationSpec,
+  { agent, interval, params }: OperationSpec,
   { restartNames }: OperationResult,
 ): Pick<OperationRecord, "restartDigest" | "restartNames"> {
-  return restartNames && interval === 0
-    ? { restartDigest: computeNamedDigest(params, restartNames), restartNames }
-    : {};
+  if (!restartNames || interval > 0) return {};
+  const names = traitsOf(agent).reloadsAddresses ? restartNames.filter((name) => name !== "ip") : restartNames;
+  return { restartDigest: computeNamedDigest(params, names), restartNames: names };
 }
 
 function sameResult(a: OperationRecord | undefined, b: OperationRecord): boolean {

@@ -1,22 +1,16 @@
 /** Runs the operations and monitors of resources on this node. */
 
-import { formatAgent } from "../../cib/configuration.js";
+import { traitsOf } from "../../cib/agent-traits.js";
 import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { handleRepairResult } from "./address-repair.js";
-import { handleCheckChanged, updateChecks } from "./checks.js";
+import { forgetCheckResult, handleCheckChanged, updateChecks } from "./checks.js";
 import { probeDeletedResources } from "./deleted-resources.js";
 import { handleForcedResult } from "./forced-operations.js";
 import { publishHandoverData, receiveHandoverData } from "./handover-data.js";
 import { cancelOperation, executionDeadline, restartMonitors, runDueMonitors, triggerMonitor } from "./operations.js";
 import { initialExecutorState, type NodeState, type StepContext } from "./state.js";
-
-/**
- * The agents that watch one process, which lives exactly as long as the resource. Any other exit needs a monitor to
- * interpret it. For example, nginx replaces its main process during an upgrade of its binary.
- */
-const WATCH_MAIN_PROCESS: readonly string[] = ["ocf:quorate:haproxy", "ocf:quorate:httpd", "ocf:quorate:lvs"];
 
 const NOT_RUNNING = {
   kind: "exited",
@@ -38,6 +32,7 @@ export const EXECUTOR = {
       handleRepairResult(context, correlationId, result);
     },
     "check-changed": (context, { resource, result }) => handleCheckChanged(context, resource, result),
+    "check-restarted": (context, { resource }) => forgetCheckResult(context, resource),
     "process-exited": (context, { resource }) => handleProcessExit(context, resource),
     // The token is how long the administrator wants an interruption of the network to be tolerated.
     "address-lost-carrier": (context, { resource }) =>
@@ -59,6 +54,6 @@ export const EXECUTOR = {
 function handleProcessExit(context: StepContext, resource: ResourceId): void {
   context.trace("warn", "operation.process-exited", { resource }, `a process of ${resource} has exited`);
   const agent = context.state.executor.execution.active[resource]?.agent;
-  const isConclusive = agent !== undefined && WATCH_MAIN_PROCESS.includes(formatAgent(agent));
+  const isConclusive = agent !== undefined && traitsOf(agent).watchesMainProcess;
   restartMonitors(context, resource, isConclusive ? NOT_RUNNING : undefined);
 }

@@ -62,7 +62,9 @@ function fencingRecordsNewestFirst(entries: readonly JournalEntry[]): readonly F
 
 /** No DC will report this action's result. If the fencing is still needed, the scheduler requests it again. */
 function failOrphanedRecord(record: FencingRecord): FencingRecord {
-  return record.state === "pending" ? { ...record, state: "failed", reason: VIEW_CHANGED.text } : record;
+  return record.state === "pending"
+    ? { ...record, state: "failed", reason: VIEW_CHANGED.text, interrupted: true }
+    : record;
 }
 
 /**
@@ -90,7 +92,7 @@ export function completeInterruptedFencings(
     (wasReset(request.node) || (request.action !== "off" && completed.some(({ target }) => target === request.node)));
   const succeed = (record: FencingRecord): FencingRecord => {
     const reason = traceCause(context, cause("confirmed-late", [], "confirmed after a change of DC"));
-    return { ...record, state: "succeeded", reason, progress: "" };
+    return { ...record, state: "succeeded", reason, progress: "", interrupted: false };
   };
   return {
     fencing: fencing.map((record) => (completed.includes(record) ? succeed(record) : record)),

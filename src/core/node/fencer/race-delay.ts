@@ -18,7 +18,8 @@ import { nodePriority } from "../../scheduler/diff/fencing.js";
 import type { FenceAction } from "../../scheduler/graph.js";
 import type { ScheduleInput } from "../../scheduler/input.js";
 import type { ClusterView } from "../../scheduler/view.js";
-import type { NodeState, StepContext } from "./state.js";
+import { hasNoCarrier } from "../peers/links.js";
+import type { StepContext } from "./state.js";
 
 /** How many of the latest fencing actions are used to estimate the duration of the next. */
 const DURATION_SAMPLES = 10;
@@ -89,10 +90,4 @@ function hasConfiguredDelays(configuration: Configuration, nodes: readonly NodeN
     clusterProperty(configuration, "priority-fencing-delay") > 0 ||
     fenceDevices(configuration).some(({ params }) => nodes.some((node) => deviceDelay(params, node, 0.5) > 0))
   );
-}
-
-/** True if none of this node's links has a carrier, which suggests that this node is the isolated one. */
-function hasNoCarrier({ membershipConfig, settings, peers: { linksWithoutCarrier } }: NodeState): boolean {
-  const linkCount = membershipConfig.nodes[settings.self]?.addresses.length ?? 0;
-  return linkCount > 0 && linksWithoutCarrier.length >= linkCount;
 }

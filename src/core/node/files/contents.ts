@@ -49,7 +49,8 @@ export function updateContents(context: StepContext): void {
 
 function hasSameContents(revision: Revision, other: Revision | undefined): boolean {
   if (!other) return false;
-  const [a, b] = [versionsIn(revision), versionsIn(other)];
+  const a = versionsIn(revision);
+  const b = versionsIn(other);
   return a.length === b.length && a.every(({ hash }, index) => hash === b[index]?.hash);
 }
 

@@ -3,8 +3,16 @@
  * DC says so. Catching up, installing and rolling back are therefore one procedure: write, reload, monitor, record.
  */
 import type { RolloutVerdict } from "../../cib/conditions.js";
-import type { ManagedFile, ManagedFiles, Rollout } from "../../cib/managed-files.js";
-import { forNode, listPaths, NO_FILES, resourcesOf, withFiles } from "../../cib/managed-files.js";
+import {
+  forNode,
+  listPaths,
+  type ManagedFile,
+  type ManagedFiles,
+  NO_FILES,
+  type Rollout,
+  resourcesOf,
+  withFiles,
+} from "../../cib/managed-files.js";
 import { isFailedOperation, isProbe } from "../../cib/operation-result.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";

@@ -14,6 +14,7 @@
  */
 
 import { findRevision, isEmptyVersion } from "../../cib/history.js";
+import { confirmedOffNodes } from "../../cib/membership-config.js";
 import {
   migrationsUnknownToSource,
   reprobeChanges,
@@ -170,12 +171,14 @@ function synchronise(context: StepContext, status: ClusterStatus, reprobes: read
  * added nodes are known too.
  */
 function mergeNodeStatuses(context: StepContext, replicas: readonly ClusterStatus[]): ClusterStatus["nodes"] {
-  const names = sortedKeys(effectiveMembershipConfig(context.state).nodes);
+  const config = effectiveMembershipConfig(context.state);
+  const names = sortedKeys(config.nodes);
   return Object.fromEntries(
     names.map((node) => {
       const reported = context.dc.reports[node]?.nodeStatus;
       const lastKnown = lastKnownStatus(replicas, node);
-      if (!reported) return [node, statusOfNonMember(lastKnown)];
+      if (!reported)
+        return [node, statusOfNonMember(lastKnown ?? NEW_NODE_STATUS, confirmedOffNodes(config).includes(node))];
       return [node, withShutdownLocks(statusOfMember(reported, lastKnown), replicas[0]?.nodes[node])];
     }),
   );
@@ -257,8 +260,9 @@ function newerStatus(current: NodeStatus | undefined, other: NodeStatus): NodeSt
   return other.epoch === current.epoch && isKnownDown && current.state === "lost" ? other : current;
 }
 
-function statusOfNonMember(lastKnown: NodeStatus | undefined): NodeStatus {
-  if (!lastKnown) return NEW_NODE_STATUS;
+/** The confirmation of forced quorum outlasts a restart of the survivors, but not a sighting of the node. */
+function statusOfNonMember(lastKnown: NodeStatus, isConfirmedOff: boolean): NodeStatus {
+  if (lastKnown.state === "unseen" && isConfirmedOff) return { ...lastKnown, state: "fenced" };
   return lastKnown.state === "member" ? { ...lastKnown, state: "lost" } : lastKnown;
 }
 

@@ -9,11 +9,19 @@ import { findRevision, isEmptyVersion } from "../../cib/history.js";
 import { changeUnconditionalSets } from "../../cib/options/changes.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { formatPath } from "../../cib/path.js";
-import type { Revision, RevisionVersion } from "../../cib/revision.js";
-import { compareVersions, formatVersion, includesVersion, isSameVersion } from "../../cib/revision.js";
+import {
+  compareVersions,
+  formatVersion,
+  generationOf,
+  includesVersion,
+  isSameVersion,
+  type Revision,
+  type RevisionVersion,
+} from "../../cib/revision.js";
 import { type MergedRevision, mergeRevisions } from "../../cib/revision-merge.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
+import { pick } from "../../model/records.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { SchedulerResult } from "../../planner/scheduler-job.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
@@ -50,7 +58,8 @@ function planMerge(reports: Readonly<Record<NodeName, MemberReport>>): MergePlan
   const older =
     others.find(isMissed) ??
     others.find(({ revision }) => newer.origin === "alone" && !isSameVersion(revision, newer.revision));
-  if (!older) return undefined;
+  // Forced quorum discards the changes of the other side.
+  if (!older || generationOf(older.revision) < generationOf(newer.revision)) return undefined;
   const common = newer.ancestry.find((version) => includesVersion(older.ancestry, version));
   const locate = (version: RevisionVersion | undefined): Head[] => {
     const holder = [older, newer].find(
@@ -137,7 +146,8 @@ function buildMerge(
   const set: Values = unread.length > 0 ? { "unmerged-revisions": [...new Set(unread)].join(" ") } : {};
   const properties = changeUnconditionalSets(content.configuration.properties, { set, remove: [] });
 
-  const [parent, merged] = [plan.newer.version, plan.older.version];
+  const parent = plan.newer.version;
+  const merged = plan.older.version;
   const versions = [formatVersion(parent), formatVersion(merged)];
   const rest = paths.length > MAX_LISTED_PATHS ? ` and ${paths.length - MAX_LISTED_PATHS} more` : "";
   const omissions = `, without these changes of ${formatVersion(other.version)} (${otherNode}): ${paths.slice(0, MAX_LISTED_PATHS).join(", ")}${rest}`;
@@ -147,7 +157,11 @@ function buildMerge(
   return {
     ...content,
     configuration: { ...content.configuration, properties },
-    version: { epoch: context.dc.view.id.epoch, number: Math.max(parent.number, merged.number) + 1 },
+    version: {
+      ...pick(parent, "generation"),
+      epoch: context.dc.view.id.epoch,
+      number: Math.max(parent.number, merged.number) + 1,
+    },
     parent,
     merged,
     author: "quorated",

@@ -10,13 +10,15 @@
  * Never: the cluster waits for an alert agent or depends on its result.
  */
 
-import { type AlertEvent, alertRuns, describeEvent } from "../../alerts/alert-runs.js";
+import { type AlertEvent, type AlertRun, alertRuns, describeEvent, testAlertRuns } from "../../alerts/alert-runs.js";
+import { type AlertResult, applyAlertResult, currentAlertFailures } from "../../alerts/failures.js";
+import type { AlertFailure } from "../../cib/conditions.js";
 import type { OperationRecord } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import type { JournalEntry } from "../../journal/entry.js";
 import type { TraceFields } from "../../model/trace.js";
 import { newestRevision } from "../context/queries.js";
-import type { StepContext } from "./state.js";
+import type { NodeState, StepContext } from "./state.js";
 import { setJournalState } from "./writer.js";
 
 /** Sends the node, fencing and check alerts for new journal entries of the current view. */
@@ -52,6 +54,26 @@ export function alertOnAttributes(context: StepContext, changes: readonly Status
         { time: context.now.wall, once: true },
       );
   }
+}
+
+/** Returns the runs that test one alert, or all alerts if `id` is empty. */
+export function prepareAlertTest(context: StepContext, id: string): readonly AlertRun[] {
+  const { state, self, now } = context;
+  const { alerts = [] } = newestRevision(state).configuration;
+  const sequence = state.journal.alertSequence;
+  const selected = alerts.filter((alert) => id === "" || alert.id === id);
+  const runs = testAlertRuns(selected, self, { time: now.wall, once: true, version: state.settings.version, sequence });
+  setJournalState(context, { alertSequence: sequence + runs.length });
+  return runs;
+}
+
+export function handleAlertResult(context: StepContext, result: AlertResult): void {
+  setJournalState(context, { alertHealth: applyAlertResult(context.state.journal.alertHealth, result) });
+}
+
+/** The failures to report to the DC, which has `stored`. */
+export function ownAlertFailures(state: NodeState, stored: readonly AlertFailure[]): readonly AlertFailure[] {
+  return currentAlertFailures(newestRevision(state).configuration.alerts ?? [], state.journal.alertHealth, stored);
 }
 
 function sendAlerts(

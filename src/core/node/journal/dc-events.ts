@@ -10,7 +10,8 @@ import { findCheck } from "../../cib/checks.js";
 import type { Edit } from "../../cib/editing/edits.js";
 import type { FencingRecord, OperationRecord } from "../../cib/status.js";
 import { fallbackComment } from "../../handover/reports.js";
-import type { EntryId, JournalEntry } from "../../journal/entry.js";
+import { isAttributeUpdate } from "../../journal/bookkeeping.js";
+import { compareEntryIds, type EntryId, type JournalEntry } from "../../journal/entry.js";
 import type { CommandSummary, DispatchedAction, JournalEvent } from "../../journal/event.js";
 import { DENIED_LIMITS, PERMITTED_LIMITS, truncate, truncateCommand } from "../../journal/truncation.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
@@ -22,17 +23,32 @@ import type { NodeInput } from "../../protocol/host-io.js";
 import { type Action, MAX_EXPLAINED_LINES } from "../../scheduler/graph.js";
 import { isComplete, type Transition } from "../../transition/transition.js";
 import { newestRevision } from "../context/queries.js";
-import { amendEntry, appendEntry, lastEntryId, recordLocalEvent, storeStepEntries } from "./replication.js";
+import { amendEntry, appendEntry, recordLocalEvent, storeStepEntries } from "./replication.js";
 import type { StepContext } from "./state.js";
 import { setJournalDcState } from "./writer.js";
 
 /** Maximum number of actions in one entry. */
 const MAX_ACTIONS_PER_ENTRY = 100;
 
-/** Records the last entry of this step, if there is one, as the cause of the next transition. */
-export function journalTrigger(context: StepContext): void {
-  const trigger = lastEntryId(context);
-  if (trigger) setJournalDcState(context, { trigger });
+/**
+ * Offers `trigger` as the cause of the next transition. The first request for a scheduler run names the cause, except
+ * that an agent's attribute update yields to any other event, of which it is usually a side effect.
+ */
+export function journalTrigger(context: StepContext, trigger: EntryId | undefined, isFirstRequest: boolean): void {
+  if (!trigger) return;
+  const current = context.dc.journal.trigger;
+  const isSideEffect = (id: EntryId) => {
+    const hasId = (entry: JournalEntry) => compareEntryIds(entry.id, id) === 0;
+    const entry = context.entries.find(hasId) ?? context.state.journal.entries.findLast(hasId);
+    return entry !== undefined && isAttributeUpdate(entry);
+  };
+  const differs = current !== undefined && isSideEffect(current) !== isSideEffect(trigger);
+  if (differs ? isSideEffect(current) : isFirstRequest) setJournalDcState(context, { trigger });
+}
+
+/** Call it when the scheduler finds nothing to do, so that its trigger is not blamed for a later transition. */
+export function forgetTrigger(context: StepContext): void {
+  setJournalDcState(context, { trigger: undefined });
 }
 
 export function journalTransitionStart(
@@ -148,12 +164,14 @@ export function journalCheckResults(
 ): void {
   for (const check of Object.keys({ ...before, ...after })) {
     const configured = findCheck(newestRevision(context.state).configuration, check);
-    const [previous, result] = [getOwn(before, check), getOwn(after, check)];
+    const previous = getOwn(before, check);
+    const result = getOwn(after, check);
     if (configured?.isTimer || result?.state === previous?.state) continue;
     const last = lastCheckEvent(context, check, node);
     if (result && configured) {
       const { since, reason, output } = result;
-      const [isPassing, passesOnOne] = [result.state === "passing", configured.passesOn === "one"];
+      const isPassing = result.state === "passing";
+      const passesOnOne = configured.passesOn === "one";
       if (!previous && isPassing === (last?.isPassing ?? !passesOnOne)) continue;
       const event = { kind: "check", check, node, isPassing, since, reason, passesOnOne } as const;
       appendEntry(context, output ? { ...event, output } : event);
@@ -227,6 +245,8 @@ function describeRequest(request: Request): CommandSummary {
       return { ...base, comment: request.comment };
     case "change-credentials":
       return { ...base, request: request.change.kind, comment: request.comment };
+    case "force-quorum":
+      return { ...base, names: request.nodes, comment: request.comment };
     case "change-membership":
       return { ...base, names: request.edits.map((edit) => edit.kind), comment: request.comment };
     case "fence":
@@ -292,9 +312,4 @@ function describeEdit(edit: Edit): Omit<CommandSummary, "request" | "comment"> {
 
 function namesIn({ set, remove }: { readonly set: object; readonly remove: readonly string[] }): readonly string[] {
   return [...Object.keys(set), ...remove];
-}
-
-/** Records `trigger` as the cause of the next transition. */
-export function setTransitionTrigger(context: StepContext, trigger: EntryId): void {
-  setJournalDcState(context, { trigger });
 }

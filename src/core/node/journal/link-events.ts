@@ -19,7 +19,9 @@ export function journalLinkChanges(
   const failed = links.filter(
     (link) => !link.up && wasUp(link) && isReachable(link.peer) && !knownDownLinks.includes(linkKey(link)),
   );
-  const recovered = links.filter((link) => link.up && knownDownLinks.includes(linkKey(link)));
+  const recovered = links.filter(
+    (link) => link.up && (knownDownLinks.includes(linkKey(link)) || (!wasUp(link) && isDownInJournal(context, link))),
+  );
   if (failed.length + recovered.length === 0) return;
   const downLinks = [...knownDownLinks, ...failed.map(linkKey)].filter(
     (name) => !recovered.some((link) => linkKey(link) === name),
@@ -29,6 +31,14 @@ export function journalLinkChanges(
     recordLocalEvent(context, { kind: "link", peer, link, up });
 }
 
-function linkKey({ peer, link }: LinkStatus): string {
+/** An earlier daemon may have recorded the failure. */
+function isDownInJournal({ state, self }: StepContext, link: LinkStatus): boolean {
+  const last = state.journal.entries.findLast(
+    ({ node, event }) => node === self && event.kind === "link" && linkKey(event) === linkKey(link),
+  )?.event;
+  return last?.kind === "link" && !last.up;
+}
+
+function linkKey({ peer, link }: Pick<LinkStatus, "peer" | "link">): string {
   return `${link} ${peer}`;
 }

@@ -24,7 +24,7 @@ import { INITIAL_SYNC, type JournalState, type JournalSync } from "../../journal
 import { actingView } from "../../membership/membership.js";
 import { silenceMs } from "../../membership/state.js";
 import { type Member, memberNames, type View } from "../../membership/view.js";
-import type { NodeName } from "../../model/names.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
 import type { PublicText } from "../../model/public-text.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { alertOnEntries } from "./alerts.js";
@@ -69,10 +69,23 @@ export function amendEntry(context: StepContext, id: EntryId, change: (event: Jo
 }
 
 /** Records a committed revision, or an `orphaned` one that was written in the losing partition of a split. */
-export function journalRevision(context: StepContext, revision: Revision, orphaned = false): void {
+export function journalRevision(
+  context: StepContext,
+  revision: Revision,
+  orphaned = false,
+  deleted: readonly ResourceId[] = [],
+): void {
   const { version, author, comment, time } = revision;
   const { command } = context.dc.journal;
-  const event: JournalEvent = { kind: "revision", version, author, comment, time, orphaned };
+  const event: JournalEvent = {
+    kind: "revision",
+    version,
+    author,
+    comment,
+    time,
+    orphaned,
+    ...(deleted.length > 0 && { deleted }),
+  };
   appendEntry(context, event, orphaned ? undefined : command);
   if (!orphaned) setJournalDcState(context, { command: undefined });
 }
@@ -174,12 +187,22 @@ export function onJournalWritten(context: StepContext, error: string | undefined
 export function openJournal(context: StepContext, view: View): void {
   const previousMembers = context.state.journal.members;
   setJournalState(context, { members: view.members, sync: INITIAL_SYNC });
+  logLostMembers(context, view, previousMembers);
   if (context.state.dc) {
     setJournalDcState(context, { trigger: journalView(context, view, previousMembers) });
     return;
   }
   const spans = toSpans(context.state.journal.entries);
   context.send([view.id.node], { kind: "journal-spans", view: view.id, spans });
+}
+
+/** A node that has shut down, or has announced a restart, is expected to leave. */
+function logLostMembers(context: StepContext, view: View, previousMembers: readonly Member[]): void {
+  for (const { node } of previousMembers) {
+    const status = context.state.status.nodes[node];
+    if (status?.state !== "member" || status.restartTimeoutMs || memberNames(view).includes(node)) continue;
+    context.trace("warn", "local.peer-lost", { node }, `this node has lost contact with ${node}`);
+  }
 }
 
 /** A restarted daemon has a new incarnation, and so is listed as joined. */
@@ -206,6 +229,7 @@ export function journalQuorumChange(context: StepContext, quorate: boolean, note
   if (quorate === context.state.journal.quorate || !actingView(context.state.membership)) return;
   setJournalState(context, { quorate });
   if (context.state.dc) appendEntry(context, { kind: "quorum", quorate, note });
+  else if (!quorate) context.trace("warn", "local.quorum-lost", {}, `this node has lost quorum: ${note}`);
 }
 
 // --- Messages ---

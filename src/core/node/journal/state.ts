@@ -1,5 +1,6 @@
 /** State of the event journal and of alerts. */
 
+import type { AlertHealth } from "../../alerts/failures.js";
 import type { JournalNote } from "../../journal/entry.js";
 import type { JournalEvent } from "../../journal/event.js";
 import { INITIAL_WRITER, type JournalState, type JournalWriter, newJournal } from "../../journal/state.js";
@@ -16,12 +17,17 @@ export type StepContext = Context<NodeState>;
 export interface JournalSlice extends JournalState {
   /** The number of alert agent runs that this node has started. */
   readonly alertSequence: number;
+  readonly alertHealth: AlertHealth;
 }
 
 export type JournalDcSlice = JournalWriter;
 
 export function initialJournalState(self: NodeName, disk: DiskState, now: Now): JournalSlice {
-  return { ...newJournal(disk.journal ?? [], damageNotes(self, disk.damage ?? [], now.wall)), alertSequence: 0 };
+  return {
+    ...newJournal(disk.journal ?? [], damageNotes(self, disk.damage ?? [], now.wall)),
+    alertSequence: 0,
+    alertHealth: {},
+  };
 }
 
 export const INITIAL_JOURNAL_DC_STATE: JournalDcSlice = INITIAL_WRITER;

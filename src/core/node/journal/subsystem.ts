@@ -1,6 +1,7 @@
 /** Stores journal entries and raises alerts. The DC numbers and distributes the entries. */
 
 import type { Subsystem } from "../context/subsystem.js";
+import { handleAlertResult } from "./alerts.js";
 import { journalLocalRefusal } from "./dc-events.js";
 import {
   handleJournalMessage,
@@ -21,6 +22,7 @@ export const JOURNAL = {
       writeJournalIfDue(context);
       if (context.state.dc) sendJournalIfDue(context);
     },
+    "alert-finished": (context, { result }) => handleAlertResult(context, result),
     refused: journalLocalRefusal,
     "worker-failed"(context, { reason }) {
       const message = `the daemon on ${context.self} replaces a worker process: ${reason}`;

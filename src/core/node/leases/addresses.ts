@@ -4,7 +4,8 @@
  * Never: an expired address is reported to a new DC as running.
  */
 
-import { implementsLease, isRoutedAddress } from "../../cib/address-agents.js";
+import { addsAddress } from "../../cib/address-operations.js";
+import { implementsLease, isRoutedAddress } from "../../cib/agent-traits.js";
 import { primitivesOf } from "../../cib/configuration.js";
 import { isEmptyVersion } from "../../cib/history.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
@@ -12,8 +13,15 @@ import { isSameVersion, type Revision } from "../../cib/revision.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { assumeFirstLeases } from "../../lease/acks.js";
 import { type HolderEffect, type HolderInput, stepHolder } from "../../lease/holder.js";
-import type { HolderState, LeaseEffect } from "../../lease/state.js";
-import { addressState, expiredAddresses, gateProblem, heldLeases, onlyRenewed } from "../../lease/state.js";
+import {
+  addressState,
+  expiredAddresses,
+  gateProblem,
+  type HolderState,
+  heldLeases,
+  type LeaseEffect,
+  onlyRenewed,
+} from "../../lease/state.js";
 import { EXTENDED_LEASE_MS, leaseMs } from "../../lease/timing.js";
 import type { FaultReport } from "../../membership/faults.js";
 import { memberNames } from "../../membership/view.js";
@@ -27,7 +35,7 @@ import { isInMaintenance, newestRevision } from "../context/queries.js";
 import { repairAddress } from "../executor/address-repair.js";
 import { forgetResources } from "../executor/operations.js";
 import { recordLocalEvent } from "../journal/replication.js";
-import { addsAddress, holderEnvironment } from "./environment.js";
+import { holderEnvironment } from "./environment.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setLeasesState, setLeasesStateUntracked } from "./writer.js";
 

@@ -1,6 +1,6 @@
 /** Answers the questions that the state machine of leased addresses (lease/holder.ts) asks about this node. */
 
-import type { OperationSpec } from "../../cib/operation-spec.js";
+import { addsAddress } from "../../cib/address-operations.js";
 import type { ClusterStatus, OperationRecord } from "../../cib/status.js";
 import { acknowledgedByQuorum } from "../../lease/acks.js";
 import type { HolderEnvironment } from "../../lease/holder.js";
@@ -40,10 +40,6 @@ export function holderEnvironment(context: StepContext): HolderEnvironment {
     mayBeActiveElsewhere: (resource) =>
       Object.keys(status.nodes).some((node) => node !== self && mayBeActiveOn(status, node, resource)),
   };
-}
-
-export function addsAddress({ operation }: OperationSpec): boolean {
-  return operation === "start" || operation === "migrate_from";
 }
 
 function newestQuorumAck({ state, self, now }: StepContext): number {

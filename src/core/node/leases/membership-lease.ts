@@ -6,6 +6,7 @@
  * quorum of acknowledgements. Clusters that use neither send no acknowledgements.
  */
 
+import { generationOf } from "../../cib/revision.js";
 import {
   acknowledgedByView,
   isAbsenceUnconfirmed,
@@ -22,7 +23,7 @@ import { actingView } from "../../membership/membership.js";
 import type { View } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { sameViewId } from "../../model/view-id.js";
-import { isQuorate } from "../context/queries.js";
+import { isQuorate, newestRevision } from "../context/queries.js";
 import { witnessLeaseRemainingMs } from "../quorum/witness-client.js";
 import type { StepContext } from "./state.js";
 import { setLeasesState, setLeasesStateUntracked } from "./writer.js";
@@ -51,7 +52,10 @@ export function buildHeartbeatAcks(context: StepContext, number: number, watchdo
 
 export function recordHeartbeatAcks(context: StepContext, from: NodeName, heartbeat: Heartbeat): void {
   const before = context.state.leases.acks;
-  const acks = recordReceived(before, from, heartbeat, context.state, context.now.mono);
+  const received = recordReceived(before, from, heartbeat, context.state, context.now.mono);
+  // The views of an older generation yield to this node, so they are no evidence against its leases.
+  const isOverruled = generationOf(heartbeat.revision) < generationOf(newestRevision(context.state).version);
+  const acks = isOverruled ? { ...received, missedEpoch: before.missedEpoch } : received;
   // After the loss of the gate, the longer claim must be used before the short lease ends.
   const isUrgent = context.state.leases.holder.gate.kind === "failed";
   const isRoutine =
@@ -88,6 +92,11 @@ function onlyTimesDiffer(before: PeerAck | undefined, after: PeerAck | undefined
 export function restartMemberClaims(context: StepContext): void {
   const { leases, membership } = context.state;
   setLeasesState(context, { acks: restartClaims(leases.acks, membership.view, context.now.mono) });
+}
+
+/** Forced quorum outranks the views that this node has missed, although their epochs may be higher than its own. */
+export function forgetMissedViews(context: StepContext): void {
+  setLeasesState(context, { acks: { ...context.state.leases.acks, missedEpoch: 0 } });
 }
 
 /** Monotonic time at which the lease starts. -Infinity if some member has acknowledged no heartbeat in this view. */

@@ -122,7 +122,10 @@ function isDcImpaired(
 }
 
 /** Whether the peer receives this node's heartbeats. If not, the whole path is down and TCP is not the cause. */
-function receivesHeartbeatsOf(self: NodeName, { reachable, faults = [] }: Heartbeat): boolean {
+export function receivesHeartbeatsOf(
+  self: NodeName,
+  { reachable, faults = [] }: Pick<Heartbeat, "reachable" | "faults">,
+): boolean {
   return (
     reachable.some(({ node }) => node === self) || faults.some((each) => isPeerFault(each) && each.subject === self)
   );

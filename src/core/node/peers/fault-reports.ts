@@ -1,7 +1,13 @@
 /** Keeps the faults that each node has announced, and reports them in the log, the journal and the status. */
 
-import type { FaultReport, NodeFault } from "../../membership/faults.js";
-import { describeFault, faultsExcept, isLocalFault, isPeerFault } from "../../membership/faults.js";
+import {
+  describeFault,
+  type FaultReport,
+  faultsExcept,
+  isLocalFault,
+  isPeerFault,
+  type NodeFault,
+} from "../../membership/faults.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { silenceMs } from "../../membership/state.js";
 import { deepEqual } from "../../model/deep-equal.js";

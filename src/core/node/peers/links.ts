@@ -2,9 +2,11 @@
 import { applyMembershipConfig, handleHeartbeatSent, handleLinkHeartbeat, type LinksStep } from "../../links/links.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import type { NodeName } from "../../model/names.js";
+import { publicText } from "../../model/public-text.js";
 import type { NodeInput } from "../../protocol/host-io.js";
-import type { StepContext } from "./state.js";
-import { setPeersState, setPeersStateUntracked } from "./writer.js";
+import { recordLocalEvent } from "../journal/replication.js";
+import type { NodeState, StepContext } from "./state.js";
+import { setPeersState, setPeersStateUntracked, updateProgress } from "./writer.js";
 
 /** Returns false for a stale heartbeat, or a duplicate that arrived on another link. */
 export function receiveOnLink(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
@@ -32,16 +34,35 @@ export function reconfigureLinks(context: StepContext): void {
   const { links } = context.state.peers;
   const { membershipConfig } = context.state;
   setPeersState(context, { links: applyMembershipConfig(links, membershipConfig, context.now.mono, context.now.wall) });
+  // The broken connection of a failed join must not count against the next attempt.
+  const connections = Object.entries(context.state.peers.progress.connections);
+  const listed = connections.filter(([node]) => Object.hasOwn(membershipConfig.nodes, node));
+  updateProgress(context, { connections: Object.fromEntries(listed) });
 }
 
 /** Records the links whose local interface has no carrier, as reported by the host. */
 export function updateCarrier(context: StepContext, linksWithoutCarrier: readonly number[]): void {
   const before = context.state.peers.linksWithoutCarrier;
+  const wasCutOff = hasNoCarrier(context.state);
   setPeersState(context, { linksWithoutCarrier });
   for (const link of linksWithoutCarrier.filter((each) => !before.includes(each)))
     context.trace("warn", "links.carrier-lost", { link }, `link ${link}: the local interface has no carrier`);
   for (const link of before.filter((each) => !linksWithoutCarrier.includes(each)))
     context.trace("info", "links.carrier-restored", { link }, `link ${link}: the local interface has carrier again`);
+  if (wasCutOff || !hasNoCarrier(context.state)) return;
+  // The peers see only silence, so the history learns the cause from this node when it is back.
+  const message = publicText`${context.self} lost the carrier of its network interface: check its cable and switch port`;
+  recordLocalEvent(context, { kind: "fault", peer: context.self, message, publicMessage: message });
+}
+
+/** True if none of this node's links has a carrier, which suggests that this node is the isolated one. */
+export function hasNoCarrier({
+  membershipConfig,
+  settings,
+  peers: { linksWithoutCarrier },
+}: Pick<NodeState, "membershipConfig" | "settings" | "peers">): boolean {
+  const linkCount = membershipConfig.nodes[settings.self]?.addresses.length ?? 0;
+  return linkCount > 0 && linksWithoutCarrier.length >= linkCount;
 }
 
 function applyLinksStep(context: StepContext, { state, effects }: LinksStep): void {

@@ -3,19 +3,19 @@
  * file, so that the DC can tell whether all nodes agree (requests/first-configuration.ts).
  */
 
-import { isEmptyVersion } from "../../cib/history.js";
 import type { PeerInfo } from "../../membership/heartbeat.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
-import { type PublicText, publicText } from "../../model/public-text.js";
+import { joinPublic, type PublicText, publicText } from "../../model/public-text.js";
 import type { Mismatch } from "../../protocol/client-api.js";
-import { newestRevision } from "../context/queries.js";
+import { hasConfiguration } from "../context/queries.js";
+import { foundCluster } from "./discovery.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
 
 /** Whether quorate.yaml has resources, and the cluster has never had a configuration. */
 export function awaitsFirstConfiguration(state: NodeState): boolean {
-  return state.peers.file.content !== undefined && isEmptyVersion(newestRevision(state).version);
+  return state.peers.file.content !== undefined && !hasConfiguration(state);
 }
 
 /** Sets the file aside until the host reports another one. */
@@ -33,28 +33,39 @@ type FileInfo = Pick<PeerInfo, "fileDigest" | "fileProblem">;
 export function localFileInfo(state: NodeState): FileInfo {
   const { problem, content } = state.peers.file;
   if (problem) return { fileProblem: problem };
-  return content && awaitsFirstConfiguration(state) ? { fileDigest: content.digest } : {};
+  const isRejected = foundCluster(state)?.acceptsNode === false;
+  return content && awaitsFirstConfiguration(state) && !isRejected ? { fileDigest: content.digest } : {};
 }
 
 function fileInfoOf(state: NodeState, node: NodeName): FileInfo {
   return node === state.settings.self ? localFileInfo(state) : (state.peers.peerInfo[node]?.file ?? {});
 }
 
-/** Whether every node of the cluster is a member, and has this node's file. */
+/** Whether every node of the cluster is a member and has this node's file, and no other node is heard. */
 export function allNodesAgreeOnFile(state: NodeState): boolean {
+  if (Object.keys(state.peers.rejections).length > 0) return false;
   const digest = state.peers.file.content?.digest;
   const agrees = (node: NodeName) => isMember(state, node) && fileInfoOf(state, node).fileDigest === digest;
   return Object.keys(state.membershipConfig.nodes).every(agrees);
 }
 
-/** The problem of a node's file, if any. What an absent node reported last may be out of date, and is ignored. */
+/**
+ * The problem of a node's file, if any. The message names all nodes that have it. What an absent node reported last may
+ * be out of date, and is ignored.
+ */
 export function fileMismatches(state: NodeState, node: NodeName): readonly Mismatch[] {
-  const problem = node === state.settings.self ? findOwnProblem(state) : findPeerProblem(state, node);
-  return problem ? [{ node, setting: "file", message: publicText`quorate.yaml on ${node} ${problem}` }] : [];
+  const problemOf = (each: NodeName) =>
+    each === state.settings.self ? findOwnProblem(state) : findPeerProblem(state, each);
+  const problem = problemOf(node);
+  if (!problem) return [];
+  const nodes: readonly NodeName[] = sortedKeys(state.nodeIds).filter((each) => problemOf(each) === problem);
+  return [{ node, setting: "file", message: publicText`quorate.yaml on ${joinPublic(nodes, ", ")} ${problem}` }];
 }
 
 function findOwnProblem(state: NodeState): PublicText | undefined {
   const { problem } = state.peers.file;
+  if (foundCluster(state))
+    return publicText`is not used, because ${state.settings.cluster} exists already; if this node does not join it, check that the firewalls allow UDP and TCP between all nodes`;
   const isAbsent = (node: NodeName) => node !== state.settings.self && !isMember(state, node);
   const absent: NodeName | undefined = sortedKeys(state.membershipConfig.nodes).find(isAbsent);
   if (problem || absent === undefined || !awaitsFirstConfiguration(state)) return problem;
@@ -65,7 +76,7 @@ function findPeerProblem(state: NodeState, node: NodeName): PublicText | undefin
   if (!isMember(state, node)) return undefined;
   const { fileDigest, fileProblem } = fileInfoOf(state, node);
   const { content, problem: ownProblem } = state.peers.file;
-  const isComparable = isEmptyVersion(newestRevision(state).version) && !fileProblem && !ownProblem;
+  const isComparable = !hasConfiguration(state) && !foundCluster(state) && !fileProblem && !ownProblem;
   if (!isComparable || fileDigest === content?.digest) return fileProblem;
   return publicText`is not loaded, because it differs from the file on ${state.settings.self}; install the same file on all nodes`;
 }

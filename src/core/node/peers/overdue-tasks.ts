@@ -8,7 +8,7 @@ import { isLocalFault, type NodeFault } from "../../membership/faults.js";
 import { overdueAfterMs } from "../../membership/state.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
-import type { NodeName } from "../../model/names.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import { baseConnectionTimeout, scaledTimeout } from "./connection-faults.js";
 import type { NodeState, StepContext } from "./state.js";
@@ -69,6 +69,13 @@ export function trackAgentRuns(context: StepContext, input: NodeInput): void {
     }
   }
   updateProgress(context, { runs });
+}
+
+/** Restarts the clock of the resource's running operation. */
+export function extendAgentRun(context: StepContext, resource: ResourceId): void {
+  const { runs, waitedMs } = context.state.peers.progress;
+  const [key] = Object.entries(runs).find(([, { queue }]) => queue === resource) ?? [];
+  if (key !== undefined) updateProgress(context, { waitedMs: { ...waitedMs, [key]: 0 } });
 }
 
 /** Adds the time since the last check to each pending task. Returns the faults of those that are overdue. */

@@ -6,12 +6,14 @@
  */
 
 import { BASE_FEATURE_LEVEL, supportedLevel } from "../../cib/feature-level.js";
+import { isEmptyVersion } from "../../cib/history.js";
 import type { Heartbeat, PeerInfo } from "../../membership/heartbeat.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { pick } from "../../model/records.js";
 import type { PeerReport } from "../../protocol/client-api.js";
 import { newestRevision } from "../context/queries.js";
+import { heardGeneration } from "./generations.js";
 import { localFileInfo } from "./node-file.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
@@ -22,6 +24,7 @@ const MIN_SKEW_DURATION_MS: Millis = 10_000;
 
 export function localPeerInfo({ state, now }: StepContext): PeerInfo {
   const { featureLevel, timing } = newestRevision(state);
+  const heard = heardGeneration(state);
   return {
     version: state.settings.version,
     clock: Math.max(0, Math.round(now.wall)),
@@ -30,23 +33,30 @@ export function localPeerInfo({ state, now }: StepContext): PeerInfo {
     tokenMs: state.fileTokenMs,
     ...(state.settings.bootId !== undefined && { bootId: state.settings.bootId }),
     ...(timing && { timing }),
-    ...(state.peers.hasWrongKeyFile && { hasWrongKeyFile: true }),
+    ...(heard > 0 && { heardGeneration: heard }),
+    ...(state.peers.keyFileProblem && { keyFileProblem: state.peers.keyFileProblem }),
     ...localFileInfo(state),
   };
 }
 
-export function recordPeerInfo(context: StepContext, from: NodeName, { peerInfo: received }: Heartbeat): void {
+export function recordPeerInfo(
+  context: StepContext,
+  from: NodeName,
+  { peerInfo: received, revision }: Heartbeat,
+): void {
   const { peerInfo } = context.state.peers;
   const previous = peerInfo[from];
   if (!received) return;
   const aheadMs = received.clock - context.now.wall;
   const isSkewed = Math.abs(aheadMs) >= MAX_CLOCK_SKEW_MS;
   const hasSkewChanged = previous?.skew ? Math.abs(previous.skew.aheadMs - aheadMs) >= MAX_CLOCK_SKEW_MS : isSkewed;
-  const { version, featureLevel = BASE_FEATURE_LEVEL, tokenMs, hasWrongKeyFile, gateProblem, etcdProblem } = received;
+  const { version, featureLevel = BASE_FEATURE_LEVEL, tokenMs, keyFileProblem, gateProblem, etcdProblem } = received;
   const sameBuild = previous?.version === version && previous.featureLevel === featureLevel;
-  const sameSettings = sameBuild && previous.tokenMs === tokenMs && previous.hasWrongKeyFile === hasWrongKeyFile;
+  const sameSettings = sameBuild && previous.tokenMs === tokenMs && previous.keyFileProblem === keyFileProblem;
+  const isConfigured = !isEmptyVersion(revision);
   if (
     sameSettings &&
+    previous.isConfigured === isConfigured &&
     previous.file.fileDigest === received.fileDigest &&
     previous.file.fileProblem === received.fileProblem &&
     previous.gateProblem === gateProblem &&
@@ -60,7 +70,17 @@ export function recordPeerInfo(context: StepContext, from: NodeName, { peerInfo:
   setPeersState(context, {
     peerInfo: {
       ...peerInfo,
-      [from]: { version, featureLevel, tokenMs, hasWrongKeyFile, file, gateProblem, etcdProblem, ...skew },
+      [from]: {
+        version,
+        featureLevel,
+        isConfigured,
+        tokenMs,
+        keyFileProblem,
+        file,
+        gateProblem,
+        etcdProblem,
+        ...skew,
+      },
     },
   });
 }

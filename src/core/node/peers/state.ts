@@ -1,15 +1,19 @@
 /** State about the other nodes: links, epochs, stalls and faults. */
 
+import type { RevisionVersion } from "../../cib/revision.js";
 import { createLinks, type LinksState } from "../../links/links.js";
 import type { NodeFault } from "../../membership/faults.js";
 import type { PeerInfo, Stall } from "../../membership/heartbeat.js";
 import { NEVER } from "../../membership/state.js";
 import type { Millis } from "../../model/duration.js";
 import type { Name, NodeName } from "../../model/names.js";
+import type { PublicText } from "../../model/public-text.js";
 import type { Now } from "../../model/step.js";
+import type { Endpoint, RejectionReason } from "../../protocol/announcement.js";
 import type {
   ConnectionSample,
   DiskState,
+  HeartbeatDirection,
   HeartbeatHint,
   NodeFileReport,
   NodeSettings,
@@ -36,12 +40,44 @@ export interface PeersSlice {
   readonly progress: ProgressState;
   /** Version and clock offset of each peer from which a heartbeat was received. */
   readonly peerInfo: Readonly<Record<NodeName, PeerRecord>>;
+  /** The generation of each peer's revision, and the highest that it has heard of. Absent means 0 (generations.ts). */
+  readonly generations: Readonly<Record<NodeName, { readonly own: number; readonly heard: number }>>;
   /** Why heartbeats of a peer seem to be unusable, and the monotonic time of the last such hint (mismatches.ts). */
   readonly hints: Readonly<Record<NodeName, HeartbeatHint>>;
   readonly hintedAt: Readonly<Record<NodeName, number>>;
-  /** A restarted daemon would not find the cluster key in the key file. */
-  readonly hasWrongKeyFile: boolean;
+  /** The peers with which heartbeats were not being exchanged at the monotonic time `at`. */
+  readonly missingHeartbeats: {
+    readonly directions: Readonly<Record<NodeName, HeartbeatDirection>>;
+    readonly at: number;
+  };
+  /** Why a restarted daemon would not find the cluster key in the key file. */
+  readonly keyFileProblem: PublicText | undefined;
   readonly file: NodeFileReport;
+  /** Monotonic time of this node's last announcement. */
+  readonly announcedAt: number;
+  /** By the name of the other node, and the monotonic time at which each was last confirmed (announcements.ts). */
+  readonly rejections: Readonly<Record<NodeName, Rejection>>;
+  readonly rejectedAt: Readonly<Record<NodeName, number>>;
+  /** For how long this node had listened for its cluster at the monotonic time `at` (discovery.ts). */
+  readonly listening: { readonly elapsedMs: Millis; readonly at: number };
+  readonly foundCluster: FoundCluster | undefined;
+}
+
+/** This node hears another, but one of them does not accept the other. */
+export interface Rejection {
+  readonly peer: Endpoint;
+  readonly by: "self" | "peer";
+  readonly reason: RejectionReason;
+  /** Whether the peer has a configuration. */
+  readonly isConfigured: boolean;
+  /** False if the peer has proved only a retired key. */
+  readonly hasKey: boolean;
+}
+
+export interface FoundCluster {
+  /** The newest revision that was announced, and whether this node can join under it. */
+  readonly revision: RevisionVersion;
+  readonly acceptsNode: boolean;
 }
 
 export function initialPeersState(settings: NodeSettings, disk: DiskState, now: Now): PeersSlice {
@@ -55,10 +91,17 @@ export function initialPeersState(settings: NodeSettings, disk: DiskState, now: 
     stalls: NO_STALLS,
     progress: INITIAL_PROGRESS,
     peerInfo: {},
+    generations: {},
     hints: {},
     hintedAt: {},
-    hasWrongKeyFile: false,
+    missingHeartbeats: { directions: {}, at: now.mono },
+    keyFileProblem: undefined,
     file: {},
+    announcedAt: NEVER,
+    rejections: {},
+    rejectedAt: {},
+    listening: { elapsedMs: 0, at: now.mono },
+    foundCluster: undefined,
   };
 }
 
@@ -125,8 +168,9 @@ const INITIAL_PROGRESS: ProgressState = {
 interface PeerRecord {
   readonly version: string;
   readonly featureLevel: number;
+  readonly isConfigured: boolean;
   readonly tokenMs: Millis | undefined;
-  readonly hasWrongKeyFile: boolean | undefined;
+  readonly keyFileProblem: PublicText | undefined;
   readonly file: Pick<PeerInfo, "fileDigest" | "fileProblem">;
   readonly gateProblem: string | undefined;
   readonly etcdProblem: string | undefined;

@@ -3,10 +3,13 @@
 import type { MembershipMessage } from "../../membership/messages.js";
 import type { Member } from "../../membership/view.js";
 import type { Subsystem } from "../context/subsystem.js";
+import { announceIfDue, announcementDeadline, expireRejections } from "./announcements.js";
 import { rejectRequest } from "./compatibility.js";
+import { advanceListening, listeningDeadline } from "./discovery.js";
 import { onEpochsPersisted } from "./epoch-reservation.js";
 import { updateCarrier } from "./links.js";
-import { expireHints, recordHint } from "./mismatches.js";
+import { checkFirewalls, expireHints, recordHint } from "./mismatches.js";
+import { extendAgentRun } from "./overdue-tasks.js";
 import { initialPeersState, type NodeState, type StepContext } from "./state.js";
 import { setPeersState, updateProgress } from "./writer.js";
 
@@ -15,10 +18,14 @@ export const PEERS = {
 
   initialState: initialPeersState,
   inputs: {
-    time: expireHints,
+    time(context) {
+      checkFirewalls(context);
+      expireHints(context);
+    },
     "node-file": (context, { file }) => setPeersState(context, { file }),
     "worker-failed": (context, { worker }) =>
       updateProgress(context, { replacedWorker: { name: worker, at: context.now.mono } }),
+    "operation-extended": (context, { resource }) => extendAgentRun(context, resource),
     carrier: (context, input) => updateCarrier(context, input.linksWithoutCarrier),
     "heartbeat-hint": (context, { from, hint }) => recordHint(context, from, hint),
   },
@@ -37,6 +44,12 @@ export const PEERS = {
     },
     incarnation: (context, _, error) => context.driveMembership({ kind: "incarnation-persisted", error }),
   },
+  prepare(context) {
+    advanceListening(context);
+    expireRejections(context);
+  },
+  finish: announceIfDue,
+  deadline: (state, now) => Math.min(announcementDeadline(state, now), listeningDeadline(state)),
   // Heartbeats change what clients see of the peers. node.ts adds the deadline of membership itself.
   polls: () => true,
   hasVisibleChange: (a, b) =>
@@ -50,8 +63,10 @@ export const PEERS = {
     a.peers.progress.silent !== b.peers.progress.silent ||
     a.peers.peerInfo !== b.peers.peerInfo ||
     a.peers.hints !== b.peers.hints ||
+    a.peers.rejections !== b.peers.rejections ||
+    a.peers.foundCluster !== b.peers.foundCluster ||
     a.peers.file !== b.peers.file ||
-    a.peers.hasWrongKeyFile !== b.peers.hasWrongKeyFile,
+    a.peers.keyFileProblem !== b.peers.keyFileProblem,
 } as const satisfies Subsystem<NodeState>;
 
 function toMembership(context: StepContext, message: MembershipMessage, { node, incarnation }: Member): void {

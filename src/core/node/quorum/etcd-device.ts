@@ -5,7 +5,7 @@ import type { EtcdResult } from "../../etcd/messages.js";
 import type { WitnessClientInput } from "../../witness/client.js";
 import { type EtcdDeviceInput, stepEtcdDevice } from "../../witness/etcd/device.js";
 import type { WitnessRequest } from "../../witness/messages.js";
-import { AWAITING_REGISTRATION, findEtcdObstacle, sendEtcdRequest } from "../etcd/connection.js";
+import { findEtcdObstacle, isAwaitingRegistration, sendEtcdRequest } from "../etcd/connection.js";
 import type { StepContext } from "./state.js";
 import { setQuorumState } from "./writer.js";
 
@@ -13,7 +13,7 @@ import { setQuorumState } from "./writer.js";
 export function askEtcdDevice(context: StepContext, request: WitnessRequest): WitnessClientInput | undefined {
   const { options } = context.state.etcd;
   const reason = findEtcdObstacle(context.state);
-  const withheld = reason === AWAITING_REGISTRATION ? request : undefined;
+  const withheld = isAwaitingRegistration(context.state) ? request : undefined;
   setQuorumState(context, { etcdDevice: { ...context.state.quorum.etcdDevice, withheld } });
   if (withheld) return undefined;
   if (reason !== undefined) return { kind: "failed", number: request.number, reason };

@@ -14,6 +14,7 @@ import { cause, causeCode, storedText, traceCause } from "../../model/trace.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
 import { evaluateQuorum, type QuorumResult } from "../../quorum/quorum.js";
 import { currentMembershipConfig, currentQuorum, newestRevision } from "../context/queries.js";
+import { isOverruled } from "../peers/generations.js";
 import { markAllSeen } from "../peers/membership.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { nonVotingMembers } from "../replication/state-recovery.js";
@@ -49,6 +50,10 @@ export function evaluateViewQuorum(
   const nonVoting = nonVotingMembers(context, config);
   const members = memberNames(context.dc.view).filter((node) => node !== except && !nonVoting.includes(node));
   const result = evaluateQuorum({ members, config, previousConfig, allSeen, witnessVotes });
+  if (isOverruled(context.state)) {
+    const note = publicText`${result.note}, but quorum was forced on other nodes`;
+    return { ...result, quorate: false, codes: [...result.codes, "overruled"], note };
+  }
   if (nonVoting.length === 0) return result;
   const codes = [...result.codes, causeCode("non-voting", nonVoting)];
   return {
@@ -63,6 +68,7 @@ function collectQuorumInputs(context: StepContext): QuorumInputs {
   return {
     revision: newestRevision(context.state),
     allSeen: context.state.membership.allSeen,
+    isOverruled: isOverruled(context.state),
     witnessVotes: grantedWitnessVotes(context),
     nonVoting: nonVotingMembers(context, currentMembershipConfig(context.state)).join(" "),
   };
@@ -78,6 +84,7 @@ export function updateQuorum(context: StepContext): void {
   )
     return;
   const before = context.state.status.quorum;
+  const wasOverruled = context.dc.quorum.quorumInputs?.isOverruled ?? false;
   const quorum = computeQuorumStatus(context);
   setQuorumDcState(context, { quorumInputs: inputs, quorateSince: quorateSince(context, quorum.quorate) });
   if (before && sameQuorumStatus(before, quorum)) return;
@@ -87,6 +94,8 @@ export function updateQuorum(context: StepContext): void {
     context.abortTransition(
       quorum.quorate ? cause("quorum-gained", [], "quorum gained") : cause("quorum-lost", [], "quorum lost"),
     );
+  else if (inputs.isOverruled !== wasOverruled)
+    context.abortTransition(cause("forced-elsewhere", [], "quorum was forced on other nodes"));
 }
 
 /** When quorum began (monotonic). Reset at a view's first evaluation, because quorum may have lapsed in the join. */
@@ -97,7 +106,7 @@ function quorateSince({ dc, now }: StepContext, quorate: boolean): number | unde
 
 function sameInputs(a: QuorumInputs, b: QuorumInputs): boolean {
   const same = a.revision === b.revision && a.allSeen === b.allSeen && a.witnessVotes === b.witnessVotes;
-  return same && a.nonVoting === b.nonVoting;
+  return same && a.nonVoting === b.nonVoting && a.isOverruled === b.isOverruled;
 }
 
 function sameQuorumStatus(a: QuorumStatus, b: QuorumStatus): boolean {

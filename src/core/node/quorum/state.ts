@@ -42,6 +42,7 @@ export interface QuorumDcSlice {
 export interface QuorumInputs {
   readonly revision: Revision;
   readonly allSeen: boolean;
+  readonly isOverruled: boolean;
   readonly witnessVotes: number;
   /** Space-separated names of the members whose votes do not count. */
   readonly nonVoting: string;

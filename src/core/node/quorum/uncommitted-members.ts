@@ -3,7 +3,8 @@
  * (controller/scheduler-input.ts).
  *
  * A later quorum that does not know such a node would neither probe nor fence it, and would start its resources a
- * second time. There are two cases:
+ * second time. There are three cases:
+ * - The node was confirmed as off when quorum was forced. A survivor that restarts would still count it as off.
  * - The node was restarted during its removal. An absent node may have the final revision of the removal on disk.
  * - The node was added and has no effective vote yet. Its vote counts once every member has stored its admission
  *   (config/reconfiguration.ts). Until then, a member with a slow disk may know of it only in memory.
@@ -12,7 +13,7 @@
  */
 
 import { findRevision } from "../../cib/history.js";
-import type { MembershipConfig } from "../../cib/membership-config.js";
+import { confirmedOffNodes, type MembershipConfig } from "../../cib/membership-config.js";
 import { compareVersions, type Revision } from "../../cib/revision.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
@@ -43,6 +44,7 @@ export function findUncommittedMembers(context: StepContext): readonly NodeName[
   const leaving = nodesToRemove(revision).map(([node]) => node);
   const committedConfig = revision.previousMembership ?? membershipConfigOf(context, revision);
   return memberNames(view).filter((node) => {
+    if (confirmedOffNodes(committedConfig).includes(node)) return true;
     return leaving.includes(node) || (sumVotes([node], committedConfig) === 0 && !isOnEveryDisk(context, node));
   });
 }

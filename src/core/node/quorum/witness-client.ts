@@ -8,21 +8,27 @@
  * stall.
  * Never: votes count while one witness replaces another, since the two could grant them to different partitions.
  */
-import type { MembershipConfig, WitnessOptions } from "../../cib/membership-config.js";
-import { isEtcdWitness, witnessIdentity } from "../../cib/membership-config.js";
+import {
+  confirmedOffNodes,
+  isEtcdWitness,
+  type MembershipConfig,
+  type WitnessOptions,
+  witnessIdentity,
+} from "../../cib/membership-config.js";
 import type { EtcdResult } from "../../etcd/messages.js";
 import { currentClaimMs } from "../../lease/claims.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { WitnessStatus } from "../../protocol/client-api.js";
 import type { WitnessQueryOutcome } from "../../protocol/host-io.js";
-import { evaluateQuorum, maxWitnessVotes, nonVotersOf, sumVotes } from "../../quorum/quorum.js";
-import type { WitnessClientEnvironment, WitnessClientInput } from "../../witness/client.js";
+import { evaluateQuorum, maxWitnessVotes, nonVotersOf, sumVotes, votingConfig } from "../../quorum/quorum.js";
 import {
   awaitsVotes,
   holdsVotes,
   INITIAL_WITNESS_CLIENT,
   stepWitnessClient,
+  type WitnessClientEnvironment,
+  type WitnessClientInput,
   witnessClientDeadline,
 } from "../../witness/client.js";
 import { currentMembershipConfig, currentQuorum, newestRevision } from "../context/queries.js";
@@ -162,7 +168,8 @@ export function witnessStatus(state: NodeState): WitnessStatus | undefined {
 }
 
 export function sameWitnessStatus(a: NodeState, b: NodeState): boolean {
-  const [one, other] = [a.quorum.witness, b.quorum.witness];
+  const one = a.quorum.witness;
+  const other = b.quorum.witness;
   if (one === other) return true;
   return one.lastError === other.lastError && one.lastVerdict === other.lastVerdict && !one.lease === !other.lease;
 }
@@ -173,7 +180,9 @@ function buildEnvironment(state: NodeState): WitnessClientEnvironment {
   const { version, previousMembership } = newestRevision(state);
   const strict = previousMembership !== undefined;
   const witness = witnessToQuery(state);
-  const mustStoreRevision = strict || (witness !== undefined && dependsOnWitness(state));
+  // After forced quorum, the stored revision keeps the votes from a returning node that cannot hear the survivors.
+  const isForced = confirmedOffNodes(state.membershipConfig).length > 0;
+  const mustStoreRevision = strict || (witness !== undefined && (isForced || dependsOnWitness(state)));
   const query = { revision: version, ...(mustStoreRevision ? { change: version } : {}), strict, view: dc?.view };
   return {
     witness,
@@ -182,7 +191,7 @@ function buildEnvironment(state: NodeState): WitnessClientEnvironment {
     tokenMs,
     minTokenMs: state.timing.minMs,
     nodeIds,
-    nonVoters: nonVotersOf(state.membershipConfig),
+    nonVoters: nonVotersOf(votingConfig(state.membershipConfig)),
     ...query,
     claimMs: (now) => currentClaimMs(state.leases.holder, now),
   };
@@ -205,6 +214,7 @@ export function isWitnessBeingReplaced(state: NodeState): boolean {
 
 /** Whether the change swaps one witness for another. Neither witness's votes count during such a change. */
 export function replacesWitness(before: MembershipConfig, after: MembershipConfig): boolean {
-  const [oldWitness, newWitness] = [witnessIdentity(before), witnessIdentity(after)];
+  const oldWitness = witnessIdentity(before);
+  const newWitness = witnessIdentity(after);
   return oldWitness !== undefined && newWitness !== undefined && oldWitness !== newWitness;
 }

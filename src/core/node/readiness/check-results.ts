@@ -1,6 +1,6 @@
 /** The DC's side of health checks: stores a member's results, together with the node attributes that follow from them. */
 
-import { type CheckResults, checkAttributes } from "../../cib/check-results.js";
+import { type CheckResult, type CheckResults, checkAttributes } from "../../cib/check-results.js";
 import { listChecks } from "../../cib/checks.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { conditionsChange } from "../../cib/status-changes.js";
@@ -33,12 +33,18 @@ export function storeCheckResults(context: StepContext, node: NodeName, checks: 
   const attributes = hasNewAttributes ? [{ kind: "attributes" as const, node, set, remove }] : [];
   changeStatus(context, [conditionsChange(context.state.status, node, { checks }), ...attributes], { kind: "nothing" });
   journalCheckResults(context, node, stored, checks);
-  const changed = Object.keys({ ...stored, ...checks }).filter(
-    (id) => getOwn(stored, id)?.state !== getOwn(checks, id)?.state,
+  const changed = Object.keys({ ...stored, ...checks }).filter((id) =>
+    affectsPlacement(getOwn(stored, id), getOwn(checks, id)),
   );
   if (context.dc.phase !== "ready" || (changed.length === 0 && !hasNewAttributes)) return;
   const names = (changed.length > 0 ? changed : Object.keys(set)).join(", ");
   requestRevalidation(context, cause("check", [node], `the result of ${names} on ${node} changed`));
+}
+
+function affectsPlacement(before: CheckResult | undefined, after: CheckResult | undefined): boolean {
+  if (before?.state !== after?.state) return true;
+  if (!after?.evidence) return before?.evidence !== undefined;
+  return after.evidence.after.some((series) => !before?.evidence?.after.includes(series));
 }
 
 /** Passes the changes of a ping's attribute to dampening, except its first value. Returns the changes to apply now. */

@@ -4,19 +4,23 @@
  * A check runs periodically, and sooner after a change of the configuration or the network, after a stop, and on
  * request. Checks run beside the resource's operations, so they never delay one.
  */
-import { isAddress, preventsStart, type ReadinessProblem, WHOLE_NODE } from "../../cib/readiness.js";
+
+import { isAddressAgent, mayBeUnit } from "../../cib/agent-traits.js";
+import { listPrivilegedPaths } from "../../cib/privileged-paths.js";
+import { preventsStart, type ReadinessProblem, WHOLE_NODE } from "../../cib/readiness.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { answersReliably } from "../availability/gateway.js";
+import { newestRevision } from "../context/queries.js";
 import type { Check, StepContext } from "./state.js";
 import { activeResources } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
 
 const MAX_CONCURRENT_CHECKS = 4;
 /** The longest time between two checks of a resource that has a problem. A repaired file causes no event. */
-const PROBLEM_INTERVAL_MS: Millis = 10_000;
+export const PROBLEM_INTERVAL_MS: Millis = 10_000;
 /** The shortest time between two checks of a blocked resource. */
 const BLOCKED_INTERVAL_MS: Millis = 1000;
 /** Limits the checks of blocked resources to ten per second, so that all of them get a turn. */
@@ -39,7 +43,7 @@ export function setChecks(context: StepContext, checks: Checks): void {
   const problems = Object.fromEntries(
     entries.flatMap(([id, { problem: found }]) => {
       const agent = getOwn(plan?.targets, id)?.spec.agent;
-      const problem = impairment && agent && isAddress(agent) && !preventsStart(found) ? impairment : found;
+      const problem = impairment && agent && isAddressAgent(agent) && !preventsStart(found) ? impairment : found;
       return problem ? [[id, problem]] : [];
     }),
   );
@@ -95,7 +99,7 @@ export function recheck(
 export function handleNetworkChange(context: StepContext): void {
   recheck(context, context.now.mono + NETWORK_SETTLE_MS, (resource, { problem }) => {
     const target = context.state.readiness.plan?.targets[resource];
-    return target !== undefined && (problem !== undefined || isAddress(target.spec.agent));
+    return target !== undefined && (problem !== undefined || isAddressAgent(target.spec.agent));
   });
 }
 
@@ -120,11 +124,15 @@ export function startCheck(context: StepContext, resource: ResourceId): void {
   const isStandby = spec && isUnit(context, resource) && isKnownStopped(context, resource);
   const operation = isStandby ? { ...spec, params: { ...spec.params, CRM_meta_standby: "true" } } : spec;
   updateCheck(context, resource, { running: correlationId, due: Infinity });
-  context.emit({ kind: "check-readiness", correlationId, ...(operation && { operation }) });
+  const subject = operation
+    ? { operation }
+    : { paths: listPrivilegedPaths(newestRevision(context.state).configuration) };
+  context.emit({ kind: "check-readiness", correlationId, ...subject });
 }
 
 function isUnit({ state }: StepContext, resource: ResourceId): boolean {
-  return ["systemd", "service"].includes(getOwn(state.readiness.plan?.targets, resource)?.spec.agent.class ?? "");
+  const target = getOwn(state.readiness.plan?.targets, resource);
+  return target !== undefined && mayBeUnit(target.spec.agent);
 }
 
 /** Whether the resource has been probed here, and the cluster has neither found nor started it. */

@@ -18,6 +18,7 @@ import type { MessageOf } from "../../protocol/peer-messages.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { storeCheckResults } from "./check-results.js";
+import { explainedFailures } from "./explained-failures.js";
 import type { StepContext } from "./state.js";
 import { setReadinessDcState } from "./writer.js";
 
@@ -27,12 +28,14 @@ const REQUEST_TIMEOUT_MS: Millis = 5000;
 export function handleReadinessReport(
   context: StepContext,
   node: NodeName,
-  { problems, addresses, checks, round }: MessageOf<"readiness">,
+  { problems, addresses, checks, alerts = [], round }: MessageOf<"readiness">,
 ): void {
   const status = context.state.status.nodes[node];
   if (context.dc.phase === "gathering" || !status) return;
   storeReport(context, node, status, { readiness: problems, addresses });
   storeCheckResults(context, node, checks);
+  if (!deepEqual(status.conditions?.alerts ?? [], alerts))
+    changeStatus(context, [conditionsChange(context.state.status, node, { alerts })], { kind: "nothing" });
   const requests = context.dc.readiness.requests.map((request) =>
     request.round <= round ? { ...request, waitingFor: request.waitingFor.filter((each) => each !== node) } : request,
   );
@@ -51,9 +54,10 @@ function storeReport(
   const { addresses } = reported;
   const changed = new Set([...changedKeys(stored.readiness, readiness), ...changedKeys(stored.addresses, addresses)]);
   if (changed.size === 0) return;
-  const operations = obsoleteProbes(status, stored.readiness, reported.readiness);
-  const reprobes = clearingChanges(node, { attributes: [], operations });
-  changeStatus(context, [conditionsChange(context.state.status, node, { readiness, addresses }), ...reprobes], {
+  const failures = explainedFailures(context.dc.replication.revision.configuration, status, reported.readiness);
+  const operations = [...obsoleteProbes(status, stored.readiness, reported.readiness), ...failures.operations];
+  const cleared = clearingChanges(node, { attributes: failures.attributes, operations });
+  changeStatus(context, [conditionsChange(context.state.status, node, { readiness, addresses }), ...cleared], {
     kind: "nothing",
   });
   const resources = [...changed].filter((resource) => resource !== WHOLE_NODE);

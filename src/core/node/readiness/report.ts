@@ -1,10 +1,12 @@
 /** A member's side of the readiness protocol: reports its problems to the DC, and repeats its checks on request. */
+
 import { NO_CONDITIONS } from "../../cib/conditions.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
 import { currentQuorum } from "../context/queries.js";
 import { ownCheckResults } from "../executor/checks.js";
+import { ownAlertFailures } from "../journal/alerts.js";
 import { showsCheckResults } from "./check-results.js";
 import { recheck } from "./checks.js";
 import type { StepContext } from "./state.js";
@@ -31,20 +33,37 @@ export function reportReadiness(context: StepContext): void {
   const status = state.status.nodes[self];
   const stored = status?.conditions ?? NO_CONDITIONS;
   const checks = ownCheckResults(state, stored.checks);
-  const isSame = sent?.problems === problems && sent.addresses === addresses && deepEqual(sent.checks, checks);
+  const storedAlerts = stored.alerts ?? [];
+  const alerts = ownAlertFailures(state, storedAlerts);
+  const isSame =
+    sent?.problems === problems &&
+    sent.addresses === addresses &&
+    deepEqual(sent.checks, checks) &&
+    deepEqual(sent.alerts, alerts);
   const isSent = isSame && sameViewId(sent.view, view) && now.mono < sent.at + RESEND_MS;
   if (round === undefined) {
     // While a different report is in flight, the status is about to change.
     const isSuperseding = sent !== undefined && !isSame;
-    const isStored = deepEqual(stored.readiness, problems) && deepEqual(stored.addresses, addresses);
+    const isStored =
+      deepEqual(stored.readiness, problems) &&
+      deepEqual(stored.addresses, addresses) &&
+      deepEqual(storedAlerts, alerts);
     if (!isSuperseding && isStored && showsCheckResults(status, checks)) {
       if (sent) setReadinessState(context, { sent: undefined });
       return;
     }
     if (isSent) return;
   }
-  setReadinessState(context, { sent: { problems, addresses, checks, view, at: now.mono } });
-  context.send([view.node], { kind: "readiness", view, problems, addresses, checks, round: round ?? 0 });
+  setReadinessState(context, { sent: { problems, addresses, checks, alerts, view, at: now.mono } });
+  context.send([view.node], {
+    kind: "readiness",
+    view,
+    problems,
+    addresses,
+    checks,
+    ...(alerts.length > 0 && { alerts }),
+    round: round ?? 0,
+  });
 }
 
 export function handleCheckRequest(context: StepContext, view: ViewId, number: number): void {

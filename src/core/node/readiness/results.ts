@@ -6,9 +6,10 @@
  * wrong, a block also ends after a backoff, and the node is then tried again as a last resort (S9).
  */
 
+import { isAddressAgent } from "../../cib/agent-traits.js";
 import { withoutDegraded } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
-import { isAddress, preventsStart, type ReadinessProblem } from "../../cib/readiness.js";
+import { preventsStart, type ReadinessProblem } from "../../cib/readiness.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
@@ -16,7 +17,8 @@ import type { OperationResult, ReadinessResult } from "../../protocol/host-io.js
 import { recordLostRace } from "../availability/addresses.js";
 import { handleOperationFinished } from "../executor/operations.js";
 import type { Call } from "../executor/state.js";
-import { getCheck, nextDue, recheck, startCheck, updateCheck } from "./checks.js";
+import { getCheck, nextDue, PROBLEM_INTERVAL_MS, recheck, startCheck, updateCheck } from "./checks.js";
+import { hasEnded } from "./explained-failures.js";
 import { finishResourceCheck } from "./proposals.js";
 import { reportReadiness } from "./report.js";
 import type { Check, HeldFailure, StepContext } from "./state.js";
@@ -58,15 +60,18 @@ function mayLackPrecondition(
   context: StepContext,
   resource: ResourceId,
   { spec, expectedRc, followsExit }: Call,
-  { kind, rc }: OperationResult,
+  { kind, rc, execMs }: OperationResult,
 ): boolean {
-  if (kind !== "exited" || withoutDegraded(rc) === expectedRc || rc === OcfRc.notConfigured) return false;
+  const check = getCheck(context, resource);
+  // No later recovery would lift the ban (explained-failures.ts).
+  const hasRecovered = spec.operation === "start" && (check?.recoveredAt ?? -Infinity) >= context.now.mono - execMs;
+  if ((kind !== "exited" && !hasRecovered) || withoutDegraded(rc) === expectedRc || rc === OcfRc.notConfigured)
+    return false;
   const isMonitor = spec.operation === "monitor" && spec.interval > 0 && expectedRc !== OcfRc.notRunning;
   if (!isMonitor && spec.operation !== "start" && spec.operation !== "migrate_from") return false;
   // A dead process is restarted without delay. An address, however, vanishes with its interface.
-  if (isMonitor && (rc === OcfRc.notRunning || followsExit) && !isAddress(spec.agent)) return false;
+  if (isMonitor && (rc === OcfRc.notRunning || followsExit) && !isAddressAgent(spec.agent)) return false;
   if ((spec.params.CRM_meta_on_fail ?? "restart") !== "restart") return false;
-  const check = getCheck(context, resource);
   return check !== undefined && (check.method ?? "ready") === "ready" && isSelfContained(context.state, resource);
 }
 
@@ -97,17 +102,19 @@ export function handleCheckResult(context: StepContext, correlationId: number, r
   let problem: ReadinessProblem | undefined = verdict && { ...verdict, since };
   if (problem?.state === "unready" && isBlocked) problem = { ...problem, state: "blocked" };
   else if (problem?.state === "unready" && isDisproved) problem = undefined;
-  const due = Math.min(check.due, nextDue(context, resource, problem), isBlocked && problem ? block.until : Infinity);
-  const recoveredAt = preventsStart(check.problem) && !preventsStart(problem) ? now.mono : check.recoveredAt;
+  const retryAt = result.kind === "timed-out" ? now.mono + PROBLEM_INTERVAL_MS : Infinity;
+  const due = Math.min(
+    check.due,
+    retryAt,
+    nextDue(context, resource, problem),
+    isBlocked && problem ? block.until : Infinity,
+  );
+  const recoveredAt = hasEnded(check.problem, problem) ? now.mono : check.recoveredAt;
   updateCheck(context, resource, { running: undefined, method: result.method, due, block, recoveredAt });
   setProblem(context, resource, check, problem);
   // The DC must know of the block when it reacts to the failure.
   reportReadiness(context);
-  // The precondition may have returned since the operation began.
-  const wasUnready = state.readiness.heldFailures.some(
-    (held) => isHeld(held) && held.startedAt <= (recoveredAt ?? -Infinity),
-  );
-  releaseFailures(context, isHeld, explainsFailure && (preventsStart(problem) || wasUnready));
+  releaseFailures(context, isHeld, explainsFailure && preventsStart(problem));
 }
 
 /** A monitor that fails again before the resource has been stopped does not lengthen the block. */
@@ -135,7 +142,7 @@ function setProblem(
   );
 }
 
-/** Reports the failures whose check takes too long. They count as ordinary failures. */
+/** Reports the failures whose check takes too long. */
 export function releaseOverdueFailures(context: StepContext): void {
   releaseFailures(context, ({ until }) => until <= context.now.mono, false);
 }
@@ -145,14 +152,17 @@ export function dropDiscardedFailures(context: StepContext): void {
   releaseFailures(context, ({ correlationId }) => !context.state.executor.execution.calls[correlationId], false);
 }
 
-function releaseFailures(context: StepContext, isSelected: (held: HeldFailure) => boolean, notReady: boolean): void {
+function releaseFailures(context: StepContext, isSelected: (held: HeldFailure) => boolean, isUnready: boolean): void {
   const { heldFailures } = context.state.readiness;
   const selected = heldFailures.filter(isSelected);
   if (selected.length === 0) return;
   setReadinessState(context, { heldFailures: heldFailures.filter((held) => !isSelected(held)) });
-  for (const { resource, correlationId, result } of selected) {
+  for (const { resource, correlationId, result, startedAt } of selected) {
+    const check = getCheck(context, resource);
+    // The precondition may have returned since the operation began.
+    const notReady = isUnready || startedAt <= (check?.recoveredAt ?? -Infinity);
     // The journal should name the cause even if the operation only said "not running".
-    const exitReason = result.exitReason || (getCheck(context, resource)?.problem?.reason ?? "");
+    const exitReason = result.exitReason || (check?.problem?.reason ?? "");
     handleOperationFinished(context, correlationId, notReady ? { ...result, notReady, exitReason } : result);
   }
 }

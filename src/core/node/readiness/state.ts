@@ -40,6 +40,7 @@ export interface ReadinessSlice {
         readonly problems: ReadinessProblems;
         readonly addresses: NodeConditions["addresses"];
         readonly checks: NodeConditions["checks"];
+        readonly alerts: NodeConditions["alerts"];
         readonly view: ViewId;
         readonly at: number;
       }
@@ -89,6 +90,8 @@ export interface HeldFailure {
 }
 
 export interface ReadinessDcSlice {
+  /** When each backend will have kept its new state for long enough, by node, backend and state. */
+  readonly settling: Readonly<Record<string, number>>;
   /** The `check-readiness` requests in progress. */
   readonly requests: readonly {
     readonly client: RequestOrigin;
@@ -111,4 +114,4 @@ export const INITIAL_READINESS_STATE: ReadinessSlice = {
   resourceChecks: [],
 };
 
-export const INITIAL_READINESS_DC_STATE: ReadinessDcSlice = { requests: [] };
+export const INITIAL_READINESS_DC_STATE: ReadinessDcSlice = { settling: {}, requests: [] };

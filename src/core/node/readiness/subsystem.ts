@@ -1,6 +1,7 @@
 /** Checks that this node could take over each resource. See docs/internals/readiness.md. */
 
 import type { Subsystem } from "../context/subsystem.js";
+import { backendDeadline, trackBackends } from "./backends.js";
 import { handleNetworkChange, runDueChecks, trackImpairment } from "./checks.js";
 import { answerReadinessRequests, handleReadinessReport } from "./dc.js";
 import { isPlanPending, updatePlan } from "./plan.js";
@@ -27,6 +28,7 @@ export const READINESS = {
   messagesToDc: {
     readiness: (context, message, from) => handleReadinessReport(context, from.node, message),
   },
+  reconcile: trackBackends,
   finish(context) {
     updatePlan(context);
     trackImpairment(context);
@@ -40,6 +42,7 @@ export const READINESS = {
   deadline: (state, now) =>
     Math.min(
       state.readiness.due,
+      backendDeadline(state),
       state.readiness.resultDue > now ? state.readiness.resultDue : Infinity,
       state.readiness.heldFailures[0]?.until ?? Infinity,
       state.dc?.readiness.requests[0]?.until ?? Infinity,

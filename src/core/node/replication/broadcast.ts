@@ -133,7 +133,18 @@ export function overdueWrites(
 }
 
 /** Acknowledges a broadcast of the DC, unless its view has ended. `error` is "" on success. */
-export function acknowledge(context: StepContext, message: { view: View["id"]; number: number }, error: string): void {
+export function acknowledge(
+  context: StepContext,
+  message: { view: View["id"]; number: number },
+  error: string,
+  isInDoubt = false,
+): void {
   if (!context.isActiveView(message.view)) return;
-  context.send([message.view.node], { kind: "acknowledge", view: message.view, number: message.number, error });
+  context.send([message.view.node], {
+    kind: "acknowledge",
+    view: message.view,
+    number: message.number,
+    error,
+    ...(isInDoubt && { isInDoubt }),
+  });
 }

@@ -8,7 +8,7 @@
  * Never: anything waits for history sync. The scheduler needs only the current revision, which the join distributes.
  */
 import { findRevision, isEmptyVersion, truncateHistory } from "../../cib/history.js";
-import { compareVersions, formatVersion, includesVersion, type RevisionVersion } from "../../cib/revision.js";
+import { compareVersions, includesVersion, type RevisionVersion, versionKey } from "../../cib/revision.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { replicate } from "./broadcast.js";
@@ -41,7 +41,7 @@ function versionsToSync(context: StepContext): readonly RevisionVersion[] {
     ...memberNames(context.dc.view).map((node) => availableVersionsOf(context, node)),
   ].flat();
   if (!isEmptyVersion(context.dc.replication.revision.version)) versions.push(context.dc.replication.revision.version);
-  const distinct = [...new Map(versions.map((version) => [formatVersion(version), version])).values()];
+  const distinct = [...new Map(versions.map((version) => [versionKey(version), version])).values()];
   const inFlight = Object.values(context.dc.replication.pendingBroadcasts).flatMap(({ revision }) => revision ?? []);
   return truncateHistory(distinct.sort(compareVersions))
     .filter((version) => !includesVersion(inFlight, version))

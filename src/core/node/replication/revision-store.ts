@@ -5,10 +5,21 @@
  * disk to each DC, which sends it again.
  */
 
-import type { Orphan } from "../../cib/history.js";
-import { findOrphans, findRevision, isEmptyVersion, truncateHistory, withRevision } from "../../cib/history.js";
-import type { Revision, RevisionVersion } from "../../cib/revision.js";
-import { formatVersion, includesVersion, isSameVersion } from "../../cib/revision.js";
+import {
+  findOrphans,
+  findRevision,
+  isEmptyVersion,
+  type Orphan,
+  truncateHistory,
+  withRevision,
+} from "../../cib/history.js";
+import {
+  formatVersion,
+  includesVersion,
+  isSameVersion,
+  type Revision,
+  type RevisionVersion,
+} from "../../cib/revision.js";
 import { storedText } from "../../model/trace.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
 import type { WritePurpose } from "../context/state.js";
@@ -77,9 +88,8 @@ export function addInFlightRevisions(context: StepContext): void {
 
 function logRevision(context: StepContext, revision: Revision): void {
   const { revisions } = context.state;
-  // A command's arguments can be credentials, and the system log has more readers than the configuration.
-  const [comment] = /^(crm \S+ \S+|crm_\w+|cibadmin|stonith_admin)/.exec(revision.comment) ?? [revision.comment];
-  const text = `revision ${formatVersion(revision.version)} by ${revision.author}: ${comment}`;
+  // The text omits the comment: it can quote credentials, and the system log has more readers than the configuration.
+  const text = `revision ${formatVersion(revision.version)} by ${revision.author}`;
   const fields = {
     version: formatVersion(revision.version),
     author: revision.author,
@@ -99,7 +109,8 @@ function logRevision(context: StepContext, revision: Revision): void {
 }
 
 function describeOrphan({ revision, supersededBy }: Orphan): string {
-  const [orphan, winner] = [formatVersion(revision.version), formatVersion(supersededBy.version)];
+  const orphan = formatVersion(revision.version);
+  const winner = formatVersion(supersededBy.version);
   return `revision ${orphan} by ${revision.author} is orphaned: it was superseded by ${winner}, which does not include it`;
 }
 
@@ -126,9 +137,10 @@ export function onRevisionPersisted(
   context: StepContext,
   purpose: Extract<WritePurpose, { kind: "revision" }>,
   error: string | undefined,
+  isInDoubt: boolean,
 ): void {
   recordRevisionWrite(context, purpose.revision, error);
-  acknowledge(context, purpose, error ?? "");
+  acknowledge(context, purpose, error ?? "", isInDoubt);
 }
 
 /** Sets the revision that the DC schedules with and bases its next proposal on. */

@@ -11,9 +11,10 @@
  * - A node's vote counts while its storage is intact.
  * - If all nodes are in the view, all votes count. Every acknowledged revision is on one of their disks, unless its
  *   last copy is gone.
- * - If every member's storage is empty, all votes count, because this is a new cluster. (It could also be a majority in
- *   which every node has lost its disk or never had one. An empty node cannot detect that, so the guarantee does not
- *   cover it.)
+ * - If every member's storage is empty, all votes count, because this is a new cluster, unless the DC has heard an
+ *   existing one. (It could also be a majority in which every node has lost its disk, and that is cut off from the rest.
+ *   An empty node cannot detect that, so the guarantee does not cover it.)
+ * - No vote counts if the DC has no configuration, and has heard a cluster that does not accept it.
  * - In a view that is quorate under these rules, a member that has stored the newest revision has everything that it
  *   could have acknowledged, because the view intersects every earlier quorum. The member marks its storage as intact
  *   on disk, and only then does its vote count.
@@ -32,6 +33,7 @@ import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { MemberReport, MessageOf } from "../../protocol/peer-messages.js";
 import type { WritePurpose } from "../context/state.js";
+import { foundCluster } from "../peers/discovery.js";
 import { acknowledge, replicate } from "./broadcast.js";
 import { hasOnDisk, isInBackoff, startBackoff } from "./history-sync.js";
 import { markStoreIntact } from "./member-stores.js";
@@ -42,11 +44,13 @@ import { setReplicationState } from "./writer.js";
 export function nonVotingMembers(context: StepContext, config: MembershipConfig): readonly NodeName[] {
   const { memberStores } = context.dc.replication;
   const { view } = context.dc;
+  const found = foundCluster(context.state);
+  if (found?.acceptsNode === false) return memberNames(view);
   const members = memberNames(view).filter((node) => memberStores[node]?.health !== "intact");
   if (members.length === 0) return members;
   const allNodesPresent = sortedKeys(config.nodes).every((node) => memberStores[node]);
   const allEmpty = memberNames(view).every((node) => memberStores[node]?.health === "empty");
-  return allNodesPresent || allEmpty ? [] : members;
+  return allNodesPresent || (allEmpty && !found) ? [] : members;
 }
 
 /** Logs a member's storage damage on the DC too, where an administrator is most likely to look. */
@@ -79,6 +83,13 @@ export function onRecoveryAcknowledged(context: StepContext, nodes: readonly Nod
 
 export function persistRecovery(context: StepContext, { view, number }: MessageOf<"recovered">): void {
   context.persist({ kind: "recovered" }, { kind: "recovered", view, number });
+}
+
+/** Takes back the recovery of a node that has taken itself for part of a new cluster. */
+export function markStorageEmpty(context: StepContext): void {
+  if (context.state.replication.storageHealth === "damaged") return;
+  setReplicationState(context, { storageHealth: "empty" });
+  context.persist({ kind: "unsynchronised" }, { kind: "unsynchronised" });
 }
 
 function markStorageRecovered(context: StepContext): void {

@@ -7,13 +7,12 @@ import type { ViewId } from "../../model/view-id.js";
 import type { DiskState } from "../../protocol/host-io.js";
 import type { StorageHealth } from "../../protocol/peer-messages.js";
 import type { Continuation } from "../context/continuation.js";
-import type { DcSlice, SharedState, Slice } from "../context/state.js";
+import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
+import type { NodeState as Peers } from "../peers/state.js";
 
 /** The state visible to this subsystem: its own slices and those of its dependencies. */
-export type NodeState = SharedState &
-  Slice<"replication", ReplicationSlice> &
-  DcSlice<"replication", ReplicationDcSlice>;
+export type NodeState = Peers & Slice<"replication", ReplicationSlice> & DcSlice<"replication", ReplicationDcSlice>;
 export type StepContext = Context<NodeState>;
 export type DcState = StepContext["dc"];
 

@@ -1,11 +1,17 @@
 /** This node's replica of the status section. Every write to it is in this file. */
 
 import type { MembershipConfig } from "../../cib/membership-config.js";
-import type { ClusterStatus, NodeStatus, OneShotRequest, OperationRecord } from "../../cib/status.js";
-import { NEW_NODE_STATUS } from "../../cib/status.js";
+import {
+  type ClusterStatus,
+  NEW_NODE_STATUS,
+  type NodeStatus,
+  type OneShotRequest,
+  type OperationRecord,
+} from "../../cib/status.js";
 import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
+import { EMPTY_STATUS } from "../context/state.js";
 import type { StepContext } from "./state.js";
 import { setReplicationState, setSharedState } from "./writer.js";
 
@@ -67,6 +73,12 @@ export function installSnapshot(context: StepContext, snapshot: ClusterStatus): 
 /** Records the last broadcast applied in a quorate view. The next DC uses it to choose the newest replica. */
 export function setReplicaPosition(context: StepContext, view: ViewId, sequence: number): void {
   setReplicationState(context, { statusView: view, statusSequence: sequence });
+}
+
+/** Forgets the status of a view that had no configuration, and so ran nothing. */
+export function clearReplica(context: StepContext): void {
+  setSharedState(context, { status: EMPTY_STATUS });
+  setReplicationState(context, { statusView: undefined, statusSequence: 0 });
 }
 
 /** Adds and removes node entries after a change of the membership configuration. */

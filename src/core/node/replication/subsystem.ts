@@ -13,6 +13,7 @@ import {
 import { onRevisionPersisted, recordRevisionWrite, writeRevision } from "./revision-store.js";
 import { initialReplicationDcState, initialReplicationState, type NodeState } from "./state.js";
 import { onRecoveryAcknowledged, onRecoveryPersisted, persistRecovery } from "./state-recovery.js";
+import { setReplicationState } from "./writer.js";
 
 export const REPLICATION = {
   name: "replication",
@@ -35,6 +36,8 @@ export const REPLICATION = {
     recovered: persistRecovery,
   },
   writes: {
+    // A recovery that was being written has completed before this write.
+    unsynchronised: (context) => setReplicationState(context, { storageHealth: "empty" }),
     revision: onRevisionPersisted,
     recovered: onRecoveryPersisted,
     fetched(context, { view, revision }, error) {

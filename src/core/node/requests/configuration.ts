@@ -10,7 +10,13 @@ import { limitIssues } from "../../cib/validation/limits.js";
 import { sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { QueuedRequest, Request } from "../../protocol/client-api.js";
-import { confirmCurrentRevision, findChangeObstacle, proposeChange, validateRevision } from "../config/commit.js";
+import {
+  confirmCurrentRevision,
+  findChangeObstacle,
+  proposeChange,
+  type RevisionDraft,
+  validateRevision,
+} from "../config/commit.js";
 import { targetToken, witnessTimingError } from "../config/timing.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { panicConfigError } from "../fencer/fence-reaction.js";
@@ -32,18 +38,18 @@ export function replaceConfiguration(
     const message = `the configuration has changed since it was read (${versions}): reload it and try again`;
     return { code: "conflict", message };
   }
-  return writeConfiguration(context, queued, request.configuration, request.comment, "");
+  return writeConfiguration(context, queued, request);
 }
 
 export function restoreBackup(
   context: StepContext,
   queued: QueuedRequest,
-  { configuration, secrets, files, comment }: Extract<Request, { kind: "restore-backup" }>,
+  request: Extract<Request, { kind: "restore-backup" }>,
 ): Refusal | undefined {
   const existingFiles = context.dc.replication.revision.files;
   if (existingFiles?.rollout)
     return { code: "conflict", message: "a rollout of managed files is in progress: try again when it has finished" };
-  return writeConfiguration(context, queued, configuration, comment, "", secrets, files ?? (existingFiles && NO_FILES));
+  return writeConfiguration(context, queued, { ...request, files: request.files ?? (existingFiles && NO_FILES) });
 }
 
 export function editConfiguration(
@@ -56,7 +62,12 @@ export function editConfiguration(
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
   if (edited.configuration === context.dc.replication.revision.configuration)
     return confirmCurrentRevision(context, requestClient(queued), edited.message);
-  return writeConfiguration(context, queued, edited.configuration, request.comment, edited.message);
+  return writeConfiguration(
+    context,
+    queued,
+    { configuration: edited.configuration, comment: request.comment },
+    edited.message,
+  );
 }
 
 export function updateSecret(
@@ -66,7 +77,7 @@ export function updateSecret(
 ): Refusal | undefined {
   const changed = changeSecret(context.dc.replication.revision, request);
   if (changed.kind === "refused") return { code: changed.code, message: changed.message };
-  return writeConfiguration(context, queued, changed.configuration, request.comment, changed.message, changed.secrets);
+  return writeConfiguration(context, queued, { ...changed, comment: request.comment }, changed.message);
 }
 
 function filesAfterChange({ files, configuration }: Revision, changed: Configuration): ManagedFiles | undefined {
@@ -76,17 +87,18 @@ function filesAfterChange({ files, configuration }: Revision, changed: Configura
 function writeConfiguration(
   context: StepContext,
   queued: QueuedRequest,
-  configuration: Configuration,
-  comment: string,
-  message: string,
-  secrets = context.dc.replication.revision.secrets,
-  files = filesAfterChange(context.dc.replication.revision, configuration),
+  content: Pick<RevisionDraft, "configuration" | "comment" | "secrets" | "files" | "applied">,
+  message = "",
 ): Refusal | undefined {
+  const current = context.dc.replication.revision;
+  const { configuration, comment, applied } = content;
+  const secrets = content.secrets ?? current.secrets;
+  const files = content.files ?? filesAfterChange(current, configuration);
   const obstacle = findChangeObstacle(context, configuration);
   if (obstacle) return { code: "no-quorum", message: `cannot change the configuration: ${obstacle}` };
   const refusal = checkConfiguration(context, configuration, secrets);
   if (refusal) return refusal;
-  const { membership, previousMembership } = context.dc.replication.revision;
+  const { membership, previousMembership } = current;
   const client = requestClient(queued);
   const draft = {
     requestId: queued.request.attempt?.id,
@@ -95,6 +107,7 @@ function writeConfiguration(
     configuration,
     ...(secrets ? { secrets } : {}),
     ...(files && { files }),
+    applied,
     membership,
     previousMembership,
   };

@@ -8,8 +8,13 @@
 import { formatVersion } from "../../cib/revision.js";
 import { assertNever } from "../../model/invariant.js";
 import type { Refusal } from "../../model/refusal.js";
-import type { QueuedRequest, Request, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
-import { REQUEST_CLASSES } from "../../protocol/client-api.js";
+import {
+  type QueuedRequest,
+  REQUEST_CLASSES,
+  type Request,
+  type RequestOf,
+  type RequestOrigin,
+} from "../../protocol/client-api.js";
 import { confirmCurrentRevision, findWriteObstacle, isWriting } from "../config/commit.js";
 import { changeCredentials } from "../config/credentials.js";
 import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js";
@@ -25,6 +30,7 @@ import { answerValidation, refuse, requestClient, runJournaled } from "./common.
 import { editConfiguration, replaceConfiguration, restoreBackup, updateSecret } from "./configuration.js";
 import { findEarlierAttempt, isValidRead } from "./deduplication.js";
 import { clearFencingHistory, confirmFenced, fenceNode } from "./fencing.js";
+import { forceQuorum } from "./forced-quorum.js";
 import { guardRequest } from "./guard.js";
 import { relayToMember } from "./host-tasks.js";
 import { clearResourceHistory, failResource, type MoveRequest, moveResource, restartResource } from "./resources.js";
@@ -167,6 +173,8 @@ function executeRequest(
       return changeCredentials(context, queued, request);
     case "switch-ticket":
       return switchTicket(context, client, request);
+    case "force-quorum":
+      return forceQuorum(context, queued, request);
     case "cancel-wait-for-all":
       return cancelWaitForAll(context, client);
     default:

@@ -10,6 +10,7 @@ import { cause } from "../../model/trace.js";
 import type { QueuedRequest, RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { describeGap, nodeFencing } from "../../scheduler/protection.js";
+import type { Continuation } from "../context/continuation.js";
 import { replyToClient } from "../context/reply.js";
 import { abortTransition } from "../controller/abort.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
@@ -89,7 +90,13 @@ export function confirmFenced(
   if (!status || !isNode(context, node)) return nodeNotFound(node);
   if (memberNames(context.dc.view).includes(node))
     return { code: "unsafe", message: `cannot confirm that ${node} is down: it is a member of the cluster right now` };
-  markFenced(context, node, status.incarnation);
+  recordConfirmedOff(context, node, author, { kind: "reply", to: client, message: `${node} is now marked as fenced` });
+  return undefined;
+}
+
+/** Marks an absent node as fenced by `author`. `then` follows when every member has the record. */
+export function recordConfirmedOff(context: StepContext, node: NodeName, author: string, then: Continuation): void {
+  markFenced(context, node, context.state.status.nodes[node]?.incarnation ?? 0);
   const record = {
     id: `manual.${context.now.wall}.${node}`,
     target: node,
@@ -102,11 +109,6 @@ export function confirmFenced(
     progress: "",
     time: context.now.wall,
   };
-  changeStatus(context, [{ kind: "fencing", record }], {
-    kind: "reply",
-    to: client,
-    message: `${node} is now marked as fenced`,
-  });
+  changeStatus(context, [{ kind: "fencing", record }], then);
   abortTransition(context, cause("confirmed-off", [node, author], `${author} confirmed that ${node} is down`));
-  return undefined;
 }

@@ -3,15 +3,19 @@
  *
  * The DC does so once every node in the file is a member and has the same file. A quorum would not do: an absent node may
  * have a file by which it is quorate too, or the last copy of the history of a cluster that is being reinstalled.
+ * The file may also be older than its cluster, so the nodes first listen for that (config/adoption.ts).
  *
  * Never: two clusters that share a node both load a file, or the file replaces a configuration that any node has.
  * Scenarios: test/scenario/first-configuration
  */
 
+import { recordFile } from "../../cib/applied-file/record.js";
 import type { Millis } from "../../model/duration.js";
 import { publicText } from "../../model/public-text.js";
 import { cause, traceCause } from "../../model/trace.js";
+import { LISTEN_MS } from "../../protocol/announcement.js";
 import { findWriteObstacle, proposeRevision } from "../config/commit.js";
+import { isListening } from "../peers/discovery.js";
 import { allNodesAgreeOnFile, awaitsFirstConfiguration, refuseFile } from "../peers/node-file.js";
 import { checkConfiguration } from "./configuration.js";
 import type { NodeState, StepContext } from "./state.js";
@@ -25,6 +29,8 @@ export function loadFirstConfiguration(context: StepContext): void {
   if (!content || state.dc?.phase !== "ready" || !awaitsFirstConfiguration(state)) return;
   if (now.mono < context.dc.requests.nextLoadAt || context.dc.config.writing) return;
   setRequestsDcState(context, { nextLoadAt: now.mono + RETRY_MS });
+  // A member that hears an existing cluster leaves the view.
+  if (isListening(state) || now.mono < context.dc.installedAt + LISTEN_MS) return;
   if (!allNodesAgreeOnFile(state) || findWriteObstacle(context)) return;
   const refusal = checkConfiguration(context, content.configuration, undefined);
   if (refusal) {
@@ -37,6 +43,7 @@ export function loadFirstConfiguration(context: StepContext): void {
     author: "quorated",
     comment: traceCause(context, cause("first-configuration", [], "load the first configuration from quorate.yaml")),
     configuration: content.configuration,
+    applied: recordFile(undefined, content, now.wall),
   };
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", revision, message: "" }));
 }

@@ -1,8 +1,17 @@
 /** Relays a request from the DC to the member that it names, and the answer of a host task back to the client. */
+
+import { credentialValues } from "../../access/secret-masking.js";
+import { primitivesOf } from "../../cib/configuration.js";
+import { primitiveValues } from "../../cib/options/attribute-sets.js";
 import { memberNames } from "../../membership/view.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { RequestOf, RequestOrigin, Response } from "../../protocol/client-api.js";
+import type { DiagnosisSubject } from "../../protocol/diagnosis.js";
 import type { NodeInput } from "../../protocol/host-io.js";
+import type { HostTask } from "../../protocol/host-tasks.js";
+import { newestRevision } from "../context/queries.js";
+import { findCheckRun } from "../executor/checks.js";
+import { prepareAlertTest } from "../journal/alerts.js";
 import type { StepContext } from "./state.js";
 
 export function relayToMember(
@@ -12,12 +21,39 @@ export function relayToMember(
 ): Refusal | undefined {
   const { view } = context.dc;
   if (!memberNames(view).includes(request.node)) return { code: "invalid", message: `${request.node} is not online` };
-  const [to, origin] = [[request.node], { view: view.id, ...client }];
+  const to = [request.node];
+  const origin = { view: view.id, ...client };
   if (request.kind === "read-node-file") context.send(to, { kind: "read-file", ...origin, path: request.path });
   else if (request.kind === "get-traffic")
     context.send(to, { kind: "read-traffic", ...origin, resource: request.resource, since: request.since });
   else context.send(to, { kind: "run-host-task", ...origin, task: request.task, subject: request.subject });
   return undefined;
+}
+
+/** Passes a task to the host, with the parts of the configuration that it needs. */
+export function startHostTask(context: StepContext, task: HostTask): void {
+  const check = task.task === "run-check" ? findCheckRun(context.state, task.subject) : undefined;
+  const primitive = task.task === "diagnose" ? findDiagnosisSubject(context, task.subject) : undefined;
+  const alerts = task.task === "test-alert" ? prepareAlertTest(context, task.subject) : undefined;
+  const isForPacemaker = task.task === "restore" && task.subject === "pacemakerd";
+  const secrets = isForPacemaker ? newestRevision(context.state).secrets : undefined;
+  context.emit({ kind: "run-host-task", task: { ...task, check, primitive, alerts, secrets } });
+}
+
+function findDiagnosisSubject({ state }: StepContext, subject: string): DiagnosisSubject | undefined {
+  const [resource = "", time] = subject.split(" ");
+  const failedAt = Number(time);
+  const revision = newestRevision(state);
+  const primitive = revision.configuration.resources.flatMap(primitivesOf).find(({ id }) => id === resource);
+  if (!primitive) return undefined;
+  return {
+    resource,
+    agent: primitive.agent,
+    params: primitiveValues(primitive, revision.configuration).params,
+    checkTarget: findCheckRun(state, resource)?.settings.target,
+    ...(failedAt > 0 && { failedAt }),
+    secrets: credentialValues(revision),
+  };
 }
 
 export function answerHostTask(

@@ -1,14 +1,14 @@
 /** Forwards the requests of clients to the DC, which executes them. */
 
-import { newestRevision } from "../context/queries.js";
+import { isWriting } from "../config/commit.js";
+import { hasConfiguration } from "../context/queries.js";
 import { replyToClient } from "../context/reply.js";
 import type { Subsystem } from "../context/subsystem.js";
-import { findCheckRun } from "../executor/checks.js";
 import { recordObtained } from "../files/distribution.js";
-import { handleDcRequest } from "./dispatch.js";
+import { handleDcRequest, handleQueuedRequests } from "./dispatch.js";
 import { firstConfigurationDeadline, loadFirstConfiguration } from "./first-configuration.js";
 import { relayResponse } from "./forwarding.js";
-import { answerHostTask } from "./host-tasks.js";
+import { answerHostTask, startHostTask } from "./host-tasks.js";
 import { INITIAL_REQUESTS_DC_STATE, INITIAL_REQUESTS_STATE, type NodeState } from "./state.js";
 import { answerTrafficQuery } from "./traffic.js";
 
@@ -21,12 +21,7 @@ export const REQUESTS = {
   messagesFromDc: {
     response: (context, { id, response }) => relayResponse(context, id, response),
     "read-traffic": (context, query) => context.emit({ kind: "read-traffic", query }),
-    "run-host-task": (context, task) => {
-      const check = task.task === "run-check" ? findCheckRun(context.state, task.subject) : undefined;
-      const isForPacemaker = task.task === "restore" && task.subject === "pacemakerd";
-      const secrets = isForPacemaker ? newestRevision(context.state).secrets : undefined;
-      context.emit({ kind: "run-host-task", task: { ...task, check, secrets } });
-    },
+    "run-host-task": startHostTask,
   },
   messagesToDc: {
     "contents-obtained": (context, message, from) => {
@@ -37,6 +32,11 @@ export const REQUESTS = {
     request: (context, { id, author, request }, from) =>
       handleDcRequest(context, { from: from.node, id, author, request }),
   },
-  reconcile: loadFirstConfiguration,
+  reconcile(context) {
+    if (context.state.dc?.phase !== "ready" || hasConfiguration(context.state)) return;
+    // Writes were queued while the node listened for an existing cluster.
+    if (context.dc.requests.queue.length > 0 && !isWriting(context)) handleQueuedRequests(context);
+    loadFirstConfiguration(context);
+  },
   deadline: firstConfigurationDeadline,
 } as const satisfies Subsystem<NodeState>;

@@ -5,8 +5,13 @@
  * Never: an acknowledged revocation is undone by a node that missed it (`mergeTickets`).
  */
 
-import type { TicketChange, TicketStatus } from "../../cib/tickets.js";
-import { applyTicketChange, changesGrant, findTicket } from "../../cib/tickets.js";
+import {
+  applyTicketChange,
+  changesGrant,
+  findTicket,
+  type TicketChange,
+  type TicketStatus,
+} from "../../cib/tickets.js";
 import { ticketChangeError } from "../../cib/validation/tickets.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Refusal } from "../../model/refusal.js";

@@ -1,13 +1,20 @@
 /** Begins and ends the periods in which this node provides each service, from its own operations, leases and checks. */
 
-import { ADDRESS_AGENTS, releasesResource } from "../../cib/address-agents.js";
-import type { Backend, EstimatedTime } from "../../cib/backend-attributes.js";
-import { backendsIn, hasNoServerUp, newServerChange } from "../../cib/backend-attributes.js";
+import { releasesResource } from "../../cib/address-agents.js";
+import { isAddressAgent } from "../../cib/agent-traits.js";
+import {
+  type Backend,
+  backendsIn,
+  type EstimatedTime,
+  hasNoServerUp,
+  newServerChange,
+} from "../../cib/backend-attributes.js";
 import { isNeededBy, listChecks } from "../../cib/checks.js";
 import { constraintReferences } from "../../cib/editing/references.js";
 import { isFailedOperation, withoutDegraded } from "../../cib/operation-result.js";
 import { idleStatus, isLastFailureKey, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import type { ServingEnd, ServingPeriod } from "../../journal/event.js";
+import { describeServingEnd } from "../../journal/serving-text.js";
 import { addressState, heldLeases, isLease } from "../../lease/state.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
@@ -27,7 +34,7 @@ const SIGNAL_WINDOW_MS: Millis = 1000;
 const STARTS = ["start", "migrate_from"];
 const SHOWS_STATE = [...STARTS, "stop", "migrate_to", "promote", "demote", "monitor"];
 
-/** `unknown`: the resource's history has been cleaned up, or it has not been probed yet. */
+/** `unknown`: the resource's history has been cleaned up, or it has not been probed or checked yet. */
 type PartState =
   | { readonly kind: "up"; readonly since?: number }
   | { readonly kind: "down"; readonly end: ServingEnd }
@@ -65,10 +72,11 @@ export function updatePeriods(context: StepContext): void {
 
 /** The service ended with the first failed attempt, before `fall` was reached. */
 function checkStates({ state }: StepContext, { parts }: Service, { conditions }: NodeStatus): PartState[] {
-  return listChecks(newestRevision(state).configuration).flatMap((check) => {
+  return listChecks(newestRevision(state).configuration).flatMap((check): PartState | [] => {
     const result = getOwn(conditions?.checks, check.id);
-    if (result?.state !== "failing" || !parts.some((part) => isNeededBy(check, part.id, part.mustBePromoted)))
-      return [];
+    if (!parts.some((part) => isNeededBy(check, part.id, part.mustBePromoted))) return [];
+    if (!result && check.owner === "resource") return { kind: "unknown" };
+    if (result?.state !== "failing") return [];
     return { kind: "down", end: { time: result.since, reason: "check-failed", resource: check.id } } as const;
   });
 }
@@ -108,6 +116,7 @@ function updatePeriod(
   const open = findOpenPeriod(context, id);
   const down = states.find((part) => part.kind === "down");
   if (open && down) {
+    logServiceEnd(context, id, down.end);
     replacePeriod(context, open, { ...open, end: { ...down.end, time: Math.max(open.since, down.end.time) } });
   } else if (!open && states.every((part) => part.kind === "up")) {
     const isLeased = parts.some((part) => context.state.leases.holder.leased.includes(part.id));
@@ -115,8 +124,16 @@ function updatePeriod(
       (part) => !STARTS.some((operation) => operations[operationKey(part.id, operation, 0)]),
     );
     const since = Math.min(context.now.wall, ...states.flatMap((part) => part.since ?? []));
+    context.trace("info", "local.service-up", { service: id }, `service ${id} is up on this node`);
     replacePeriod(context, undefined, { service: id, since, isLeased, wasFound });
   }
+}
+
+/** The executor logs a stop, and the lease subsystem the end of a lease. */
+function logServiceEnd(context: StepContext, service: ResourceId, end: ServingEnd): void {
+  if (end.reason === "stopped" || end.reason === "lease-ended") return;
+  const text = `service ${service} is down on this node: ${describeServingEnd(end)}`;
+  context.trace("warn", "local.service-down", { service, reason: end.reason }, text);
 }
 
 function findOpenPeriod({ state }: StepContext, id: ResourceId): ServingPeriod | undefined {
@@ -142,7 +159,7 @@ function latestRecords({ operations }: NodeStatus): Map<ResourceId, OperationRec
 
 /** A server refuses clients while it stops. An address answers until its agent has removed it. */
 function endsServiceAtOnce({ operation, agent }: OperationRecord): boolean {
-  return (operation === "stop" || operation === "demote") && !ADDRESS_AGENTS.includes(agent.type);
+  return (operation === "stop" || operation === "demote") && !isAddressAgent(agent);
 }
 
 function partState(

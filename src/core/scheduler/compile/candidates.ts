@@ -43,7 +43,8 @@ export class Candidates {
 
   /** The score terms of one instance on one node, in the given role. Implements `Model.termsOf`. */
   terms(index: number, node: number, promoted: boolean): Term[] {
-    const [instance, observedNode] = [this.instances[index], this.nodes[node]];
+    const instance = this.instances[index];
+    const observedNode = this.nodes[node];
     if (!instance || !observedNode) return [];
     const terms = termsOn(instance.preferences, node, false);
     const total = totalOn(instance.preferences, node, false);

@@ -10,9 +10,10 @@ import type { ObservedInstance } from "../observe/observation.js";
 import { ruleHolds } from "../resolve/rules.js";
 import { type PrimitiveSettings, primitivesIn, type ResourceSettings } from "../resolve/settings.js";
 import type { Colocation, Selector } from "../solve/problem.js";
-import type { CompileContext, ExpandedSet } from "./context.js";
 import {
+  type CompileContext,
   cloneOf,
+  type ExpandedSet,
   expandSets,
   instanceIndexes,
   instancesIn,

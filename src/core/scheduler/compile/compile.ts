@@ -16,6 +16,7 @@ import { compileOrders } from "./orders.js";
 import { preferNode, totalOn } from "./preference.js";
 import { withReadiness } from "./readiness.js";
 import { findServedAddresses, withReplicaPenalties } from "./served-addresses.js";
+import { withSoundness } from "./soundness.js";
 import type { Source } from "./source.js";
 import { compileTickets, withTicketFencing } from "./tickets.js";
 import { withTwoNodeRules } from "./two-node.js";
@@ -53,7 +54,8 @@ export function compile(
   const balanced = withRebalancing(context, policies);
   const checked = withTwoNodeRules(context, withReadiness(context, balanced, relations));
   const penalized = withReplicaPenalties(context, checked, { served, relations, orders });
-  const { instances, recheckAt } = withAwaitedScores(context, penalized.instances, orders);
+  const steered = withSoundness(context, penalized.instances, served);
+  const { instances, recheckAt } = withAwaitedScores(context, steered, orders);
   const expiries = [penalized.recheckAt, recheckAt].filter((time) => time !== undefined);
   const candidates = new Candidates(context.observation.nodes, instances, relations);
   const strategy = settings.options["placement-strategy"];

@@ -1,6 +1,6 @@
 /** Decides which instances the cluster must leave alone. */
 
-import { isStateless } from "../../cib/agent-defaults.js";
+import { isStateless } from "../../cib/agent-traits.js";
 import type { ResourceId } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
 import { hasLeftCleanly } from "../input.js";

@@ -96,7 +96,7 @@ function holdsNode({ observed, current, preferences }: CompiledInstance, node: n
   return (wouldMove && isHealthyOn(observed, node)) || termsOn(preferences, node, false).some(isRequestedMove);
 }
 
-function isRequestedMove({ source, score }: Term): boolean {
+export function isRequestedMove({ source, score }: Term): boolean {
   return score > 0 && (source.kind === "move" || (source.kind === "constraint" && source.id.startsWith("cli-prefer-")));
 }
 

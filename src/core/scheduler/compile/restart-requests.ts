@@ -7,7 +7,8 @@
  * Never: the restart goes on to another node while an instance that it has stopped is not running again. If that
  * instance cannot start, nothing is left to do, and the request ends.
  */
-import { implementsLease } from "../../cib/address-agents.js";
+
+import { implementsLease } from "../../cib/agent-traits.js";
 import type { OneShotRequest } from "../../cib/status.js";
 import { memoize } from "../../model/records.js";
 import type { ObservedInstance } from "../observe/observation.js";

@@ -9,7 +9,8 @@
  *
  * Never: these rules stop an address, or move one whose replica keeps running. They yield only penalties.
  */
-import { implementsLease } from "../../cib/address-agents.js";
+
+import { implementsLease } from "../../cib/agent-traits.js";
 import { at } from "../../model/collections.js";
 import type { Millis } from "../../model/duration.js";
 import { INFINITY } from "../../model/score.js";

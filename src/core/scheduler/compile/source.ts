@@ -14,6 +14,9 @@ export type ReplicaProblem = { readonly instance: number } & (
   | { readonly state: "held-down"; readonly until: number }
 );
 
+/** `unconfirmed`: the node seems to be sound, but may only be slower or faster than the holder to notice a change. */
+export type Unsoundness = "failing-check" | "empty-backend" | "unconfirmed";
+
 /** Nodes are array indexes. A source without a node refers to the node of the term that carries it. */
 export type Source =
   /** A location, colocation or order constraint. */
@@ -29,6 +32,8 @@ export type Source =
   | { readonly kind: "not-ready"; readonly reason: string }
   /** The address is colocated with a clone whose replica on another node is in a better state. */
   | ({ readonly kind: "replica" } & ReplicaProblem)
+  /** The check or the proxy `id` suggests that the node would not serve the clients of the address. */
+  | { readonly kind: "unsound"; readonly id: ResourceId; readonly problem: Unsoundness }
   /** `symmetric-cluster` is false and no location constraint enables the node. */
   | { readonly kind: "opt-in" }
   /** The constraint `id` limits the resource to other nodes with `resource-discovery=exclusive`. */

@@ -1,4 +1,6 @@
 /** Finds the steps that cannot run in this transition: directly, through a dependency, or because of an order cycle. */
+
+import { traitsOf } from "../../cib/agent-traits.js";
 import { append, at } from "../../model/collections.js";
 import { getOwn } from "../../model/records.js";
 import { isPromoted } from "../compile/context.js";
@@ -33,7 +35,11 @@ export function findBlocked(
 
 function policyBlocker(model: Model, { instance, operation }: LifeCycleStep): Blocker | undefined {
   const source = at(model.instances, instance).startBlocked;
-  return source && isActivation(operation) && operation !== "reload" ? { kind: "policy", source } : undefined;
+  const mayActivate =
+    operation === "reload"
+      ? traitsOf(instanceAt(model, instance).resource.agent).reloadsAddresses
+      : isActivation(operation);
+  return source && mayActivate ? { kind: "policy", source } : undefined;
 }
 
 /** A running instance is not banned from a node with outdated files, so the placement alone would let it restart there. */

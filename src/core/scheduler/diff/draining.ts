@@ -1,6 +1,6 @@
 /** Postpones the moves and stops that must wait for a drain or another slow stop. */
-import { implementsLease } from "../../cib/address-agents.js";
-import { isStateless } from "../../cib/agent-defaults.js";
+
+import { implementsLease, isStateless } from "../../cib/agent-traits.js";
 import { findCheck, isNeededBy } from "../../cib/checks.js";
 import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
 import { at } from "../../model/collections.js";

@@ -1,4 +1,6 @@
 /** The path of one instance through the OCF life cycle, from its observed state to its placement. */
+
+import { traitsOf } from "../../cib/agent-traits.js";
 import { at } from "../../model/collections.js";
 import type { Model } from "../compile/model.js";
 import type { Activity, ObservedInstance } from "../observe/observation.js";
@@ -66,10 +68,12 @@ function migrationSteps(goal: InstanceGoal): LifeCycleStep[] | undefined {
 }
 
 /** Quorate rule: a changed definition rules out a migration, which would record it as applied without applying it. */
-export function isFitToMigrate(model: Model, { node, role, failure, pending, drift }: Activity): boolean {
+export function isFitToMigrate(model: Model, { node, role, failure, pending, drift, agent }: Activity): boolean {
   const { presence, unclean } = at(model.observation.nodes, node);
   const isSteady = pending === undefined || pending.startsWith("migrate_");
-  return presence === "online" && !unclean && role === "Started" && !failure && isSteady && drift !== "restart";
+  // Both ends of a handover must have the same addresses.
+  const isChanged = drift === "restart" || (drift === "reload" && traitsOf(agent).reloadsAddresses);
+  return presence === "online" && !unclean && role === "Started" && !failure && isSteady && !isChanged;
 }
 
 function ordinarySteps(goal: InstanceGoal): LifeCycleStep[] {

@@ -7,8 +7,14 @@ import { groupBy } from "../../model/collections.js";
 import { primitiveId } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
 import type { Model, Source } from "../compile/model.js";
-import type { Capacity, Colocation, Limit, Placement, Selector } from "../solve/problem.js";
-import { MANDATORY_SCORE } from "../solve/problem.js";
+import {
+  type Capacity,
+  type Colocation,
+  type Limit,
+  MANDATORY_SCORE,
+  type Placement,
+  type Selector,
+} from "../solve/problem.js";
 import { activityOn, findSteps, firstActivationStep, hasSteps, instanceAt, type StepsByInstance } from "./lookup.js";
 import type { Dependency, LifeCycleStep } from "./plan.js";
 

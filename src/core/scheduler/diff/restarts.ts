@@ -2,12 +2,21 @@
  * Plans the steps of all instances and propagates restarts along mandatory orders: an instance may not be active while
  * one that it depends on is not (Pacemaker Explained, "Symmetric and asymmetric ordering").
  */
+
+import { listSetups } from "../../cib/setups.js";
 import { append, at } from "../../model/collections.js";
 import type { InstanceOrder, Model } from "../compile/model.js";
 import type { Placement } from "../solve/problem.js";
 import { lifeCycleSteps, type RestartDemands } from "./life-cycle.js";
-import type { StepsByInstance } from "./lookup.js";
-import { activityOn, findSteps, findStepsOnSide, instanceAt, isMigrating, isOnSide } from "./lookup.js";
+import {
+  activityOn,
+  findSteps,
+  findStepsOnSide,
+  instanceAt,
+  isMigrating,
+  isOnSide,
+  type StepsByInstance,
+} from "./lookup.js";
 import { countSatisfied, unexpectedStops } from "./order-dependencies.js";
 import type { LifeCycleStep } from "./plan.js";
 import { handoverFault } from "./service-faults.js";
@@ -84,7 +93,7 @@ function restartingOrders(model: Model): Map<number, number[]> {
 function findDisruption(
   model: Model,
   steps: StepsByInstance,
-  { first, needed }: InstanceOrder,
+  { first, needed, source }: InstanceOrder,
   blocked: ReadonlySet<string>,
 ): Disruption | undefined {
   // An instance stays available while it migrates.
@@ -92,12 +101,26 @@ function findDisruption(
   const undone = findSteps(steps, first.instances, first.action === "promote" ? "demote" : "stop");
   const triggers = [...actions, ...unexpectedStops(model, steps, first)];
   if (triggers.length === 0) return undefined;
+  if (source.kind === "group" && triggers.every((step) => isAddedAddress(model, steps, step))) return undefined;
   const isOutage = countSatisfied(model, steps, first) < needed;
   return {
     triggers: triggers.filter((step) => isOutage || !blocked.has(stepKey(step))),
     isOutage,
     preventsMigration: undone.length > 0,
   };
+}
+
+/** Quorate rule: the unit of a set-up keeps running when an address of the other family joins the one that it serves. */
+function isAddedAddress(model: Model, steps: StepsByInstance, step: LifeCycleStep): boolean {
+  const { resource, active } = instanceAt(model, step.instance);
+  const setup = listSetups(model.input.configuration).find(({ vips }) => vips.some(({ id }) => id === resource.id));
+  if (!setup || active.length > 0) return false;
+  return model.observation.instances.some(
+    (other) =>
+      setup.vips.some(({ id }) => id === other.resource.id) &&
+      activityOn(other, step.node) !== undefined &&
+      findSteps(steps, [other.index], "stop").length === 0,
+  );
 }
 
 function newDemand(

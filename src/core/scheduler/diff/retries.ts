@@ -7,7 +7,8 @@
  *
  * Never: a ban is lifted only because a running resource would prefer that node, or to complete a clone that serves.
  */
-import { ADDRESS_AGENTS } from "../../cib/address-agents.js";
+
+import { isAddressAgent } from "../../cib/agent-traits.js";
 import { append, at } from "../../model/collections.js";
 import { compile } from "../compile/compile.js";
 import type { Model } from "../compile/model.js";
@@ -77,7 +78,7 @@ function nodesOfColocated({ observation, problem }: Model, placement: Placement)
   });
   return new Map(
     connectedComponents(instances, links).flatMap((component) => {
-      const services = component.filter(({ resource }) => !ADDRESS_AGENTS.includes(resource.agent.type));
+      const services = component.filter(({ resource }) => !isAddressAgent(resource.agent));
       const nodes = [...new Set(services.flatMap(({ index }) => placement[index]?.node ?? []))];
       return component.map(({ index }) => [index, nodes] as const);
     }),

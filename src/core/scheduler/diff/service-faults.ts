@@ -6,16 +6,19 @@
  * A service is not sound on a node where one of its resources has failed, or a check that one of them depends on. It
  * makes no difference whether the check is required or a preference, or whether it passes on one node by design.
  */
-import { implementsLease } from "../../cib/address-agents.js";
-import { isStateless } from "../../cib/agent-defaults.js";
-import { isNeededBy, listChecks } from "../../cib/checks.js";
+
+import { implementsLease, isStateless, waitsForDrain } from "../../cib/agent-traits.js";
+import { backendsIn, hasNoServerUp } from "../../cib/backend-attributes.js";
+import { isConfirmedDifference } from "../../cib/check-evidence.js";
+import { findCheck, isNeededBy, listChecks } from "../../cib/checks.js";
 import type { AgentName } from "../../cib/configuration.js";
-import { HELD_CONNECTIONS_ATTRIBUTE, waitsForDrain } from "../../handover/settings.js";
+import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
 import { append, at } from "../../model/collections.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn, memoize } from "../../model/records.js";
 import { INFINITY } from "../../model/score.js";
 import type { Model } from "../compile/model.js";
+import { hasBetterBackend } from "../compile/soundness.js";
 import type { ServiceFault } from "../graph.js";
 import { activityOn, findSteps, instanceAt } from "./lookup.js";
 import type { LifeCycleStep, Plan } from "./plan.js";
@@ -65,14 +68,24 @@ export function failedDrains(model: Model, { steps }: Plan): Drain[] {
     const obstructs = (node: number) =>
       danglingSources.includes(node) || ((leavesFor ?? node) !== node && !activityOn(instance, node));
     const hasFailed = (node: number) => {
-      const kind = serviceFault(model, index, node)?.kind;
-      return kind === "resource" || (kind === "check" && !stopsSoundProxy(model, steps, node));
+      const local = serviceFault(model, index, node);
+      if (local?.kind !== "check") return local !== undefined;
+      return !stopsSoundProxy(model, steps, node) && !mayFailEverywhere(model, local.id, node);
     };
     return model.settings.nodes
       .filter(({ attributes }) => attributes[HELD_CONNECTIONS_ATTRIBUTE + resource.id] !== undefined)
       .filter(({ index: node }) => hasFailed(node) || (isRecovering && obstructs(node)))
       .map(({ name }) => ({ resource: resource.id, node: name }));
   });
+}
+
+/** Whether the check fails open, and no node is confirmed to be better. Clients would gain nothing by reconnecting. */
+function mayFailEverywhere({ input, settings, observation }: Model, id: ResourceId, node: number): boolean {
+  if (!findCheck(input.configuration, id)?.dependents.some(({ kind }) => kind === "fail-open")) return false;
+  const results = settings.nodes.map(({ name, conditions }) => ({ node: name, result: getOwn(conditions.checks, id) }));
+  return !results
+    .filter(({ result }, index) => result?.state === "passing" && at(observation.nodes, index).presence === "online")
+    .some((other) => isConfirmedDifference(other, at(results, node)));
 }
 
 /** A proxy closes its listeners in a graceful stop. A check of it then fails, although its connections are served. */
@@ -108,7 +121,20 @@ function ownFaults(model: Model, node: number): Map<number, ServiceFault> {
     else if (activity?.failure && !implementsLease(resource.agent))
       faults.set(index, { kind: "resource", id: resource.id });
   }
+  for (const { address, servers } of model.served) {
+    const proxy = servers.find((each) => each.node === node && lacksServers(model, each.resource.id, node));
+    if (proxy && !faults.has(address.index)) faults.set(address.index, { kind: "check", id: proxy.resource.id });
+  }
   return faults;
+}
+
+/** A proxy that has no server, while that of another node has, is like a failed check of its addresses. */
+function lacksServers({ settings, observation }: Model, proxy: ResourceId, node: number): boolean {
+  const own = at(settings.nodes, node);
+  if (!hasNoServerUp(backendsIn(own.attributes), proxy)) return false;
+  return settings.nodes.some(
+    (other) => at(observation.nodes, other.index).available && hasBetterBackend(proxy, other, own),
+  );
 }
 
 /** A fault of one instance is a fault of `to`. Unless the link is mandatory, the first must be active on the node. */

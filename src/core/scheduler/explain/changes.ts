@@ -85,7 +85,8 @@ export function whyChanged(context: ExplainContext, change: InstanceChange): Exp
     return [{ code: causeCode("start-pending"), text }];
   }
   // An order does not explain a step that the new placement needs anyway.
-  const [current, placed] = [context.variable(instance).current, context.placed(instance)];
+  const current = context.variable(instance).current;
+  const placed = context.placed(instance);
   const stays = sameValue(current, placed);
   const isExtra = ({ operation }: LifeCycleStep) => stays || (operation === "stop" && current?.node === placed?.node);
   const causes = steps.flatMap((step) =>

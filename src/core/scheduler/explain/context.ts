@@ -28,6 +28,8 @@ export interface ExplanationPoint {
   readonly code?: string | undefined;
   /** The command that removes the cause. */
   readonly command?: string | undefined;
+  /** The command helps only after the administrator has repaired what failed. */
+  readonly needsRepair?: boolean;
   /** Set if the cause lies with another instance. */
   readonly next?: FollowUp | undefined;
 }

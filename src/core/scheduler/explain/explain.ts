@@ -1,8 +1,11 @@
 /** The answers of `crm why` and `crm explain`. An unknown resource or node has no paragraphs. */
 
-import { listChecks } from "../../cib/checks.js";
+import { backendsIn, hasNoServerUp } from "../../cib/backend-attributes.js";
+import { isNeededBy, listChecks } from "../../cib/checks.js";
+import { at } from "../../model/collections.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
+import { getOwn } from "../../model/records.js";
 import { summarizeProtection } from "../protection-summary.js";
 import type { Reason } from "../reason.js";
 import { primitivesIn } from "../resolve/settings.js";
@@ -20,8 +23,13 @@ export interface Paragraph {
   readonly points: readonly ExplanationPoint[];
 }
 
+interface StateParagraph extends Paragraph {
+  /** The instance is managed and stopped, and the scheduler does not start it. */
+  readonly staysStopped: boolean;
+}
+
 /** The state of each instance of a resource, what happens to it next, and why. */
-export function explainState(run: ExplainedRun, resource: ResourceId): Paragraph[] {
+export function explainState(run: ExplainedRun, resource: ResourceId): StateParagraph[] {
   const context = new ExplainContext(run, true);
   const instances = instancesNamed(context, resource);
   const inUse = (each: number) => context.observed(each).active.length > 0 || context.placed(each) !== undefined;
@@ -38,7 +46,7 @@ export function explainState(run: ExplainedRun, resource: ResourceId): Paragraph
       (each) => explained.has(each) && !context.placed(each) === !context.placed(instance),
     );
     for (const each of covered) explained.add(each);
-    return [{ heading: stateHeading(context, instance), points }];
+    return [{ heading: stateHeading(context, instance), points, staysStopped: staysStopped(context, instance) }];
   });
 }
 
@@ -59,7 +67,7 @@ export function explainChecks({ model }: ExplainedRun, resource: ResourceId): Pa
   return listChecks(input.configuration).flatMap(({ id, description, dependents, isTimer }) => {
     const own = dependents.filter((dependent) => ids.includes(dependent.resource));
     if (isTimer || (own.length === 0 && !ids.includes(id))) return [];
-    const effect = own.some(({ kind }) => kind === "required")
+    const effect = own.some(({ kind }) => kind !== "preference")
       ? `${resource} avoids the nodes where it fails`
       : `${resource} prefers the nodes where it passes`;
     const online = settings.nodes.filter(({ index }) => observation.nodes[index]?.presence === "online");
@@ -115,12 +123,34 @@ function explainAbsence(context: ExplainContext, resource: ResourceId, node: num
   const { kind } = evaluateCandidate(context, candidate);
   const command = `crm resource move ${topLevelId(context, instance)} ${name}`;
   const movable = (kind === "tie" || kind === "lower-score") && !context.observed(instance).resource.clone;
-  const isReady = (each: number) =>
-    !context.model.termsOf(each, node, false).some(({ source }) => source.kind === "not-ready");
   const preference =
-    movable && instances.every(isReady) ? [{ text: publicText`${name} is eligible, but not preferred`, command }] : [];
+    movable && wouldServe(context, instance, node)
+      ? [{ text: publicText`${name} is eligible, but not preferred`, command }]
+      : [];
   const heading = `${present.size > 0 ? context.name(instance) : resource} is not placed on ${name}:`;
   return [{ heading, points: withRootCauses([...preference, ...whyNot(context, candidate)]) }];
+}
+
+/** Whether the node could run every part of the instance's services, and passes their checks. */
+function wouldServe(context: ExplainContext, instance: number, node: number): boolean {
+  const { model } = context;
+  const { id } = context.observed(instance).resource;
+  const services = findServices(model).map(({ parts }) => parts.map((part) => part.id));
+  const ids = [id, ...services.filter((parts) => parts.includes(id)).flat()];
+  const { conditions, attributes } = at(model.settings.nodes, node);
+  const canRun = (each: number) =>
+    context.nodesFor(each).includes(node) &&
+    context.score({ instance: each, node, promoted: false }) !== undefined &&
+    !model.termsOf(each, node, false).some(({ source }) => source.kind === "not-ready");
+  const failing = listChecks(model.input.configuration).filter(
+    (check) => getOwn(conditions.checks, check.id)?.state === "failing",
+  );
+  return ids.every(
+    (part) =>
+      model.instancesOf(part).some(canRun) &&
+      !failing.some((check) => isNeededBy(check, part, false)) &&
+      !hasNoServerUp(backendsIn(attributes), part),
+  );
 }
 
 function statePoints(context: ExplainContext, instance: number): readonly ExplanationPoint[] {
@@ -138,6 +168,11 @@ function statePoints(context: ExplainContext, instance: number): readonly Explan
   return unpromoted
     ? whyNot(context, { instance, node, promoted: true })
     : whyHere(context, { instance, node, promoted });
+}
+
+function staysStopped(context: ExplainContext, instance: number): boolean {
+  if (context.observed(instance).active.length > 0 || context.variable(instance).fixed) return false;
+  return instanceChanges(context, instance).length === 0;
 }
 
 function stateHeading(context: ExplainContext, instance: number): string {
@@ -164,6 +199,17 @@ function describeChange(context: ExplainContext, { instance, change, from, to, b
   const { active } = context.observed(instance);
   const isObvious = node === undefined || (active.length === 1 && active[0]?.node === node);
   const preposition = change === "move" || change === "migrate" ? "to" : "on";
-  const action = `${CHANGE_VERBS[change]}${isObvious ? "" : ` ${preposition} ${context.nodeName(node)}`}`;
-  return blocked ? `should ${action}, but is blocked` : `will ${action}`;
+  const where = isObvious ? "" : ` ${preposition} ${context.nodeName(node)}`;
+  const action = `${CHANGE_VERBS[change]}${where}`;
+  if (blocked) return `should ${action}, but is blocked`;
+  const isRetry = (change === "start" || change === "recover") && keepsFailing(context, instance);
+  return isRetry ? `will be tried${where}, but may fail again until it is repaired` : `will ${action}`;
+}
+
+/** Whether the primitive works nowhere, and has failed repeatedly. A failed start counts as INFINITY. */
+function keepsFailing(context: ExplainContext, instance: number): boolean {
+  const { id } = context.observed(instance).resource;
+  const active = context.model.instancesOf(id).flatMap((each) => context.observed(each).active);
+  if (active.some(({ failure, pending }) => !failure && !pending)) return false;
+  return context.observed(instance).failCounts.reduce((sum, { count }) => sum + count, 0) > 1;
 }

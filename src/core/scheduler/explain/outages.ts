@@ -1,12 +1,17 @@
 /** Estimates how long a transition interrupts each service, from the last measured duration of each operation. */
 
+import { type Configuration, primitivesOf } from "../../cib/configuration.js";
+import { primitiveValues } from "../../cib/options/attribute-sets.js";
+import { addressesOf } from "../../cib/setups.js";
 import { groupBy } from "../../model/collections.js";
+import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../model/names.js";
 import type { Action } from "../graph.js";
 import type { ScheduleInput } from "../input.js";
 import { nodeReports } from "../node-reports.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
+import { isHelper } from "../services.js";
 import { ExplainContext, type ExplainedRun } from "./context.js";
 
 export interface Outage {
@@ -32,8 +37,8 @@ interface TimeSpan {
 }
 
 /** The section that `plan` and `crm_simulate --why` print, with a blank line before it. Empty without outages. */
-export function outageLines(run: ExplainedRun): string[] {
-  const lines = outages(run).map(outageLine);
+export function outageLines(run: ExplainedRun, before?: Configuration): string[] {
+  const lines = outages(run, before).map(outageLine);
   return lines.length === 0 ? [] : ["", "Expected downtime:", ...lines];
 }
 
@@ -44,25 +49,52 @@ function outageLine({ resource, duration, fencing }: Outage): string {
   return `  ${resource}: ${time}${fencing.length > 0 ? `, plus the time to fence ${fencing.join(", ")}` : ""}`;
 }
 
-/** Live migrations, fence devices and clones that keep an instance in service cause no outage. */
-export function outages(run: ExplainedRun): Outage[] {
+/**
+ * Live migrations, fence devices, checks and clones that keep an instance in service cause no outage. Given the
+ * configuration `before` a change, a renamed primitive is back when it has started under its new id.
+ */
+export function outages(run: ExplainedRun, before = run.model.input.configuration): Outage[] {
   const context = new ExplainContext(run, false);
-  const durations = measuredDurations(run.model.input);
+  const renamed = findRenamed(before, run.model.input.configuration);
+  const durations = measuredDurations(run.model.input, renamed);
   const spans = operationSpans(run.graph.actions, durations);
+  const returnOf = (id: ResourceId, up: string) => spans.get(durationKey(renamed.get(primitiveId(id)) ?? id, up));
   const services = groupBy(interruptions(context), ({ primitive: { clone, group, id }, up }) =>
-    spans.has(durationKey(id, up)) ? ((clone ?? group)?.id ?? id) : id,
+    returnOf(id, up) ? ((clone ?? group)?.id ?? id) : id,
   );
   return [...services].map(([resource, parts]) => {
     const begin = Math.min(
       ...parts.map(({ primitive, down }) => spans.get(durationKey(primitive.id, down))?.begin ?? 0),
     );
-    const end = Math.max(
-      ...parts.map(({ primitive, up }) => spans.get(durationKey(primitive.id, up))?.end ?? Infinity),
-    );
+    const end = Math.max(...parts.map(({ primitive, up }) => returnOf(primitive.id, up)?.end ?? Infinity));
     const measured = parts.every(({ primitive, up }) => durations.has(durationKey(primitive.id, up)));
     const duration = end === Infinity ? "indefinite" : measured ? Math.max(0, end - begin) : "unknown";
     return { resource, duration, fencing: [...new Set(parts.flatMap(({ fencing }) => fencing))] };
   });
+}
+
+/** Maps each deleted primitive to a new one with the same agent, and the same parameters or a common address. */
+function findRenamed(before: Configuration, after: Configuration): Map<ResourceId, ResourceId> {
+  const onlyIn = (one: Configuration, other: Configuration) => {
+    const ids = new Set(other.resources.flatMap(primitivesOf).map(({ id }) => id));
+    return one.resources.flatMap(primitivesOf).filter(({ id }) => !ids.has(id));
+  };
+  const added = new Set(onlyIn(after, before));
+  const renamed = new Map<ResourceId, ResourceId>();
+  for (const old of onlyIn(before, after)) {
+    const { params } = primitiveValues(old, before);
+    const successor = [...added]
+      .filter(({ agent }) => deepEqual(agent, old.agent))
+      .find(
+        (each) =>
+          deepEqual(primitiveValues(each, after).params, params) ||
+          addressesOf(each).some((address) => addressesOf(old).includes(address)),
+      );
+    if (!successor) continue;
+    added.delete(successor);
+    renamed.set(old.id, successor.id);
+  }
+  return renamed;
 }
 
 function interruptions(context: ExplainContext): Interruption[] {
@@ -71,7 +103,7 @@ function interruptions(context: ExplainContext): Interruption[] {
   return [...instancesOf.values(), ...orphans].flatMap((siblings) => {
     const primitive = siblings[0]?.resource;
     const active = siblings.flatMap(({ index, active }) => active.map(({ node, role }) => ({ index, node, role })));
-    if (!primitive || primitive.isFenceDevice || active.length === 0) return [];
+    if (!primitive || isHelper(primitive) || active.length === 0) return [];
     const promoted = active.filter(({ role }) => role === "Promoted");
     const [serving, down, up] =
       promoted.length > 0 ? ([promoted, "demote", "promote"] as const) : ([active, "stop", "start"] as const);
@@ -93,12 +125,15 @@ function durationKey(resource: ResourceId, operation: string): string {
 }
 
 /** The longest successful run of each operation in the history of any node. Simulated records have no duration. */
-function measuredDurations(input: ScheduleInput): Map<string, Millis> {
+function measuredDurations(input: ScheduleInput, renamed: ReadonlyMap<ResourceId, ResourceId>): Map<string, Millis> {
   const durations = new Map<string, Millis>();
   for (const { resource, operations } of [...nodeReports(input).values()].flatMap(({ histories }) => histories)) {
     for (const { operation, rc, execMs } of operations) {
-      const key = durationKey(resource, operation);
-      if (rc === 0 && execMs > 0) durations.set(key, Math.max(execMs, durations.get(key) ?? 0));
+      if (rc !== 0 || execMs <= 0) continue;
+      for (const id of [resource, renamed.get(primitiveId(resource)) ?? resource]) {
+        const key = durationKey(id, operation);
+        durations.set(key, Math.max(execMs, durations.get(key) ?? 0));
+      }
     }
   }
   return durations;

@@ -8,6 +8,7 @@ import { formatRoundedDuration } from "../../model/duration.js";
 import { type Name, primitiveId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { joinPublic, type PublicText, publicText } from "../../model/public-text.js";
+import { getOwn } from "../../model/records.js";
 import { formatScore, INFINITY } from "../../model/score.js";
 import { causeCode } from "../../model/trace.js";
 import type { ReplicaProblem, Source, Term, Unavailability } from "../compile/source.js";
@@ -128,6 +129,8 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
     }
     case "replica":
       return describeReplica(context, subject, source);
+    case "unsound":
+      return describeUnsoundness(context, subject.node, source);
     case "opt-in": {
       const id = topLevelId(context, instance);
       const text = publicText`symmetric-cluster is false and no location constraint allows ${name} on ${node}`;
@@ -160,7 +163,8 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
 }
 
 function describeReplica(context: ExplainContext, subject: Assignment, problem: ReplicaProblem): ExplanationPoint {
-  const [address, server] = [context.name(subject.instance), context.name(problem.instance)];
+  const address = context.name(subject.instance);
+  const server = context.name(problem.instance);
   const node = context.nodeName(subject.node);
   const code = causeCode(`replica-${problem.state}`, publicText`${server}@${node}`);
   if (problem.state !== "held-down") {
@@ -172,6 +176,7 @@ function describeReplica(context: ExplainContext, subject: Assignment, problem: 
     code,
     text: publicText`${server} failed on ${node} recently, so ${address} avoids that node for another ${remaining}`,
     command: `crm resource cleanup ${server} ${node}`,
+    needsRepair: true,
   };
 }
 
@@ -280,6 +285,7 @@ export function describeNode(context: ExplainContext, node: number, state: Unava
       code: causeCode("standby-on-fail", name, failed),
       text,
       command: `crm resource cleanup ${failed} ${name}`,
+      needsRepair: true,
     };
   }
   if (state === "unclean" && unclean && context.detailed)
@@ -310,7 +316,7 @@ function describeFailCount(
   const text = isConflict
     ? publicText`${name} could not start on ${node}, because another machine answered for its address`
     : source.count >= INFINITY
-      ? publicText`${name} failed on ${node} and is ${retriesEnabled ? "banned" : "not retried"} there (fail count INFINITY)`
+      ? publicText`${name} failed on ${node} and is ${retriesEnabled ? "banned" : "not retried"} there`
       : publicText`${name} failed ${times} on ${node} (migration-threshold=${source.threshold})`;
   const expiresAt = context.detailed ? failCounts.find((each) => each.node === assignment.node)?.expiresAt : undefined;
   const expiry =
@@ -320,6 +326,7 @@ function describeFailCount(
   return {
     code: causeCode("fail-count", node, source.count >= INFINITY ? "INFINITY" : `${source.count}/${source.threshold}`),
     text: publicText`${text}${retry || expiry}`,
+    needsRepair: !isConflict,
     command: isConflict
       ? `crm resource param ${resource.id} set conflict_wait 0  # only if that is a router with proxy ARP`
       : `crm resource cleanup ${resource.id} ${node}`,
@@ -351,7 +358,12 @@ export function describeFailure(context: ExplainContext, instance: number, node:
   const [ban] = bans.flatMap((each) => (each.node === node && "record" in each ? [each] : []));
   const record = ban?.record ?? failure?.record;
   if (!record)
-    return { code: causeCode("failed", name), text: publicText`${context.name(instance)} failed on ${name}`, command };
+    return {
+      code: causeCode("failed", name),
+      text: publicText`${context.name(instance)} failed on ${name}`,
+      command,
+      needsRepair: true,
+    };
   if (record.operation === "migrate_to" && (classify(record) !== "failure" || record.migrateTarget === name))
     return describeFailedMigration(context, instance, record);
   if (record.operation === "monitor" && record.rc === 0 && record.status === 0) {
@@ -403,6 +415,7 @@ function describeFailedOperation(
     text: publicText`${failed} (${result})${effect}`,
     privateText: record.exitReason ? `${failed} (${result}: ${record.exitReason})${effect}` : undefined,
     command: `crm resource cleanup ${context.observed(instance).resource.id} ${node}`,
+    needsRepair: true,
   };
 }
 
@@ -480,4 +493,23 @@ function describeMeta(
     text: publicText`${origin} has ${name}=${value}`,
     command: `crm resource ${verb} ${target}${commandSuffix}`,
   };
+}
+
+function describeUnsoundness(
+  { model }: ExplainContext,
+  node: number,
+  { id, problem }: Extract<Source, { kind: "unsound" }>,
+): ExplanationPoint {
+  const { name, conditions } = at(model.settings.nodes, node);
+  switch (problem) {
+    case "failing-check": {
+      const result = getOwn(conditions.checks, id);
+      const text = publicText`check ${id} fails on ${name}`;
+      return { text: result ? publicText`${text} (${result.reason})` : text };
+    }
+    case "empty-backend":
+      return { text: publicText`${id} has a backend with no server up on ${name}`, command: "crm backend list" };
+    case "unconfirmed":
+      return { text: publicText`${id} has yet to confirm that ${name} would serve clients` };
+  }
 }

@@ -11,7 +11,7 @@ import { ExplainContext, type ExplainedRun, type ExplanationPoint, fullText, wit
 import { isStuck, whyLeftAlone } from "./stuck.js";
 import { whyNowhere } from "./why-not.js";
 
-/** Limits the size of a journal entry. `crm explain` gives all reasons. */
+/** Limits the size of a journal entry. `crm why` gives all reasons. */
 const MAX_REASONS = 6;
 
 /** How often a report may solve again to explain resources that have no node. */
@@ -129,9 +129,11 @@ function allChanges(context: ExplainContext): LabeledChange[] {
   });
   const byLabel = (change: string) =>
     new Map(entries.filter((each) => each.change === change && !each.blocked).map((each) => [each.label, each]));
-  const [starts, stops] = [byLabel("start"), byLabel("stop")];
+  const starts = byLabel("start");
+  const stops = byLabel("stop");
   return entries.flatMap((entry): LabeledChange[] => {
-    const [start, stop] = [starts.get(entry.label), stops.get(entry.label)];
+    const start = starts.get(entry.label);
+    const stop = stops.get(entry.label);
     if (start && entry === stop) return [{ ...entry, change: "move", to: start.to, parts: [entry, start] }];
     return stop && entry === start ? [] : [entry];
   });
@@ -147,7 +149,7 @@ function truncateReasons(reasons: readonly ExplanationPoint[], id: ResourceId): 
   if (reasons.length <= MAX_REASONS) return reasons;
   return [
     ...reasons.slice(0, MAX_REASONS - 1),
-    { code: "more", text: publicText`${reasons.length - MAX_REASONS + 1} more reasons apply (crm explain ${id})` },
+    { code: "more", text: publicText`${reasons.length - MAX_REASONS + 1} more reasons apply (crm why ${id})` },
   ];
 }
 

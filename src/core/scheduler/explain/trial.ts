@@ -3,8 +3,16 @@
  * alternative would violate and which scores it would lose, at a cost that depends only on the instances it changes.
  */
 import type { Source } from "../compile/model.js";
-import type { Capacity, Colocation, Limit, NodeAndRole, Relation, Requirement, Selector } from "../solve/problem.js";
-import { MANDATORY_SCORE } from "../solve/problem.js";
+import {
+  type Capacity,
+  type Colocation,
+  type Limit,
+  MANDATORY_SCORE,
+  type NodeAndRole,
+  type Relation,
+  type Requirement,
+  type Selector,
+} from "../solve/problem.js";
 import { type Assignment, type ExplainContext, hasRole, selects } from "./context.js";
 
 export type DependencyRelation = Colocation<Source> | Requirement<Source>;

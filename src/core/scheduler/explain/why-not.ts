@@ -14,8 +14,14 @@ import type { Term } from "../compile/source.js";
 import { sameValue } from "../solve/network.js";
 import type { Limit } from "../solve/problem.js";
 import { describeSetter } from "./attribute-setters.js";
-import type { Assignment, ExplainContext, ExplanationPoint } from "./context.js";
-import { formatList, hasRole, selects } from "./context.js";
+import {
+  type Assignment,
+  type ExplainContext,
+  type ExplanationPoint,
+  formatList,
+  hasRole,
+  selects,
+} from "./context.js";
 import { describeColocation, describeDependency, describeLimit, describeViolation, selectorName } from "./relations.js";
 import { scoreDifferences, scoreLost, scoreTerms } from "./scores.js";
 import { describeRestriction, describeTerm, ruleAttributes } from "./sources.js";

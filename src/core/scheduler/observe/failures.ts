@@ -1,6 +1,6 @@
 /** Fail counts, their expiry, and the bans that failures cause (Pacemaker Explained, "Handling Resource Failure"). */
 
-import { implementsLease } from "../../cib/address-agents.js";
+import { implementsLease } from "../../cib/agent-traits.js";
 import type { Values } from "../../cib/configuration.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";

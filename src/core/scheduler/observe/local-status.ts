@@ -7,8 +7,15 @@ import { OcfRc } from "../../model/ocf.js";
 import type { OperationHistory, ResourceHistory } from "../node-reports.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import { detectDrift, hasHiddenValues } from "./drift.js";
-import type { CountedFailures } from "./failures.js";
-import { countExpiry, failureBans, latestFailure, recordExpiry, thresholdBans, totalCount } from "./failures.js";
+import {
+  type CountedFailures,
+  countExpiry,
+  failureBans,
+  latestFailure,
+  recordExpiry,
+  thresholdBans,
+  totalCount,
+} from "./failures.js";
 import { foldHistory, type LocalState, NO_HISTORY } from "./history.js";
 import type {
   Activity,

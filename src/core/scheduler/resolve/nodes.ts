@@ -14,7 +14,8 @@ export function resolveNodes(input: ScheduleInput, options: ClusterOptions): rea
   const { configuration, now, dc } = input;
   const states = nodeReports(input);
   return clusterNodes(input).map(({ name, id }, index) => {
-    const [config, state] = [configuration.nodes[name], states.get(name)];
+    const config = configuration.nodes[name];
+    const state = states.get(name);
     const permanent = evaluateSets(config?.attributes, { now });
     const capacity = evaluateSets(config?.utilization, { now });
     const attributes: Record<string, string> = Object.assign(Object.create(null), permanent, state?.attributes);

@@ -5,8 +5,8 @@
  * (Pacemaker Explained, "Resource Options").
  */
 
-import { implementsLease, isRoutedAddress } from "../../cib/address-agents.js";
 import { defaultRequires, withDefaultMonitor } from "../../cib/agent-defaults.js";
+import { implementsLease, isRoutedAddress, traitsOf } from "../../cib/agent-traits.js";
 import type {
   AttributeSet,
   Clone,
@@ -144,6 +144,7 @@ export function resolveOrphan(id: string, agent: Primitive["agent"], scope: Clus
 function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ancestors = TOP_LEVEL): PrimitiveSettings {
   const { now } = scope.input;
   const { agent } = primitive;
+  const { supportsHandover = false } = traitsOf(agent);
   const { group, clone } = ancestors;
   const layer = buildLayer(primitive, scope);
   const layers = [...ancestors.layers, layer];
@@ -186,7 +187,8 @@ function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ancestors =
     ...(availability && { availability }),
     migrationThreshold: typed["migration-threshold"],
     failureTimeout: typed["failure-timeout"],
-    allowMigrate: common.meta["allow-migrate"] === undefined ? supportsHandover(agent) : typed["allow-migrate"],
+    // Quorate rule: an agent that supports a handover migrates by default.
+    allowMigrate: common.meta["allow-migrate"] === undefined ? supportsHandover : typed["allow-migrate"],
     utilization: readUtilization(evaluateSets(utilization, { now })),
     recurring: operations.recurring,
     operation: operations.operation,
@@ -211,11 +213,6 @@ function availabilityKind(configured: Requires | undefined, isFenceDevice: boole
   if (!scope.isAvailabilityMode || isFenceDevice) return undefined;
   if (configured === "lease") return "address";
   return configured === "quorum" ? "service" : undefined;
-}
-
-/** Quorate rule: these agents of ours keep serving clients through a migration, so they migrate by default. */
-function supportsHandover({ provider, type }: PrimitiveSettings["agent"]): boolean {
-  return provider === "quorate" && ["vip", "routed-vip", "haproxy", "nginx", "httpd"].includes(type);
 }
 
 function resolveGroup(config: Group, scope: ClusterScope, { layers: outer, clone }: Ancestors): GroupSettings {

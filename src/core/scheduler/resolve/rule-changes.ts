@@ -1,6 +1,13 @@
 /** Finds the next time at which the configuration can change its meaning without being edited. */
-import type { Configuration, Constraint, Options, Resource, Rule, Template } from "../../cib/configuration.js";
-import { allResources } from "../../cib/configuration.js";
+import {
+  allResources,
+  type Configuration,
+  type Constraint,
+  type Options,
+  type Resource,
+  type Rule,
+  type Template,
+} from "../../cib/configuration.js";
 import { expiryTime } from "../../cib/constraint-expiry.js";
 import { memoize } from "../../model/records.js";
 import { nextDateChange } from "./dates.js";

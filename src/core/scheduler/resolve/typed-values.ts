@@ -4,8 +4,13 @@
  */
 import type { Values } from "../../cib/configuration.js";
 import { currentValue } from "../../cib/legacy/options.js";
-import type { OptionSpec, OptionValue } from "../../cib/options/option.js";
-import { configuredValue, optionNames, readOption } from "../../cib/options/option.js";
+import {
+  configuredValue,
+  type OptionSpec,
+  type OptionValue,
+  optionNames,
+  readOption,
+} from "../../cib/options/option.js";
 import { mapValues, memoize } from "../../model/records.js";
 import { clipScore, parseScore, type Score } from "../../model/score.js";
 import type { Utilization } from "./settings.js";

@@ -1,6 +1,8 @@
 /** Turns the entries of a plan into the actions that the DC sends to nodes. */
+
+import { traitsOf, waitsForDrain } from "../../cib/agent-traits.js";
 import type { Values } from "../../cib/configuration.js";
-import { DEFAULT_DRAIN_TIMEOUT_MS, waitsForDrain } from "../../handover/settings.js";
+import { DEFAULT_DRAIN_TIMEOUT_MS } from "../../handover/settings.js";
 import { at } from "../../model/collections.js";
 import { type Millis, parseDuration } from "../../model/duration.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
@@ -131,7 +133,7 @@ function drainTimeMs(model: Model, step: LifeCycleStep): Millis {
     return 0;
   const node = at(model.settings.nodes, step.node);
   const timeouts = model.settings.primitives
-    .filter(({ agent }) => agent.provider === "quorate" && agent.type === "vip")
+    .filter(({ agent }) => traitsOf(agent).drain === "holds")
     .map((address) => parseDuration(address.parametersOn(node).drain_timeout ?? "") ?? DEFAULT_DRAIN_TIMEOUT_MS);
   return Math.max(0, ...timeouts);
 }

@@ -86,7 +86,10 @@ export class GraphBuilder {
       let previous: Vertex[] = [];
       let current: Vertex[] = [];
       for (const vertex of [...owners.keys()].sort((a, b) => (positions.get(a) ?? 0) - (positions.get(b) ?? 0))) {
-        if (owners.get(vertex) !== owners.get(current[0] ?? vertex)) [previous, current] = [current, []];
+        if (owners.get(vertex) !== owners.get(current[0] ?? vertex)) {
+          previous = current;
+          current = [];
+        }
         current.push(vertex);
         at(this.inputs, vertex).push(...previous);
       }

@@ -2,6 +2,8 @@
  * Which steps wait for which probes. The plan assumes that probes find nothing. One that finds something aborts the
  * transition, so a step that waits for it never acts on a wrong assumption.
  */
+import { isSameAgent } from "../../cib/configuration.js";
+import { SETUP_META } from "../../cib/setup-owner.js";
 import { at, groupBy } from "../../model/collections.js";
 import type { Model } from "../compile/model.js";
 import { activityOn, instanceAt, isActivation, relatedInstances } from "../diff/lookup.js";
@@ -26,6 +28,23 @@ export function orderOwnProbes(transition: TransitionBuilder): void {
       probes,
       transition.executedSteps(instances).filter(({ operation }) => isActivation(operation)),
     );
+  }
+}
+
+/**
+ * Quorate rule: a part of a set-up is probed after the deleted resources of the same agent have stopped on that node. A
+ * renamed set-up would otherwise find its predecessor's address or unit, and fail when that stops.
+ */
+export function orderProbesAfterPredecessors(transition: TransitionBuilder): void {
+  const { model, plan } = transition;
+  const orphans = model.observation.instances.filter(({ resource }) => resource.orphan);
+  if (orphans.length === 0) return;
+  for (const probe of plan.probes) {
+    const { agent, meta } = instanceAt(model, probe.instance).resource;
+    if (meta[SETUP_META] === undefined) continue;
+    const predecessors = orphans.filter(({ resource }) => isSameAgent(resource.agent, agent)).map(({ index }) => index);
+    const stops = transition.executedSteps(predecessors).filter(({ node }) => node === probe.node);
+    transition.prefer(stops, [probe]);
   }
 }
 

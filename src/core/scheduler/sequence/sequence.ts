@@ -1,5 +1,6 @@
 /** The sequence stage: arranges the plan as a graph in which each action waits only for those that must precede it. */
-import { implementsLease } from "../../cib/address-agents.js";
+
+import { implementsLease } from "../../cib/agent-traits.js";
 import { at, groupBy } from "../../model/collections.js";
 import type { Model, OrderSide } from "../compile/model.js";
 import { awaitedFencing, isAbandoned, needsUnfencing } from "../diff/fencing.js";
@@ -9,7 +10,7 @@ import type { TransitionGraph } from "../graph.js";
 import { monitorAction } from "./actions.js";
 import { addNotifications, orderClonePhases, variablesByInstance } from "./clones.js";
 import type { Vertex } from "./graph-builder.js";
-import { orderOwnProbes, orderRelatedProbes } from "./probes.js";
+import { orderOwnProbes, orderProbesAfterPredecessors, orderRelatedProbes } from "./probes.js";
 import { TransitionBuilder } from "./transition.js";
 
 /** The precedence rules. Where preferred orderings contradict each other, those of the earlier rule win. */
@@ -17,6 +18,7 @@ const ORDERING_RULES: readonly ((transition: TransitionBuilder) => void)[] = [
   orderFencing,
   orderUnfencing,
   orderOwnProbes,
+  orderProbesAfterPredecessors,
   addNotifications,
   orderClonePhases,
   orderDependencies,
@@ -110,7 +112,8 @@ function orderAcrossStoppedInstances(transition: TransitionBuilder): void {
   const verticesOf = (side: OrderSide) =>
     transition.vertices(findStepsOnSide(steps, side).filter((step) => !isAbandoned(model, step)));
   for (const { first, then } of model.orders) {
-    const [earlier, later] = [placeholdersOf(first), placeholdersOf(then)];
+    const earlier = placeholdersOf(first);
+    const later = placeholdersOf(then);
     if (earlier.length + later.length === 0) continue;
     graph.prefer([...earlier, ...verticesOf(first)], [...later, ...verticesOf(then)]);
   }

@@ -4,8 +4,16 @@
  */
 import { at } from "../../model/collections.js";
 import { buildObjective, type Objective } from "./objective.js";
-import type { Colocation, Limit, NodeAndRole, Problem, Relation, Selector, Variable } from "./problem.js";
-import { MANDATORY_SCORE } from "./problem.js";
+import {
+  type Colocation,
+  type Limit,
+  MANDATORY_SCORE,
+  type NodeAndRole,
+  type Problem,
+  type Relation,
+  type Selector,
+  type Variable,
+} from "./problem.js";
 
 /** A value that a variable can take. */
 export interface DomainOption extends NodeAndRole {

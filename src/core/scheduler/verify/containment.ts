@@ -11,7 +11,8 @@ const MAX_ROUNDS = 10;
 
 /** The part of the graph that is safe to execute in spite of `violations`. */
 export function safeSubgraph(model: Model, graph: TransitionGraph, violations: readonly Violation[]): TransitionGraph {
-  let [remaining, remainingViolations] = [graph, violations];
+  let remaining = graph;
+  let remainingViolations = violations;
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const unsafe = remainingViolations.flatMap(({ action }) => action ?? []);
     if (unsafe.length === 0) return remaining;

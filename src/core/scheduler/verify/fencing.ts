@@ -5,8 +5,15 @@
 import { isDown } from "../../cib/status.js";
 import type { ObservedNode } from "../observe/observation.js";
 import { needsFencing } from "../resolve/settings.js";
-import type { Replay, RoleChange, Timeline, Violation } from "./replay.js";
-import { activations, isPresumedStopped, unsafeAction } from "./replay.js";
+import {
+  activations,
+  isPresumedStopped,
+  type Replay,
+  type RoleChange,
+  type Timeline,
+  unsafeAction,
+  type Violation,
+} from "./replay.js";
 
 export function* checkFencing(replay: Replay): Iterable<Violation> {
   const { nodes } = replay.model.observation;

@@ -1,6 +1,13 @@
 /** Checks that the graph can be executed, and that each instance follows the OCF life cycle. */
-import type { Replay, RoleChange, Timeline, Violation } from "./replay.js";
-import { missingOrdering, nodeName, unsafeAction } from "./replay.js";
+import {
+  missingOrdering,
+  nodeName,
+  type Replay,
+  type RoleChange,
+  type Timeline,
+  unsafeAction,
+  type Violation,
+} from "./replay.js";
 
 export function* checkGraph({ precedence, undeliverable }: Replay): Iterable<Violation> {
   for (const action of precedence.unrunnable)

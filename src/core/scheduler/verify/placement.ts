@@ -2,8 +2,15 @@
 import { INFINITY } from "../../model/score.js";
 import type { Source } from "../compile/model.js";
 import type { Capacity, Colocation, Limit, NodeAndRole, Relation, Selector } from "../solve/problem.js";
-import type { Replay, Timeline, Violation } from "./replay.js";
-import { activations, nodeName, timelinesOf, unsafeAction } from "./replay.js";
+import {
+  activations,
+  nodeName,
+  type Replay,
+  type Timeline,
+  timelinesOf,
+  unsafeAction,
+  type Violation,
+} from "./replay.js";
 
 /** An instance on a node where it is active after the transition. */
 interface PlacedInstance extends NodeAndRole {

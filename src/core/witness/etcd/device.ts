@@ -13,13 +13,21 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { Step } from "../../model/step.js";
 import { sameViewId } from "../../model/view-id.js";
+import { reportOtherNodes } from "../arbiter.js";
 import type { WitnessClientInput } from "../client.js";
 import type { WitnessRequest } from "../messages.js";
 import { type Decision, decide, findStaleRevision, mayAcknowledgeClaim, type Situation } from "./decision.js";
 import { type EtcdDeviceEnvironment, type Observation, observe, publishedAt } from "./observation.js";
 import { nextPresenceRequest, type PresenceState, recordPresenceResult } from "./presence.js";
-import type { ClaimRecord, Stored } from "./records.js";
-import { CLAIMS_PREFIX, decodeRecords, HOLDER_KEY, NODES_PREFIX, REVISION_KEY } from "./records.js";
+import {
+  CLAIMS_PREFIX,
+  type ClaimRecord,
+  decodeRecords,
+  HOLDER_KEY,
+  NODES_PREFIX,
+  REVISION_KEY,
+  type Stored,
+} from "./records.js";
 
 export interface EtcdDeviceState {
   readonly query?: Query;
@@ -137,7 +145,8 @@ function writeOrAnswer(state: EtcdDeviceState, query: Query, situation: Situatio
     : publishedAt(observation.claimSeenAt[env.self] ?? Number.NEGATIVE_INFINITY, env) - now;
   const delays = [decision.verdict.retryMs, claimUsableInMs].filter((delayMs) => delayMs > 0);
   const retryMs = delays.length > 0 ? Math.min(...delays) : 0;
-  const response = { ...decision.verdict, number: request.number, retryMs, claimAcknowledged };
+  const others = reportOtherNodes(request, (node) => Object.hasOwn(observation.records.nodes, node));
+  const response = { ...decision.verdict, ...others, number: request.number, retryMs, claimAcknowledged };
   return { state, effects: [{ kind: "outcome", outcome: { kind: "answered", response } }] };
 }
 

@@ -79,7 +79,7 @@ function isHolder(value: unknown): value is HolderRecord {
 }
 
 function isRevision(value: unknown): value is RevisionVersion {
-  return isObject(value) && isAmount(value.epoch) && isAmount(value.number);
+  return isObject(value) && isAmount(value.generation ?? 0) && isAmount(value.epoch) && isAmount(value.number);
 }
 
 function isClaim(value: unknown): value is ClaimRecord {

@@ -6,7 +6,8 @@ import { World } from "../../../../sim/world/world.js";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import { memberNames } from "../../../../src/core/membership/view.js";
 
-const [NODES, CRASHED] = [128, 40];
+const NODES = 128;
+const CRASHED = 40;
 
 test(`${NODES} nodes converge on one view and keep their DC after ${CRASHED} fail at once`, () => {
   const nodes = Array.from({ length: NODES }, (_, index) => `n${index + 1}`);

@@ -57,7 +57,8 @@ class RandomCluster {
     const entries: GeneratedResource[] = [];
     while (this.instances.length < size || entries.length < 2) entries.push(this.addResource(`r${entries.length}`));
     for (const number of range(constraintCount)) {
-      const [a, b] = [random.pick(entries), random.pick(entries)];
+      const a = random.pick(entries);
+      const b = random.pick(entries);
       if (a !== b) this.addConstraint(`c${number}`, a, b);
     }
     const strategy = random.pick(["default", "default", "default", "utilization", "balanced", "minimal"]);

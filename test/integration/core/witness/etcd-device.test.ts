@@ -203,7 +203,8 @@ class Simulation {
 }
 
 test("disjoint views never have the votes at once, and the holder waits for every acknowledged claim", () => {
-  let [grants, takeovers] = [0, 0];
+  let grants = 0;
+  let takeovers = 0;
   for (let seed = 1; seed <= SEEDS; seed++) {
     const simulation = new Simulation(seed);
     for (let fault = 0; fault < FAULTS_PER_SEED; fault++) {

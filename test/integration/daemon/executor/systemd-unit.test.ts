@@ -19,6 +19,7 @@ interface Fixture {
   bus: PrivateBus;
   systemd: FakeSystemd;
   readonly exitedResources: string[];
+  readonly extensions: string[];
   readonly runtimeUnits: string;
   readonly run: (operation: string, type?: string, more?: { timeoutMs?: number; name?: AgentClass }) => Promise<string>;
   /** Restart the bus or the fake systemd after it has exited. */
@@ -28,7 +29,8 @@ interface Fixture {
 
 async function setUp(context: TestContext, units: Readonly<Record<string, UnitPlan>>): Promise<Fixture> {
   const directory = temporaryDirectory(context);
-  const [socket, runtimeUnits] = [join(directory, "bus"), join(directory, "units")];
+  const socket = join(directory, "bus");
+  const runtimeUnits = join(directory, "units");
   mkdirSync(runtimeUnits);
   const address = `unix:path=${socket}`;
   setVariables(context, {
@@ -37,9 +39,11 @@ async function setUp(context: TestContext, units: Readonly<Record<string, UnitPl
     QUORATE_INIT_D: directory,
   });
   const exitedResources: string[] = [];
+  const extensions: string[] = [];
   const executor = new Executor(testPaths(join(directory, "run")), {
     ...NO_CALLBACKS,
     processGone: (resource) => exitedResources.push(resource),
+    operationExtended: (resource) => extensions.push(resource),
   });
   const openBus = async () => {
     fixture.bus = await PrivateBus.open(socket);
@@ -50,7 +54,7 @@ async function setUp(context: TestContext, units: Readonly<Record<string, UnitPl
   const fixture: Fixture = {
     bus: await PrivateBus.open(socket),
     systemd: await FakeSystemd.open({ address, units, runtimeUnits }),
-    ...{ exitedResources, runtimeUnits, openBus, openSystemd },
+    ...{ exitedResources, extensions, runtimeUnits, openBus, openSystemd },
     run: async (operation, type = "web", { timeoutMs = 60_000, name = "systemd" } = {}) => {
       const spec = { resource: type, agent: { class: name, type }, operation, interval: 0, timeoutMs, params: {} };
       const { kind, rc, exitReason } = await executor.runOperation(spec);
@@ -150,6 +154,40 @@ test("a hanging stop times out", { skip }, async (context) => {
   assert.match(await run("stop", "web", { timeoutMs: 900 }), /^timed-out 1: web\.service is still deactivating/);
 });
 
+test("a start and a stop outlast their timeout while systemd works on the unit", { skip }, async (context) => {
+  const { run, systemd, extensions } = await setUp(context, { "web.service": { start: "slow", stop: "slow" } });
+  assert.match(await run("ready"), /^exited 0: .*TimeoutStartSec=infinity, TimeoutStopSec=900s/);
+  freezeClock(context);
+  const unit = systemd.unit("web.service");
+  const endings = { start: () => unit.finishStart(), stop: () => unit.kill("SIGTERM") };
+  for (const [operation, finish] of Object.entries(endings)) {
+    extensions.length = 0;
+    const result = run(operation, "web", { timeoutMs: 900 });
+    await eventually("the second poll", () => extensions.length >= 2);
+    finish();
+    assert.equal(await result, "exited 0");
+  }
+});
+
+test("a stop fails if systemd gives up and leaves a process running", { skip }, async (context) => {
+  const { run } = await setUp(context, { "web.service": { stop: "gives-up" } });
+  await run("start");
+  freezeClock(context);
+  assert.match(await run("stop", "web", { timeoutMs: 900 }), /^timed-out 1: .* process \d+ is still running/);
+});
+
+test("a monitor waits for a unit that is inactive halfway through a restart", { skip }, async (context) => {
+  const { run, systemd } = await setUp(context, { "web.service": {} });
+  await run("start");
+  const unit = systemd.unit("web.service");
+  unit.beginRestart(100);
+  const reads = context.mock.getter(unit, "Job");
+  const monitored = run("monitor");
+  await eventually("the monitor has seen the job", () => reads.mock.callCount() > 0);
+  unit.finishStart();
+  assert.equal(await monitored, "exited 0");
+});
+
 test("a crashed unit is detected immediately, is not restarted by systemd, and can be started again", {
   skip,
 }, async (context) => {
@@ -203,7 +241,7 @@ test("losing the bus fails running operations, and later ones reconnect", {
   await eventually("the unit is activating", () => fixture.systemd.unit("web.service").ActiveState === "activating");
   await bus.kill();
   for (const result of await Promise.all([started, run("monitor", "db")])) {
-    assert.match(result, /^exited 1: (web|db)\.service: systemd cannot be reached over the system bus: /);
+    assert.match(result, /^exited 1: (web|db)\.service: systemd cannot be reached over D-Bus: /);
   }
   await openBus();
   await openSystemd();
@@ -283,7 +321,7 @@ test("a unit's metadata has its description and no parameters", { skip }, async 
   await fixture.bus.kill();
   const unreadable = await readAgentMetadata({ class: "systemd", type: "web" });
   assert.ok(unreadable.kind === "unreadable");
-  assert.match(unreadable.reason, /^systemd cannot be reached over the system bus: /);
+  assert.match(unreadable.reason, /^systemd cannot be reached over D-Bus: /);
 });
 
 test("reload reports the job's result, and never starts a stopped unit", { skip }, async (context) => {

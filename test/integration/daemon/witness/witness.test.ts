@@ -98,7 +98,8 @@ test("one node gets the votes, and keeps its lease after disconnecting", async (
   let readings = 0;
   context.mock.method(performance, "now", () => 10 * readings++);
   const { options } = await startWitness(context);
-  const [a, b] = [createClient(context, "a"), createClient(context, "b")];
+  const a = createClient(context, "a");
+  const b = createClient(context, "b");
   assert.equal(formatOutcome(await b.query(options, createQuery("b"))), "noted");
   await queryUntil(a, options, 2, /^granted/, "a");
   assert.match(formatOutcome(await b.query(options, createQuery("b", 2))), /^refused: view 2@a \(a\) is preferred/);
@@ -142,7 +143,8 @@ test("the client reconnects after the witness restarts", async (context) => {
 
 test("a node's second connection replaces its first", async (context) => {
   const { options, lines } = await startWitness(context);
-  const [one, other] = [createClient(context, "a"), createClient(context, "a")];
+  const one = createClient(context, "a");
+  const other = createClient(context, "a");
   assert.equal(formatOutcome(await one.query(options, createQuery("a"))), "noted");
   assert.equal(formatOutcome(await other.query(options, createQuery("a"))), "noted");
   assert.equal(formatOutcome(await one.query(options, createQuery("a"))), "noted", "it connects again");

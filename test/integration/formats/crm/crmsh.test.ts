@@ -27,7 +27,8 @@ after(() => rmSync(directory, { recursive: true }));
 
 /** Runs commands at crmsh's `configure` level on a CIB, and returns the result of `save`, which takes `format`. */
 function runCrmsh(cibText: string, commands: string, format: "xml" | ""): string {
-  const [cib, saved] = [path.join(directory, "cib.xml"), path.join(directory, "saved")];
+  const cib = path.join(directory, "cib.xml");
+  const saved = path.join(directory, "saved");
   writeFileSync(cib, cibText);
   rmSync(saved, { force: true });
   // Nothing is committed, because the verification of random constraints can take minutes.
@@ -59,7 +60,8 @@ function parse(text: string): Configuration {
 
 /** Reports each object that differs, with its statement. */
 function assertSameMeaning(ours: Configuration, theirs: Configuration, text: string): void {
-  const [actual, expected] = [meaningOf(ours), meaningOf(theirs)];
+  const actual = meaningOf(ours);
+  const expected = meaningOf(theirs);
   const statements = text.replace(/\s\\\s*\n\s*/g, " ").split("\n");
   const differences = [...new Set([...actual.keys(), ...expected.keys()])]
     .filter((id) => !isDeepStrictEqual(actual.get(id), expected.get(id)))
@@ -89,10 +91,8 @@ for (const printable of [true, false]) {
 
     it("means the same to crmsh as we print it", () => {
       const configuration = parse(text);
-      const [printed, file] = [
-        printCrmText(configuration, NODE_IDS, { secrets: true }),
-        path.join(directory, "ours.crm"),
-      ];
+      const printed = printCrmText(configuration, NODE_IDS, { secrets: true });
+      const file = path.join(directory, "ours.crm");
       writeFileSync(file, printed);
       assertSameMeaning(configuration, readXml(runCrmsh(EMPTY_CIB, `load update ${file}`, "xml")), printed);
     });

@@ -1,4 +1,5 @@
 /** Simulator seeds with several sites that share an automatic ticket. */
+import { sampled } from "../../../runner/sample.js";
 import { testSeeds } from "./test-seeds.js";
 
-testSeeds("with sites", { from: 1, count: 10 }, { sites: true });
+testSeeds("with sites", { from: 1, count: sampled(10) }, { sites: true });

@@ -3,7 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ServerOutageWatch } from "../../../../src/agents/builtin/servers/haproxy-outages.js";
 import type { ServerStatistics } from "../../../../src/agents/builtin/servers/haproxy-replies.js";
-import { newServerChange, serverChangeAttribute } from "../../../../src/core/cib/backend-attributes.js";
+import { countAttributes } from "../../../../src/agents/builtin/servers/server-attributes.js";
+import {
+  checkIntervalOf,
+  newServerChange,
+  serverChangeAttribute,
+} from "../../../../src/core/cib/backend-attributes.js";
 
 const NOW = 1_000_000;
 
@@ -44,4 +49,13 @@ test("a reported time counts only together with the change of the servers", () =
   const after = { ...counts(1), ...serverChangeAttribute("proxy", change) };
   assert.deepEqual(newServerChange(counts(0), after, "proxy"), change);
   assert.equal(newServerChange({}, after, "proxy"), undefined);
+});
+
+test("a backend reports the longest interval of its checks", () => {
+  const watch = new ServerOutageWatch();
+  const reported = (options: string) => {
+    const intervals = watch.checkIntervals(`backend app\n server one a:80 ${options}\n server two b:80 inter 1s\n`);
+    return checkIntervalOf(countAttributes("proxy", [server("UP")], Boolean, intervals), "proxy.app");
+  };
+  assert.deepEqual(["check", "inter 10s", "inter 3000 downinter 1m"].map(reported), [2000, 10_000, 60_000]);
 });

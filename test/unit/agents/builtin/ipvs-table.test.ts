@@ -19,10 +19,13 @@ FWM  00000011 wlc
   -> C6120015:0000      Route   1      0          0
 `;
 
-function compare(text: string) {
+function parse(text: string) {
   const context = { node: "lb1", include: () => [], reportError: () => undefined };
-  const configured = readVirtualServers(readStatements({ file: "", text }, context));
-  const { missing, servers } = compareWithTable(configured, parseIpvsTable(TABLE));
+  return readVirtualServers(readStatements({ file: "", text }, context));
+}
+
+function compare(text: string) {
+  const { missing, servers } = compareWithTable(parse(text), parseIpvsTable(TABLE));
   const lines = servers.map((each) => `${each.backend}/${each.server} ${each.admin} ${each.health} ${each.weight}`);
   return { missing, lines };
 }
@@ -72,4 +75,14 @@ test("a virtual server is missing only if its place in the table is known", () =
     virtual_server_group marked { 198.18.0.120 443 }
     virtual_server group marked { }`);
   assert.deepEqual(missing, ["198.18.0.100:80-udp", "198.18.0.100:81", "fwmark-11"]);
+});
+
+test("the interval of a virtual server is that of its slowest checker", () => {
+  const plain = checked("198.18.0.21 80");
+  const slow = "real_server 198.18.0.22 80 { TCP_CHECK { delay_loop 9\n } }\n";
+  const bodies = [plain, `delay_loop 6\n${plain}`, `delay_loop 6\n${plain}${slow}`];
+  assert.deepEqual(
+    bodies.map((body) => parse(web(body))[0]?.checkIntervalMs),
+    [60_000, 6000, 9000],
+  );
 });

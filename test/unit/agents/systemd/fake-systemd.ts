@@ -14,9 +14,11 @@ const SYSTEMD = "org.freedesktop.systemd1";
 const MANAGER_PATH = "/org/freedesktop/systemd1";
 
 export interface UnitPlan {
-  readonly start?: "fails" | "never-done" | "runs-nothing";
+  /** `never-done` is a unit of Type=oneshot without a timeout. `slow` stays within its timeout. */
+  readonly start?: "fails" | "slow" | "never-done" | "runs-nothing";
   readonly reload?: "fails";
-  readonly stop?: "never-done";
+  /** `never-done` survives SIGKILL. `slow` lasts until the test kills the process. `gives-up` leaves it running. */
+  readonly stop?: "never-done" | "slow" | "gives-up";
   /** Delay before the fake notices that the process has exited. */
   readonly exitNoticeDelayMs?: number;
   /** Like `Restart=always`. */
@@ -82,6 +84,7 @@ export class FakeSystemd {
       StartUnit: (name: string) => this.queue("start", name),
       StopUnit: (name: string) => this.queue("stop", name),
       ReloadUnit: (name: string) => this.queue("reload", name),
+      GetUnitProcesses: (name: string) => (this.unit(name).MainPID ? [["/", this.unit(name).MainPID, "sleep"]] : []),
       Subscribe: () => null,
       Reload: () => {
         this.calls.push("reload");
@@ -91,15 +94,16 @@ export class FakeSystemd {
     };
     const job = ["ss", "o"];
     const jobs = { StartUnit: job, StopUnit: job, ReloadUnit: job };
-    const methods = { LoadUnit: ["s", "o"], ...jobs, Subscribe: ["", ""], Reload: ["", ""] };
+    const queries = { LoadUnit: ["s", "o"], GetUnitProcesses: ["s", "a(sus)"] };
+    const methods = { ...queries, ...jobs, Subscribe: ["", ""], Reload: ["", ""] };
     this.bus.exportInterface(manager, MANAGER_PATH, { name: `${SYSTEMD}.Manager`, methods } as never);
   }
 
   private exportUnit(unit: FakeUnit): void {
     const texts = { Description: "s", LoadState: "s", ActiveState: "s", SubState: "s" };
-    const properties = { ...texts, Job: "(uo)", NeedDaemonReload: "b" };
+    const properties = { ...texts, Job: "(uo)", NeedDaemonReload: "b", ActiveEnterTimestampMonotonic: "t" };
     this.bus.exportInterface(unit, unit.path, { name: `${SYSTEMD}.Unit`, properties } as never);
-    const service = { MainPID: "u", Result: "s" };
+    const service = { MainPID: "u", Result: "s", Type: "s", TimeoutStartUSec: "t", TimeoutStopUSec: "t" };
     this.bus.exportInterface(unit, unit.path, { name: `${SYSTEMD}.Service`, properties: service } as never);
   }
 
@@ -118,6 +122,9 @@ class FakeUnit {
   ActiveState = "inactive";
   SubState = "dead";
   Result = "success";
+  ActiveEnterTimestampMonotonic = 0;
+  readonly TimeoutStartUSec = 2n ** 64n - 1n;
+  readonly TimeoutStopUSec = 900_000_000;
   private job = 0;
   private process: ChildProcess | undefined;
   private loadedDropIn = "";
@@ -134,6 +141,10 @@ class FakeUnit {
 
   get Description(): string {
     return `The unit ${this.name}`;
+  }
+
+  get Type(): string {
+    return this.plan?.start === "never-done" ? "oneshot" : "notify";
   }
 
   get LoadState(): string {
@@ -174,6 +185,13 @@ class FakeUnit {
     this.kill("SIGKILL");
   }
 
+  /** Runs the first half of `systemctl restart`. `finishStart` runs the second. */
+  beginRestart(job: number): void {
+    this.end();
+    this.job = job;
+    this.setState("inactive", "dead");
+  }
+
   /** Completes a start that was planned to hang. */
   finishStart(): void {
     this.run();
@@ -187,7 +205,7 @@ class FakeUnit {
 
   private activate(): void {
     this.setState("activating", "start");
-    if (this.plan?.start === "never-done") return;
+    if (this.plan?.start === "never-done" || this.plan?.start === "slow") return;
     // The client may see the job finish before or after the reply.
     setImmediate(() => {
       if (this.plan?.start === "fails") this.setState("failed", "failed", "exit-code");
@@ -198,9 +216,12 @@ class FakeUnit {
   }
 
   private stop(): void {
-    if (this.process) {
-      this.setState("deactivating", "stop-sigterm");
-      if (this.plan?.stop !== "never-done") this.kill("SIGTERM");
+    if (this.plan?.stop === "gives-up") {
+      this.setState("failed", "failed", "timeout");
+      this.finishJob("done");
+    } else if (this.process) {
+      this.setState("deactivating", this.plan?.stop === "never-done" ? "stop-sigkill" : "stop-sigterm");
+      if (!this.plan?.stop) this.kill("SIGTERM");
     } else {
       this.setState("inactive", "dead");
       this.finishJob("done");
@@ -210,6 +231,7 @@ class FakeUnit {
   private run(): void {
     this.process = spawn("sleep", ["infinity"], { stdio: "ignore" });
     this.process.once("exit", () => setTimeout(() => this.died(), this.plan?.exitNoticeDelayMs ?? 0));
+    this.ActiveEnterTimestampMonotonic++;
     this.setState("active", "running");
   }
 
@@ -223,7 +245,9 @@ class FakeUnit {
   }
 
   private setState(active: string, sub: string, result = "success"): void {
-    [this.ActiveState, this.SubState, this.Result] = [active, sub, result];
+    this.ActiveState = active;
+    this.SubState = sub;
+    this.Result = result;
   }
 
   private finishJob(result: string): void {

@@ -5,15 +5,14 @@ import { NO_REVISION } from "../../../../src/core/cib/history.js";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import type { Revision } from "../../../../src/core/cib/revision.js";
 
-const [OLD, NEW] = ["198.18.0.1", "198.18.9.1"];
+const OLD = "198.18.0.1";
+const NEW = "198.18.9.1";
 const REPAIR = { since: { epoch: 1, number: 1 }, nodes: [{ node: "lb1", stored: [OLD], addresses: [NEW] }] };
 
 function revision(number: number, address: string, revertsParent = false): Revision {
   const membership = { nodes: { lb1: { id: 1, addresses: [address], votes: 1 } }, quorum: DEFAULT_QUORUM };
-  const [version, parent] = [
-    { epoch: 1, number },
-    { epoch: 1, number: number - 1 },
-  ];
+  const version = { epoch: 1, number };
+  const parent = { epoch: 1, number: number - 1 };
   return { ...NO_REVISION, version, parent, membership, revertsParent };
 }
 

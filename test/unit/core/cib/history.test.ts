@@ -75,7 +75,8 @@ test("the retained revisions do not depend on arrival order, and include the new
     fc.property(shuffled, ([order, otherOrder]) => {
       const addRevisions = (list: readonly number[]) =>
         list.reduce((history, n) => withRevision(history, revision(`1.${n}`)), buildHistory([]));
-      const [a, b] = [addRevisions(order), addRevisions(otherOrder)];
+      const a = addRevisions(order);
+      const b = addRevisions(otherOrder);
       assert.equal(formatVersions(a), formatVersions(b));
       assert.equal(a.length, Math.min(HISTORY_LIMIT, order.length));
       assert.equal(a.at(-1)?.version.number, Math.max(...order));

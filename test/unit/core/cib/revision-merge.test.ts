@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { EMPTY_CONFIGURATION, type Primitive, type Values } from "../../../../src/core/cib/configuration.js";
 import { ancestryOf, findOrphans, NO_REVISION } from "../../../../src/core/cib/history.js";
 import { type ManagedFile, NO_FILES } from "../../../../src/core/cib/managed-files.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { formatPath } from "../../../../src/core/cib/path.js";
 import { formatVersion, type Revision } from "../../../../src/core/cib/revision.js";
@@ -119,4 +120,28 @@ test("both sides of a merge are ancestors, and neither is orphaned", () => {
   const history = [revision(2, [], alone), revision(3, [], alone), head];
   assert.deepEqual(ancestryOf(history, head).map(formatVersion), ["1.4", "1.3", "1.2", "1.1"]);
   assert.deepEqual(findOrphans(history), []);
+});
+
+test("the membership comes from the side that changed it, or else from the newer one", () => {
+  const side = (number: number, votes: number) =>
+    revision(number, [], { membership: { nodes: { a: { id: 1, addresses: [], votes } }, quorum: DEFAULT_QUORUM } });
+  for (const [older, newer, expected, conflicts] of [
+    [2, 1, 2, []],
+    [1, 2, 2, []],
+    [2, 2, 2, []],
+    [2, 3, 3, ["membership"]],
+  ] as const) {
+    const { membership, omitted } = merge(side(1, 1), side(2, older), side(3, newer));
+    assert.equal(membership?.nodes.a?.votes, expected);
+    assert.deepEqual(omitted, conflicts);
+  }
+});
+
+test("a rollout is committed if either side has committed it", () => {
+  const side = (number: number, outcome: "committed" | "rolled-back") =>
+    revision(number, [], { files: { ...NO_FILES, results: [{ id: "r", paths: [], outcome, reason: "", time: 0 }] } });
+  const committed = side(2, "committed");
+  const rolledBack = side(3, "rolled-back");
+  assert.deepEqual(merge(revision(1, []), committed, rolledBack).files?.results, committed.files?.results);
+  assert.deepEqual(merge(revision(1, []), rolledBack, committed).files?.results, committed.files?.results);
 });

@@ -109,7 +109,8 @@ export class Network {
   }
 
   move(to: number, onSource?: Interruption, onTarget?: Interruption): void {
-    const [source, target] = [this.nodes.find(({ active }) => active), this.node(to)];
+    const source = this.nodes.find(({ active }) => active);
+    const target = this.node(to);
     if (!source || source === target) return;
     source.memory = target.memory = NO_MEMORY;
     const leaving = this.describeMove(source);

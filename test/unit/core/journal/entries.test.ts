@@ -29,7 +29,10 @@ function formatSpans(spans: readonly JournalSpan[]): string {
 }
 
 test("entries are sorted by id and deduplicated, in any order of arrival", () => {
-  const [first, second, other, later] = [entry(1, "a", 1), entry(1, "a", 2), entry(2, "b", 1), entry(2, "a", 1)];
+  const first = entry(1, "a", 1);
+  const second = entry(1, "a", 2);
+  const other = entry(2, "b", 1);
+  const later = entry(2, "a", 1);
   assert.equal(formatIds(merge([], [other, first, second, first])), "1@a/1 1@a/2 2@b/1");
   assert.equal(formatIds(merge([first, other], [second, later, first])), "1@a/1 1@a/2 2@a/1 2@b/1");
 });

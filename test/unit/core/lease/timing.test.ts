@@ -14,7 +14,8 @@ const anyTokenMs = fc.integer({ min: 50, max: 10_000 });
 /** The time from sending the acknowledged heartbeat to the renewal. */
 const anyDelayMs = fc.integer({ min: 0, max: 20_000 });
 /** The rates of clocks that chrony slews as fast as it may. */
-const [SLOW, FAST] = [11 / 12, 13 / 12];
+const SLOW = 11 / 12;
+const FAST = 13 / 12;
 
 test("a slow kernel that postpones its check removes the address before a fast peer considers the lease expired", () => {
   fc.assert(

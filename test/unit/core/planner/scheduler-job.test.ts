@@ -14,6 +14,6 @@ test("a move that an infinite preference prevents is refused with that constrain
   const move = { kind: "move", resource: "vip", to: "lb3" } as const;
   const result = runSchedulerJob({ kind: "check-move", input, move });
   const message = (result.kind === "move-checked" && result.refusal?.message) || "";
-  assert.match(message, /l-vip-lb2.*crm explain vip lb3$/);
+  assert.match(message, /l-vip-lb2.*crm why vip lb3$/);
   assert.doesNotMatch(message, /ties with/);
 });

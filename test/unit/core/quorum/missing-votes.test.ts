@@ -6,13 +6,24 @@ import { describeMissingVotes } from "../../../../src/core/quorum/missing-votes.
 import { evaluateQuorum } from "../../../../src/core/quorum/quorum.js";
 
 /** The text on `a`, which is alone. */
-function adviceOnA(names: readonly string[], options: Partial<QuorumOptions> = {}): string {
+function adviceOnA(
+  names: readonly string[],
+  options: Partial<QuorumOptions> = {},
+  version = { epoch: 0, number: 0 },
+): string {
   const nodes = Object.fromEntries(names.map((name, index) => [name, { id: index + 1, addresses: [], votes: 1 }]));
   const config = { nodes, quorum: { ...DEFAULT_QUORUM, ...options } };
   const view = { id: { epoch: 1, node: "a", incarnation: 1 }, members: [{ node: "a", incarnation: 1 }] };
   const result = evaluateQuorum({ members: ["a"], config, allSeen: false, witnessVotes: 0 });
   const status = { quorum: { ...result, view: view.id } };
-  return describeMissingVotes({ membership: config, view, status, quorumNote: result.note });
+  return describeMissingVotes({
+    self: "a",
+    membership: config,
+    revision: { version },
+    view,
+    status,
+    quorumNote: result.note,
+  });
 }
 
 test("names the absent nodes and the command that starts them", () => {
@@ -34,4 +45,11 @@ test("offers cancel-wait only if it would give quorum", () => {
 
 test("points to expected_votes if no node is absent", () => {
   assert.match(adviceOnA(["a"], { expectedVotes: 3 }), /check expected_votes/);
+});
+
+test("offers forced quorum, with its risk, to a node that has a configuration", () => {
+  assert.match(
+    adviceOnA(["a", "b", "c"], {}, { epoch: 1, number: 1 }),
+    /powered off, `crm cluster quorum force` .* run twice/,
+  );
 });

@@ -5,25 +5,26 @@
  * cluster is idle. They then change one thing and check the next transition.
  */
 
-import type {
-  Clone,
-  Configuration,
-  Constraint,
-  Group,
-  OperationConfig,
-  Primitive,
-  Values,
+import {
+  type Clone,
+  type Configuration,
+  type Constraint,
+  EMPTY_CONFIGURATION,
+  type Group,
+  type OperationConfig,
+  type Primitive,
+  type Values,
 } from "../../../../src/core/cib/configuration.js";
-import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
-import type {
-  ClusterStatus,
-  NodeState,
-  NodeStatus,
-  OneShotRequest,
-  OperationRecord,
+import {
+  type ClusterStatus,
+  NEW_NODE_STATUS,
+  type NodeState,
+  type NodeStatus,
+  type OneShotRequest,
+  type OperationRecord,
+  operationKey,
 } from "../../../../src/core/cib/status.js";
-import { NEW_NODE_STATUS, operationKey } from "../../../../src/core/cib/status.js";
 import { INFINITY, type Score } from "../../../../src/core/model/score.js";
 import type { Action, SummaryLine } from "../../../../src/core/scheduler/graph.js";
 import type { ScheduleInput } from "../../../../src/core/scheduler/input.js";

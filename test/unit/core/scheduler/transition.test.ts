@@ -98,7 +98,8 @@ describe("probes", () => {
   });
 
   test("a healthy resource stops only after the probes of related resources", () => {
-    const [db, web] = [primitive("db"), primitive("web")];
+    const db = primitive("db");
+    const web = primitive("web");
     const locations = [location("db", "lb2", 100), location("web", "lb3", 10)];
     const before = converged(
       cluster(NODES, { resources: [fenceDevice(), db, web], constraints: [...locations, order("db", "web")] }),

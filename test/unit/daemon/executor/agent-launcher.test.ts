@@ -33,7 +33,8 @@ test("agents are killed when the launcher dies, and the next agent gets a new la
 
 test("killing the daemon kills running agents, but not the servers that agents started", async (context) => {
   const directory = temporaryDirectory(context);
-  const [agent, server] = [join(directory, "agent"), join(directory, "server")];
+  const agent = join(directory, "agent");
+  const server = join(directory, "server");
   const daemon = spawn(process.execPath, [
     "--input-type=module",
     "-e",
@@ -41,7 +42,8 @@ test("killing the daemon kills running agents, but not the servers that agents s
   ]);
   const pidIn = (file: string) => (existsSync(file) ? Number(readFileSync(file, "utf8")) : 0);
   await eventually("both run", () => pidIn(agent) > 0 && pidIn(server) > 0);
-  const [agentPid, serverPid] = [pidIn(agent), pidIn(server)];
+  const agentPid = pidIn(agent);
+  const serverPid = pidIn(server);
   context.after(() => process.kill(serverPid, "SIGKILL"));
   daemon.kill("SIGKILL");
   await eventually("the agent is gone", () => processStartTime(agentPid) === undefined);

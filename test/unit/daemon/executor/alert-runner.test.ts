@@ -12,6 +12,7 @@ import { temporaryDirectory } from "../temporary-directory.js";
 const RUN: AlertRun = {
   alert: "a",
   recipient: "x",
+  topic: "test",
   path: "/nowhere/alert",
   timeoutMs: 20_000,
   time: 1500,
@@ -22,7 +23,8 @@ const RUN: AlertRun = {
 /** Creates an alert agent that any user can run. */
 function createAlertAgent(context: TestContext, text: string): { readonly path: string; readonly log: string } {
   const directory = temporaryDirectory(context);
-  const [path, log] = [join(directory, "alert"), join(directory, "log")];
+  const path = join(directory, "alert");
+  const log = join(directory, "log");
   writeFileSync(path, `#!/bin/sh\n${text}\n`);
   writeFileSync(log, "");
   chmodSync(directory, 0o755);
@@ -37,7 +39,7 @@ test("alerts for one recipient run in order and get the event's timestamp", asyn
     context,
     'sleep "$slow"; echo "$number $CRM_alert_timestamp" >> "$log"; exit "$rc"',
   );
-  const runner = new AlertRunner(logger);
+  const runner = new AlertRunner(logger, () => undefined);
   const run = (number: string, slow: string, rc: string) =>
     runner.run({ ...RUN, path, environment: { number, slow, rc, log } });
   run("1", "0.2", "0");
@@ -50,19 +52,26 @@ test("alerts for one recipient run in order and get the event's timestamp", asyn
 test("a hanging alert agent is killed and does not delay other recipients", async (context) => {
   const { logger, lines } = logLines();
   const { path } = createAlertAgent(context, "sleep 1000 & wait");
-  const runner = new AlertRunner(logger);
+  const runner = new AlertRunner(logger, () => undefined);
   const expire = holdTimeout(context, 300);
   runner.run({ ...RUN, path, timeoutMs: 300 });
   runner.run({ ...RUN, recipient: "y" });
-  assert.match((await lines.take()).msg, /^alert a to y failed: .*ENOENT/);
+  assert.match((await lines.take()).msg, /^alert a to y failed: .*(ENOENT|No such file)/);
   await expire();
   assert.equal((await lines.take()).msg, "alert a to x failed: killed after 300 ms");
 });
 
 test("alerts are dropped and counted when the queue overflows", async () => {
   const { logger, lines } = logLines();
-  const runner = new AlertRunner(logger);
+  const runner = new AlertRunner(logger, () => undefined);
   for (let number = 0; number < 211; number++) runner.run(RUN);
   const { msg } = await lines.until((line) => line.msg.includes("dropped"));
   assert.equal(msg, "10 alerts were dropped because the alert agents could not keep up");
+});
+
+test("the log does not quote an alert's password", async (context) => {
+  const { logger, lines } = logLines();
+  const { path } = createAlertAgent(context, 'echo "$password is wrong"; exit 1');
+  await new AlertRunner(logger, () => undefined).runNow({ ...RUN, path, environment: { password: "hunter2" } });
+  assert.equal((await lines.take()).msg, "alert a to x failed: exit code 1: ****** is wrong");
 });

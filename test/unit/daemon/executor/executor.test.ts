@@ -180,3 +180,10 @@ test("a readiness check uses the best action that the agent has", async (context
   assert.match(await onInterface("lo"), /^ready 6 .*cannot reach an address on lo/);
   assert.match(await onInterface("absent0"), /^ready 5 .*no interface absent0/);
 });
+
+test("the check of the whole node warns of a program that other users can create", async (context) => {
+  const { subject } = setUpExecutor(context);
+  const { rc, exitReason } = await subject.checkReadiness(undefined, [{ owner: "web", path: "/tmp/absent/check" }]);
+  assert.match(`${rc} ${exitReason}`, /^190 web gives root access to whoever can change \/tmp\/absent\/check/);
+  assert.equal((await subject.checkReadiness(undefined, [{ owner: "web", path: "/bin/sh" }])).rc, 0);
+});

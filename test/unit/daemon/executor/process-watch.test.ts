@@ -12,7 +12,8 @@ function spawnSleep(): ChildProcess & { pid: number } {
 test("the exit of a watched process is reported once", async () => {
   const exits = new Inbox<string>();
   const watch = new ProcessWatch(exits.put);
-  const [web, other] = [spawnSleep(), spawnSleep()];
+  const web = spawnSleep();
+  const other = spawnSleep();
   watch.watch("web", [web.pid]);
   watch.watch("other", [other.pid]);
   web.kill("SIGKILL");
@@ -62,7 +63,8 @@ test("a watch releases its descriptor when the process exits or is no longer wat
     }).length;
   const exits = new Inbox<string>();
   const watch = new ProcessWatch(exits.put);
-  const [dies, stays] = [spawnSleep(), spawnSleep()];
+  const dies = spawnSleep();
+  const stays = spawnSleep();
   for (let times = 0; times < 3; times++) watch.watch("web", [dies.pid, stays.pid]);
   const whileWatching = countPidfds();
   dies.kill("SIGKILL");
@@ -74,7 +76,9 @@ test("a watch releases its descriptor when the process exits or is no longer wat
 test("a process that was already dead or is no longer watched is not reported", async () => {
   const exits = new Inbox<string>();
   const watch = new ProcessWatch(exits.put);
-  const [dead, stopped, marker] = [spawnSleep(), spawnSleep(), spawnSleep()];
+  const dead = spawnSleep();
+  const stopped = spawnSleep();
+  const marker = spawnSleep();
   dead.kill("SIGKILL");
   await new Promise((resolve) => dead.once("exit", resolve));
   watch.watch("dead", [dead.pid]);

@@ -22,7 +22,8 @@ import { temporaryDirectory } from "../temporary-directory.js";
 import { managedFile } from "./local-file.js";
 
 function setUp(context: TestContext) {
-  const [directory, own] = [temporaryDirectory(context), temporaryDirectory(context)];
+  const directory = temporaryDirectory(context);
+  const own = temporaryDirectory(context);
   const host = { runDirectory: join(own, "run"), stateDirectory: own, reserved: [] };
   const open = () => new FileTasks({ ...host, validate: async () => undefined, warn: () => undefined });
   const tasks = open();
@@ -80,7 +81,9 @@ test("an inspection after a restart returns the record and the drift, and remove
 
 test("restore puts back the file that was there before the path became managed, or removes it", async (context) => {
   const { at, open, write } = setUp(context);
-  const [old, added, other] = [at("old"), at("added"), at("other")];
+  const old = at("old");
+  const added = at("added");
+  const other = at("other");
   for (const path of [old, other]) writeFileSync(path, "mine", { mode: 0o600 });
   await write({ preserve: [old, added], files: [managedFile(old, "theirs"), managedFile(added, "theirs")] });
   for (const _repetition of [1, 2]) assert.deepEqual(await write({ restore: [old, added, other] }, open()), {});
@@ -100,7 +103,8 @@ test("an edit is saved before it is overwritten, also if it was pushed and then 
 
 test("no copy of a file outlives its entry in the record", async (context) => {
   const { at, store, open, write, copiesOf, filesWith } = setUp(context);
-  const [key, conf] = [at("key"), at("conf")];
+  const key = at("key");
+  const conf = at("conf");
   const stored = () => filesWith("old key");
   const register = async () => {
     writeFileSync(key, "old key");

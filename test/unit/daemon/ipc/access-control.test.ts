@@ -86,6 +86,19 @@ test("crm backend can be delegated on its own", () => {
   assert.equal(decide(WITH_ACLS, withServerStates(WITH_ACLS, "haproxy", "app/one=drain")), "refused");
 });
 
+test("a restricted user can set neither secrets nor the record of the applied file", () => {
+  const configuration = {
+    ...WITH_ACLS,
+    aclRoles: [{ id: "deployer", permissions: ["read cib", "write params:haproxy:server_states"] }],
+    aclTargets: [{ id: "joe", roles: ["deployer"] }],
+  };
+  const applied = { declared: ["resources/vip"], digests: [], time: 0 };
+  const request = { kind: "replace-configuration", configuration, applied, secrets: {}, comment: "" } as const;
+  const decision = new AccessControl(() => clusterState({ configuration })).authorize(joe, request);
+  assert.ok(decision.kind === "allowed");
+  assert.ok(!("applied" in decision.request) && !("secrets" in decision.request));
+});
+
 test("only root may restore a backup, with or without ACLs", () => {
   const request = { kind: "restore-backup", configuration: CONFIGURATION, secrets: {}, comment: "" } as const;
   for (const control of [access, new AccessControl(() => clusterState({ configuration: CONFIGURATION }))]) {

@@ -98,7 +98,8 @@ test("a restarted sender is accepted, and its earlier incarnation is rejected", 
 test("a refused datagram does not move the window", () => {
   const receiver = opener();
   const sealer = new HeartbeatSealer(settings("lb1"), 0);
-  const [first, second] = [sealer.seal(payload), sealer.seal(payload)];
+  const first = sealer.seal(payload);
+  const second = sealer.seal(payload);
   const forged = Buffer.from(second);
   forged.writeUIntBE(1_000_000, 12, 6);
   assert.equal(open(receiver, first), "lb1 1000: alive");
@@ -118,7 +119,8 @@ test("changing the node list accepts new nodes, rejects removed ones and keeps r
 });
 
 test("two starts with the same incarnation share no key stream, and cannot reset each other's replay window", () => {
-  const [one, other] = [new HeartbeatSealer(settings("lb1"), 0), new HeartbeatSealer(settings("lb1"), 0)];
+  const one = new HeartbeatSealer(settings("lb1"), 0);
+  const other = new HeartbeatSealer(settings("lb1"), 0);
   const first = one.seal(payload);
   assert.notDeepEqual(first.subarray(40, -16), other.seal(payload).subarray(40, -16));
   const receiver = opener();
@@ -128,7 +130,8 @@ test("two starts with the same incarnation share no key stream, and cannot reset
 });
 
 test("a very old recording is refused like any other replay", () => {
-  const [sealer, receiver] = [new HeartbeatSealer(settings("lb1"), 0), opener()];
+  const sealer = new HeartbeatSealer(settings("lb1"), 0);
+  const receiver = opener();
   const recorded = sealer.seal(payload);
   Object.assign(sealer, { counter: 2 ** 31 });
   assert.equal(open(receiver, sealer.seal(payload)), "lb1 1000: alive");
@@ -136,9 +139,12 @@ test("a very old recording is refused like any other replay", () => {
 });
 
 test("both keys are accepted during a rotation, and only the new one afterwards", () => {
-  const [sealer, receiver] = [new HeartbeatSealer(settings("lb1"), 0), opener()];
+  const sealer = new HeartbeatSealer(settings("lb1"), 0);
+  const receiver = opener();
   const next = randomBytes(32);
-  const [accepted, delayed, tooLate] = [sealer.seal(payload), sealer.seal(payload), sealer.seal(payload)];
+  const accepted = sealer.seal(payload);
+  const delayed = sealer.seal(payload);
+  const tooLate = sealer.seal(payload);
   assert.equal(open(receiver, accepted), "lb1 1000: alive");
   receiver.setKeys({ clusterKey, alternateKey: next });
   sealer.setKeys({ clusterKey: next });

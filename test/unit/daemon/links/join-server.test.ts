@@ -108,7 +108,8 @@ test("the path test passes on an open network, and leaves the ports free and the
 });
 
 test("the path test names each direction in which UDP is blocked", async (context) => {
-  const [deaf, mute] = [await startMember(context), await startMember(context)];
+  const deaf = await startMember(context);
+  const mute = await startMember(context);
   context.mock.method(deaf.heartbeats.probeListeners, "add", () => deaf.heartbeats.probeListeners);
   context.mock.method(mute.heartbeats, "sendProbe", () => undefined);
   assert.deepEqual(await Promise.all([deaf, mute].map(({ token }) => findBlockedPorts(token, lb2.addresses))), [

@@ -30,7 +30,7 @@ test("a connection is refused if a peer restart invalidates the announced stream
   assert.deepEqual(deliver(dialer, first), ["new"]);
 
   const second = new PeerSession(300);
-  assert.deepEqual(connect(dialer, second), [undefined, "the message stream was restarted during the handshake"]);
+  assert.deepEqual(connect(dialer, second), [undefined, "stream-restarted"]);
   assert.deepEqual(connect(dialer, second), [undefined, undefined]);
   dialer.outgoing.push(HELLO);
   assert.deepEqual(deliver(dialer, second), ["new"]);
@@ -47,8 +47,5 @@ test("a delayed hello does not revive an old stream", () => {
   const late = one.position();
   one.outgoing.restart();
   connect(one, other);
-  assert.equal(
-    other.resume(late, other.outgoing.stream),
-    "outdated message stream: a newer one is known for this daemon",
-  );
+  assert.equal(other.resume(late, other.outgoing.stream), "old-stream");
 });

@@ -57,7 +57,8 @@ for (const [name, fault, error] of [
     const keepAlive = setInterval(() => undefined, 1000);
     t.after(() => worker.close().then(() => clearInterval(keepAlive)));
     await worker.submit(job(0));
-    const [bad, good] = [worker.submit(job(1)), worker.submit(job(0))];
+    const bad = worker.submit(job(1));
+    const good = worker.submit(job(0));
     if (name === "hangs") t.mock.timers.tick(30_000);
     assert.match(JSON.stringify(await bad), error);
     assert.deepEqual(await good, { kind: "move-checked" });

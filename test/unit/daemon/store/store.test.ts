@@ -116,8 +116,8 @@ test("writes beyond the queue limit fail", async (context) => {
   const directory = temporaryDirectory(context);
   const { store } = await open(directory);
   const results = Array.from({ length: 3000 }, (_, epoch) => store.persist({ kind: "epoch", epoch: epoch + 1 }));
-  const refused = (await Promise.all(results)).filter((error) => error !== undefined);
-  assert.ok(refused.length > 0 && refused.every((error) => /the disk is too slow/.test(error)));
+  const refused = (await Promise.all(results)).filter((failure) => failure !== undefined);
+  assert.ok(refused.length > 0 && refused.every(({ error }) => /the disk is too slow/.test(error)));
   await store.close();
 });
 
@@ -151,7 +151,7 @@ test("a failed write returns an error, and later writes succeed", async (context
   const path = join(directory, "epoch");
   renameSync(path, `${path}.good`);
   mkdirSync(path);
-  assert.match((await store.persist({ kind: "epoch", epoch: 3 })) ?? "", /EISDIR/);
+  assert.match((await store.persist({ kind: "epoch", epoch: 3 }))?.error ?? "", /EISDIR/);
   assert.match((await lines.take()).msg, /cannot write to disk/);
   rmdirSync(path);
   renameSync(`${path}.good`, path);

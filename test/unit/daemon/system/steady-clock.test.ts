@@ -31,7 +31,8 @@ test("follows the monotonic clock and adds the time spent suspended", () => {
 
 test("advances with the system clocks", () => {
   const clock = new SteadyClock();
-  const [before, from] = [clock.now(), performance.now()];
+  const before = clock.now();
+  const from = performance.now();
   while (performance.now() - from < 20);
   const elapsedMs = clock.now() - before;
   assert.ok(elapsedMs >= 20, `${elapsedMs}`);

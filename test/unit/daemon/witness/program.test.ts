@@ -1,8 +1,8 @@
 /** Runs quorate-witness as a process: configuration errors, keys, startup and shutdown. */
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { fileURLToPath } from "node:url";
@@ -43,9 +43,35 @@ test("--check confirms a valid configuration and reports errors", async (context
   const bad = await start(context, "quorate-witness.js", "--config", config, "--check").exited;
   assert.equal(bad.code, 78);
   assert.match(bad.output, /cluster web: .*print it on a node of that cluster with: quorated --witness-key/);
+  chmodSync(config, 0o666);
+  assert.match((await start(context, "quorate-witness.js", "--config", config).exited).output, /chmod go-w/);
   const missing = await start(context, "quorate-witness.js", "--config", pathTo("nothing.yaml")).exited;
   assert.equal(missing.code, 66);
   assert.equal((await start(context, "quorate-witness.js", "--port", "1").exited).code, 64);
+});
+
+test("--check refuses a key that other users can replace", async (context) => {
+  const { pathTo, config, key } = await setUp(context);
+  mkdirSync(pathTo("open"));
+  chmodSync(pathTo("open"), 0o777);
+  renameSync(key, pathTo("open/web.key"));
+  symlinkSync(pathTo("open/web.key"), key);
+  const { code, output } = await start(context, "quorate-witness.js", "--config", config, "--check").exited;
+  assert.equal(code, 78);
+  assert.match(output, /web.key is refused: users other than root can write to .*open/);
+});
+
+test("under systemd, --check refuses a key that only root can read", {
+  skip: process.geteuid?.() !== 0,
+}, async (context) => {
+  const { pathTo, config } = await setUp(context);
+  chmodSync(pathTo("."), 0o755);
+  writeFileSync(pathTo("getent"), "#!/bin/sh\necho quorate-witness:x:65534:65534::/:\n", { mode: 0o755 });
+  const env = { PATH: pathTo("."), QUORATE_SYSTEMD_RUN: pathTo(".") };
+  const args = [join(BIN, "quorate-witness.js"), "--config", config, "--check"];
+  const { status, stderr } = spawnSync(process.execPath, args, { env, encoding: "utf8" });
+  assert.equal(status, 78, stderr);
+  assert.match(stderr, /cannot be read.*chown 65534 .*web.key/);
 });
 
 test("the witness starts, a second one on the same port fails, and SIGTERM stops it", async (context) => {

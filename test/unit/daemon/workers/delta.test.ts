@@ -9,7 +9,8 @@ test("any sequence of values survives delta encoding, including the order of key
   const key = fc.constantFrom("a", "b", "value", "constructor", "__proto__");
   const value = fc.anything({ key, values: [fc.constantFrom(0, 1, "", null, undefined)], maxDepth: 3 });
   const property = fc.property(fc.array(value), (values) => {
-    const [encoder, decoder] = [new DeltaEncoder(), new DeltaDecoder()];
+    const encoder = new DeltaEncoder();
+    const decoder = new DeltaDecoder();
     for (const each of values) {
       const decoded = decoder.decode(structuredClone(encoder.encode(each)));
       assert.deepEqual(decoded, each);

@@ -12,7 +12,8 @@ interface Pingable {
   ping(): void;
 }
 
-const [PING_INTERVAL_MS, IDLE_PING_MS] = [400, 3000];
+const PING_INTERVAL_MS = 400;
+const IDLE_PING_MS = 3000;
 
 /** Replaces the timers of workers. `tick` fires the one that was set last, and `delayMs` is its delay. */
 function holdPingTimer(t: TestContext) {

@@ -5,6 +5,7 @@ import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/ci
 import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { parseClusterYaml, printClusterYaml } from "../../../../src/formats/cluster-yaml/parser.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
+import { sampled } from "../../../runner/sample.js";
 import { configuration, corruptedText, NODE_IDS } from "../common/arbitrary-configuration.js";
 
 const CONTEXT = { nodeIds: { lb1: 1, lb2: 2, lb3: 3 } };
@@ -216,7 +217,7 @@ constraints:
         assert.deepEqual(result.configuration, original);
         assert.equal(printClusterYaml(result.configuration), printed);
       }),
-      { numRuns: 100 },
+      { numRuns: sampled(100) },
     );
   });
 
@@ -233,7 +234,7 @@ constraints:
         assert.ok(result.problems.length > 0);
         for (const { line, column } of result.problems) assert.ok(line >= 1 && column >= 1);
       }),
-      { numRuns: 150 },
+      { numRuns: sampled(150) },
     );
   });
 });

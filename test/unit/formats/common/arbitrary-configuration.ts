@@ -1,25 +1,26 @@
 /** fast-check generators of valid three-node configurations, for print-and-parse round trips. */
 
 import fc from "fast-check";
-import type {
-  Alert,
-  AttributeSet,
-  Clone,
-  Condition,
-  Configuration,
-  Constraint,
-  FencingLevel,
-  Group,
-  OperationConfig,
-  Options,
-  Primitive,
-  Resource,
-  ResourceSet,
-  Rule,
-  Template,
-  Values,
+import {
+  type Alert,
+  type AttributeSet,
+  allResources,
+  type Clone,
+  type Condition,
+  type Configuration,
+  type Constraint,
+  EMPTY_CONFIGURATION,
+  type FencingLevel,
+  type Group,
+  type OperationConfig,
+  type Options,
+  type Primitive,
+  type Resource,
+  type ResourceSet,
+  type Rule,
+  type Template,
+  type Values,
 } from "../../../../src/core/cib/configuration.js";
-import { allResources, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { knownNames } from "../../../../src/core/cib/validation/constraints.js";
 import { checkCycles } from "../../../../src/core/cib/validation/cycles.js";

@@ -40,6 +40,10 @@ describe("the last statement is printed as", () => {
     // Operations
     ["primitive x X op start p=1 timeout=1 timeout=2 $id=i", "primitive x X op start timeout=2 interval=0 p=1"],
     ["primitive x X op start op_params timeout=1", "primitive x X op start interval=0 op_params 0: timeout=1"],
+    [
+      "primitive x X op start op stop op_meta p=1 op promote",
+      "primitive x X op start interval=0 op stop interval=0 op_meta 0: p=1 op promote interval=0",
+    ],
     ["primitive x X op start op_meta p=1", "primitive x X op start interval=0 op_meta 0: p=1"],
     ["primitive x X op start timeout=1 op_meta timeout=2", "primitive x X op start timeout=1 interval=0"],
     ["primitive x X\nmonitor x:Master 1m:20", "primitive x X op monitor interval=1m role=Master timeout=20"],

@@ -5,6 +5,7 @@ import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/ci
 import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import { parseCrmText, printCrmText } from "../../../../src/formats/crm/parser.js";
+import { sampled } from "../../../runner/sample.js";
 import { configuration, corruptedText, NODE_IDS } from "../common/arbitrary-configuration.js";
 
 const CONTEXT = { nodeIds: { lb1: 1, lb2: 2, lb3: 3 } };
@@ -373,7 +374,7 @@ op_defaults op-options: \\
         assert.ok(result.kind === "ok", `${JSON.stringify(result)}\n${printed}`);
         assert.deepEqual(result.configuration, config);
       }),
-      { numRuns: 100 },
+      { numRuns: sampled(100) },
     );
   });
 
@@ -388,7 +389,7 @@ op_defaults op-options: \\
         assert.deepEqual(byId(result.configuration.resources), byId(config.resources));
         assert.deepEqual(byId(result.configuration.constraints), byId(withoutDefaultFlags(config.constraints)));
       }),
-      { numRuns: 100 },
+      { numRuns: sampled(100) },
     );
   });
 
@@ -407,7 +408,7 @@ op_defaults op-options: \\
         assert.ok(result.problems.length > 0);
         for (const { line, column } of result.problems) assert.ok(line >= 1 && column >= 1);
       }),
-      { numRuns: 150 },
+      { numRuns: sampled(150) },
     );
   });
 

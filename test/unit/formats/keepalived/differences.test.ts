@@ -96,6 +96,18 @@ describe("translated without a difference", () => {
     ["VRRP's own interface is tracked", instance("", "198.18.1.1 dev eth1"), /attribute: link-eth0/],
     ["a member's weighted script is ignored", syncGroup("", TRACK), /G-on-lb1/, /quorate:check/],
     ["a group's weighted script counts", syncGroup(TRACK, ""), /G-chk: location: G rules: - score: 200? /],
+    ["a member's script without a weight counts", syncGroup("", "track_script {\nchk weight 0\n}"), /quorate:check/],
+    [
+      "an owner's script without a weight counts",
+      script("false") + instance(`priority 255\n${TRACK}`),
+      /quorate:check/,
+    ],
+    [
+      "an owner's weighted script is ignored",
+      script("false", "weight -20") + instance(`priority 255\n${TRACK}`),
+      /quorate:vip/,
+      /quorate:check/,
+    ],
     ["a MASTER without a priority owns the address", instance("@lb2 state MASTER"), /node: lb2, score: 255/],
     [
       "a node without the instance is banned",

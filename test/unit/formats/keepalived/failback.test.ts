@@ -1,6 +1,7 @@
 /** Failback of imported keepalived configurations, in the simulator. The expectations come from keepalived 2.2.7. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { listChecks } from "../../../../src/core/cib/checks.js";
 import { simulateHolders } from "./holders.js";
 import { runImport } from "./run-import.js";
 
@@ -27,6 +28,11 @@ describe("failback", () => {
     const steps = ["crash lb1", "boot lb1", "run for=20s"];
     assert.equal(simulateHolders(delayed, "VI", ...steps), "lb1 lb2 lb2 lb1");
     assert.equal(simulateHolders(delayed, "VI", "run for=20s"), "lb1 lb1");
+    const timers = listChecks(delayed).filter(({ isTimer }) => isTimer);
+    assert.deepEqual(
+      timers.map(({ id }) => id),
+      ["back-for-60s"],
+    );
   });
 
   test("the address leaves a crashed haproxy, which is restarted however often it crashes", () => {

@@ -6,6 +6,7 @@ import { parseClusterYaml, printWithSources } from "../../../../src/formats/clus
 import { formatImportNotes } from "../../../../src/formats/common/import-notes.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import type { ImportedCluster } from "../../../../src/formats/keepalived/translation.js";
+import { sampled } from "../../../runner/sample.js";
 import { corruptedText } from "../common/arbitrary-configuration.js";
 import { type ImportFixtures, runImport } from "./run-import.js";
 
@@ -134,7 +135,7 @@ describe("the imported configuration", () => {
           result.kind === "problems" ? result.problems.map(formatProblem).join("\n") : "",
         );
       }),
-      { numRuns: 200 },
+      { numRuns: sampled(200) },
     );
   });
 });

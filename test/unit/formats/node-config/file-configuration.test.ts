@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { recordFile } from "../../../../src/core/cib/applied-file/record.js";
 import { NO_REVISION } from "../../../../src/core/cib/history.js";
 import { effectiveValues } from "../../../../src/core/cib/options/attribute-sets.js";
 import { describeFileDrift } from "../../../../src/core/joining/file-drift.js";
@@ -20,7 +21,13 @@ function read(text: string) {
   const settings = parseQuorateYaml(text, "q.yaml");
   const result = parseFileConfiguration(text, "q.yaml", CONTEXT);
   assert.ok(settings.kind === "ok" && result.kind === "ok");
-  return { ...settings.config, path: "q.yaml", configuration: result.configuration };
+  return {
+    ...settings.config,
+    path: "q.yaml",
+    configuration: result.configuration,
+    content: result.declared,
+    modifiedAt: 1,
+  };
 }
 
 test("the file's options override the defaults of a new cluster, and keep the others", () => {
@@ -48,6 +55,12 @@ test("a pair has two_node unless the file rules it out, and printing preserves e
   }
 });
 
+test("what the parser fills in is not declared", () => {
+  const { declared } = recordFile(undefined, read(PAIR + SETUP).content, 0);
+  assert.ok(declared.includes("resources/address-check/params/target"));
+  assert.doesNotMatch(declared.join(), /properties|rscDefaults|fall|stickiness/);
+});
+
 test("each problem has its position", () => {
   const cases = [
     [SETUP.replace("0.2.53", "0.2.530"), /^q.yaml:6:21: vip /],
@@ -65,12 +78,15 @@ test("each problem has its position", () => {
 });
 
 test("each difference from the cluster names its command", () => {
-  const { membership, configuration } = read(PAIR + SETUP);
-  const revision = { ...NO_REVISION, version: { epoch: 1, number: 1 }, configuration };
+  const { membership, configuration, content } = read(PAIR + SETUP);
+  const earlier = recordFile(undefined, read(PAIR + SETUP.replace("0.2.53", "0.2.52")).content, 0);
+  const applied = recordFile(earlier, content, 0);
+  const revision = { ...NO_REVISION, version: { epoch: 1, number: 1 }, configuration, applied };
   const drift = (from: string | RegExp, to: string) =>
     describeFileDrift(read((PAIR + SETUP).replace(from, to)), { name: "dns", membership, revisions: [revision] }) ?? "";
   assert.equal(drift("setup", "# A comment.\nsetup"), "");
-  assert.match(drift("0.2.53", "0.2.54"), /`crm configure apply q.yaml`/);
+  assert.match(drift("0.2.53", "0.2.54"), /in address-vip, and is newer.*`crm configure apply q.yaml`/);
+  assert.match(drift("0.2.53", "0.2.52"), /is older than the applied file; replace it with that file$/);
   assert.match(drift(/.*ns2.*\n/, ""), /`crm cluster remove ns2`/);
   assert.match(drift("0.2.12", "0.2.22"), /`crm corosync set nodelist.node.1.ring0_addr 192.0.2.22`/);
   assert.match(drift("setup", "quorum: { wait_for_all: false }\nsetup"), /`crm cluster quorum set wait_for_all=false`/);

@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import { parseQuorateYaml } from "../../../../src/formats/node-config/quorate-yaml.js";
+import { sampled } from "../../../runner/sample.js";
 
 const MINIMAL = `cluster: web
 nodes:
@@ -265,7 +266,8 @@ nodes:
   it("limits alias expansion", () => {
     const bomb = ["a: &a [x,x,x,x,x,x,x,x,x]"];
     for (let i = 0; i < 12; i++) {
-      const [from, to] = [String.fromCharCode(97 + i), String.fromCharCode(98 + i)];
+      const from = String.fromCharCode(97 + i);
+      const to = String.fromCharCode(98 + i);
       bomb.push(`${to}: &${to} [${Array(9).fill(`*${from}`).join(",")}]`);
     }
     assert.match(problems(bomb.join("\n")).join("\n"), /expands to more than 200000 items/);
@@ -275,7 +277,10 @@ nodes:
   it("limits nesting depth", () => {
     for (const piece of ["[", "- ", "{a: ", "? "]) {
       assert.ok(problems(piece.repeat(3000)).length > 0);
-      assert.match(problems(piece.repeat(100_000)).join("\n"), /^q.yaml:1:\d+: the YAML is nested too deeply$/);
+      assert.match(
+        problems(piece.repeat(sampled(100_000))).join("\n"),
+        /^q.yaml:1:\d+: the YAML is nested too deeply$/,
+      );
     }
   });
 
@@ -292,7 +297,7 @@ nodes:
         assert.ok(result.problems.length > 0);
         for (const { line, column } of result.problems) assert.ok(line >= 1 && column >= 1);
       }),
-      { numRuns: 300 },
+      { numRuns: sampled(300) },
     );
   });
 });

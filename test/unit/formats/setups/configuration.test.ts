@@ -4,8 +4,9 @@ import { readConfiguration } from "../../../../sim/scenario/configuration-text.j
 import { listChecks } from "../../../../src/core/cib/checks.js";
 import { allResources, type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { effectiveValues } from "../../../../src/core/cib/options/attribute-sets.js";
+import type { SetupKind } from "../../../../src/core/cib/setup-owner.js";
 import { applySetup, removeSetup } from "../../../../src/formats/setups/configuration.js";
-import { parseSetup, type SetupKind, type SetupValues } from "../../../../src/formats/setups/options.js";
+import { parseSetup, type SetupValues } from "../../../../src/formats/setups/options.js";
 
 const vip = ["198.18.0.100"];
 const apply = (current: Configuration, kind: SetupKind, values: SetupValues) =>
@@ -34,14 +35,14 @@ test("both families require every check, and only the primary's passes on one no
   assert.deepEqual(
     listChecks(configuration).map(({ passesOn, dependents }) => [passesOn, dependents.map((each) => each.kind)]),
     [
-      ["all", ["required", "required"]],
+      ["all", ["fail-open", "fail-open"]],
       ["one", ["required", "required"]],
     ],
   );
   assert.deepEqual(apply(configuration, "address", values), configuration);
 });
 
-test("another run removes what is omitted, but keeps the timing of a check", () => {
+test("a changed set-up loses what it no longer has, but keeps the timing of a check", () => {
   const check = ["https://[::1]/ verify=false fall=7", "ping:gateway"];
   const first = apply(EMPTY_CONFIGURATION, "address", { check, prefer: ["lb1"] });
   const second = apply(first, "address", { check: ["tcp://[::1]:80"] });
@@ -57,8 +58,8 @@ test("another run removes what is omitted, but keeps the timing of a check", () 
 
 test("a command keeps its user, and another kind of check drops it", () => {
   const current = read(
-    'primitive address-check ocf:quorate:check description="created by crm setup address" params command=true user=nobody command_timeout=1',
-    'clone address-check-clone address-check description="created by crm setup address"',
+    "primitive address-check ocf:quorate:check meta crm-setup=address:address params command=true user=nobody command_timeout=1",
+    "clone address-check-clone address-check meta crm-setup=address:address",
   );
   const paramsFor = (check: string) => listChecks(apply(current, "address", { check: [check] }))[0]?.params;
   assert.deepEqual(paramsFor("command:false"), { target: "command:false", user: "nobody", command_timeout: "1" });
@@ -66,22 +67,22 @@ test("a command keeps its user, and another kind of check drops it", () => {
 });
 
 test("a service keeps a member that an administrator has added", () => {
-  const description = 'description="created by crm setup service"';
+  const mark = "meta crm-setup=service:web";
   const current = read(
-    `primitive web-vip ocf:quorate:vip ${description} params ip=198.18.0.100`,
+    `primitive web-vip ocf:quorate:vip ${mark} params ip=198.18.0.100`,
     "primitive data ocf:quorate:Dummy",
-    `primitive web-unit systemd:web ${description} meta requires=quorum check=tcp://[::1]:80 op monitor interval=10s`,
-    `group web web-vip data web-unit ${description}`,
+    `primitive web-unit systemd:web ${mark} requires=quorum check=tcp://[::1]:80 op monitor interval=10s`,
+    `group web web-vip data web-unit ${mark}`,
   );
   const changed = apply(current, "service", { unit: ["web"], vip: ["2001:2::1"], check: ["interface:eth1"] });
   assert.deepEqual(idsOf(changed), ["web", "web-vip6", "data", "web-unit", "web-check-clone", "web-check"]);
-  assert.deepEqual(effectiveValues(allResources(changed)[3]?.meta ?? []), {});
+  assert.deepEqual(effectiveValues(allResources(changed)[3]?.meta ?? []), { "crm-setup": "service:web" });
   const removed = removeSetup(changed, "web");
   assert.deepEqual([idsOf(removed), removed.constraints], [["data"], []]);
 });
 
 test("what an administrator has made or moved is left alone", () => {
-  const own = 'primitive address-vip ocf:quorate:vip description="created by crm setup address" params ip=198.18.0.1';
+  const own = "primitive address-vip ocf:quorate:vip meta crm-setup=address:address params ip=198.18.0.1";
   const other = "primitive app ocf:quorate:Dummy";
   assert.throws(() => apply(read(own, other, "group all address-vip app"), "address", {}), /has been moved/);
   assert.throws(() => apply(read(other, "location address-prefer app 1: lb1"), "address", {}), /constraint address-p/);

@@ -21,6 +21,7 @@ class World {
   constructor(twoNode = false, configuration: Configuration = { ...EMPTY_CONFIGURATION, resources: [DB] }) {
     this.membership = { nodes: {}, quorum: { ...DEFAULT_QUORUM, twoNode } };
     this.invariants = new Invariants({
+      now: () => 0,
       migrationTarget: () => undefined,
       nodes: ["a", "b", "c"],
       active: (node) => this.running.get(node) ?? [],

@@ -25,7 +25,7 @@ describe("a test case", () => {
       ...["nothing", "quorum", "fencing", "unfencing", "lease"].map((value) => `requires=${value}`),
       ...["stop", "freeze", "demote", "suicide", "ignore"].map((value) => `no-quorum-policy=${value}`),
       ...["two_node", "witness=198", "witness=etcd", "stonith-watchdog-timeout", "promotable=true", "  group "],
-      ...["address", "service", "load-balancer"].map((kind) => `created by crm setup ${kind}`),
+      ...["address", "service", "load-balancer"].map((kind) => `${kind}:web`),
       ...["ocf:quorate:check", "check=tcp", "passes_on=one", "quorate.yaml n1"],
     ];
     assert.deepEqual(

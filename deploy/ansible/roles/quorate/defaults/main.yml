@@ -18,5 +18,5 @@ quorate_options: {}
 # Generated once and stored next to the inventory. With Ansible Vault, set the key here instead.
 quorate_key: "{{ lookup('ansible.builtin.password', inventory_dir ~ '/quorate.key', length=64, chars=['0123456789abcdef']) }}"
 
-# How many times, at 2 s intervals, to check that a restarted node has rejoined and all services are running.
+# How many times, at 2 s intervals, to check that the services are up after a start or a restart.
 quorate_restart_retries: 150

@@ -1,61 +1,20 @@
 ---
-- name: Check whether the daemon is running
-  ansible.builtin.command: sh -c 'quorate cluster status'
-  register: quorate_before
-  changed_when: false
-  failed_when: false
+# Runs on one host at a time.
+- name: Find out what runs
+  ansible.builtin.import_tasks: status.yml
+  tags: always
 
-- name: Copy the package
-  ansible.builtin.copy:
-    src: "{{ quorate_package }}"
-    dest: /var/cache/quorate.deb
-    owner: root
-    group: root
-    mode: "0644"
+- name: Install the package and the key
+  ansible.builtin.import_tasks: install.yml
+  tags: install
 
-# The package restarts a running daemon without moving any service.
-- name: Install the package
-  ansible.builtin.apt:
-    deb: /var/cache/quorate.deb
-  notify: Wait until the cluster is healthy
-
-# The cluster rotates its own key, so quorate_key may be outdated. It is used only if no node has a key yet.
-- name: Look for the key
-  ansible.builtin.stat:
-    path: /etc/quorate/key
-    get_checksum: false
-  register: quorate_key_file
-
-- name: Read the current key from the other nodes
+# The daemon keeps this copy. The file itself may be the thing to repair.
+- name: Read the previous settings
   ansible.builtin.slurp:
-    src: /etc/quorate/key
-  delegate_to: "{{ item }}"
-  loop: "{{ groups[quorate_group] | reject('eq', inventory_hostname) | list }}"
-  register: quorate_peer_keys
-  when: not quorate_key_file.stat.exists
+    src: /etc/quorate/quorate.yaml.last-valid
+  register: quorate_previous
   failed_when: false
-  ignore_unreachable: true
   no_log: true
-
-- name: Write the key
-  vars:
-    quorate_found: "{{ quorate_peer_keys.results | selectattr('content', 'defined') | map(attribute='content') | list }}"
-  ansible.builtin.copy:
-    content: "{{ (quorate_found[0] | b64decode | trim) if quorate_found else quorate_key }}\n"
-    force: false
-    dest: /etc/quorate/key
-    owner: root
-    group: root
-    mode: "0600"
-  no_log: true
-  notify: Restart the node
-
-- name: Restrict an existing key to root
-  ansible.builtin.file:
-    path: /etc/quorate/key
-    owner: root
-    group: root
-    mode: "0600"
 
 - name: Write the configuration
   ansible.builtin.template:
@@ -63,18 +22,26 @@
     dest: /etc/quorate/quorate.yaml
     owner: root
     group: root
-    # A cluster configuration may contain the passwords of fence devices.
-    mode: "{{ '0600' if quorate_configuration else '0644' }}"
+    # Checks and fence devices may have passwords. Other tasks show the differences without them.
+    mode: "{{ '0600' if quorate_has_resources else '0644' }}"
     validate: quorated --config %s --check
-  diff: "{{ ansible_diff_mode and not quorate_configuration }}"
-  notify: Restart the node
+  diff: false
+  register: quorate_file
 
-- name: Enable the daemon at boot
-  ansible.builtin.command:
-    cmd: systemctl enable quorated.service
-    creates: /etc/systemd/system/multi-user.target.wants/quorated.service
+- name: Handle changes other than resources
+  vars:
+    quorate_old: "{{ quorate_previous.content | default('') | b64decode | from_yaml | default({}, true) | dict2items }}"
+    quorate_new: "{{ quorate_text | from_yaml | dict2items }}"
+    quorate_changed_keys: >-
+      {{ quorate_old | symmetric_difference(quorate_new) | map(attribute='key') | difference(['setup', 'configuration']) }}
+  ansible.builtin.include_tasks: settings.yml
+  when: quorate_file is changed or quorate_new_key | default({}) is changed
 
-- name: Start the daemon
-  ansible.builtin.command: quorate cluster start
-  register: quorate_start
-  changed_when: "'already running' not in quorate_start.stderr"
+- name: Look for a pending restart
+  ansible.builtin.stat:
+    path: "{{ quorate_restart_marker }}"
+  register: quorate_pending
+
+- name: Start or restart the daemon
+  ansible.builtin.include_tasks: start.yml
+  when: quorate_pending.stat.exists or not quorate_status

@@ -1,15 +1,39 @@
 ---
-# Runs on one node after all are set up. A new cluster loads its resources by itself, but not later changes.
-- name: Wait for quorum
-  ansible.builtin.command: quorate cluster status
-  register: quorate_status
-  changed_when: false
-  until: "'; quorum: ' in quorate_status.stdout and 'DC: none' not in quorate_status.stdout"
-  retries: 30
-  delay: 1
+# Runs on all hosts at once. It needs quorum, but no working service.
+- name: Find the nodes that have quorum
+  ansible.builtin.import_tasks: status.yml
 
-- name: Apply the resources if they have changed
-  ansible.builtin.command: quorate configure apply /etc/quorate/quorate.yaml
-  register: quorate_apply
-  changed_when: "'nothing was changed' not in quorate_apply.stderr"
-  when: quorate_setup | length > 0 or quorate_configuration | length > 0
+# A new cluster waits for all its nodes, because an absent one might serve from another file.
+- name: Note whether this node can make changes
+  ansible.builtin.set_fact:
+    quorate_can_apply: "{{ quorate_has_quorum and (quorate_is_configured or quorate_offline_nodes | length == 0) }}"
+
+- name: Change the resources through one node
+  run_once: true
+  vars:
+    quorate_candidates: >-
+      {{ ansible_play_batch | map('extract', hostvars) | selectattr('quorate_can_apply') | map(attribute='inventory_hostname') | list }}
+  block:
+    - name: Note whether the cluster has quorum
+      ansible.builtin.set_fact:
+        quorate_had_quorum: "{{ quorate_candidates | length > 0 }}"
+
+    # --force would skip the trial and the undo. Without no_log, Ansible would send the file's passwords to syslog.
+    - name: Apply the resources
+      ansible.builtin.command:
+        cmd: quorate {{ 'configure plan' if ansible_check_mode else '--yes --wait configure apply' }} - --detailed-exit-code
+        stdin: "{{ quorate_text }}"
+      delegate_to: "{{ quorate_candidates | first | default(inventory_hostname) }}"
+      register: quorate_apply
+      when: quorate_had_quorum and quorate_has_resources
+      check_mode: false
+      changed_when: quorate_apply.rc == 2
+      failed_when: false
+      no_log: true
+
+    # Exit code 0 means unchanged, and 2 changed. The output has no passwords.
+    - name: Report the result
+      ansible.builtin.debug:
+        msg: "{{ quorate_apply.stdout_lines + quorate_apply.stderr_lines }}"
+      when: quorate_apply is not skipped and quorate_apply.rc != 0
+      failed_when: quorate_apply.rc != 2

@@ -5,14 +5,22 @@
 import { existsSync, rmSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { NO_MEMORY, type Observation, POLL_INTERVAL_MS, poll } from "../../../../core/handover/drain.js";
-import { type Address, type Connection, type HandoverState, isIdle } from "../../../../core/handover/state.js";
+import {
+  type Address,
+  type Connection,
+  clientOf,
+  type DrainId,
+  type HandoverState,
+  isIdle,
+} from "../../../../core/handover/state.js";
 import { LOOPBACK_INDEX } from "../../../../linux/netlink/links.js";
 import { PACKAGE_ROOT } from "../../../agent-files.js";
 import { Network } from "../network.js";
 import { DrainAttributes } from "./attributes.js";
 import { readDrainTimeout } from "./drain-process.js";
 import { HandoverHost, now } from "./host.js";
-import { findMisrouted, findUnresolved } from "./routes.js";
+import { findUnforwarded } from "./local-clients.js";
+import { findMisrouted, probeNextHops, solicitPending } from "./routes.js";
 import { readCounters } from "./rules.js";
 import { listSockets, listTranslated } from "./sockets.js";
 
@@ -56,23 +64,28 @@ function canDaemonReturn(): boolean {
 function observer(attributes: DrainAttributes): (state: HandoverState) => Observation {
   // Reading the connection tracking table is expensive, and a held address gains no connections.
   let translated: readonly Connection[] | undefined;
+  const resetClients: Record<DrainId, readonly Address[]> = {};
   return ({ holds, forwards }) => {
     const reports = attributes.query();
     const packets = holds.length + forwards.length > 0 ? readCounters() : {};
     const network = new Network();
+    solicitPending(holds, network);
     const held: Address[] = holds.map(({ address }) => address);
     const reloaded = forwards.filter(({ id }) => packets[id] === undefined).map(({ address }) => address);
     const { connections, connecting } = listSockets([...held, ...reloaded]);
     if (translated?.length !== 0) translated = listTranslated(held);
+    for (const forward of forwards)
+      resetClients[forward.id] ??= [...new Set(findUnforwarded(forward, network).map(clientOf))];
     return {
       reports,
+      resetClients,
       hasServiceFailed: attributes.hasServiceFailed(),
       packets,
       active: network.addresses.filter(({ index }) => index !== LOOPBACK_INDEX).map(({ address }) => address),
       connections: [...connections, ...translated, ...listTranslated(reloaded)],
       connecting,
       misrouted: findMisrouted(holds).map(({ id }) => id),
-      unresolved: findUnresolved(forwards, network).map(({ id }) => id),
+      unresolved: probeNextHops(forwards, network).map(({ id }) => id),
     };
   };
 }

@@ -10,7 +10,7 @@ import { type AgentCall, type Environment, readIfPresent, replaceRunFile } from 
 import { removeAddresses } from "../addresses.js";
 import { Network } from "../network.js";
 import { runNft } from "./nft.js";
-import { addRoutes, removeRoutes } from "./routes.js";
+import { addRoutes, probeNextHops, removeRoutes } from "./routes.js";
 import { forwardRules, relayRules, removeRules, waitRules } from "./rules.js";
 import { resetConnections, tickleClients } from "./sockets.js";
 
@@ -75,6 +75,7 @@ export class HandoverHost {
         await this.call?.endWatch();
         return removeAddresses(new Network().holders(effect.holds.map(({ address }) => address)));
       case "load-forwards":
+        probeNextHops(effect.forwards, new Network());
         return this.loadRules([
           ...effect.forwards.map((forward) => forwardRules(forward, now())),
           ...effect.waits.map((wait) => waitRules(wait, now())),

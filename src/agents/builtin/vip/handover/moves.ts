@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { accept, type Move, offer, release } from "../../../../core/handover/move.js";
 import { busyPorts } from "../../../../core/handover/offer.js";
 import { fallbackMessage } from "../../../../core/handover/reports.js";
-import type { Address } from "../../../../core/handover/state.js";
+import type { Address, Forward } from "../../../../core/handover/state.js";
 import { LOOPBACK_INDEX } from "../../../../linux/netlink/links.js";
 import type { AgentCall } from "../../agent.js";
 import { type Assignment, Network } from "../network.js";
@@ -44,12 +44,12 @@ export function acceptAddresses(
   call: AgentCall,
   settings: VipSettings,
   wanted: readonly Assignment[],
-): Promise<{ readonly busyPorts: readonly number[] } | undefined> {
+): Promise<{ readonly busyPorts: readonly number[]; readonly forwards: readonly Forward[] } | undefined> {
   return withHost(call, async (host) => {
     const text = host.readOffer();
     const move = describeMove(host, settings, wanted.map(placementOf));
     const hasFailed = reportFallback(call, await host.execute(accept(host.state, move, text, now())));
-    return hasFailed ? undefined : { busyPorts: busyPorts(text) };
+    return hasFailed ? undefined : { busyPorts: busyPorts(text), forwards: host.state.forwards };
   });
 }
 

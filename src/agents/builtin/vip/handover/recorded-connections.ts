@@ -5,23 +5,27 @@
 import { rmSync, writeFileSync } from "node:fs";
 import type { Address, Connection } from "../../../../core/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
-import { errorSummary } from "../../../../core/model/invariant.js";
+import { errorSummary, unlessThrown } from "../../../../core/model/invariant.js";
 import { type AgentCall, readIfPresent } from "../../agent.js";
 import { listSockets, listTranslated, tickleClients } from "./sockets.js";
 
 const INTERVAL_MS: Millis = 10_000;
+/** Listing a large connection tracking table is slow, so the interval is at least this multiple of that time. */
+const PAUSE_FACTOR = 50;
 const MAX_LASTING = 2000;
 
 export class RecordedConnections {
-  private last: { readonly at: Millis; readonly seen: ReadonlySet<Connection> } | undefined;
+  private last: { readonly nextAt: Millis; readonly seen: ReadonlySet<Connection> } | undefined;
 
   /** Runs at most every 10 s. Records only connections that were also seen the last time, since short ones end soon. */
   recordLasting(call: AgentCall, addresses: readonly Address[]): void {
     const { last } = this;
-    if (last && performance.now() < last.at + INTERVAL_MS) return;
+    if (last && performance.now() < last.nextAt) return;
     withDataFile(call, (file) => {
-      const { connections } = listSockets(addresses);
-      this.last = { at: performance.now(), seen: new Set(connections) };
+      const startedAt = performance.now();
+      const connections = listRecordable(addresses);
+      const intervalMs = Math.max(INTERVAL_MS, PAUSE_FACTOR * (performance.now() - startedAt));
+      this.last = { nextAt: startedAt + intervalMs, seen: new Set(connections) };
       write(file, connections.filter((each) => last?.seen.has(each)).slice(0, MAX_LASTING));
     });
   }
@@ -31,7 +35,7 @@ export class RecordedConnections {
    * itself: they would reconnect before the next holder answers, and then wait a second to repeat their SYN.
    */
   recordAll(call: AgentCall, addresses: readonly Address[]): void {
-    withDataFile(call, (file) => write(file, [...listSockets(addresses).connections, ...listTranslated(addresses)]));
+    withDataFile(call, (file) => write(file, listRecordable(addresses)));
   }
 
   /** Resets the connections that the previous holder has recorded. */
@@ -47,6 +51,11 @@ export class RecordedConnections {
   forget(): void {
     this.last = undefined;
   }
+}
+
+/** Without the module nf_conntrack_netlink, the other connections are still worth recording. */
+function listRecordable(addresses: readonly Address[]): Connection[] {
+  return [...listSockets(addresses).connections, ...(unlessThrown(() => listTranslated(addresses)) ?? [])];
 }
 
 function write(file: string, connections: readonly Connection[]): void {

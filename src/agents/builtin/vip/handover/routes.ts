@@ -5,9 +5,10 @@
  * policy rule that matches only arriving TCP packets selects its route in HOLD_TABLE instead. For ARP, NDP, UDP and
  * local programs the address is therefore remote, and it stays remote if any rule is lost.
  */
-import type { Address, Forward, Hold } from "../../../../core/handover/state.js";
+import type { Address, Forward, Hold, Placement } from "../../../../core/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { AF_INET, AF_INET6, familyOf, hostPrefix, isInNetwork } from "../../../../linux/inet.js";
+import { solicitWithoutLinkLocal } from "../../../../linux/neighbour.js";
 import { removeAddress, setAddress } from "../../../../linux/netlink/addresses.js";
 import { LOOPBACK_INDEX } from "../../../../linux/netlink/links.js";
 import { NEIGHBOURS, removeNeighbour, setNeighbourState, useNeighbour } from "../../../../linux/netlink/neighbours.js";
@@ -61,7 +62,7 @@ export function addRoutes(holds: readonly Hold[], network: Network, now: Millis)
 }
 
 /** Ignores what is already gone. */
-export function removeRoutes(holds: readonly Hold[]): void {
+export function removeRoutes(holds: readonly Placement[]): void {
   sharedSocket(NETLINK_ROUTE).request(
     holds.flatMap((hold) => [
       ...policyRules(hold).map(removeRule),
@@ -77,6 +78,17 @@ export function listDrainedAddresses(): Address[] {
     sharedSocket(NETLINK_ROUTE).dump(routes(family, "local")),
   );
   return local.filter(({ table }) => table === HOLD_TABLE).map(({ destination }) => destination);
+}
+
+/** What `removeRoutes` needs to remove the routes and rules of all holds, even of incomplete ones. */
+export function listHeldPlacements(): Placement[] {
+  const rules = sharedSocket(NETLINK_ROUTE)
+    .dump(RULES)
+    .filter(({ table }) => table === HOLD_TABLE);
+  return [
+    ...rules.map(({ to, arrivingOn }) => ({ address: to, nic: arrivingOn })),
+    ...listDrainedAddresses().map((address) => ({ address, nic: "lo" })),
+  ];
 }
 
 /** Removes the routes that would make this node answer ARP for the addresses on `lo`, if there are any. */
@@ -99,12 +111,15 @@ export function findMisrouted(holds: readonly Hold[]): Hold[] {
   });
 }
 
-/** Also starts the next probes, because the kernel would trust a dead neighbour's entry for up to a minute. */
-export function findUnresolved(forwards: readonly Forward[], network: Network): Forward[] {
+/**
+ * Starts a probe of each next hop, because the kernel would trust a dead neighbour's entry for up to a minute. Returns the
+ * forwards whose next hop is unresolved so far.
+ */
+export function probeNextHops(forwards: readonly Forward[], network: Network): Forward[] {
   if (forwards.length === 0) return [];
   const kernel = sharedSocket(NETLINK_ROUTE);
   const entries = kernel.dump(NEIGHBOURS);
-  return forwards.filter(({ nextHop: address, nic }) => {
+  const unresolved = forwards.filter(({ nextHop: address, nic }) => {
     const neighbour = { address, index: network.link(nic)?.index ?? 0 };
     const state =
       entries.find((entry) => entry.address === address && entry.index === neighbour.index)?.state ?? "none";
@@ -113,14 +128,27 @@ export function findUnresolved(forwards: readonly Forward[], network: Network): 
     else if (["reachable", "stale", "delay"].includes(state)) kernel.request([setNeighbourState(neighbour, "probe")]);
     return isUnresolved;
   });
+  solicitPending(forwards, network);
+  return unresolved;
 }
 
-function onLoopback({ address }: Hold) {
+/** Completes the kernel's pending IPv6 resolutions on the interfaces of a handover: next hops, clients and routers. */
+export function solicitPending(placements: readonly Placement[], network: Network): void {
+  const ipv6 = placements.filter(({ address }) => familyOf(address) === AF_INET6);
+  if (ipv6.length === 0) return;
+  const indexes = new Set(ipv6.map(({ nic }) => network.link(nic)?.index));
+  const entries = sharedSocket(NETLINK_ROUTE).dump(NEIGHBOURS);
+  solicitWithoutLinkLocal(
+    entries.filter(({ index, state }) => indexes.has(index) && ["incomplete", "probe"].includes(state)),
+  );
+}
+
+function onLoopback({ address }: Placement) {
   return familyOf(address) === AF_INET ? [{ index: LOOPBACK_INDEX, address, prefix: 32 }] : [];
 }
 
 /** The second rule keeps the connections that local programs had already opened to the address. */
-function policyRules({ address, nic }: Hold): readonly RuleDefinition[] {
+function policyRules({ address, nic }: Placement): readonly RuleDefinition[] {
   const common = { priority: 1, to: address, protocol: TCP, table: HOLD_TABLE };
   return [
     { ...common, arrivingOn: nic },

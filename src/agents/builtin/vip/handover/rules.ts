@@ -5,20 +5,32 @@
  * forwarding node never see them.
  */
 import { isIPv6 } from "node:net";
-import type { Address, DrainId, Forward, Hold, ListenerWait } from "../../../../core/handover/state.js";
-import { addressOf } from "../../../../core/handover/state.js";
+import {
+  type Address,
+  addressOf,
+  type DrainId,
+  type Forward,
+  type Hold,
+  type ListenerWait,
+} from "../../../../core/handover/state.js";
 import type { Millis } from "../../../../core/model/duration.js";
-import { COUNTERS, deleteTable, transaction } from "../../../../linux/netlink/nftables.js";
+import { COUNTERS, deleteTable, tableNames, transaction } from "../../../../linux/netlink/nftables.js";
 import { NETLINK_NETFILTER, sharedSocket } from "../../../../linux/netlink/socket.js";
 
 const PREFIX = "quorate-handover-";
+const FAMILIES = ["netdev", "inet"] as const;
 /** Forwarded packets get this TTL. It ends any loop, and lets the old holder tell them from other packets. */
 const FORWARD_TTL = 16;
 const IS_SYN = "tcp flags & (syn | ack) == syn";
 
 export function removeRules(ids: readonly DrainId[]): void {
-  const tables = ids.flatMap((id) => (["netdev", "inet"] as const).map((family) => ({ family, name: PREFIX + id })));
+  const tables = ids.flatMap((id) => FAMILIES.map((family) => ({ family, name: PREFIX + id })));
   sharedSocket(NETLINK_NETFILTER).requestAtOnce(transaction(tables.flatMap(deleteTable)));
+}
+
+export function listLoadedDrains(): DrainId[] {
+  const names = FAMILIES.flatMap((family) => sharedSocket(NETLINK_NETFILTER).dump(tableNames(family)));
+  return [...new Set(names)].filter((name) => name.startsWith(PREFIX)).map((name) => name.slice(PREFIX.length));
 }
 
 /** The packet counter of each hold and forward whose rules are loaded. */

@@ -1,12 +1,18 @@
 /** Lists the TCP connections and listeners of virtual addresses, and resets connections. */
 import { isIP } from "node:net";
-import type { Address, Connection, Listener } from "../../../../core/handover/state.js";
+import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
+import { type Address, addressOf, type Connection, type Listener } from "../../../../core/handover/state.js";
 import { unlessThrown } from "../../../../core/model/invariant.js";
 import { AF_INET, familyOf, hostPrefix } from "../../../../linux/inet.js";
-import { TRANSLATED_CONNECTIONS } from "../../../../linux/netlink/conntrack.js";
+import { TRANSLATED_CONNECTIONS, type TranslatedConnection } from "../../../../linux/netlink/conntrack.js";
 import { NETLINK_NETFILTER, NETLINK_SOCK_DIAG, sharedSocket } from "../../../../linux/netlink/socket.js";
-import type { Endpoint, TcpSocket, TcpState } from "../../../../linux/netlink/tcp-sockets.js";
-import { listTcpSockets, OPEN_STATES } from "../../../../linux/netlink/tcp-sockets.js";
+import {
+  type Endpoint,
+  listTcpSockets,
+  OPEN_STATES,
+  type TcpSocket,
+  type TcpState,
+} from "../../../../linux/netlink/tcp-sockets.js";
 import { isSystemUser } from "../../../../linux/programs.js";
 import { readSetting } from "../../../../linux/sysctl.js";
 import { tickle } from "../../../../linux/tickle.js";
@@ -33,11 +39,30 @@ export function listSockets(addresses: readonly Address[], states: readonly TcpS
   return { connections, connecting };
 }
 
-/** Best effort: a kernel without CONFIG_INET_DIAG_DESTROY refuses. */
+/**
+ * A translated connection has no socket to abort, so the next holder resets its client. Its entry would stay for days, and
+ * every later drain would wait for it.
+ */
 export function resetConnections(addresses: readonly Address[]): void {
-  const reset = (sockets: TcpSocket[]) => sharedSocket(NETLINK_SOCK_DIAG).request(sockets.map(({ abort }) => abort));
-  reset(socketsOn(addresses, OPEN_STATES));
-  reset(listTcpSockets({ states: OPEN_STATES, addresses, maxPerUser: MAX_LOCAL_RESETS_PER_USER }));
+  abortSockets(socketsOn(addresses, OPEN_STATES));
+  abortSockets(listTcpSockets({ states: OPEN_STATES, addresses, maxPerUser: MAX_LOCAL_RESETS_PER_USER }));
+  const removals = translatedOn(addresses).map(({ remove }) => remove);
+  if (removals.length > 0) sharedSocket(NETLINK_NETFILTER).request(removals);
+}
+
+/**
+ * Aborts this host's own connections to addresses that it has just removed. They are not recorded for the next holder, and
+ * a client that only listens would never notice. A copy of the address on another interface keeps them working.
+ */
+export function abortLocalClients(removed: readonly Address[]): void {
+  const remaining = ownAddresses([]);
+  const peers = removed.filter((address) => !remaining.has(address));
+  abortSockets(listTcpSockets({ states: ["established"], peers, maxPerUser: MAX_LOCAL_RESETS_PER_USER }));
+}
+
+/** Best effort: a kernel without CONFIG_INET_DIAG_DESTROY refuses. */
+function abortSockets(sockets: readonly TcpSocket[]): void {
+  sharedSocket(NETLINK_SOCK_DIAG).request(sockets.map(({ abort }) => abort));
 }
 
 export function listListeners(addresses: readonly Address[]): readonly Listener[] {
@@ -59,16 +84,27 @@ export function listListeners(addresses: readonly Address[]): readonly Listener[
 export function listBusyListeners(addresses: readonly Address[]): readonly Listener[] {
   const bound = listenersOn(addresses).filter(({ uid }) => isSystemUser(uid));
   const used = socketsOn(addresses, [...OPEN_STATES, "time-wait"]);
-  return [...new Set([...bound, ...used].map(({ local }) => format(local)))];
+  const translated = translatedOn(addresses).map(({ server }) => server);
+  const direct = [...bound, ...used].map(({ local }) => local);
+  return [...new Set([...direct, ...translated].map(format))];
 }
 
 /** Connections that destination NAT passes to a container or another port. No socket shows their original address. */
 export function listTranslated(addresses: readonly Address[]): readonly Connection[] {
+  return translatedOn(addresses).map(({ client, server }) => `${format(server)} ${format(client)}`);
+}
+
+/** Like `socketsOn`, leaves out connections within this host. */
+function translatedOn(addresses: readonly Address[]): TranslatedConnection[] {
   if (addresses.length === 0 || !readSetting("net/netfilter/nf_conntrack_count")) return [];
   const wanted = new Set(addresses);
+  const own = ownAddresses(addresses);
   return sharedSocket(NETLINK_NETFILTER)
     .dump(TRANSLATED_CONNECTIONS)
-    .flatMap(({ client, server }) => (wanted.has(server.address) ? [`${format(server)} ${format(client)}`] : []));
+    .filter(
+      ({ client, server }) =>
+        wanted.has(server.address) && !own.has(client.address) && !client.address.startsWith("127."),
+    );
 }
 
 const TICKLE_REPEAT_MS = 1000;
@@ -79,13 +115,33 @@ const TICKLES_PER_TURN = 200;
  * are repeated after a second, when all neighbours have learnt the new location of the addresses.
  */
 export function tickleClients(lines: readonly string[]): void {
-  if (lines.length === 0) return;
-  const send = (start: number) => {
+  if (lines.length > 0) void tickleTwice(lines);
+}
+
+async function tickleTwice(lines: readonly string[]): Promise<void> {
+  await tickleInTurns(lines);
+  // Linux answers one tickle in 500 ms, so the pause must not begin before the first round has been sent.
+  await delay(TICKLE_REPEAT_MS);
+  unlessThrown(() => endTimeWait(lines));
+  await tickleInTurns(lines);
+}
+
+async function tickleInTurns(lines: readonly string[]): Promise<void> {
+  for (let start = 0; start < lines.length; start += TICKLES_PER_TURN) {
+    await nextTurn();
     for (const line of lines.slice(start, start + TICKLES_PER_TURN)) tickleClient(line);
-    if (start + TICKLES_PER_TURN < lines.length) setImmediate(send, start + TICKLES_PER_TURN);
-  };
-  setImmediate(send, 0);
-  setTimeout(send, TICKLE_REPEAT_MS, 0);
+  }
+}
+
+/**
+ * If this node held the address within the last minute, it may have an earlier connection with the same ports in
+ * TIME-WAIT. That socket answers the client with an acknowledgement instead of a reset (RFC 9293, section 3.10.7.4).
+ */
+function endTimeWait(lines: readonly string[]): void {
+  const wanted = new Set(lines);
+  const addresses = [...new Set(lines.map(addressOf))].filter((address) => isIP(address) !== 0);
+  const sockets = socketsOn(addresses, ["time-wait"]);
+  abortSockets(sockets.filter(({ local, peer }) => wanted.has(`${format(local)} ${format(peer)}`)));
 }
 
 function tickleClient(line: string): void {
@@ -98,9 +154,12 @@ function tickleClient(line: string): void {
 /** Leaves out connections within this host. They need no forwarding, and any user can open them by the thousand. */
 function socketsOn(addresses: readonly Address[], states: readonly TcpState[]): TcpSocket[] {
   if (addresses.length === 0) return [];
-  const own = new Set([...addresses, ...new Network().addresses.map(({ address }) => address)]);
-  const exceptPeers = [...own].map((address) => ({ address, prefix: hostPrefix(address) }));
+  const exceptPeers = [...ownAddresses(addresses)].map((address) => ({ address, prefix: hostPrefix(address) }));
   return listTcpSockets({ states, addresses, exceptPeers: [{ address: "127.0.0.0", prefix: 8 }, ...exceptPeers] });
+}
+
+function ownAddresses(virtual: readonly Address[]): Set<Address> {
+  return new Set([...virtual, ...new Network().addresses.map(({ address }) => address)]);
 }
 
 function listenersOn(addresses: readonly Address[]): TcpSocket[] {

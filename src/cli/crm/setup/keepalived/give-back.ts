@@ -6,12 +6,15 @@
  * addresses until keepalived has claimed them on another. If the checks allow no such move, the addresses stay where they
  * are, and are unavailable during that wait.
  */
-import type { Configuration, Resource } from "../../../../core/cib/configuration.js";
-import { primitivesOf } from "../../../../core/cib/configuration.js";
+
+import { type Configuration, primitivesOf, type Resource } from "../../../../core/cib/configuration.js";
 import { removeObjects } from "../../../../core/cib/editing/removal.js";
+import { KEEPALIVED_TAG } from "../../../../core/cib/setup-owner.js";
+import { errorMessage } from "../../../../core/model/invariant.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import { HOST_PROGRAMS, HOST_PROXIES } from "../../../../core/protocol/host-tasks.js";
 import { TAKEOVER_LVS_FILE } from "../../../../formats/keepalived/lvs.js";
+import { commandFailed } from "../../../common/command-error.js";
 import { ExitCode } from "../../../common/exit-codes.js";
 import { formatChanges } from "../../../operations/change-lines.js";
 import type { Invocation } from "../../command.js";
@@ -25,13 +28,17 @@ import {
   refuseMaintenance,
   requireLiveCluster,
 } from "../hosts.js";
-import { addressesIn, idsIn, runningNodes, Steps, section, TAG } from "../steps.js";
+import { addressesIn, completeAll, idsIn, runningNodes, Steps, section } from "../steps.js";
+import { THIS_MACHINE } from "../surroundings.js";
 import { importFromHosts } from "./hosts.js";
 import { holdersOf, type Place, placesIn } from "./plan.js";
 
 export const FORCED_RETURN = "crm --force setup to-keepalived";
 
-export async function returnToKeepalived({ session, line: comment }: Invocation): Promise<number> {
+export async function returnToKeepalived(
+  { session, line: comment }: Invocation,
+  surroundings = THIS_MACHINE,
+): Promise<number> {
   requireLiveCluster(session);
   const { force } = session.options;
   const state = await session.state();
@@ -81,13 +88,26 @@ export async function returnToKeepalived({ session, line: comment }: Invocation)
       question: "Do you want to go back to keepalived",
     },
   );
-  const steps = new Steps(session, send, comment);
-  await steps.runOrRollBack(
-    () => giveBack(steps, places, { mayInterrupt: force }),
-    () => resume(steps, hosts),
-    "the cluster is still in charge",
-    FORCED_RETURN,
-  );
+  const steps = new Steps(session, send, comment, surroundings);
+  let before: readonly Host[] = hosts;
+  await steps.transfer({
+    forward: async () => {
+      before = await withdraw(steps, places, { mayInterrupt: force });
+    },
+    backward: () => resume(steps, hosts),
+    finish: async () => {
+      await completeReturn(steps, before, places);
+      await reportHolders(steps, places).catch(({ message }: Error) =>
+        session.warn(`${message}; keepalived is in charge`),
+      );
+    },
+    unfinished: `the cluster has released the addresses; to complete the return to keepalived, run: ${FORCED_RETURN}`,
+    repair: FORCED_RETURN,
+  });
+  return ExitCode.ok;
+}
+
+async function reportHolders({ session }: Steps, places: readonly Place[]): Promise<void> {
   const now = await inspectHosts(session, await session.state());
   session.print(
     places.map(({ address, nics }) => {
@@ -95,11 +115,18 @@ export async function returnToKeepalived({ session, line: comment }: Invocation)
       return holders ? `keepalived has ${address} on ${holders}.` : `keepalived has not claimed ${address} yet.`;
     }),
   );
-  return ExitCode.ok;
 }
 
-/** `places` are keepalived's addresses. With `mayInterrupt`, it goes on even if no node serves them in the meantime. */
-export async function giveBack(steps: Steps, places: readonly Place[], { mayInterrupt }: { mayInterrupt: boolean }) {
+/** Rolls a takeover back. `places` are keepalived's addresses. */
+export async function giveBack(steps: Steps, places: readonly Place[]): Promise<void> {
+  await completeReturn(steps, await withdraw(steps, places, { mayInterrupt: true }), places);
+}
+
+/**
+ * Stops the resources, and returns the hosts as they were before. With `mayInterrupt`, it goes on even if no node serves
+ * the addresses in the meantime.
+ */
+async function withdraw(steps: Steps, places: readonly Place[], { mayInterrupt }: { mayInterrupt: boolean }) {
   const { session } = steps;
   const attempt = (step: Promise<unknown>) =>
     step.catch((error: Error) => {
@@ -135,17 +162,36 @@ export async function giveBack(steps: Steps, places: readonly Place[], { mayInte
   await steps.waitFor(haveStopped(units, hosts));
   // The cluster may have announced an address after keepalived did.
   if (isRetired(last))
-    await steps.changeHosts(nodesOf(receivers), "announce", places.map(({ address }) => address).join(" "));
+    await attempt(steps.changeHosts(nodesOf(receivers), "announce", places.map(({ address }) => address).join(" ")));
   await steps.settle(haveStopped(ids, hosts));
-  await releaseFiles(steps, resources);
-  await steps.configure((current) => withoutTakeover(current));
+  return hosts;
+}
+
+/** Follows `withdraw`. The resources are banned from all hosts, so keepalived can start even if they cannot be deleted. */
+async function completeReturn(steps: Steps, hosts: readonly Host[], places: readonly Place[]): Promise<void> {
+  await deleteResources(steps).finally(() => startKeepalived(steps, hosts, places));
+  for (const node of offlineNodes(await steps.session.state()))
+    steps.session.warn(`${node} is offline; if keepalived does not run there when it is back, run: ${FORCED_RETURN}`);
+}
+
+async function deleteResources(steps: Steps): Promise<void> {
+  await releaseFiles(steps);
+  await steps.configure(withoutTakeover);
   await steps.settle();
-  // The nodes that had the addresses go first, so that one with a failing check does not win the election.
+}
+
+/** The nodes that had the addresses go first, so that one with a failing check does not win the election. */
+async function startKeepalived(steps: Steps, hosts: readonly Host[], places: readonly Place[]): Promise<void> {
+  const { session } = steps;
   const held = places.filter((place) => holdersOf(hosts, place).length > 0);
   const holders = hosts.filter((host) => held.some((place) => holdersOf([host], place).length > 0));
   if (holders.some(isRetired)) session.info(`starting keepalived on ${nodesOf(holders).join(", ")}`);
-  await restoreAll(steps, holders);
-  await waitForClaim(steps, hosts, held).catch(({ message }: Error) => session.warn(message));
+  try {
+    await restoreAll(steps, holders);
+    await waitForClaim(steps, hosts, held);
+  } catch (error) {
+    session.warn(errorMessage(error));
+  }
   await restoreAll(steps, hosts);
 }
 
@@ -156,28 +202,40 @@ function haveStopped(ids: readonly string[], hosts: readonly Host[]) {
   };
 }
 
-/** Undoes an incomplete `giveBack`. `before` are the hosts as they were at its start. */
-async function resume(steps: Steps, before: readonly Host[]): Promise<void> {
-  const { revision } = await steps.session.state();
-  const resources = taggedResources(revision.configuration);
-  if (resources.length === 0) throw new Error("the resources have been deleted already");
+/** Undoes an incomplete `withdraw`, and describes the result. `before` are the hosts as they were at its start. */
+async function resume(steps: Steps, before: readonly Host[]): Promise<string> {
+  const state = await steps.session.state();
+  const offline = offlineNodes(state);
+  const resources = taggedResources(state.revision.configuration);
+  // An interrupted takeover may have added only the checks, or retired keepalived only on some nodes.
+  const hasServices = resources.flatMap(primitivesOf).some(({ agent }) => agent.type !== "check");
+  if (!hasServices || !before.filter(usesKeepalived).every(isRetired))
+    throw commandFailed("the cluster had not taken over completely, so it cannot resume");
   for (const program of HOST_PROGRAMS) {
-    const hosts = before.filter(({ programs }) => programs[program].retiredCommand);
+    const hosts = before.filter(({ node, programs }) => programs[program].retiredCommand && !offline.includes(node));
     await steps.changeHosts(nodesOf(hosts), "retire", program);
   }
   // keepalived may have left addresses behind, which only a probe finds.
   for (const { id } of resources.filter(({ kind }) => kind !== "clone"))
     await steps.request({ kind: "refresh", resource: id });
-  await steps.restrict();
+  // A node that was lost meanwhile may return with keepalived and the proxy running.
+  const lost = nodesOf(before).filter((node) => offline.includes(node));
+  await steps.restrict({ kind: "ban", resources: resources.map(({ id }) => id), nodes: lost });
   await steps.settle();
+  for (const node of lost)
+    steps.session.warn(
+      `${node} is offline, and stays banned because it may start keepalived; when it is back, run: ${FORCED_RETURN}`,
+    );
+  return "the cluster is still in charge";
 }
 
-/** The proxy starts first, because keepalived's checks look for it. */
+/** The proxy starts first, because keepalived's checks look for it. A failure on one node does not hold up the others. */
 async function restoreAll(steps: Steps, hosts: readonly Host[]): Promise<void> {
-  for (const program of HOST_PROGRAMS.toReversed()) {
-    const retired = hosts.filter(({ programs }) => programs[program].retiredCommand);
-    await steps.changeHosts(nodesOf(retired), "restore", program);
-  }
+  const restore = async ({ node, programs }: Host) => {
+    for (const program of HOST_PROGRAMS.toReversed())
+      if (programs[program].retiredCommand) await steps.changeHosts([node], "restore", program);
+  };
+  await completeAll(hosts.map(restore));
 }
 
 async function waitForClaim(steps: Steps, receivers: readonly Host[], places: readonly Place[]): Promise<void> {
@@ -190,9 +248,9 @@ async function waitForClaim(steps: Steps, receivers: readonly Host[], places: re
 }
 
 /** The files stay on the nodes. */
-async function releaseFiles(steps: Steps, resources: readonly Resource[]): Promise<void> {
-  const ids = idsIn(resources);
-  const { files } = (await steps.session.state()).revision;
+async function releaseFiles(steps: Steps): Promise<void> {
+  const { configuration, files } = (await steps.session.state()).revision;
+  const ids = idsIn(taggedResources(configuration));
   const paths = (files?.current ?? [])
     .filter((file) => file.resources.length > 0 || file.path === TAKEOVER_LVS_FILE)
     .filter((file) => file.resources.every((id) => ids.includes(id)))
@@ -217,7 +275,7 @@ export function splitHosts({ revision, status }: ClusterState, hosts: readonly H
 }
 
 function taggedResources({ tags, resources }: Configuration): Resource[] {
-  const members = tags?.find(({ id }) => id === TAG)?.members ?? [];
+  const members = tags?.find(({ id }) => id === KEEPALIVED_TAG)?.members ?? [];
   return resources.filter(({ id }) => members.includes(id));
 }
 
@@ -225,7 +283,7 @@ function taggedResources({ tags, resources }: Configuration): Resource[] {
 function withoutTakeover(current: Configuration): Configuration {
   const ids = idsIn(taggedResources(current));
   const alerts = (current.alerts ?? []).filter(({ attributes }) => ids.includes(attributes.service ?? ""));
-  return removeObjects(current, [TAG, ...ids, ...alerts.map(({ id }) => id)]).configuration;
+  return removeObjects(current, [KEEPALIVED_TAG, ...ids, ...alerts.map(({ id }) => id)]).configuration;
 }
 
 function isProxy(resource: Resource): boolean {

@@ -4,8 +4,11 @@ import { configurationPaths } from "../../../../agents/host-programs.js";
 import type { NodeName } from "../../../../core/model/names.js";
 import { formatProblem } from "../../../../formats/common/problem.js";
 import type { TextFile } from "../../../../formats/keepalived/statements.js";
-import type { ImportContext, ImportedCluster } from "../../../../formats/keepalived/translation.js";
-import { importKeepalived } from "../../../../formats/keepalived/translation.js";
+import {
+  type ImportContext,
+  type ImportedCluster,
+  importKeepalived,
+} from "../../../../formats/keepalived/translation.js";
 import { CommandError } from "../../../common/command-error.js";
 import { ExitCode } from "../../../common/exit-codes.js";
 import { ALERT_AGENTS } from "../../../common/installation.js";

@@ -1,25 +1,37 @@
 /** Decides what a takeover from keepalived adds to the configuration, and refuses what it cannot take over safely. */
+
 import { DEFAULT_CONFIGURATIONS, optionValues } from "../../../../agents/host-programs.js";
-import type { Clone, Configuration, Primitive, Resource } from "../../../../core/cib/configuration.js";
-import { primitivesOf } from "../../../../core/cib/configuration.js";
+import {
+  type Clone,
+  type Configuration,
+  type Primitive,
+  primitivesOf,
+  type Resource,
+} from "../../../../core/cib/configuration.js";
+import { mapChildren } from "../../../../core/cib/editing/map-resources.js";
 import { removeObjects } from "../../../../core/cib/editing/removal.js";
 import { effectiveValues, possibleValues } from "../../../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../../../core/cib/options/changes.js";
+import { KEEPALIVED_TAG } from "../../../../core/cib/setup-owner.js";
+import { addressesOf, withSetupOwner } from "../../../../core/cib/setups.js";
 import { canonicalAddress } from "../../../../core/model/ip-address.js";
 import type { NodeName } from "../../../../core/model/names.js";
 import { INFINITY } from "../../../../core/model/score.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
-import type { HostProxy, ProgramReport } from "../../../../core/protocol/host-tasks.js";
-import { HOST_PROGRAMS, HOST_PROXIES } from "../../../../core/protocol/host-tasks.js";
+import {
+  HOST_PROGRAMS,
+  HOST_PROXIES,
+  type HostProxy,
+  type ProgramReport,
+} from "../../../../core/protocol/host-tasks.js";
 import type { ImportedCluster } from "../../../../formats/keepalived/translation.js";
-import { addressesOf } from "../../../../formats/setups/configuration.js";
-import { buildProxy, setupDescription } from "../../../../formats/setups/objects.js";
+import { buildProxy } from "../../../../formats/setups/objects.js";
 import { DEFAULT_NAMES } from "../../../../formats/setups/options.js";
 import { usageError } from "../../../common/command-error.js";
 import { objectIds } from "../../../operations/object-names.js";
 import type { Session } from "../../../operations/session.js";
 import { type Host, offlineNodes, refusal } from "../hosts.js";
-import { addressesIn, TAG } from "../steps.js";
+import { addressesIn } from "../steps.js";
 import { importFromHosts } from "./hosts.js";
 
 export interface Takeover {
@@ -173,13 +185,13 @@ function buildTakeover(
   const served = imported.units.flatMap(({ id, usesProxy }) => (usesProxy ? id : []));
   const others = all.filter((host) => !hosts.includes(host)).map(({ node }) => node);
   const [path] = program ? proxyPaths(hosts, program) : [];
-  const owner = { kind: "load-balancer", name: DEFAULT_NAMES["load-balancer"], existing: [] } as const;
+  const owner = { kind: "load-balancer", name: DEFAULT_NAMES["load-balancer"] } as const;
   const config = program && path !== DEFAULT_CONFIGURATIONS[program] ? path : undefined;
   const proxy = program && buildProxy(owner, { proxy: program, config }, served);
   const resources = [
     ...(proxy ? [proxy.clone] : []),
     ...configuration.resources.map((each) =>
-      withSetupDescription(isUnit(each) ? adaptUnit(each) : each, served.includes(each.id)),
+      markAsSetup(isUnit(each) ? adaptUnit(each) : each, served.includes(each.id)),
     ),
   ];
   const additions = {
@@ -190,7 +202,7 @@ function buildTakeover(
       ...configuration.constraints,
       ...(proxy ? [...proxy.constraints, ...others.map((node) => ban(proxy.clone.id, node))] : []),
     ],
-    tags: [{ id: TAG, members: resources.map(({ id }) => id) }],
+    tags: [{ id: KEEPALIVED_TAG, members: resources.map(({ id }) => id) }],
   };
   const takeover = { hosts, imported, additions, units: resources.filter(isUnit) };
   if (!proxy) return takeover;
@@ -219,12 +231,12 @@ function adaptUnit(unit: Resource): Resource {
 }
 
 /** Marks a resource that the import has named like one of a set-up, so that `crm setup` can change and remove it. */
-function withSetupDescription<R extends Resource>(resource: R, usesProxy: boolean): R {
-  const description = setupDescription(usesProxy ? "load-balancer" : "address");
-  const pattern = usesProxy ? /^lb-vip6?$/ : /^.+-vip6?$|^address-check\d*(-clone)?$/;
-  if (resource.kind === "group" || !pattern.test(resource.id)) return resource;
-  const child = resource.kind === "clone" && { child: withSetupDescription(resource.child, usesProxy) };
-  return { ...resource, description, ...child };
+function markAsSetup(resource: Resource, usesProxy: boolean): Resource {
+  const pattern = usesProxy ? /^lb(?=-vip6?$)/ : /^.+(?=-vip6?$)|^address(?=-check\d*(-clone)?$)/;
+  const name = pattern.exec(resource.id)?.[0];
+  if (resource.kind === "group" || name === undefined) return resource;
+  const owner = { kind: usesProxy ? "load-balancer" : "address", name } as const;
+  return mapChildren(withSetupOwner(resource, owner), (child) => withSetupOwner(child, owner));
 }
 
 /** A keepalived outside the cluster would claim the addresses as soon as the others are silent. */

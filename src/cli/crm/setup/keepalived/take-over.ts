@@ -1,5 +1,5 @@
 /** `crm setup from-keepalived`. See docs/internals/takeover.md for the order of the steps. */
-import { setTimeout as delay } from "node:timers/promises";
+
 import { DEFAULT_CONFIGURATIONS } from "../../../../agents/host-programs.js";
 import { primitivesOf, type Resource } from "../../../../core/cib/configuration.js";
 import { effectiveValues, optionsOf } from "../../../../core/cib/options/attribute-sets.js";
@@ -31,6 +31,7 @@ import {
 } from "../hosts.js";
 import { describeMode } from "../mode.js";
 import { addressesIn, idsIn, isHealthy, requireNoFailedStart, runningNodes, Steps, section } from "../steps.js";
+import { THIS_MACHINE } from "../surroundings.js";
 import { FORCED_RETURN, giveBack } from "./give-back.js";
 import { findDuplicates } from "./hosts.js";
 import { holdersOf, type ProxyTakeover, placesIn, planTakeover, type Takeover, withTakeover } from "./plan.js";
@@ -38,7 +39,7 @@ import { holdersOf, type ProxyTakeover, placesIn, planTakeover, type Takeover, w
 /** By then a backup has claimed the addresses of a silent master, with the default `advert_int` (RFC 5798, section 6.1). */
 const ELECTION_MS: Millis = 4000;
 
-export async function takeOver(call: Invocation): Promise<number> {
+export async function takeOver(call: Invocation, surroundings = THIS_MACHINE): Promise<number> {
   const { session, options, line: comment } = call;
   requireLiveCluster(session);
   const state = await session.state();
@@ -74,24 +75,27 @@ export async function takeOver(call: Invocation): Promise<number> {
       question: "Do you want to take over from keepalived",
     },
   );
-  const steps = new Steps(session, send, comment);
+  const steps = new Steps(session, send, comment, surroundings);
   const { files } = takeover.imported;
-  await steps.runOrRollBack(
-    async () => {
+  await steps.transfer({
+    forward: async () => {
       // keepalived's unit still runs, and is no competitor.
       await distributeImportedFiles(call, files, { conf: TAKEOVER_LVS_FILE, unit: "none" });
       await takeOverAddresses(steps, takeover);
       await registerImportedFiles(call, files);
-      const earliestEnd = performance.now() + ELECTION_MS;
+      const earliestEnd = surroundings.now() + ELECTION_MS;
       if (takeover.proxy) await takeOverProxy(steps, takeover, takeover.proxy);
-      await delay(Math.max(0, earliestEnd - performance.now()));
+      await surroundings.sleep(Math.max(0, earliestEnd - surroundings.now()));
       await requireComplete(steps, takeover);
     },
-    () => giveBack(steps, placesIn(takeover.units), { mayInterrupt: true }),
-    "the takeover was rolled back, and keepalived is in charge",
-    FORCED_RETURN,
-  );
-  reportResult(session, await session.state(), takeover, mode.advice);
+    backward: async () => {
+      await giveBack(steps, placesIn(takeover.units));
+      return "the takeover was rolled back, and keepalived is in charge";
+    },
+    finish: async () => reportResult(session, await session.state(), takeover, mode.advice),
+    unfinished: "the takeover is complete, and the cluster is in charge",
+    repair: FORCED_RETURN,
+  });
   return ExitCode.ok;
 }
 
@@ -124,7 +128,7 @@ async function checkHosts(session: Session, state: ClusterState, takeover: Takeo
     CRM_meta_proposed: "true",
     CRM_meta_replaces: proxy?.program ?? "",
     CRM_meta_addresses: addressesIn(units.filter(({ id }) => proxy?.served.includes(id))).join(" "),
-    unit: "none",
+    CRM_meta_takeover: "true",
   };
   const checks = proposedChecks(state, { ...state, revision: { ...state.revision, configuration } }, Date.now());
   await runHostChecks(session, state, (node) =>

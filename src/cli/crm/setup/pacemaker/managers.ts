@@ -4,7 +4,9 @@
  * Never: both manage the resources. One leaves maintenance mode only while the other is in it, or is retired.
  * Never: Pacemaker stops outside maintenance mode, because it would stop its resources.
  */
+
 import type { Configuration } from "../../../../core/cib/configuration.js";
+import { clusterProperty } from "../../../../core/cib/options/registry.js";
 import { type ClusterStatus, NEW_NODE_STATUS } from "../../../../core/cib/status.js";
 import { ticketAttributes } from "../../../../core/cib/tickets.js";
 import { NOWHERE } from "../../../../core/impact/forecast.js";
@@ -14,28 +16,36 @@ import {
   type PlacementChange,
   withMaintenance,
 } from "../../../../core/impact/imported-placement.js";
-import { errorMessage } from "../../../../core/model/invariant.js";
+import { errorMessage, unlessThrown } from "../../../../core/model/invariant.js";
 import { formatScore } from "../../../../core/model/score.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import { PACEMAKER_PROGRAMS } from "../../../../core/protocol/host-tasks.js";
 import { readCib } from "../../../../formats/cib-xml/reader.js";
 import { commandFailed } from "../../../common/command-error.js";
 import { documentState } from "../../../operations/backends/file-state.js";
-import { isPacemakerInstalled, runPacemakerTool } from "../../../operations/pacemaker.js";
 import type { Session } from "../../../operations/session.js";
 import { describeLocation, placementOf } from "../../configure/import-placement.js";
 import { type Host, inspectHosts, offlineNodes, refusal, requireLiveCluster } from "../hosts.js";
 import type { Steps } from "../steps.js";
+import type { PacemakerTools } from "../surroundings.js";
 
 export const RETURN_COMMAND = "crm setup to-pacemaker";
 
+export type Manager = "Pacemaker" | "Quorate";
+
+/** The commands that end maintenance mode. With its path, Pacemaker's tool is not mistaken for Quorate's. */
+export const RESUME_COMMANDS: Readonly<Record<Manager, string>> = {
+  Pacemaker: "/usr/sbin/crm_attribute --name=maintenance-mode --delete",
+  Quorate: "crm maintenance off",
+};
+
 /** Throws CommandError unless all nodes are online, because an absent one would be fenced by the new manager. */
-export async function inspectCluster(session: Session) {
+export async function inspectCluster(session: Session, pacemaker: PacemakerTools) {
   requireLiveCluster(session);
   const state = await session.state();
   const [offline] = offlineNodes(state);
   if (offline) throw refusal(`${offline} is offline: run \`crm cluster start\` on it`);
-  if (!isPacemakerInstalled()) throw refusal("Pacemaker's tools are not installed on this node");
+  if (!pacemaker.isInstalled()) throw refusal("Pacemaker's tools are not installed on this node");
   return { state, hosts: await inspectHosts(session, state) };
 }
 
@@ -44,21 +54,22 @@ export function isRetired({ programs }: Host): boolean {
 }
 
 /** Throws CommandError if Pacemaker does not answer. */
-export function queryPacemaker(): { readonly xml: string; readonly state: ClusterState } {
-  const xml = runPacemakerTool(["cibadmin", "--query"]);
+export function queryPacemaker(pacemaker: PacemakerTools): { readonly xml: string; readonly state: ClusterState } {
+  const xml = pacemaker.run(["cibadmin", "--query"]);
   return { xml, state: documentState(readCib(xml, "")) };
 }
 
-export function waitForPacemaker(): void {
-  runPacemakerTool(["crm_resource", "--wait", "--timeout=60s"]);
+export function waitForPacemaker(pacemaker: PacemakerTools): void {
+  pacemaker.run(["crm_resource", "--wait", "--timeout=60s"]);
 }
 
 /** A manager that has resumed may stay busy for long. That is no failure, since a rollback would interrupt its work. */
-export function setPacemakerMaintenance({ session }: Steps, isOn: boolean): void {
+export function setPacemakerMaintenance({ session, surroundings }: Steps, isOn: boolean): void {
+  const { pacemaker } = surroundings;
   const change = isOn ? "--update=true" : "--delete";
-  runPacemakerTool(["crm_attribute", "--type=crm_config", "--name=maintenance-mode", change]);
+  pacemaker.run(["crm_attribute", "--type=crm_config", "--name=maintenance-mode", change]);
   try {
-    waitForPacemaker();
+    waitForPacemaker(pacemaker);
   } catch (error) {
     if (isOn) throw error;
     session.warn(errorMessage(error));
@@ -81,9 +92,33 @@ export function requirePlainMaintenance({ properties }: Configuration): void {
     throw refusal("a rule decides about maintenance-mode, so Pacemaker might stop the resources: remove that setting");
 }
 
+export function isInMaintenance({ revision }: ClusterState): boolean {
+  return clusterProperty(revision.configuration, "maintenance-mode");
+}
+
+/** Throws CommandError if Pacemaker manages the resources. One that has not started, or has stopped, does not answer. */
+export function requirePausedPacemaker(pacemaker: PacemakerTools): void {
+  const state = unlessThrown(() => queryPacemaker(pacemaker).state);
+  if (state && !isInMaintenance(state)) throw commandFailed("something has ended Pacemaker's maintenance mode");
+}
+
+/** Retires Pacemaker on the nodes that are online, and lets Quorate manage the resources. */
+export async function fallBackToQuorate(steps: Steps, staysInMaintenance: boolean): Promise<void> {
+  const { session, surroundings } = steps;
+  requirePausedPacemaker(surroundings.pacemaker);
+  const state = await session.state();
+  for (const node of offlineNodes(state))
+    session.warn(`${node} is offline: stop and disable pacemaker and corosync on that node`);
+  try {
+    await retirePacemaker(steps, await inspectHosts(session, state));
+  } finally {
+    // Pacemaker is in maintenance mode, so Quorate can resume even if it does not stop.
+    await setQuorateMaintenance(steps, staysInMaintenance);
+  }
+}
+
 /** corosync stays on every node until Pacemaker has left all of them, so that no node seems lost. */
-export async function retirePacemaker(steps: Steps): Promise<void> {
-  const hosts = await inspectHosts(steps.session, await steps.session.state());
+export async function retirePacemaker(steps: Steps, hosts: readonly Host[]): Promise<void> {
   for (const program of PACEMAKER_PROGRAMS) {
     const nodes = hosts.flatMap(({ node, programs }) => (programs[program].restoreCommand ? node : []));
     await steps.changeHosts(nodes, "retire", program);
@@ -117,13 +152,13 @@ export async function releaseResources(steps: Steps, configuration: Configuratio
     await loadStatus(steps, { nodes: {} });
     await steps.configure(() => configuration);
   } catch (error) {
-    const remedy = "When all nodes are online and idle, run `quorate configure erase` and `quorate resource refresh`";
-    steps.session.warn(`Quorate stays in maintenance mode: ${errorMessage(error)}. ${remedy}, and only then end it`);
+    const remedy = `Do not end its maintenance mode. When all nodes are online, run: ${RETURN_COMMAND}`;
+    steps.session.warn(`Quorate may not have forgotten the resources: ${errorMessage(error)}. ${remedy}`);
   }
 }
 
 /** Describes the first resource that no longer runs on a node, or in a role, that it had `before`. */
-export function findDisplaced(before: ClusterState, after: ClusterState, manager: string): string | undefined {
+export function findDisplaced(before: ClusterState, after: ClusterState, manager: Manager): string | undefined {
   const placement = placementOf(after);
   for (const [id, was] of placementOf(before)) {
     const is = placement.get(id) ?? NOWHERE;
@@ -133,7 +168,7 @@ export function findDisplaced(before: ClusterState, after: ClusterState, manager
   return undefined;
 }
 
-export function describeInterruptions(manager: string, changes: readonly PlacementChange[]): string {
+export function describeInterruptions(manager: Manager, changes: readonly PlacementChange[]): string {
   const list = changes.map(({ operation, resource, node }) => `${operation} ${resource} on ${node}`).join(", ");
   return `${manager} would ${list}: repair that, or accept it with --allow-moves`;
 }
@@ -143,9 +178,14 @@ export function formatPin(pin: KeptPlacement["pins"][number]): string {
   return `location ${pin.id} ${pin.resource}${pin.role ? ` role=${pin.role}` : ""} ${formatScore(pin.score)}: ${pin.node}`;
 }
 
-export function describeResult(manager: string, state: ClusterState, isInMaintenance: boolean): string[] {
+/** Continues a clause that names the manager. */
+export function describeMaintenance(manager: Manager, isOn: boolean): string {
+  return isOn ? `, and is still in maintenance mode (to end it, run: ${RESUME_COMMANDS[manager]})` : "";
+}
+
+export function describeResult(manager: Manager, state: ClusterState): string[] {
   return [
-    `${manager} has the resources${isInMaintenance ? ", and is still in maintenance mode" : ""}:`,
+    `${manager} has the resources${describeMaintenance(manager, isInMaintenance(state))}:`,
     ...[...placementOf(state)].map(([id, location]) => `  ${id} is ${describeLocation(location)}`),
   ];
 }

@@ -1,18 +1,20 @@
 /** Reads the cluster that Pacemaker runs, and refuses what Quorate cannot take over safely. */
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+
+import { readPacemakerSecret } from "../../../../agents/pacemaker-secrets.js";
 import type { Configuration } from "../../../../core/cib/configuration.js";
 import { effectiveValues } from "../../../../core/cib/options/attribute-sets.js";
 import { changeUnconditionalSets } from "../../../../core/cib/options/changes.js";
 import { quorumValues } from "../../../../core/cib/options/quorum-options.js";
+import { clusterProperty } from "../../../../core/cib/options/registry.js";
 import type { SecretValues } from "../../../../core/cib/revision.js";
 import { secretParameters } from "../../../../core/cib/secret-values.js";
 import { forecastTakeover, keepPlacement } from "../../../../core/impact/imported-placement.js";
 import { formatDuration } from "../../../../core/model/duration.js";
+import { errorMessage } from "../../../../core/model/invariant.js";
 import { sortedKeys } from "../../../../core/model/names.js";
 import { mapValues } from "../../../../core/model/records.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
-import { type HostReport, PACEMAKER_SECRETS } from "../../../../core/protocol/host-tasks.js";
+import type { HostReport } from "../../../../core/protocol/host-tasks.js";
 import { formatProblem } from "../../../../formats/common/problem.js";
 import type { TextFile } from "../../../../formats/keepalived/statements.js";
 import { parseQuorateYaml } from "../../../../formats/node-config/quorate-yaml.js";
@@ -22,6 +24,7 @@ import { readCorosyncConf } from "../../configure/import.js";
 import { previewTakeover, savedCluster } from "../../configure/import-placement.js";
 import { readConfiguration } from "../../configure/reader.js";
 import { type Host, offlineNodes, query, refusal } from "../hosts.js";
+import type { PacemakerTools } from "../surroundings.js";
 import {
   describeInterruptions,
   formatPin,
@@ -30,6 +33,9 @@ import {
   RETURN_COMMAND,
   requirePlainMaintenance,
 } from "./managers.js";
+
+const PUBLIC_STATUS =
+  "unlike Pacemaker, Quorate shows its status to all local users, unless the group haclient-ro exists";
 
 const OBSTACLES: Readonly<Record<HostReport["dependents"][number], string>> = {
   sbd:
@@ -41,10 +47,23 @@ const OBSTACLES: Readonly<Record<HostReport["dependents"][number], string>> = {
 };
 
 /** Prints what would differ. `original` is Pacemaker's cluster at this time. Throws CommandError if a takeover is not possible. */
-export async function planTakeover(session: Session, state: ClusterState, hosts: readonly Host[], mayMove: boolean) {
+export async function planTakeover(
+  session: Session,
+  pacemaker: PacemakerTools,
+  state: ClusterState,
+  hosts: readonly Host[],
+  mayMove: boolean,
+) {
   checkHosts(state, hosts);
-  const { xml, state: original } = queryPacemaker();
-  const readOptions = { file: "CIB", method: "replace", checkAgents: !session.options.force, isEdited: true } as const;
+  const { xml, state: original } = queryPacemaker(pacemaker);
+  const importPolicy = session.options.force ? "warn" : "refuse";
+  const readOptions = {
+    file: "CIB",
+    method: "replace",
+    checkAgents: !session.options.force,
+    isEdited: true,
+    importPolicy,
+  } as const;
   const { configuration: imported, warnings } = await readConfiguration(xml, state, readOptions);
   const [theirs, ours] = [original, state].map(({ membership }) => sortedKeys(membership.nodes).join(", "));
   if (theirs !== ours)
@@ -52,6 +71,7 @@ export async function planTakeover(session: Session, state: ClusterState, hosts:
   const [offline] = offlineNodes(original);
   if (offline) throw refusal(`${offline} is offline under Pacemaker: wait until it has joined`);
   requirePlainMaintenance(imported);
+  if (!clusterProperty(imported, "enable-acl")) session.info(PUBLIC_STATUS);
   const adapted = await adaptToCorosync(session, state, hosts, imported);
   for (const warning of [...warnings, pairWarning(state, adapted)]) if (warning) session.warn(warning);
 
@@ -126,9 +146,11 @@ function inCluster(live: ClusterState, { revision: { configuration }, status }: 
 function readSecrets(configuration: Configuration): SecretValues {
   const secrets: Record<string, Record<string, string>> = {};
   for (const { owner, name } of secretParameters(configuration)) {
-    const path = join(PACEMAKER_SECRETS, owner, name);
-    if (!existsSync(path)) throw refusal(`the secret ${path} is missing: run \`cibsecret sync\` on a node that has it`);
-    secrets[owner] = { ...secrets[owner], [name]: readFileSync(path, "utf8").trimEnd() };
+    try {
+      secrets[owner] = { ...secrets[owner], [name]: readPacemakerSecret(owner, name) };
+    } catch (error) {
+      throw refusal(errorMessage(error));
+    }
   }
   return secrets;
 }

@@ -16,7 +16,8 @@ function content(text: string, password: string, current: readonly ManagedFile[]
 }
 
 test("a restore names the resources, secrets and files that it overwrites, without their values", () => {
-  const [same, added] = [file("/same", "1"), "primitive added ocf:quorate:Dummy"];
+  const same = file("/same", "1");
+  const added = "primitive added ocf:quorate:Dummy";
   const current = content(added, "new-password", [same, file("/pem", "2"), file("/key", "3", 0o600), file("/y", "4")]);
   const restored = content("", "old-password", [same, file("/pem", "5"), file("/key", "3"), file("/x", "6")]);
   const [resource = "", ...rest] = describeOverwrite(current, restored);

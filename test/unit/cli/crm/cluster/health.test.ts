@@ -1,14 +1,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkHealth, type LocalHealth } from "../../../../../src/cli/crm/cluster/health.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
+import { INFINITY } from "../../../../../src/core/model/score.js";
 import type { ClusterState } from "../../../../../src/core/protocol/client-api.js";
-import { clusterState } from "../../../status/cluster-states.js";
+import { checkHealth as monitor } from "../../../../../src/status/health.js";
+import { buildStatusModel } from "../../../../../src/status/model.js";
+import { CONFIGURATION, clusterState } from "../../../status/cluster-states.js";
 
 const HEALTHY: LocalHealth = { config: undefined, keyProblem: "", freeBytes: 1e9, clockSynchronized: true };
 
 function problems(change: Partial<ClusterState>, local: Partial<LocalHealth> = {}): readonly string[] {
   const findings = checkHealth({ ...clusterState(), ...change }, { ...HEALTHY, ...local });
-  return findings.flatMap(({ subject, problems: all }) => all.map((problem) => `${subject}: ${problem}`));
+  return findings.flatMap(({ subject, problems: all, notes = [] }) =>
+    [...all, ...notes].map((problem) => `${subject}: ${problem}`),
+  );
 }
 
 test("a healthy cluster passes, and untested fencing is reported", () => {
@@ -36,6 +42,30 @@ test("clock, version, link, key and disk problems are reported with remedies", (
   assert.ok(found.some((line) => line.startsWith("disk: only 5 MB free")));
 });
 
+test("it fails exactly when crm_mon -s does", () => {
+  const maintenance = { ...CONFIGURATION, properties: optionsOf({ "maintenance-mode": "true" }) };
+  const ban = {
+    kind: "location",
+    id: "cli-ban-g-web-on-lb3",
+    resource: "g-web",
+    node: "lb3",
+    score: -INFINITY,
+  } as const;
+  for (const [state, fails] of [
+    [clusterState({ state: { peers: [{ node: "lb2", version: "0.2.0", clockAheadMs: 0 }] } }), false],
+    [clusterState({ configuration: maintenance }), true],
+    [clusterState({ configuration: { ...CONFIGURATION, constraints: [ban] } }), true],
+    [clusterState({ status: { schedulerError: "broken" } }), true],
+  ] as const) {
+    const checks = checkHealth(state, { ...HEALTHY, clockSynchronized: false });
+    assert.equal(
+      checks.some((check) => check.problems.length > 0),
+      fails,
+    );
+    assert.equal(monitor(buildStatusModel(state, Date.now())).exitCode > 0, fails);
+  }
+});
+
 test("a node's problem with etcd is reported", () => {
   assert.deepEqual(problems({ etcd: { checked: true, problems: [] } }), []);
   const etcd = { checked: true, problems: [{ node: "lb2", message: "authentication failed" }] };
@@ -46,7 +76,7 @@ test("a bundled Node.js must be of the supported line, and before its end of lif
   const check = (version: string, endOfLife: string) =>
     checkHealth(clusterState(), { ...HEALTHY, runtime: { version, supported: { major: 24, endOfLife } } })
       .find(({ subject }) => subject === "runtime")
-      ?.problems.join();
+      ?.notes?.join();
   assert.equal(check("24.16.0", "9999-12-31"), "");
   assert.match(check("20.20.2", "9999-12-31") ?? "", /development build with the unsupported Node\.js 20\.20\.2/);
   assert.match(check("24.16.0", "2001-04-30") ?? "", /no security updates since 2001-04-30/);

@@ -22,6 +22,13 @@ test("every level and command has help or is reported as unsupported", async () 
   for (const level of Object.keys(SUPPORTED_LEVELS)) assert.match(overview, new RegExp(`^ {2}${level} +\\w`, "m"));
 });
 
+test("the help teaches one command of each group of twins", async () => {
+  const top = (await formatHelp([])).join("\n");
+  assert.doesNotMatch(top, /^ {2}explain/m);
+  assert.match(top, /For compatibility: explain \(use `crm why`\)/);
+  assert.doesNotMatch((await formatHelp(["configure"])).join("\n"), /^ {2}(plan|simulate|ptest) \[/m);
+});
+
 test("help for an unsupported command suggests an alternative", async () => {
   for (const words of [
     ["cluster", "geo_init"],

@@ -24,3 +24,8 @@ test("additional name patterns are masked, and invalid patterns are rejected", (
   assert.equal(mask("username=a token=b tokens=c"), "username=****** token=****** tokens=c");
   assert.throws(() => secretMask(["(a+)+$"]), /invalid name pattern/);
 });
+
+test("a hostile log does not hang the mask", () => {
+  const text = "passw".repeat(200_000);
+  assert.equal(secretMask([])(`${text} passwd=a`), `${text} passwd=******`);
+});

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
-  clearHistoryRequest,
+  clearHistoryRequests,
   conflictingChildren,
   metaAttributeRequest,
   parseBan,
@@ -123,19 +123,21 @@ test("a child's is-managed is compared as a boolean", () => {
 });
 
 test("cleanup and refresh accept an optional resource and node", () => {
-  assert.deepEqual(clearHistoryRequest("cleanup", [], STATE), { kind: "cleanup" });
-  assert.deepEqual(clearHistoryRequest("cleanup", ["force"], STATE), { kind: "cleanup" });
-  assert.deepEqual(clearHistoryRequest("refresh", ["vip", "lb2", "force"], STATE), {
-    kind: "refresh",
-    resource: "vip",
-    node: "lb2",
-  });
+  assert.deepEqual(clearHistoryRequests("cleanup", [], STATE), [{ kind: "cleanup" }]);
+  assert.deepEqual(clearHistoryRequests("cleanup", ["force"], STATE), [{ kind: "cleanup" }]);
+  assert.deepEqual(clearHistoryRequests("refresh", ["vip", "lb2", "force"], STATE), [
+    {
+      kind: "refresh",
+      resource: "vip",
+      node: "lb2",
+    },
+  ]);
   assert.throws(
-    () => clearHistoryRequest("cleanup", ["vpi"], STATE),
+    () => clearHistoryRequests("cleanup", ["vpi"], STATE),
     /Resource 'vpi' not found \(did you mean "vip"\?\)/,
   );
   const orphaned = clusterState({ configuration: { ...CONFIGURATION, resources: [FENCE] } });
-  assert.deepEqual(clearHistoryRequest("cleanup", ["vip"], orphaned), { kind: "cleanup", resource: "vip" });
+  assert.deepEqual(clearHistoryRequests("cleanup", ["vip"], orphaned), [{ kind: "cleanup", resource: "vip" }]);
 });
 
 test("restart reports each start and stop of the resource once", () => {

@@ -22,7 +22,8 @@ function split(nodes: Readonly<Record<string, readonly [addresses: readonly stri
   return [last, ...receivers].map(({ node }) => node);
 }
 
-const [FIRST, SECOND] = [["198.18.0.1%eth0"], ["198.18.0.2%eth0"]];
+const FIRST = ["198.18.0.1%eth0"];
+const SECOND = ["198.18.0.2%eth0"];
 
 test("a node that fails a check which the holder passes receives no address", () => {
   assert.deepEqual(split({ a: [[], "failing"], b: [FIRST, "passing"], c: [[], "passing"] }), ["b", "c"]);

@@ -116,7 +116,8 @@ test("completes parameters and operations from the agent's metadata", async () =
   ];
   for (const [line, candidates] of cases) {
     const words = line.split(" ");
-    const [command = "", prefix = ""] = [words.shift(), words.pop()];
+    const command = words.shift() ?? "";
+    const prefix = words.pop() ?? "";
     const all = await configurationCandidates(command, words, prefix, NAMES);
     assert.equal([...new Set(all)].filter((each) => each.startsWith(prefix)).join(" "), candidates, line);
   }

@@ -160,6 +160,15 @@ describe("edits", () => {
     assert.match(editMessage({ kind: "clear-locations", resource: "web" }), /no migration constraints/);
   });
 
+  it("clear only the expired constraints if a time is given", () => {
+    const until = "2030-01-01T00:00:00Z";
+    const permanent = withEdit(addLocation("lb1"));
+    const both = withEdit({ kind: "add-location", resource: "web", node: "lb2", score: -INF, until }, permanent);
+    const clearAt = (expiredBy: number) => withEdit({ kind: "clear-locations", resource: "web", expiredBy }, both);
+    assert.deepEqual(clearAt(Date.parse(until) - 1), both);
+    assert.deepEqual(clearAt(Date.parse(until)), permanent);
+  });
+
   for (const [edit, expected] of [
     [
       { kind: "node-attribute", node: "lb4", set: {}, remove: [] },

@@ -61,6 +61,8 @@ function boundaryValues(kind: ValueKind): Record<string, unknown> {
   const refused = (...texts: string[]) => Object.fromEntries(["", ...texts].map((text) => [text, undefined]));
   const valueIf = (allowed: boolean | undefined, value: number) => (allowed ? value : undefined);
   switch (kind.kind) {
+    case "setup":
+      return { ...refused("dns", "address:", "proxy:dns"), "address:dns": "address:dns" };
     case "addresses":
       return { ...refused("router", "192.0.2.1/24", "224.0.0.1"), "192.0.2.1, fe80::1": "192.0.2.1, fe80::1" };
     case "boolean":

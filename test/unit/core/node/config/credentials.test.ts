@@ -11,7 +11,8 @@ import { type NodeState, stepNode } from "../../../../../src/core/node/node.js";
 import type { CredentialChange, Request } from "../../../../../src/core/protocol/client-api.js";
 
 const OLD_KEY = "a".repeat(64);
-const [TOKEN_ID, TOKEN_SECRET] = ["1".repeat(12), "5ec2e7".repeat(6).slice(0, 32)];
+const TOKEN_ID = "1".repeat(12);
+const TOKEN_SECRET = "5ec2e7".repeat(6).slice(0, 32);
 const INITIAL_NODES = ["a", "b", "c"];
 const ROTATE = commandRequest(["cluster", "rotate-key"]);
 
@@ -152,6 +153,7 @@ test("removing a node revokes the join tokens at once, and rotates the key when 
   const { world, rings, run, ask: send, createToken, join, assertRotated } = startCluster();
   createToken(2);
   join("d");
+  send(commandRequest(["cluster", "add", "d", "198.18.0.4"]));
   run(() => world.shutdown("c"));
   assert.match(send(commandRequest(["node", "delete", "d"])), /^done/);
   assert.match(join("d"), /expired or was revoked/);

@@ -9,6 +9,8 @@ import {
   runDueMonitors,
 } from "../../../../../src/core/node/executor/operations.js";
 import { beginStep, createNode } from "../../../../../src/core/node/node.js";
+import { updateProgress } from "../../../../../src/core/node/peers/writer.js";
+import { handleInput } from "../../../../../src/core/node/routing.js";
 import type { NodeState, StepContext } from "../../../../../src/core/node/subsystems.js";
 import type { OperationResult } from "../../../../../src/core/protocol/host-io.js";
 
@@ -83,4 +85,13 @@ test("a run that exceeds its interval does not overlap with the next, and missed
   assert.deepEqual([node.startTimes, node.due], [[500], Number.POSITIVE_INFINITY]);
   node.finishAt(35_000);
   assert.deepEqual([node.startTimes, node.due], [[500], 40_500]);
+});
+
+test("an extension restarts the clock of the resource's running operation, and no other", () => {
+  new NodeHarness().at(0, (context) => {
+    const runs = { 1: { queue: "web", timeoutMs: 20_000 }, 2: { queue: "db", timeoutMs: 20_000 } };
+    updateProgress(context, { runs, waitedMs: { 1: 19_000, 2: 19_000 } });
+    handleInput(context, { kind: "operation-extended", resource: "db" });
+    assert.deepEqual(context.state.peers.progress.waitedMs, { 1: 19_000, 2: 0 });
+  });
 });

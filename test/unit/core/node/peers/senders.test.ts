@@ -13,7 +13,8 @@ test("the DC accepts messages only from members, not from other nodes or earlier
   world.boot("a");
   world.boot("b");
   world.runFor(5000);
-  const [dc, member] = [world.machine("a").daemon, world.machine("b").daemon];
+  const dc = world.machine("a").daemon;
+  const member = world.machine("b").daemon;
   assert.ok(dc?.state.dc && member);
   const view = dc.state.dc.view.id;
   const messages: PeerMessage[] = [

@@ -26,7 +26,9 @@ import {
 
 const NODES = ["n1", "n2", "n3"];
 const properties = { "stonith-enabled": "false" };
-const [a, b, c] = [primitive("a"), primitive("b"), primitive("c")];
+const a = primitive("a");
+const b = primitive("b");
+const c = primitive("c");
 
 /** Each step as `stop a`, followed by the kind of its blocker if it has one. */
 function plannedSteps(before: Cluster, leases?: LeaseExpiry): string[] {

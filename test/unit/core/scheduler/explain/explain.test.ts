@@ -414,7 +414,7 @@ describe("why a resource is not on a given node", () => {
       node: "lb3",
       says: [
         "vip is not placed on lb3:",
-        "  vip failed on lb3 and is not retried there (fail count INFINITY) -> crm resource cleanup vip lb3",
+        "  vip failed on lb3 and is not retried there -> crm resource cleanup vip lb3",
       ],
     },
     {
@@ -530,7 +530,7 @@ describe("conflicts and trade-offs", () => {
       says: [
         "vip has failed on lb3 and will stop.",
         "  the start of vip failed on lb3 (error) -> crm resource cleanup vip lb3",
-        "  vip failed on lb3 and is not retried there (fail count INFINITY)",
+        "  vip failed on lb3 and is not retried there",
         "  constraint c-vip-db keeps vip with db, which runs on lb3",
         "  db is not moved for vip (critical=false or influence=false)",
       ],

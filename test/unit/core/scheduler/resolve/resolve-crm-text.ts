@@ -12,7 +12,8 @@ export function resolveCrmText(text: string, input: Partial<ScheduleInput> = {})
   const { configuration } = parsed;
   const nodeIds = { a: 1, b: 2 };
   const settings = resolve({ configuration, nodeIds, status: idleStatus([]), quorate: true, now: 0, ...input });
-  const [[a, b], [p]] = [settings.nodes, settings.primitives];
+  const [a, b] = settings.nodes;
+  const [p] = settings.primitives;
   assert.ok(a && b && p);
   return { ...settings, configuration, a, b, p };
 }

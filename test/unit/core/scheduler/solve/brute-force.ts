@@ -99,7 +99,8 @@ function createRanker({ variables, relations }: AnyProblem): (index: number, pro
   // The first half of the rounds finds the cycles, and the second half the depths.
   for (let round = 0; round < 2 * goals.size; round++) {
     for (const [from, to, step] of edges) {
-      const [dependent, primary] = [goals.get(from), goals.get(to)];
+      const dependent = goals.get(from);
+      const primary = goals.get(to);
       if (!dependent || !primary) continue;
       primary.priority = Math.max(primary.priority, dependent.priority);
       if (round < goals.size) for (const goal of primary.upstream) dependent.upstream.add(goal);

@@ -210,12 +210,10 @@ describe("hard instances", () => {
 
 describe("assumptions", () => {
   const problem = new ProblemBuilder(3);
-  const [a, b, c, d] = [
-    problem.primitive([10]),
-    problem.primitive([0, 0, BAN]),
-    problem.primitive(),
-    problem.primitive(),
-  ];
+  const a = problem.primitive([10]);
+  const b = problem.primitive([0, 0, BAN]);
+  const c = problem.primitive();
+  const d = problem.primitive();
   problem.colocate(b, a);
   problem.colocate(c, b);
   problem.colocate(c, d);

@@ -53,14 +53,14 @@ test("a pair misses its goal with a longer outage, unless no request failed", ()
   assert.equal(result({ outageMs: 110, failedRequests: 0 }), "met");
 });
 
-test("the cost of checks is the difference from a cluster without any", () => {
+test("the cost of checks is shown beside that of a cluster without any", () => {
   const report = formatCheckComparison([
     { contender: QUORATE_TEN_CHECKS.name, scenario: "idle", metrics: { holderCpu: 31 } },
     { contender: QUORATE_NO_CHECK.name, scenario: "idle", metrics: { holderCpu: 20 } },
     { contender: QUORATE_HTTP.name, scenario: "crash-between-checks", metrics: { outageMs: 500 } },
     { contender: KEEPALIVED_HTTP.name, scenario: "crash-between-checks", metrics: { outageMs: 1000 } },
   ]);
-  assert.match(report, /^\| CPU that ten .* \| 11 \| 10 \| \*\*missed\*\* \|$/m);
+  assert.match(report, /^\| Quorate, 10 HTTP checks \| 31 \|.*\n\| Quorate, no check \| 20 \|/m);
   assert.match(report, /^\| Outage with an HTTP check .* \| 0\.5 \| 0\.6 \| met \|$/m);
   assert.match(report, /^\| keepalived, curl \| 1000 \|/m);
 });

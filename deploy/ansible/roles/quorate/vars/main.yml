@@ -1,0 +1,13 @@
+---
+quorate_text: "{{ lookup('ansible.builtin.template', 'quorate.yaml.j2') }}"
+quorate_has_resources: "{{ quorate_setup | length > 0 or quorate_configuration | length > 0 }}"
+
+# What status.yml has found last. The status is empty if the daemon does not run.
+quorate_status: "{{ quorate_status_result.stdout | default('{}', true) | from_json }}"
+quorate_has_quorum: "{{ quorate_status.summary.quorate | default(false) }}"
+quorate_is_configured: "{{ quorate_status.summary.revision.time | default(none) is not none }}"
+quorate_offline_nodes: "{{ quorate_status.nodes | default([]) | rejectattr('online') | map(attribute='name') | list }}"
+
+# A restart does nothing for these keys of quorate.yaml. The node list counts only until the cluster has stored one.
+quorate_cluster_keys: "{{ ['cluster', 'port', 'setup', 'configuration'] + (['nodes', 'quorum'] if quorate_is_configured else []) }}"
+quorate_restart_marker: /run/quorate-ansible-restart

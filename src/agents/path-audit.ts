@@ -1,0 +1,48 @@
+/** Reports the files through which another user could become root. A change is refused for them, but nothing is stopped. */
+import { join, resolve } from "node:path";
+import type { PrivilegedPath } from "../core/cib/privileged-paths.js";
+import type { Millis } from "../core/model/duration.js";
+import { OcfRc } from "../core/model/ocf.js";
+import { PACKAGE_ROOT } from "./agent-files.js";
+import { describeUntrusted, examinePath } from "./trusted-path.js";
+
+/** The exit code with which a built-in agent refuses to try a proposed resource that has such a file. */
+export const EXPOSED_PATH_RC = OcfRc.invalidParameter;
+
+const WAIT_MS: Millis = 2000;
+
+/** The first entry that another user can change. Whoever can change Quorate's own files or its Node.js is root already. */
+export async function findExposure(path: string) {
+  if (resolve(path).startsWith(join(PACKAGE_ROOT, "/")) || path === process.execPath) return undefined;
+  return (await examinePath(path).catch(() => undefined))?.untrusted;
+}
+
+/** One message for each entry that needs a repair. */
+export async function describeExposures(paths: readonly PrivilegedPath[]): Promise<string[]> {
+  const messages = new Map<string, string>();
+  for (const { owner, path, userOption } of paths) {
+    const entry = await findExposure(path);
+    if (!entry || messages.has(entry.path)) continue;
+    const alternative = userOption ? ` (set \`${userOption}\` if it does not need root)` : "";
+    messages.set(
+      entry.path,
+      `${owner} gives root access to whoever can change ${path}${alternative}; ${describeUntrusted(entry)}`,
+    );
+  }
+  return [...messages.values()];
+}
+
+/** A file system that does not answer occupies only one thread, and the previous result stands meanwhile. */
+export class PathAudit {
+  private running: Promise<void> | undefined;
+  private messages: readonly string[] = [];
+
+  async run(paths: readonly PrivilegedPath[]): Promise<readonly string[]> {
+    this.running ??= describeExposures(paths).then((messages) => {
+      this.messages = messages;
+      this.running = undefined;
+    });
+    await Promise.race([this.running, new Promise((done) => setTimeout(done, WAIT_MS).unref())]);
+    return this.messages;
+  }
+}

@@ -1,0 +1,115 @@
+/**
+ * The rule for trusted paths: no other user can change what the path refers to (path_resolution(7)).
+ *
+ * The entries are examined from the root downwards. No other user can replace one that has passed, so the result stays
+ * true until root changes something. `resource-agents/lib/safe-file` applies the same rule in a process of its own.
+ */
+import { lstatSync, readlinkSync, type Stats, statSync } from "node:fs";
+import { lstat, readlink } from "node:fs/promises";
+import { join } from "node:path";
+import type { Name } from "../core/model/names.js";
+import { type PublicText, publicText } from "../core/model/public-text.js";
+import { ignoreCodes } from "../linux/errors.js";
+import { isRoot } from "../linux/programs.js";
+
+/** The group's permission always counts, because it also stands for the entries of an access control list. */
+export const WRITABLE_BY_OTHERS = 0o022;
+export const MAX_LINKS = 40;
+const STICKY = 0o1000;
+
+/** Root, the user of this process, or the owner of /, who is not uid 0 in a user namespace. */
+export function hasTrustedOwner({ uid }: Stats): boolean {
+  return isRoot(uid) || uid === statSync("/").uid;
+}
+
+/** Whether no other user can change the file or link, or add to the directory. */
+export function isTrusted(stats: Stats): boolean {
+  return hasTrustedOwner(stats) && (stats.isSymbolicLink() || (stats.mode & WRITABLE_BY_OTHERS) === 0);
+}
+
+/** Others can add entries to a directory such as /tmp, but cannot replace root's. */
+export function isSharedDirectory(stats: Stats): boolean {
+  return stats.isDirectory() && (stats.mode & STICKY) !== 0 && (stats.mode & WRITABLE_BY_OTHERS) !== 0;
+}
+
+/** Whether a trusted path may lead through the entry. */
+export function isProtected(stats: Stats): boolean {
+  return isTrusted(stats) || (hasTrustedOwner(stats) && isSharedDirectory(stats));
+}
+
+interface Entry {
+  readonly path: Name;
+  readonly stats: Stats;
+  /** The content of a symbolic link. */
+  readonly target: string | undefined;
+}
+
+interface ExaminedPath {
+  /** The directories, links and file that have passed, in order. They end before a missing entry. */
+  readonly entries: readonly Entry[];
+  /** The first entry that another user can change, or the directory in which that user can create a missing one. */
+  readonly untrusted?: Entry;
+}
+
+/** Yields each path to look up, and takes its entry, so that the caller decides whether the lookups block. */
+function* walk(path: string): Generator<string, ExaminedPath, Entry | undefined> {
+  const names = (path.startsWith("/") ? path : `${process.cwd()}/${path}`).split("/");
+  const entries: Entry[] = [];
+  let directory: Entry | undefined;
+  let links = 0;
+  for (let name = names.shift(); name !== undefined; name = names.shift()) {
+    const entry: Entry | undefined = yield join(directory?.path ?? "/", name);
+    if (!entry) break;
+    if (!isProtected(entry.stats) || links > MAX_LINKS) return { entries, untrusted: entry };
+    entries.push(entry);
+    if (entry.target !== undefined) {
+      links++;
+      names.unshift(...entry.target.split("/"));
+      if (entry.target.startsWith("/")) directory = undefined;
+    } else if (entry.stats.isDirectory()) directory = entry;
+    else return { entries };
+  }
+  return directory && !isTrusted(directory.stats) ? { entries, untrusted: directory } : { entries };
+}
+
+/** Rejects with the file system's errors, except for a missing entry. */
+export async function examinePath(path: string): Promise<ExaminedPath> {
+  const steps = walk(path);
+  let step = steps.next();
+  while (!step.done) {
+    const stats = await lstat(step.value).catch(ignoreCodes("ENOENT"));
+    const target = stats?.isSymbolicLink() ? await readlink(step.value) : undefined;
+    step = steps.next(stats && { path: step.value, stats, target });
+  }
+  return step.value;
+}
+
+export function examinePathSync(path: string): ExaminedPath {
+  const steps = walk(path);
+  let step = steps.next();
+  while (!step.done) {
+    const stats = lstatSync(step.value, { throwIfNoEntry: false });
+    const target = stats?.isSymbolicLink() ? readlinkSync(step.value) : undefined;
+    step = steps.next(stats && { path: step.value, stats, target });
+  }
+  return step.value;
+}
+
+/** The path of the `untrusted` entry, if there is one. */
+export function findUntrustedComponent(path: string): string | undefined {
+  return examinePathSync(path).untrusted?.path;
+}
+
+/** States the problem with an `untrusted` entry, and its cure. */
+export function describeUntrusted({ path, stats }: Entry): PublicText {
+  const problem = publicText`users other than root can write to ${path}`;
+  if (isSharedDirectory(stats)) return publicText`${problem}: use a directory that is not shared with other users`;
+  if (stats.isSymbolicLink()) return publicText`${problem}: check the link's target, then run: chown -h root ${path}`;
+  return publicText`${problem}: check its content, then run: chown root ${path} && chmod go-w ${path}`;
+}
+
+/** Rejects with `describeUntrusted`, or with the file system's error. */
+export async function requireTrustedPath(path: string): Promise<void> {
+  const { untrusted } = await examinePath(path);
+  if (untrusted) throw new Error(describeUntrusted(untrusted));
+}

@@ -1,0 +1,39 @@
+/** `crm alert test`: runs the alert agents on the nodes, as for a real event, and prints their results. */
+import type { AlertResult } from "../../core/alerts/failures.js";
+import { memberNames } from "../../core/membership/view.js";
+import { commandFailed, noSuchObject } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import { requireNode, unknownObject } from "../operations/object-names.js";
+import type { Commands, Invocation } from "./command.js";
+
+export const ALERT: Commands = {
+  test: {
+    arguments: "[id] [node]",
+    summary: "Send a test alert from each online node, and show the results.",
+    run: testCommand,
+  },
+};
+
+async function testCommand({ args: [id, nodeName], session }: Invocation): Promise<number> {
+  const state = await session.state();
+  const nodes = nodeName === undefined ? memberNames(state.view) : [requireNode(state, nodeName)];
+  if (nodes.length === 0) throw commandFailed("no node is online");
+  // The daemon is asked first: it refuses the users from whom the alerts are hidden.
+  const answers = await Promise.all(
+    nodes.map(async (node) => {
+      const answer = await session.request({ kind: "inspect-host", node, task: "test-alert", subject: id ?? "" });
+      return (JSON.parse(answer) as AlertResult[]).map((result) => ({ ...result, node }));
+    }),
+  );
+  const results = answers.flat();
+  const ids = (state.revision.configuration.alerts ?? []).map((alert) => alert.id);
+  if (id !== undefined && !ids.includes(id)) throw unknownObject(id, ids);
+  if (ids.length === 0) throw noSuchObject("the cluster has no alert: add one with `crm configure alert`");
+  if (results.length === 0) throw commandFailed(`nothing was sent, because ${id ?? "every alert"} has enabled=false`);
+  session.print(
+    results.map(({ node, alert, recipient, error }) => {
+      return `${node}: ${alert}${recipient && ` to ${recipient}`}: ${error === undefined ? "ok" : `FAILED: ${error}`}`;
+    }),
+  );
+  return results.every(({ error }) => error === undefined) ? ExitCode.ok : ExitCode.error;
+}

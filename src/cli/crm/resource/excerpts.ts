@@ -1,0 +1,83 @@
+/** Asks the nodes what the programs behind some findings have said (core/protocol/diagnosis.ts). */
+
+import { setTimeout as delay } from "node:timers/promises";
+import { WHOLE_NODE } from "../../../core/cib/readiness.js";
+import { at, groupBy } from "../../../core/model/collections.js";
+import type { Millis } from "../../../core/model/duration.js";
+import type { NodeName, ResourceId } from "../../../core/model/names.js";
+import type { Excerpt } from "../../../core/protocol/diagnosis.js";
+import { type Finding, listFindings, withoutTimesAndPids } from "../../../status/findings.js";
+import type { StatusModel } from "../../../status/model.js";
+import { CommandError } from "../../common/command-error.js";
+import { refusalExitCode } from "../../common/exit-codes.js";
+import type { Session } from "../../operations/session.js";
+
+const MAX_NODES_PER_RESOURCE = 3;
+const MAX_RESOURCES = 4;
+/** The node that has the problem may be the one that hangs. */
+const TIMEOUT_MS: Millis = 8000;
+const HIDDEN = "Only root can see the programs' own logs and all details: run this command with sudo.";
+
+type Answer =
+  | { readonly kind: "excerpts"; readonly node: NodeName; readonly excerpts: readonly Excerpt[] }
+  | { readonly kind: "unavailable"; readonly note: string };
+
+/** Nodes that say the same share one excerpt. */
+export async function excerptLines(
+  session: Session,
+  model: StatusModel,
+  findings: readonly Pick<Finding, "resource" | "nodes">[],
+): Promise<string[]> {
+  if (!session.isLive) return [];
+  const byResource = groupBy(
+    findings.filter(({ resource }) => resource !== WHOLE_NODE),
+    ({ resource }) => resource,
+  );
+  const answers = await Promise.all(
+    [...byResource].slice(0, MAX_RESOURCES).flatMap(([resource, own]) => {
+      const nodes = [...new Set(own.flatMap((finding) => finding.nodes))].slice(0, MAX_NODES_PER_RESOURCE);
+      return nodes.sort().map((node) => ask(session, node, taskSubject(model, resource, node)));
+    }),
+  );
+  const excerpts = answers.flatMap((answer) =>
+    answer.kind === "excerpts" ? answer.excerpts.map((excerpt) => ({ ...excerpt, node: answer.node })) : [],
+  );
+  const alike = groupBy(excerpts, ({ source, lines }) =>
+    [source, ...new Set(lines.map(withoutTimesAndPids))].sort().join("\n"),
+  );
+  const quoted = [...alike.values()].flatMap((group) => {
+    const { node, source, lines, command } = at(group, 0);
+    const others = [...new Set(group.map((each) => each.node))].filter((each) => each !== node);
+    return [
+      `On ${node}${others.length > 0 ? ` (likewise ${others.join(", ")})` : ""}, ${source}:`,
+      ...lines.map((line) => `  | ${line}`),
+      `  for more, run there: ${command}`,
+    ];
+  });
+  return [...quoted, ...new Set(answers.flatMap((answer) => (answer.kind === "unavailable" ? answer.note : [])))];
+}
+
+/** Adds the time of the newest failure on the node, unless the resource still has another problem there. */
+function taskSubject(model: StatusModel, resource: ResourceId, node: NodeName): string {
+  const findings = listFindings(model, [resource], node).filter((finding) => finding.resource === resource);
+  const time = findings.every(({ kind }) => kind === "failure") ? findings[0]?.time : undefined;
+  return time === undefined ? resource : `${resource} ${time}`;
+}
+
+async function ask(session: Session, node: NodeName, subject: string): Promise<Answer> {
+  const unavailable = (reason: string): Answer => ({
+    kind: "unavailable",
+    note: `The logs of ${node} cannot be read: ${reason}.`,
+  });
+  try {
+    const request = session.request({ kind: "inspect-host", node, task: "diagnose", subject });
+    const reply = await Promise.race([request, delay(TIMEOUT_MS, undefined, { ref: false })]);
+    if (reply === undefined) return unavailable("it does not answer");
+    return { kind: "excerpts", node, excerpts: JSON.parse(reply) };
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    return error.exitCode === refusalExitCode("not-permitted")
+      ? { kind: "unavailable", note: HIDDEN }
+      : unavailable(error.message);
+  }
+}

@@ -1,0 +1,229 @@
+/**
+ * The answer of `crm why`, in the order in which a person asks: does the service work, what broke, what did the
+ * program say, what does the cluster do next, and what should I do.
+ */
+
+import { listChecks } from "../../../core/cib/checks.js";
+import { addressesOf, setupOf } from "../../../core/cib/setups.js";
+import { isImpaired, type ServiceAssessment } from "../../../core/impact/assessment.js";
+import { formatRoundedDuration } from "../../../core/model/duration.js";
+import { type NodeName, primitiveId, type ResourceId } from "../../../core/model/names.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import {
+  explainChecks,
+  explainNode,
+  explainProtection,
+  explainState,
+  type Paragraph,
+} from "../../../core/scheduler/explain/explain.js";
+import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
+import { assessmentOf } from "../../../status/assessment.js";
+import { type Finding, listFindings } from "../../../status/findings.js";
+import { findProblems } from "../../../status/health.js";
+import { failureBans } from "../../../status/history.js";
+import { maintenanceNotes } from "../../../status/maintenance.js";
+import { buildStatusModel, type StatusModel } from "../../../status/model.js";
+import { buildOverview } from "../../../status/overview.js";
+import { explanationLines, missingVotesLines, scheduleCurrentState } from "../../operations/explanation.js";
+import { definitionOf, primitivesIn } from "../../operations/object-names.js";
+import type { Session } from "../../operations/session.js";
+import { excerptLines } from "./excerpts.js";
+import { type Observation, observeFromNetwork } from "./reachability.js";
+import { recentIncidentLines } from "./recent-incidents.js";
+
+const MAX_FINDINGS = 12;
+/** Bounds the time of `crm why` without a name, which asks the nodes about one service after another. */
+const MAX_SERVICES = 20;
+
+/** What the cluster state says about a resource. */
+interface Subject {
+  readonly resource: ResourceId;
+  readonly node: NodeName | undefined;
+  readonly services: readonly ServiceAssessment[];
+  /** The primitives and checks of the resource and its services. */
+  readonly ids: readonly ResourceId[];
+  readonly findings: readonly Finding[];
+}
+
+/** With `node`, covers only the problems of that node, and says why the resource is or is not there. */
+export async function whyLines(
+  session: Session,
+  state: ClusterState,
+  resource: ResourceId,
+  node?: NodeName,
+): Promise<string[]> {
+  const model = buildStatusModel(state, Date.now());
+  const subject = findSubject(model, resource, node);
+  const incidents = node ? [] : await recentIncidentLines(session, model.now, subject.ids);
+  const lines = await subjectLines(session, model, subject, await scheduleCurrentState(state));
+  return joinSections([[...lines, ...missingVotesLines(state)], incidents]);
+}
+
+/** Prints the cluster's problems, explains each service that has one, and tries the others through their addresses. */
+export async function explainAllServices(session: Session, state: ClusterState): Promise<void> {
+  const model = buildStatusModel(state, Date.now());
+  const subjects = listSubjects(model);
+  const broken = subjects.filter(hasProblem);
+  const impaired = broken.filter(({ services }) => services.some(isImpaired));
+  const ordered = [...new Set([...impaired, ...broken, ...subjects])];
+  session.print(
+    clusterLines(
+      model,
+      broken.flatMap(({ ids }) => ids),
+    ),
+  );
+  const incidents = await recentIncidentLines(session, model.now);
+  if (incidents.length > 0) session.print(["", ...incidents]);
+  const run = broken.length > 0 ? await scheduleCurrentState(state) : undefined;
+  for (const subject of ordered.slice(0, MAX_SERVICES))
+    session.print(["", ...(await subjectLines(session, model, subject, hasProblem(subject) ? run : undefined))]);
+  if (ordered.length > MAX_SERVICES)
+    session.print(["", `${ordered.length - MAX_SERVICES} more were not examined: run \`crm why NAME\`.`]);
+}
+
+/** One subject for each service, including the disabled ones, and for each other resource that has a finding. */
+function listSubjects(model: StatusModel): Subject[] {
+  const assessed = assessmentOf(model).map(({ id }) => findSubject(model, id));
+  const listed = buildOverview(model).services.map(({ resource }) => resource);
+  const covered = new Set(assessed.flatMap(({ ids }) => ids));
+  const others = model.view.settings.resources
+    .filter(({ id }) => !primitivesIn(model.state, id).every((primitive) => covered.has(primitive.id)))
+    .filter(({ id }) => !assessed.some(({ resource }) => resource === id))
+    .map(({ id }) => findSubject(model, id))
+    .filter(({ ids, findings }) =>
+      ids.some((id) => listed.includes(id) || findings.some(({ resource }) => resource === id)),
+    );
+  return [...assessed, ...others];
+}
+
+function findSubject(model: StatusModel, resource: ResourceId, node?: NodeName): Subject {
+  const { state } = model;
+  const own = [primitiveId(resource), ...primitivesIn(state, resource).map(({ id }) => id)];
+  const services = assessmentOf(model).filter(({ parts }) => parts.some(({ id }) => own.includes(id)));
+  const parts = [...own, ...services.flatMap((service) => service.parts.map(({ id }) => id))];
+  const checks = listChecks(state.revision.configuration).filter(({ dependents }) =>
+    dependents.some((dependent) => parts.includes(dependent.resource)),
+  );
+  const ids = [...parts, ...checks.map(({ id }) => id)];
+  return { resource, node, services, ids, findings: listFindings(model, ids, node) };
+}
+
+function hasProblem({ services, findings }: Subject): boolean {
+  return findings.length > 0 || services.length === 0 || services.some(isImpaired);
+}
+
+/** The problems of the `explained` resources need no advice here. */
+function clusterLines(model: StatusModel, explained: readonly ResourceId[]): string[] {
+  const lines = findProblems(model).flatMap(({ topic, subject, text, advice }) => {
+    const isCovered = subject?.kind === "resource" ? explained.includes(primitiveId(subject.id)) : explained.length > 0;
+    const isExplained = isCovered && (topic === "services" || topic === "checks");
+    return [`  * ${text}`, ...(advice && !isExplained ? [`      ${advice}`] : [])];
+  });
+  return lines.length > 0 ? ["The cluster reports:", ...lines] : ["The cluster's own monitors report no problem now."];
+}
+
+/** Without `run`, the placement is left out. */
+async function subjectLines(
+  session: Session,
+  model: StatusModel,
+  subject: Subject,
+  run: SchedulerRun | undefined,
+): Promise<string[]> {
+  const { state } = model;
+  const { node, services, ids, findings } = subject;
+  const observations = node || services.some(isImpaired) ? [] : await observeFromNetwork(session, state, ids);
+  const suspects = observations.flatMap((each) => (each.kind === "problem" && each.suspect) || []);
+  const observed = (kind: Observation["kind"]) => [
+    ...new Set(observations.flatMap((each) => (each.kind === kind ? each.text : []))),
+  ];
+  const problems = observed("problem").map((text) => `  * ${text}`);
+  const sections = [
+    [
+      ...services.flatMap((service) => serviceLines(state, service)),
+      ...(problems.length > 0 ? ["But a test from the network FAILS."] : []),
+      ...observed("note"),
+    ],
+    findings.length > 0 || !run ? maintenanceNotes(model, ids) : [],
+    findingLines(findings, model.now),
+    problems.length > 0 ? ["Seen from the network:", ...problems] : [],
+    await excerptLines(session, model, [...findings, ...suspects]),
+    run ? explanationLines(placement(run, subject)) : [],
+    adviceLines(model, findings),
+  ];
+  return joinSections(sections);
+}
+
+function joinSections(sections: readonly string[][]): string[] {
+  return sections.filter((lines) => lines.length > 0).flatMap((lines, index) => (index === 0 ? lines : ["", ...lines]));
+}
+
+function serviceLines(cluster: ClusterState, { id, state, nodes, cause, losses }: ServiceAssessment): string[] {
+  const definition = definitionOf(cluster, id);
+  const name = (definition && setupOf(definition)?.name) ?? id;
+  const addresses = primitivesIn(cluster, id).flatMap(addressesOf).join(", ");
+  const where = nodes.length > 0 ? ` on ${nodes.join(", ")}` : "";
+  return [
+    `${name}${addresses && ` (${addresses})`} is ${state}${where}${cause ? `: ${cause}` : ""}.`,
+    ...losses.flatMap((loss) =>
+      loss.outcome === "fails" ? `It would not survive losing ${loss.node}: ${loss.reason}.` : [],
+    ),
+  ];
+}
+
+function findingLines(findings: readonly Finding[], now: number): string[] {
+  if (findings.length === 0) return [];
+  const lines = findings.slice(0, MAX_FINDINGS).map(({ kind, text, time }) => {
+    if (time === undefined) return `  * ${text}`;
+    const age = formatRoundedDuration(Math.max(0, now - time));
+    return `  * ${text} (${kind === "failure" ? `${age} ago` : `for ${age}`})`;
+  });
+  const omitted = findings.length - lines.length;
+  return ["Problems:", ...lines, ...(omitted > 0 ? [`  * and ${omitted} more: run \`crm status full\``] : [])];
+}
+
+/** If something is broken, the findings have the checks' results, and the advice has the commands that follow a repair. */
+function placement(run: SchedulerRun, { resource, node, findings }: Subject): Paragraph[] {
+  if (node) return explainNode(run, resource, node);
+  const checks = findings.some(({ kind }) => kind === "check") ? [] : explainChecks(run, resource);
+  const hasAdvice = findings.some(({ kind }) => kind === "failure");
+  const said = new Set<string>();
+  const paragraphs = [...explainState(run, resource), ...checks].map(({ heading, points }) => {
+    const unsaid = points.filter(({ text }) => !said.has(text));
+    for (const { text } of points) said.add(text);
+    return { heading, points: unsaid.map((point) => (hasAdvice && point.needsRepair ? { text: point.text } : point)) };
+  });
+  return [...paragraphs, ...explainProtection(run, resource)];
+}
+
+function adviceLines(model: StatusModel, findings: readonly Finding[]): string[] {
+  // Waiting does not help a resource that has failed before.
+  const failed = findings.filter(({ kind }) => kind === "failure").map(({ resource }) => resource);
+  const causes = findings.filter(({ kind, resource }) => kind !== "pending" || !failed.includes(resource));
+  const steps = new Set(causes.map((finding) => `  * ${advise(model, finding)}`));
+  return steps.size > 0 ? ["What to do:", ...steps] : [];
+}
+
+function advise(model: StatusModel, { kind, resource, nodes }: Finding): string {
+  const where = nodes.join(", ");
+  switch (kind) {
+    case "failure":
+      return adviseOnFailure(model, resource);
+    case "check":
+      return `Repair what ${resource} tests on ${where}. The cluster notices that by itself; to test it now: crm resource check ${resource}`;
+    case "server":
+      return "Repair or enable the servers, or the network between the nodes and them. The proxy then uses them again.";
+    case "warning":
+    case "not-ready":
+      return `Correct the problem on ${where}. The cluster notices that by itself.`;
+    case "pending":
+      return `Wait for ${resource}. If it hangs, the cluster acts when the operation times out.`;
+  }
+}
+
+function adviseOnFailure(model: StatusModel, resource: ResourceId): string {
+  const bans = failureBans(model).filter((ban) => primitiveId(ban.resource) === resource);
+  if (bans.some(({ isConflict }) => isConflict))
+    return "Remove the address from the other host that answers for it. The cluster tries again by itself.";
+  const purpose = bans.length > 0 ? "try again at once" : "clear the failure";
+  return `Repair what made ${resource} fail. Then, to ${purpose}: crm resource cleanup ${resource}`;
+}

@@ -1,0 +1,52 @@
+/**
+ * Tracks which alerts do not work on a node.
+ *
+ * An agent also exits with 0 for an event that it ignores. A failure therefore ends only when the agent succeeds in a
+ * test, or for a topic for which it has failed.
+ */
+import type { AlertFailure } from "../cib/conditions.js";
+import type { Alert } from "../cib/configuration.js";
+import { getOwn } from "../model/records.js";
+import { type AlertRun, enabledRecipients, TEST_TOPIC } from "./alert-runs.js";
+
+const MAX_TOPICS = 32;
+
+export interface AlertResult extends Pick<AlertRun, "alert" | "recipient" | "topic"> {
+  /** One line of bounded length. Absent if the agent has succeeded. */
+  readonly error?: string;
+}
+
+interface FailingRecipient {
+  readonly recipient: string;
+  readonly reason: string;
+  readonly topics: readonly string[];
+}
+
+/** By the id of the alert. An alert has no entry until it has failed or been tested. */
+export type AlertHealth = Readonly<Record<string, readonly FailingRecipient[]>>;
+
+export function applyAlertResult(health: AlertHealth, { alert, recipient, topic, error }: AlertResult): AlertHealth {
+  const failing = getOwn(health, alert) ?? [];
+  const topics = failing.find((each) => each.recipient === recipient)?.topics ?? [];
+  const others = failing.filter((each) => each.recipient !== recipient);
+  if (error === undefined)
+    return topic === TEST_TOPIC || topics.includes(topic) ? { ...health, [alert]: others } : health;
+  const failure = { recipient, reason: error, topics: [...new Set([topic, ...topics])].slice(0, MAX_TOPICS) };
+  return { ...health, [alert]: [...others, failure] };
+}
+
+/** At most one failure for each enabled alert. What an earlier daemon has `stored` holds until `health` knows better. */
+export function currentAlertFailures(
+  alerts: readonly Alert[],
+  health: AlertHealth,
+  stored: readonly AlertFailure[],
+): AlertFailure[] {
+  return alerts.flatMap((alert) => {
+    const recipients = enabledRecipients(alert).map(({ recipient }) => recipient.value);
+    if (recipients.length === 0) return [];
+    const failing = getOwn(health, alert.id);
+    if (!failing) return stored.filter((each) => each.alert === alert.id);
+    const [first] = recipients.flatMap((value) => failing.filter(({ recipient }) => recipient === value));
+    return first ? { alert: alert.id, reason: first.reason } : [];
+  });
+}

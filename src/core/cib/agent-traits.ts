@@ -1,0 +1,147 @@
+/**
+ * What the cluster knows about particular resource agents, with one row for each. Code that treats a kind of agent
+ * specially asks this table, so that all of it agrees on which agents are of that kind.
+ *
+ * Never: an agent of another provider gets a lease or a weaker `requires` because it has the name of one of ours.
+ */
+import { memoize } from "../model/records.js";
+import { type AgentName, formatAgent } from "./configuration.js";
+
+interface AgentTraits {
+  /**
+   * - `address`: manages nothing but IP addresses.
+   * - `proxy`: a proxy or web server. It provides no file, device or interface to other resources.
+   * - `observer`: only reports on its own node.
+   * - `notifier`: only tells a script about other resources.
+   * - `application`: may do anything.
+   */
+  readonly role: "address" | "proxy" | "observer" | "notifier" | "application";
+  /** The parameter that holds the addresses. */
+  readonly addressParameter?: string;
+  /**
+   * The default of `requires`; without one, the resource needs fencing. `lease` also means that the kernel stops the
+   * resource when its lease ends.
+   */
+  readonly requires?: "lease" | "quorum";
+  /** The resource gets a recurring monitor if it has none. */
+  readonly hasDefaultMonitor?: true;
+  /** The agent keeps serving clients through a migration, so `allow-migrate` is true by default. */
+  readonly supportsHandover?: true;
+  /**
+   * The agent announces its address to routers, for which several nodes may answer at once. Such an address stays on the
+   * source of a migration until the stop, and an anonymous clone holds it on many nodes.
+   */
+  readonly isRouted?: true;
+  /**
+   * Its part in a drain (docs/internals/handover.md). `holds`: the old holder of the address keeps its connections for
+   * `drain_timeout`. `waits`: the stop waits for those connections.
+   */
+  readonly drain?: "holds" | "waits";
+  /**
+   * A reload adds and removes single addresses. The metadata does not call `ip` reloadable, because the agent must be told
+   * the previous value, which Pacemaker would not do.
+   */
+  readonly reloadsAddresses?: true;
+  /** The agent watches one process that lives exactly as long as the resource, so its exit needs no monitor to confirm it. */
+  readonly watchesMainProcess?: true;
+  /** The agent reports each backend server. `controlled`: `crm backend` can change them too. */
+  readonly servers?: "reported" | "controlled";
+  /** A unit or init script cannot validate its configuration. Our agent of this type can, at the default path. */
+  readonly validatedBy?: string;
+}
+
+const APPLICATION: AgentTraits = { role: "application" };
+const OBSERVER: AgentTraits = { role: "observer" };
+const PROXY: AgentTraits = { role: "proxy" };
+const ADDRESS: AgentTraits = { role: "address", addressParameter: "ip" };
+const OWN_PROXY: AgentTraits = { ...PROXY, requires: "quorum", hasDefaultMonitor: true };
+const OWN_HTTP_PROXY: AgentTraits = { ...OWN_PROXY, supportsHandover: true, drain: "waits" };
+const OWN_ADDRESS: AgentTraits = { ...ADDRESS, requires: "lease", hasDefaultMonitor: true, supportsHandover: true };
+
+/**
+ * By class, provider and type. `*` is any other provider, because sites keep patched copies of agents under their own.
+ * `service` includes `systemd` and `lsb`.
+ */
+export const AGENT_TRAITS: ReadonlyMap<string, AgentTraits> = new Map<string, AgentTraits>([
+  ["ocf:quorate:vip", { ...OWN_ADDRESS, drain: "holds", reloadsAddresses: true }],
+  ["ocf:quorate:routed-vip", { ...OWN_ADDRESS, isRouted: true }],
+  ["ocf:quorate:haproxy", { ...OWN_HTTP_PROXY, watchesMainProcess: true, servers: "controlled" }],
+  ["ocf:quorate:httpd", { ...OWN_HTTP_PROXY, watchesMainProcess: true }],
+  // nginx replaces its main process during an upgrade of its binary.
+  ["ocf:quorate:nginx", OWN_HTTP_PROXY],
+  ["ocf:quorate:lvs", { ...OWN_PROXY, watchesMainProcess: true, servers: "reported" }],
+  ["ocf:quorate:check", { ...OBSERVER, requires: "quorum" }],
+  ["ocf:quorate:ping", { ...OBSERVER, requires: "quorum" }],
+  ["ocf:quorate:notify", { role: "notifier", requires: "quorum" }],
+  ["ocf:quorate:process", APPLICATION],
+
+  ["ocf:*:IPaddr", ADDRESS],
+  ["ocf:*:IPaddr2", ADDRESS],
+  ["ocf:*:IPv6addr", { ...ADDRESS, addressParameter: "ipv6addr" }],
+  ["ocf:*:vip", ADDRESS],
+  ["ocf:*:apache", PROXY],
+  ["ocf:*:haproxy", PROXY],
+  ["ocf:*:nginx", PROXY],
+  ["ocf:*:attribute", OBSERVER],
+  ["ocf:*:ClusterMon", OBSERVER],
+  ["ocf:*:ethmonitor", OBSERVER],
+  ["ocf:*:HealthCPU", OBSERVER],
+  ["ocf:*:HealthIOWait", OBSERVER],
+  ["ocf:*:HealthSMART", OBSERVER],
+  ["ocf:*:ifspeed", OBSERVER],
+  ["ocf:*:ping", OBSERVER],
+  ["ocf:*:pingd", OBSERVER],
+  ["ocf:*:SysInfo", OBSERVER],
+
+  ["service:apache2", { ...PROXY, validatedBy: "httpd" }],
+  ["service:haproxy", { ...PROXY, validatedBy: "haproxy" }],
+  ["service:httpd", { ...PROXY, validatedBy: "httpd" }],
+  ["service:nginx", { ...PROXY, validatedBy: "nginx" }],
+]);
+
+/** An agent without a row is an application. */
+export const traitsOf = memoize((agent: AgentName): AgentTraits => findRow(agent) ?? APPLICATION);
+
+function findRow(agent: AgentName): AgentTraits | undefined {
+  if (agent.class === "stonith") return undefined;
+  if (agent.class === "ocf") return AGENT_TRAITS.get(formatAgent(agent)) ?? AGENT_TRAITS.get(`ocf:*:${agent.type}`);
+  return AGENT_TRAITS.get(`service:${agent.type.replace(/\.service$/, "")}`);
+}
+
+export function isAddressAgent(agent: AgentName): boolean {
+  return traitsOf(agent).role === "address";
+}
+
+export function isRoutedAddress(agent: AgentName): boolean {
+  return traitsOf(agent).isRouted === true;
+}
+
+/** Only these agents can have `requires=lease`. */
+export function implementsLease(agent: AgentName): boolean {
+  return traitsOf(agent).requires === "lease";
+}
+
+/** The full names of the agents that implement a lease. */
+export function leaseAgents(): string[] {
+  return [...AGENT_TRAITS].filter(([, traits]) => traits.requires === "lease").map(([name]) => name);
+}
+
+/** Whether the agent serves the cluster and not its clients. */
+export function isHelperAgent(agent: AgentName): boolean {
+  const { role } = traitsOf(agent);
+  return role === "observer" || role === "notifier";
+}
+
+/** Whether the agent is a helper that is known to hold nothing that fencing would protect. */
+export function isStateless(agent: AgentName): boolean {
+  return isHelperAgent(agent) && traitsOf(agent).requires === "quorum";
+}
+
+export function waitsForDrain(agent: AgentName): boolean {
+  return traitsOf(agent).drain === "waits";
+}
+
+/** The class `service` means a systemd unit on each node that has no init script of that name. */
+export function mayBeUnit(agent: AgentName): boolean {
+  return agent.class === "systemd" || agent.class === "service";
+}

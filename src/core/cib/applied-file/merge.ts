@@ -1,0 +1,66 @@
+/**
+ * The three-way merge of `crm configure apply`: the previous file, the new file and the cluster.
+ *
+ * What the new file declares takes its value from there. What only the previous file declared is deleted. Everything
+ * else stays, unless it refers to something that is deleted.
+ *
+ * Never: applying the same file again changes the result.
+ */
+import { getOwn } from "../../model/records.js";
+import { allResources, type Configuration, type NodeConfig } from "../configuration.js";
+import { rewriteReferences } from "../editing/references.js";
+import { withoutEmptyLists } from "../editing/removal.js";
+import { withoutOperatingState } from "../operating-state.js";
+import type { AppliedFile } from "../revision.js";
+import { type DeclaredFile, type ListSection, levelKey } from "./declarations.js";
+import { mergeList, mergeOptions, type Ownership } from "./merge-options.js";
+import { mergeResources } from "./merge-resources.js";
+
+/** The result has only the file's operating state; `keepOperatingState` adds the cluster's. The caller validates it. */
+export function mergeFile(cluster: Configuration, applied: AppliedFile | undefined, file: DeclaredFile): Configuration {
+  const ownership = { previous: new Set(applied?.declared), defaults: new Set(file.defaults) };
+  const wanted = file.configuration;
+  const stateless = withoutOperatingState(cluster);
+  const mergeObjects = <T extends { readonly id: string }>(
+    section: ListSection,
+    declared: readonly T[] = [],
+    existing: readonly T[] = [],
+  ) => mergeList(ownership, declared, existing, ({ id }) => `${section}/${id}`);
+
+  const resources = mergeResources(ownership, wanted, stateless);
+  const deleted = referableIds(cluster);
+  const tags = mergeObjects("tags", wanted.tags, cluster.tags);
+  for (const id of referableIds({ ...wanted, resources, tags })) deleted.delete(id);
+  const current = rewriteReferences(stateless, (id) => (deleted.has(id) ? undefined : id));
+  return withoutEmptyLists({
+    ...wanted,
+    properties: mergeOptions(ownership, "properties", wanted.properties, current.properties),
+    rscDefaults: mergeOptions(ownership, "rscDefaults", wanted.rscDefaults, current.rscDefaults),
+    opDefaults: mergeOptions(ownership, "opDefaults", wanted.opDefaults, current.opDefaults),
+    nodes: mergeNodes(ownership, wanted.nodes, current.nodes),
+    resources,
+    constraints: mergeObjects("constraints", wanted.constraints, current.constraints),
+    fencingTopology: mergeList(ownership, wanted.fencingTopology, current.fencingTopology, levelKey),
+    templates: mergeObjects("templates", wanted.templates, current.templates),
+    tags: mergeObjects("tags", wanted.tags, current.tags),
+    alerts: mergeObjects("alerts", wanted.alerts, current.alerts),
+    aclRoles: mergeObjects("aclRoles", wanted.aclRoles, current.aclRoles),
+    aclTargets: mergeObjects("aclTargets", wanted.aclTargets, current.aclTargets),
+  });
+}
+
+function referableIds(configuration: Configuration): Set<string> {
+  return new Set([...allResources(configuration), ...(configuration.tags ?? [])].map(({ id }) => id));
+}
+
+function mergeNodes(ownership: Ownership, wanted: Configuration["nodes"], current: Configuration["nodes"]) {
+  const nodes: Record<string, NodeConfig> = { ...wanted };
+  for (const [name, old] of Object.entries(current)) {
+    const node = getOwn(wanted, name);
+    const attributes = mergeOptions(ownership, `nodes/${name}/attributes`, node?.attributes, old.attributes);
+    const utilization = mergeOptions(ownership, `nodes/${name}/utilization`, node?.utilization, old.utilization);
+    if (attributes.length + utilization.length > 0)
+      nodes[name] = { ...node, attributes, ...(utilization.length > 0 && { utilization }) };
+  }
+  return nodes;
+}

@@ -1,0 +1,71 @@
+/** The files of a configuration whose author can act as root: root's programs, servers' configurations and alert agents. */
+import { getOwn, memoize } from "../model/records.js";
+import { programsOf } from "../model/shell-programs.js";
+import { type ConfiguredCheck, listChecks } from "./checks.js";
+import { type Configuration, type Primitive, primitivesOf } from "./configuration.js";
+import { primitiveValues } from "./options/attribute-sets.js";
+
+export interface PrivilegedPath {
+  /** The id of the resource or alert. */
+  readonly owner: string;
+  /** Absolute. */
+  readonly path: string;
+  /** The option with which another user would run it. */
+  readonly userOption?: string;
+}
+
+/** The defaults of the servers' parameter `conf`. */
+const SERVER_FILES: Readonly<Record<string, readonly string[]>> = {
+  haproxy: ["/etc/haproxy/haproxy.cfg"],
+  nginx: ["/etc/nginx/nginx.conf"],
+  httpd: ["/etc/apache2/apache2.conf", "/etc/httpd/conf/httpd.conf"],
+  lvs: ["/etc/keepalived/lvs.conf"],
+};
+
+/** Omits secrets, values that depend on a rule, and notify scripts, whose agent refuses an untrusted path itself. */
+export const listPrivilegedPaths = memoize((configuration: Configuration): readonly PrivilegedPath[] =>
+  [
+    ...listChecks(configuration).flatMap(pathsOfCheck),
+    ...configuration.resources.flatMap(primitivesOf).flatMap((each) => pathsOfAgent(each, configuration)),
+    // Alert agents run as hacluster, who may change the whole configuration.
+    ...(configuration.alerts ?? []).map(({ id, path }) => ({ owner: id, path })),
+  ].filter(({ path }) => path.startsWith("/")),
+);
+
+/** The programs and scripts that a check runs as root. */
+export function pathsOfCheck({
+  id,
+  owner,
+  params,
+}: Pick<ConfiguredCheck, "id" | "owner" | "params">): PrivilegedPath[] {
+  if (!mayBeRoot(params.user)) return [];
+  const command = params.command || /^command:(.*)/s.exec(params.target ?? "")?.[1];
+  const userOption = owner === "resource" ? "check-user" : "user";
+  return programsOf(command ?? "").map((path) => ({ owner: id, path, userOption }));
+}
+
+function pathsOfAgent(primitive: Primitive, configuration: Configuration): PrivilegedPath[] {
+  const { id: owner, agent } = primitive;
+  if (agent.provider !== "quorate") return [];
+  const {
+    conf,
+    binary = "",
+    pidfile = "",
+    command = "",
+    check = "",
+    directory,
+    user,
+  } = primitiveValues(primitive, configuration).params;
+  const defaults = getOwn(SERVER_FILES, agent.type);
+  // A server writes its pid file as root, and follows links.
+  if (defaults) return [...(conf ? [conf] : defaults), binary, pidfile].map((path) => ({ owner, path }));
+  if (agent.type !== "process" || !mayBeRoot(user)) return [];
+  return [command, check]
+    .flatMap((each) => programsOf(each, directory))
+    .map((path) => ({ owner, path, userOption: "user" }));
+}
+
+/** `users` are alternatives of the form USER[:GROUP], separated by spaces. */
+function mayBeRoot(users: string | undefined): boolean {
+  return !users || users.split(" ").some((user) => /^(root|0)(:|$)/.test(user));
+}

@@ -1,0 +1,12 @@
+/** Tells from the state of a joining node whether its join is complete. */
+
+import { isEmptyVersion } from "../cib/history.js";
+import { memberNames } from "../membership/view.js";
+import type { ClusterState } from "../protocol/client-api.js";
+import { votersOf } from "../quorum/quorum.js";
+
+/** A node is also a member of a view of its own, so only a revision of the cluster can confirm the join. */
+export function hasJoined({ self, view, quorate, revision, membership, isJoining }: ClusterState): boolean {
+  const isFinal = !isEmptyVersion(revision.version) && !revision.previousMembership && !isJoining;
+  return isFinal && quorate && memberNames(view).length > 1 && votersOf(membership).includes(self);
+}

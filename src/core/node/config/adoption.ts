@@ -1,0 +1,65 @@
+/**
+ * A node without a configuration uses the node list that its cluster announces, instead of the one in quorate.yaml. It
+ * then joins like any node that has lost its disk.
+ *
+ * Never: a node that has heard a configured cluster with its name and key starts a second one.
+ * Scenarios: test/scenario/first-configuration
+ */
+
+import { isEmptyVersion } from "../../cib/history.js";
+import type { MembershipConfig } from "../../cib/membership-config.js";
+import { compareVersions } from "../../cib/revision.js";
+import { memberNames } from "../../membership/view.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import { type NodeName, sortedKeys } from "../../model/names.js";
+import type { Announcement } from "../../protocol/announcement.js";
+import type { NodeInput } from "../../protocol/host-io.js";
+import { haveSameQuorums } from "../../quorum/quorum.js";
+import { hasConfiguration } from "../context/queries.js";
+import { answerAnnouncement } from "../peers/announcements.js";
+import { foundCluster, recordFoundCluster } from "../peers/discovery.js";
+import { markStorageEmpty } from "../replication/state-recovery.js";
+import { clearReplica } from "../replication/status-replica.js";
+import { useMembershipConfig } from "./reconfiguration.js";
+import type { NodeState, StepContext } from "./state.js";
+
+export function handleAnnouncement(context: StepContext, input: Extract<NodeInput, { kind: "announcement" }>): void {
+  const { announcement, link, address, retiredKey } = input;
+  if (announcement.from === context.self) return;
+  if (retiredKey === undefined && isNewsOfCluster(context.state, announcement)) recogniseCluster(context, announcement);
+  answerAnnouncement(context, { node: announcement.from, link, address }, input);
+}
+
+/** The newest revision wins, because the sender may itself be out of date. */
+function isNewsOfCluster(state: NodeState, { revision, content }: Announcement): boolean {
+  if (hasConfiguration(state) || isEmptyVersion(revision)) return false;
+  const known = foundCluster(state);
+  if (content.kind === "rejection" && content.node !== state.settings.self) return !known;
+  return !known || compareVersions(revision, known.revision) > 0;
+}
+
+function recogniseCluster(context: StepContext, { from, revision, content }: Announcement): void {
+  const acceptsNode = content.kind === "node-list" && Object.hasOwn(content.membership.nodes, context.self);
+  recordFoundCluster(context, { revision, acceptsNode });
+  if (acceptsNode && !deepEqual(content.membership, context.state.membershipConfig) && !isJoining(context.state))
+    adoptNodeList(context, from, content.membership);
+}
+
+/** A view with a configured node brings the whole revision. */
+function isJoining({ membership: { view, attempt, acting }, peers }: NodeState): boolean {
+  const members = memberNames("view" in attempt ? attempt.view : acting ? view : undefined);
+  return members.some((node) => peers.peerInfo[node]?.isConfigured);
+}
+
+function adoptNodeList(context: StepContext, from: NodeName, membership: MembershipConfig): void {
+  const nodes = sortedKeys(membership.nodes);
+  const text = `${from} belongs to an existing cluster: using its node list (${nodes.join(" ")}) instead of quorate.yaml`;
+  context.trace("info", "node.cluster-found", { from, nodes }, text);
+  // Whatever this node has concluded from a quorum of the file's nodes is void.
+  if (!haveSameQuorums(context.state.membershipConfig, membership)) markStorageEmpty(context);
+  context.driveMembership({ kind: "start-over" });
+  clearReplica(context);
+  context.setInitialMembership(membership);
+  useMembershipConfig(context, membership);
+  context.driveMembership({ kind: "nodes", nodeIds: context.state.nodeIds });
+}

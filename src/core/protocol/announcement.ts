@@ -1,0 +1,45 @@
+/**
+ * The datagrams of nodes that disagree about the node list. Heartbeats and messages pass only between nodes that list each
+ * other, whereas an announcement needs nothing but the cluster's name and key. See docs/internals/joining.md.
+ */
+
+import type { ClusterKey } from "../cib/credentials.js";
+import type { MembershipConfig } from "../cib/membership-config.js";
+import type { RevisionVersion } from "../cib/revision.js";
+import type { NodeName } from "../model/names.js";
+
+/**
+ * Why one node does not accept another:
+ * - `not-listed`: the other node was removed, or has not been added.
+ * - `retired-key`: the other node is listed, but a rotation has replaced its key.
+ * - `outdated-list`: the other node has a history that the rejecting node lacks, and in which both are listed.
+ */
+export const REJECTION_REASONS = ["not-listed", "retired-key", "outdated-list"] as const;
+
+export type RejectionReason = (typeof REJECTION_REASONS)[number];
+
+export interface Announcement {
+  readonly from: NodeName;
+  /** The newest revision of the sender. */
+  readonly revision: RevisionVersion;
+  readonly content:
+    | { readonly kind: "node-list"; readonly membership: MembershipConfig }
+    /** The sender does not accept `node`. Never answered. */
+    | { readonly kind: "rejection"; readonly node: NodeName; readonly reason: RejectionReason };
+}
+
+/** Where an announcement goes to or has come from. The port is the cluster's. */
+export interface Endpoint {
+  readonly node: NodeName;
+  readonly link: number;
+  readonly address: string;
+}
+
+export interface SealedAnnouncement {
+  readonly announcement: Announcement;
+  /** Present if the datagram is sealed with this former key of the cluster. Its holders are not trusted. */
+  readonly retiredKey?: ClusterKey | undefined;
+}
+
+/** How long a node without a configuration listens for its cluster before it uses quorate.yaml. Covers an ARP retry. */
+export const LISTEN_MS = 1500;

@@ -1,0 +1,40 @@
+/** Reads and rewrites quorate.yaml and the key. Whoever can change either can run commands as root on every node. */
+import { readFile, realpath } from "node:fs/promises";
+import { dirname } from "node:path";
+import { examinePath, requireTrustedPath } from "../../agents/trusted-path.js";
+import type { Configuration } from "../../core/cib/configuration.js";
+import { containsPassword } from "../../core/cib/secret-values.js";
+import type { Name } from "../../core/model/names.js";
+import { type PublicText, publicText } from "../../core/model/public-text.js";
+
+/** Empty if the file is missing, unreadable or untrusted. */
+export function readIfTrusted(path: string): Promise<string> {
+  return requireTrustedPath(path)
+    .then(() => readFile(path, "utf8"))
+    .catch(() => "");
+}
+
+/** The file behind any links. Rejects if another user could redirect a write to it, or to a temporary file beside it. */
+export async function resolveForWriting(path: string): Promise<string> {
+  await requireTrustedPath(path);
+  const target = await realpath(path).catch(() => path);
+  await requireTrustedPath(dirname(target));
+  return target;
+}
+
+/** Completes "quorate.yaml ...", if other users can read a password in it. Root's group does not count. */
+export async function describeExposedPassword(
+  path: Name,
+  configuration: Configuration | undefined,
+): Promise<PublicText | undefined> {
+  if (!containsPassword(configuration)) return undefined;
+  const { entries } = await examinePath(path);
+  const isReadable = entries.every(({ stats }) => {
+    const others = stats.gid === process.getegid?.() ? 0o007 : 0o077;
+    const needed = stats.isDirectory() ? 0o111 : 0o444;
+    return (stats.mode & others & needed) !== 0;
+  });
+  return isReadable
+    ? publicText`has a password that other users can read; run \`chmod 600 ${path}\`, and change the password`
+    : undefined;
+}

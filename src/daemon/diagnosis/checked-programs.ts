@@ -1,0 +1,147 @@
+/**
+ * Finds the program behind a health check. The cluster does not manage it, and once it has died nothing connects its
+ * port with its unit. The unit is therefore recorded while the check passes, in a file that survives a reboot.
+ */
+
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { findLocalListeners } from "../../agents/builtin/checks/listeners.js";
+import { readProcess } from "../../agents/builtin/processes.js";
+import { isSystemdRunning } from "../../agents/systemd/unit-name.js";
+import type { CheckResult } from "../../core/cib/check-results.js";
+import { type CheckTarget, checkedPort } from "../../core/cib/check-settings.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { ResourceId } from "../../core/model/names.js";
+import type { Excerpt } from "../../core/protocol/diagnosis.js";
+import { listTcpSockets } from "../../linux/netlink/tcp-sockets.js";
+import { findSocketOwner, socketsOf, unitOf } from "../../linux/programs.js";
+import { readUnitProperties } from "./unit-properties.js";
+import { listFailedUnits, unitExcerpts } from "./units.js";
+
+/** The search for a listener's process must not compete with the move that follows a new result. */
+const RECORD_DELAY_MS: Millis = 2000;
+const MAX_LISTENERS_PER_USER = 256;
+
+interface LocalPort {
+  readonly host: string;
+  readonly port: number;
+  readonly protocol: "tcp" | "udp";
+  readonly listener:
+    | { readonly addresses: readonly string[]; readonly uid: number; readonly pid: number | undefined }
+    | undefined;
+}
+
+export class CheckedPrograms {
+  private readonly targets = new Map<ResourceId, CheckTarget>();
+  private readonly timers = new Map<ResourceId, NodeJS.Timeout>();
+
+  /** Only root can write to `directory`. */
+  constructor(private readonly directory: string) {}
+
+  setTarget(resource: ResourceId, target: CheckTarget | undefined): void {
+    if (target) this.targets.set(resource, target);
+    else this.targets.delete(resource);
+  }
+
+  handleResult(resource: ResourceId, { state }: CheckResult): void {
+    clearTimeout(this.timers.get(resource));
+    this.timers.delete(resource);
+    const target = this.targets.get(resource);
+    if (state !== "passing" || !target || !isSystemdRunning()) return;
+    // Without the record, a diagnosis only lacks the journal.
+    const record = () => this.recordUnit(target).catch(() => undefined);
+    this.timers.set(resource, setTimeout(record, RECORD_DELAY_MS).unref());
+  }
+
+  async excerpts(target: CheckTarget): Promise<Excerpt[]> {
+    if (target.kind === "systemd") return unitExcerpts(target.unit);
+    if (target.kind === "process" || target.kind === "command") return [await failedUnitsExcerpt()];
+    const local = await inspectPort(target);
+    if (!local) return [];
+    const unit = (await this.recordedUnit(local)) ?? listeningUnit(local);
+    return [await portExcerpt(local, unit), ...(unit ? await unitExcerpts(unit) : [await failedUnitsExcerpt()])];
+  }
+
+  private async recordUnit(target: CheckTarget): Promise<void> {
+    const local = await inspectPort(target);
+    const unit = local && listeningUnit(local);
+    if (local && unit && unit !== (await this.recordedUnit(local)))
+      await writeFile(this.fileOf(local), unit, { mode: 0o600 });
+  }
+
+  private recordedUnit(local: LocalPort): Promise<string | undefined> {
+    return readFile(this.fileOf(local), "utf8").catch(() => undefined);
+  }
+
+  private fileOf({ host, port }: LocalPort): string {
+    return join(this.directory, `listener-${encodeURIComponent(host)}-${port}.unit`);
+  }
+}
+
+/** Says who listens on the checked port. Empty unless the target is a port of this machine. */
+export async function listenerExcerpts(target: CheckTarget, unit: string | undefined): Promise<Excerpt[]> {
+  const local = await inspectPort(target);
+  return local ? [await portExcerpt(local, unit)] : [];
+}
+
+async function inspectPort(target: CheckTarget): Promise<LocalPort | undefined> {
+  const endpoint = checkedPort(target);
+  if (!endpoint) return undefined;
+  const sockets = await findLocalListeners(endpoint.host, endpoint.port, endpoint.protocol);
+  if (!sockets) return undefined;
+  const [socket] = sockets;
+  const addresses = listListeners(endpoint.protocol, [endpoint.port]).map(({ local }) => local.address);
+  return {
+    ...endpoint,
+    listener: socket && { addresses: [...new Set(addresses)], uid: socket.uid, pid: findSocketOwner(socket) },
+  };
+}
+
+/** The programs that agents start share the daemon's unit, whose journal is not theirs. */
+function listeningUnit({ listener }: LocalPort): string | undefined {
+  const unit = listener?.pid === undefined ? undefined : unitOf(listener.pid);
+  return unit === unitOf(process.pid) ? undefined : unit;
+}
+
+async function portExcerpt(local: LocalPort, unit: string | undefined): Promise<Excerpt> {
+  const others = unit && !local.listener ? await describeUnitListeners(unit, local.protocol) : [];
+  const lines = [describeListener(local), ...others];
+  return { source: `port ${local.port} of ${local.host}`, lines, command: "ss -tulpn" };
+}
+
+async function describeUnitListeners(unit: string, protocol: LocalPort["protocol"]): Promise<string[]> {
+  const properties = await readUnitProperties(unit);
+  const inodes = socketsOf(Number(properties("MainPID")[0] ?? 0));
+  const endpoints = listListeners(protocol)
+    .filter(({ inode }) => inodes.has(inode))
+    .map(({ local }) => `port ${local.port} of ${local.address}`);
+  return endpoints.length > 0 ? [`${unit} listens on ${[...new Set(endpoints)].join(", ")}`] : [];
+}
+
+function listListeners(protocol: LocalPort["protocol"], ports?: readonly number[]) {
+  const isUdp = protocol === "udp";
+  return listTcpSockets({
+    states: [isUdp ? "closed" : "listening"],
+    isUdp,
+    maxPerUser: MAX_LISTENERS_PER_USER,
+    ...(ports && { ports }),
+  });
+}
+
+function describeListener(local: LocalPort): string {
+  if (!local.listener) return "nothing listens: the program is stopped, or uses another address or port";
+  const { addresses, uid, pid } = local.listener;
+  const owner = pid === undefined ? undefined : readProcess(pid);
+  if (!owner) return `a process of uid ${uid} listens on ${addresses.join(", ")}`;
+  const who = `${owner.name} (pid ${pid}, ${listeningUnit(local) ?? `uid ${uid}`})`;
+  if (owner.isSuspended) return `${who} listens, but is suspended by a signal: resume it with 'kill -CONT ${pid}'`;
+  return `${who} listens on ${addresses.join(", ")}`;
+}
+
+async function failedUnitsExcerpt(): Promise<Excerpt> {
+  return {
+    source: "the failed units, which may be unrelated",
+    lines: await listFailedUnits(),
+    command: "systemctl status --failed",
+  };
+}

@@ -1,0 +1,66 @@
+/**
+ * Authenticated encryption of announcements. Any holder of the cluster's name and key can open one.
+ *
+ *     "QA"  key id  nonce | sealed announcement | tag
+ *      2      6      12   |                     | 16      bytes
+ *
+ * AES-256-GCM with a random nonce, and the header as associated data. Replays are not detected; the core allows for them.
+ */
+
+import { createCipheriv, randomBytes } from "node:crypto";
+import type { ClusterKey } from "../../core/cib/credentials.js";
+import { isNodeName } from "../../core/model/names.js";
+import type { SealedAnnouncement } from "../../core/protocol/announcement.js";
+import { announcementCodec } from "../../wire/message-codecs.js";
+import { keyId } from "../../wire/psk.js";
+import { acceptedKeys, deriveKey, type LinkKeys } from "../config/cluster-key.js";
+import { decryptDatagram, NONCE_BYTES, TAG_BYTES } from "./heartbeat-seal.js";
+
+const MAGIC = Buffer.from("QA");
+const NONCE_OFFSET = 8;
+const HEADER_BYTES = NONCE_OFFSET + NONCE_BYTES;
+
+export function isAnnouncement(datagram: Buffer): boolean {
+  return datagram.length >= HEADER_BYTES + TAG_BYTES && MAGIC.compare(datagram, 0, MAGIC.length) === 0;
+}
+
+export class AnnouncementSeal {
+  private readonly derivedKeys = new Map<ClusterKey, { readonly id: string; readonly key: Buffer }>();
+
+  constructor(private readonly cluster: string) {}
+
+  seal({ announcement, retiredKey }: SealedAnnouncement, { clusterKey }: LinkKeys): Buffer {
+    const { id, key } = this.derive(retiredKey ?? clusterKey.toString("hex"));
+    const nonce = randomBytes(NONCE_BYTES);
+    const header = Buffer.concat([MAGIC, Buffer.from(id, "hex"), nonce]);
+    const cipher = createCipheriv("aes-256-gcm", key, nonce).setAAD(header);
+    return Buffer.concat([
+      header,
+      cipher.update(announcementCodec.encode(announcement)),
+      cipher.final(),
+      cipher.getAuthTag(),
+    ]);
+  }
+
+  /** Returns undefined unless the datagram is a valid announcement under an accepted or a retired key. */
+  open(datagram: Buffer, keys: LinkKeys, retired: readonly ClusterKey[]): SealedAnnouncement | undefined {
+    if (!isAnnouncement(datagram)) return undefined;
+    const id = datagram.toString("hex", MAGIC.length, NONCE_OFFSET);
+    const accepted = acceptedKeys(keys).map((key) => key.toString("hex"));
+    const clusterKey = [...accepted, ...retired].find((each) => this.derive(each).id === id);
+    if (clusterKey === undefined) return undefined;
+    const payload = decryptDatagram(this.derive(clusterKey).key, datagram, NONCE_OFFSET, HEADER_BYTES);
+    const decoded = payload && announcementCodec.decode(payload);
+    if (!decoded?.ok || !isNodeName(decoded.value.from)) return undefined;
+    return { announcement: decoded.value, ...(!accepted.includes(clusterKey) && { retiredKey: clusterKey }) };
+  }
+
+  private derive(clusterKey: ClusterKey) {
+    const cached = this.derivedKeys.get(clusterKey);
+    if (cached) return cached;
+    const key = deriveKey(Buffer.from(clusterKey, "hex"), "quorate announcement", this.cluster);
+    const derived = { id: keyId(key), key };
+    this.derivedKeys.set(clusterKey, derived);
+    return derived;
+  }
+}

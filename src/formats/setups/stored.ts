@@ -1,0 +1,67 @@
+/** Reads the options of a set-up from its resources, and prints them as an entry of quorate.yaml. */
+import { type CheckOwner, checkParameters } from "../../core/cib/check-settings.js";
+import type { Primitive, Values } from "../../core/cib/configuration.js";
+import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
+import { addressesOf, type StoredSetup } from "../../core/cib/setups.js";
+import { mappingTree, printYaml } from "../common/yaml-printer.js";
+import { defaultCheckTiming, versionOf } from "./objects.js";
+import {
+  type AddressFamily,
+  type CurrentSetup,
+  checkWords,
+  isPrimaryCheck,
+  SETUP_OPTIONS,
+  type SetupValues,
+} from "./options.js";
+
+export function readSetup({ kind, name, vips, checks, server, preference }: StoredSetup): CurrentSetup {
+  const families = vips.map(readFamily).sort((a, b) => a.version - b.version);
+  const nodeChecks = checks.map(({ params }) => effectiveValues(params));
+  const meta = effectiveValues(server?.meta);
+  const unitCheck = kind === "service" && meta.check ? checkParameters(meta) : undefined;
+  const all = {
+    name,
+    vip: families.flatMap(({ addresses, prefix }) => addresses.map((each) => (prefix ? `${each}/${prefix}` : each))),
+    nic: families[0]?.nic,
+    prefer: preference?.node,
+    proxy: server?.agent.type,
+    config: effectiveValues(server?.params).conf,
+    unit: server?.agent.type,
+    "may-run-twice": meta.requires === "quorum" ? "true" : undefined,
+    check: [
+      ...(unitCheck ? [formatCheck("resource", unitCheck, {})] : []),
+      ...nodeChecks.filter((check) => !isPrimaryCheck(check)).map(formatNodeCheck),
+    ],
+    "primary-check": nodeChecks.filter(isPrimaryCheck).map(formatNodeCheck),
+  };
+  const values = Object.fromEntries(SETUP_OPTIONS[kind].map((option) => [option, [all[option] ?? []].flat()]));
+  return { values, families, checks: nodeChecks, unitCheck };
+}
+
+function readFamily(vip: Primitive): AddressFamily {
+  const { cidr_netmask: prefix, nic } = effectiveValues(vip.params);
+  return { version: versionOf(vip), addresses: addressesOf(vip).sort(), prefix, nic };
+}
+
+function formatNodeCheck(params: Values): string {
+  return formatCheck("check", params, defaultCheckTiming(params));
+}
+
+/** Leaves out what the option cannot express: the parameters of a command, and values with spaces. */
+function formatCheck(owner: CheckOwner, params: Values, defaults: Values): string {
+  const { target = `command:${params.command}` } = params;
+  if (target.startsWith("command:")) return target;
+  const names = checkWords(owner).filter((name) => /^\S+$/.test(params[name] ?? "") && params[name] !== defaults[name]);
+  return [target, ...names.map((name) => `${name}=${params[name]}`)].join(" ");
+}
+
+/** Prints the key `setup` of quorate.yaml, with one entry for each set-up. */
+export function printSetups(setups: readonly StoredSetup[]): string {
+  const entries = setups.map((setup) => mappingTree({ [setup.kind]: optionsTree(readSetup(setup).values) }));
+  return printYaml(mappingTree({ setup: entries }));
+}
+
+function optionsTree(values: SetupValues) {
+  const entries = Object.entries(values).map(([option, list]) => [option, list.length > 1 ? list : list[0]]);
+  return mappingTree(Object.fromEntries(entries));
+}

@@ -1,0 +1,96 @@
+/** The service table of the overview: one row for each thing that clients use, under the name that the user gave it. */
+
+import { listSetups } from "../../core/cib/setups.js";
+import type { ServiceAssessment } from "../../core/impact/assessment.js";
+import { listNames } from "../../core/impact/faults.js";
+import { at, groupBy } from "../../core/model/collections.js";
+import { sortedNames } from "../../core/model/names.js";
+import { primitivesIn, type ResourceSettings } from "../../core/scheduler/resolve/settings.js";
+import { isHelper } from "../../core/scheduler/services.js";
+import type { Assessment } from "../assessment.js";
+import type { StatusModel } from "../model.js";
+import type { Label, ResourceRow, ServiceRow, Tone } from "./schema.js";
+
+const TONES: Partial<Record<ServiceAssessment["state"], Tone>> = { up: "good", passive: "quiet", down: "bad" };
+
+/** The assessment omits a service that the user has stopped, but the table lists it. */
+export function serviceRows(
+  { view }: StatusModel,
+  resources: readonly ResourceRow[],
+  services: Assessment,
+): ServiceRow[] {
+  const setups = listSetups(view.input.configuration);
+  const setupOf = ({ id }: ResourceSettings) => setups.find((setup) => setup.resources.some((each) => each.id === id));
+  const assessments = new Map(services.map((service) => [service.id, service]));
+  const rows = new Map(resources.map((row) => [row.id, row]));
+  const roots = view.settings.resources.filter(
+    (root) => assessments.has(root.id) || (isDisabled(root) && !(root.kind === "clone" && setupOf(root))),
+  );
+  // The IPv4 and IPv6 addresses of a set-up share a row. A proxy that has lost its address is not that service.
+  const byName = groupBy(roots, (root) => (root.kind === "clone" ? undefined : setupOf(root)?.name) ?? root.id);
+  return [...byName].map(([name, members]) => {
+    const assessed = members.flatMap(({ id }) => assessments.get(id) ?? []);
+    const own = members.flatMap(primitivesIn);
+    const parts = assessed.length > 0 ? assessed.flatMap((service) => service.parts) : own;
+    // An address that follows another service does not take that service's address into its row.
+    const addressed = parts.filter(({ id }) => !assessments.has(id) || members.some((root) => root.id === id));
+    const first = at(members, 0);
+    const failover = failoverOf(assessed);
+    return {
+      name,
+      resource: rows.has(first.id) ? first.id : at(own, 0).id,
+      addresses: [...new Set(addressed.flatMap(({ id }) => rows.get(id)?.address?.split(" ") ?? []))],
+      state: stateOf(assessed),
+      nodes: sortedNames(
+        new Set(
+          assessed.length > 0
+            ? assessed.flatMap(({ nodes }) => nodes)
+            : own.flatMap(({ id }) => rows.get(id)?.nodes ?? []),
+        ),
+      ),
+      ...(failover && { failover }),
+    };
+  });
+}
+
+function isDisabled(resource: ResourceSettings): boolean {
+  return primitivesIn(resource).find((each) => !isHelper(each))?.targetRole === "Stopped";
+}
+
+function stateOf(services: Assessment): Label {
+  if (services.length === 0) return { text: "disabled", tone: "quiet" };
+  const states = services.map(({ state }) => state);
+  const impaired = states.find((state) => state !== "up") ?? "up";
+  const state = impaired === "down" && states.includes("up") ? "degraded" : impaired;
+  return { text: state, tone: TONES[state] ?? "warning" };
+}
+
+/** The worst outcome of losing a node that serves clients. */
+function failoverOf(services: Assessment): Label | undefined {
+  const serving = services.flatMap(({ nodes }) => nodes);
+  const losses = services.flatMap(({ nodes, losses }) => losses.filter(({ node }) => nodes.includes(node)));
+  const worst =
+    losses.find(({ outcome }) => outcome === "fails") ??
+    losses.find(({ outcome }) => outcome !== "survives") ??
+    losses[0];
+  switch (worst?.outcome) {
+    case undefined:
+      return undefined;
+    case "fails":
+      return { text: `goes down: ${worst.reason}`, tone: "warning" };
+    case "conditional":
+      return { text: `moves only if ${worst.reason}`, tone: "quiet" };
+    case "unknown":
+      return { text: `unknown: ${worst.reason}`, tone: "quiet" };
+    case "survives": {
+      const targets = worst.nodes.filter((node) => !serving.includes(node));
+      const isReplicated = targets.length < worst.nodes.length;
+      return { text: isReplicated ? "continues on the others" : `moves to ${listNames(targets)}`, tone: "good" };
+    }
+  }
+}
+
+/** For example `192.0.2.10 +2`, which fits into a column. Empty without an address. */
+export function abbreviateAddresses({ addresses: [first = "", ...others] }: ServiceRow): string {
+  return others.length > 0 ? `${first} +${others.length}` : first;
+}

@@ -1,0 +1,85 @@
+/** What `crm status` shows on a terminal: one line for each service, and then the problems. */
+import { listNames } from "../../core/impact/faults.js";
+import { isHelper } from "../../core/scheduler/services.js";
+import { describeDrain, listDrains } from "../drains.js";
+import { maintenanceNotes } from "../maintenance.js";
+import type { StatusModel } from "../model.js";
+import type { Overview, ServiceRow } from "../overview/schema.js";
+import { abbreviateAddresses } from "../overview/service-rows.js";
+import { buildOverview } from "../overview.js";
+import { usesAvailabilityMode } from "../two-node.js";
+import { joinSections, type Line, line, pluralize, type Span, styled } from "./lines.js";
+import { levelSpan } from "./verdict-lines.js";
+
+const TITLES = ["SERVICE", "ADDRESS", "STATE", "ON", "IF THAT NODE FAILS"];
+
+export function serviceLines(model: StatusModel): readonly Line[] {
+  const overview = buildOverview(model);
+  const { services, verdict } = overview;
+  return joinSections([
+    [titleLine(overview)],
+    services.length > 0 ? tableLines(services) : [line(verdict.service.text)],
+    problemLines(overview),
+    notes(model, overview).map((note) => line(note)),
+  ]);
+}
+
+function titleLine({ cluster, verdict, nodes }: Overview): Line {
+  const online = nodes.filter((node) => node.online);
+  const facts = [
+    `${online.length} of ${pluralize(nodes.length, "node")} online`,
+    ...online.filter(({ state }) => state.tone !== "good").map(({ name, state }) => `${name}: ${state.text}`),
+  ];
+  return line(styled(`${cluster}: `, "heading"), levelSpan(verdict.level), ` (${facts.join("; ")})`);
+}
+
+function tableLines(services: readonly ServiceRow[]): Line[] {
+  const rows = [TITLES.map((title) => styled(title, "heading")), ...services.map(cellsOf)];
+  const widths = TITLES.map((_, column) => Math.max(...rows.map((row) => row[column]?.text.length ?? 0)));
+  const pad = (cell: Span, column: number) =>
+    column === TITLES.length - 1 ? cell : { ...cell, text: `${cell.text.padEnd(widths[column] ?? 0)}  ` };
+  return rows.map((row) => row.map(pad));
+}
+
+function cellsOf(service: ServiceRow): Line {
+  const { name, state, nodes, failover } = service;
+  return line(
+    name,
+    abbreviateAddresses(service) || "-",
+    styled(state.text, state.tone),
+    nodes.join(" ") || "-",
+    failover?.tone === "warning" ? styled(failover.text, "warning") : (failover?.text ?? "-"),
+  );
+}
+
+function problemLines({ verdict: { problems, redundancy }, services }: Overview): Line[] {
+  // The table covers only the loss of the nodes that serve.
+  const isRiskHidden = redundancy.tone === "warning" && !services.some(({ failover }) => failover?.tone === "warning");
+  return [
+    ...problems.flatMap(({ text, critical, advice }) => [
+      line(styled(text, critical ? "bad" : "warning")),
+      ...(advice ? [line(`  ${advice}`)] : []),
+    ]),
+    ...(isRiskHidden ? [line(styled(redundancy.text, "warning"))] : []),
+  ];
+}
+
+/** Facts that are no problem, but that an administrator must know before acting. */
+function notes(model: StatusModel, { servers }: Overview): string[] {
+  return [
+    ...maintenanceNotes(model),
+    ...splitRisk(model),
+    ...listDrains(model.state).map(describeDrain),
+    ...servers.flatMap(({ backend, server, state, status }) =>
+      state === "ready" ? [] : `server ${backend}/${server}: ${status.text}`,
+    ),
+  ];
+}
+
+function splitRisk(model: StatusModel): string[] {
+  if (usesAvailabilityMode(model)) return ["Availability mode: in a network split, both nodes may run a service."];
+  const unfenced = model.view.settings.primitives.filter(
+    (each) => !each.clone && !isHelper(each) && (each.requires === "quorum" || each.requires === "nothing"),
+  );
+  return unfenced.length > 0 ? [`May run twice when a node is lost: ${listNames(unfenced.map(({ id }) => id))}`] : [];
+}

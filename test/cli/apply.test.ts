@@ -1,0 +1,81 @@
+/** `crm configure apply` tries new checks, owns only what its file declares, and undoes an outage. */
+import assert from "node:assert/strict";
+import { dirname } from "node:path";
+import { after, before, test } from "node:test";
+import { readOnlySocketPath } from "../../src/daemon/ipc/ipc-sockets.js";
+import {
+  close,
+  cluster,
+  configuration,
+  crm,
+  FILE,
+  OTHER_UNIT,
+  open,
+  run,
+  WRONG_PORT,
+} from "./support/applied-cluster.js";
+import { CommandRunner } from "./support/command-runner.js";
+
+before(open);
+after(close);
+
+test("what commands have added or tuned stays until --prune", async () => {
+  assert.doesNotMatch(await crm("configure plan q.yaml"), /keeping/);
+  await crm("configure alert pager /bin/true");
+  await crm("configure set dns-check.rise 4");
+  await crm("configure rsc_defaults resource-stickiness=7");
+  assert.match(await crm("configure apply q.yaml --detailed-exit-code"), /keeping .*pager.*nothing was changed/s);
+  await crm("configure plan q.yaml --prune --detailed-exit-code", 2);
+  assert.match(await crm("configure apply q.yaml --prune"), /stickiness: 7 -> 1.*rise: 4 -> 2.*- alert pager/s);
+  assert.match(await crm("configure show"), /cluster-name=sim/);
+  await crm("configure plan q.yaml --prune --detailed-exit-code");
+});
+
+test("a user who sees hidden values is told which permission is missing", async (context) => {
+  const reader = await CommandRunner.start(readOnlySocketPath(dirname(cluster.socket)));
+  context.after(() => reader.close());
+  for (const line of ["configure plan q.yaml", "configure apply q.yaml", "setup address --name dns --prefer lb2"]) {
+    const { exitCode, stdout, stderr } = await run(line, FILE, reader);
+    assert.match(stdout + stderr, /^ERROR: .*only root and members of the group haclient/, line);
+    assert.equal(exitCode, 4);
+  }
+});
+
+test("a check or unit that would fail everywhere is refused, from a file or a command", async () => {
+  const original = configuration();
+  const wrong = FILE.replace(":53", WRONG_PORT);
+  assert.match(await crm("configure plan q.yaml", 107, wrong), /dns-check will fail on lb1, lb2, lb3: refused/);
+  await crm("configure apply q.yaml", 107, wrong);
+  await crm("configure apply q.yaml", 107, FILE.replace('"]', `", "tcp://127.0.0.1${WRONG_PORT}"]`));
+  await crm("configure apply q.yaml", 107, FILE.replace(":80", WRONG_PORT));
+  await crm("configure apply q.yaml", 107, FILE.replace("unit: one", "unit: missing"));
+  await crm("configure apply q.yaml", 107, `${FILE}  - service: { vip: 198.18.0.81, unit: missing }`);
+  await crm(`configure set dns-check.target tcp://127.0.0.1${WRONG_PORT}`, 107);
+  assert.deepEqual(configuration(), original);
+});
+
+test("the list of changes hides the password of a check", async () => {
+  const output = await crm("configure plan q.yaml", 0, FILE.replaceAll("tcp://", "http://probe:hunter2@"));
+  assert.match(output, /probe:\*{6}@127/);
+  assert.doesNotMatch(output, /hunter2/);
+});
+
+test("a mistake is refused in maintenance too", async () => {
+  await crm("maintenance on");
+  assert.match(await crm("configure apply q.yaml", 107, FILE.replace("unit: one", "unit: missing")), /cannot start/);
+  await crm("maintenance off");
+});
+
+test("a served address does not pass to another set-up in one change", async () => {
+  const moved = FILE.replace("198.18.0.53", "198.18.0.54").replace("198.18.0.80", "[198.18.0.80, 198.18.0.53]");
+  assert.match(await crm("--yes configure apply q.yaml", 107, moved), /remove the address from dns-vip first/);
+});
+
+test("a change that takes a service down is undone, with its record and its failures", async () => {
+  const original = cluster.state.revision;
+  cluster.step("op-fail app-unit start rc=1 times=3");
+  assert.match(await crm("configure apply q.yaml", 69, OTHER_UNIT), /app-unit has failed on .*was undone\n$/);
+  assert.deepEqual(configuration(), original.configuration);
+  assert.deepEqual(cluster.state.revision.applied, original.applied);
+  assert.match(await crm("resource status app-unit"), /is running/);
+});

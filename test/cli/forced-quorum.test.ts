@@ -1,0 +1,46 @@
+/** `crm cluster quorum force`, from the advice in the status to the return of the missing nodes. */
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { CommandRunner } from "./support/command-runner.js";
+import { SimulatedCluster } from "./support/simulated-cluster.js";
+
+let cluster: SimulatedCluster;
+let runner: CommandRunner;
+
+before(async () => {
+  cluster = await SimulatedCluster.open("primitive vip ocf:quorate:vip params ip=198.18.0.100");
+  runner = await CommandRunner.start(cluster.socket);
+});
+after(async () => {
+  await runner.close();
+  await cluster.close();
+});
+
+const crm = (line: string) => runner.run("crm", line.split(" "));
+
+test("is refused with quorum, and while a missing node is heard", async () => {
+  assert.match((await crm("cluster quorum force")).stderr, /this partition has quorum/);
+  for (const step of ["crash lb3", "cut lb1->lb2", "run for=5s"]) cluster.step(step);
+  assert.match((await crm("--yes cluster quorum force")).stderr, /lb2 is running, because lb1 hears it/);
+});
+
+test("is named by the status, and needs a confirmation", async () => {
+  for (const step of ["crash lb2", "heal", "run for=2s"]) cluster.step(step);
+  assert.match((await crm("status")).stdout, /`crm cluster quorum force` .* run twice/);
+  assert.notEqual((await crm("cluster quorum force")).exitCode, 0);
+  assert.match((await crm("--dry-run cluster quorum force")).stdout, /vip/);
+  assert.equal(cluster.state.quorate, false);
+});
+
+test("starts the service, and ends when the nodes return", async () => {
+  const { exitCode, stderr } = await crm("--yes cluster quorum force");
+  assert.equal(exitCode, 0, stderr);
+  cluster.step("run for=1s");
+  const { stdout } = await crm("status");
+  assert.match(stdout, /vip.*Started lb1/);
+  assert.match(stdout, /forced without lb2/);
+
+  for (const step of ["boot lb2 lb3", "run for=3s"]) cluster.step(step);
+  assert.equal(cluster.state.quorumNote, "3 of 3 votes");
+  assert.doesNotMatch((await crm("status")).stdout, /forced without/);
+});

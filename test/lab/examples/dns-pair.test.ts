@@ -1,0 +1,3 @@
+import { testExamples } from "./test-examples.js";
+
+testExamples((name) => name === "dns-pair");

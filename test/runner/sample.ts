@@ -1,0 +1,14 @@
+/** Lets CI run a sample of an expensive test. `test:nightly` runs all of it (SAMPLED in file-lists.ts). */
+
+/** The environment variable that the runner sets for a whole run of `npm test` or `test:full`. */
+export const SAMPLE_ONLY = "QUORATE_TEST_SAMPLE";
+const SAMPLE_SHARE = 0.1;
+
+export function isSampleRun(): boolean {
+  return Boolean(process.env[SAMPLE_ONLY]);
+}
+
+/** The number of examples to draw, out of `count`. */
+export function sampled(count: number): number {
+  return isSampleRun() ? Math.ceil(count * SAMPLE_SHARE) : count;
+}

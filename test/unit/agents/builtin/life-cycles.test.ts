@@ -1,0 +1,222 @@
+/** The server and process agents, with shell scripts as their programs. */
+import assert from "node:assert/strict";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import { type BuiltInAgent, failure, readIfPresent, waitUntil } from "../../../../src/agents/builtin/agent.js";
+import { PROCESS_AGENT } from "../../../../src/agents/builtin/process/process-agent.js";
+import { readProcess } from "../../../../src/agents/builtin/processes.js";
+import { startDaemon } from "../../../../src/agents/builtin/servers/control.js";
+import { NGINX } from "../../../../src/agents/builtin/servers/nginx.js";
+import type { ServerKind } from "../../../../src/agents/builtin/servers/server.js";
+import { ServerAgent } from "../../../../src/agents/builtin/servers/server-agent.js";
+import type { Values } from "../../../../src/core/cib/configuration.js";
+import { temporaryDirectory } from "../../daemon/temporary-directory.js";
+import { agentCall, outcomeOf } from "./agent-call.js";
+
+/** Has one child, and records its environment and the signal that ends it. */
+const PROGRAM = `cd "$1"
+sleep 120 &
+for signal in USR1 TERM; do trap "echo $signal >signal; kill -9 $!; wait; exit" $signal; done
+export -p >environment
+echo $! >child
+echo $$ >"$2"
+wait`;
+
+async function eventually(condition: () => boolean): Promise<void> {
+  assert.ok(await waitUntil(agentCall("monitor"), 60_000, condition));
+}
+
+function resourceOf(context: TestContext, agent: BuiltInAgent, paramsIn: (directory: string) => Values) {
+  // Hooks run in order, and the stop needs the directory.
+  context.after(() => expect("stop", /^ok$/));
+  const directory = temporaryDirectory(context);
+  const path = (name: string) => join(directory, name);
+  const read = (name: string) => readIfPresent(path(name)).trim();
+  const environment = { HA_RSCTMP: directory, QUORATE_WATCH: path("watch") };
+  writeFileSync(path("program"), PROGRAM);
+
+  async function expect(action: string, outcome: RegExp, params: Values = {}): Promise<void> {
+    const call = agentCall(action, { unit: "none", ...paramsIn(directory), ...params }, environment);
+    assert.match(await outcomeOf(agent.run(call)), outcome);
+  }
+
+  /** Signals the watched process, and waits for the effect. */
+  async function signal(name: "SIGSTOP" | "SIGKILL"): Promise<void> {
+    const pid = Number(read("watch"));
+    assert.ok(pid > 1);
+    process.kill(pid, name);
+    await eventually(() => readProcess(pid)?.isSuspended !== false);
+  }
+
+  return { path, read, expect, signal, isAlive: (pidFile: string) => readProcess(Number(read(pidFile))) !== undefined };
+}
+
+/** The server's test refuses the configuration `invalid`. `unusable` passes the test, but cannot be loaded. */
+function serverOf(context: TestContext) {
+  const loaded: string[] = [];
+  const load = (text = "") => {
+    loaded.push(text);
+    if (text === "invalid" || text === "unusable") throw failure("cannot load");
+  };
+  const kind: ServerKind = {
+    description: NGINX.description,
+    debianPackage: "dash",
+    stopSignal: "SIGUSR1",
+    listeners: NGINX.listeners,
+    findError: () => undefined,
+    render: ({ settings }, reader) => reader.read(settings.conf),
+    test: async (_server, { text }) => (text === "invalid" ? "syntax error" : undefined),
+    reload: async (_server, text) => load(text),
+    async launch(server, { text }) {
+      load(text);
+      const { stateDirectory } = server.call;
+      const { pidfile } = server.settings;
+      await startDaemon(
+        server,
+        ["setsid", "-f", "sh", join(stateDirectory, "program"), stateDirectory, pidfile],
+        pidfile,
+      );
+    },
+  };
+  const resource = resourceOf(context, new ServerAgent(kind), (directory) => ({
+    binary: "/bin/sh",
+    conf: join(directory, "conf"),
+    pidfile: join(directory, "pid"),
+    watch_conf: "true",
+  }));
+  const configure = (text: string) => writeFileSync(resource.path("conf"), text);
+  configure("good");
+  return { ...resource, loaded, configure };
+}
+
+test("a server starts once, without the parameters in its environment, and stops gracefully", async (context) => {
+  const { expect, loaded, read, path, isAlive } = serverOf(context);
+  await expect("monitor", /^notRunning/);
+  await expect("start", /^ok$/);
+  await expect("start", /^ok$/);
+  assert.deepEqual(loaded, ["good"]);
+  assert.equal(read("watch"), read("pid"));
+  assert.doesNotMatch(read("environment"), /OCF_RESKEY/);
+  await expect("stop", /^ok$/);
+  assert.equal(read("signal"), "USR1");
+  assert.ok(!isAlive("watch"));
+  assert.ok(!existsSync(path("pid")));
+});
+
+test("a server is found without its pid file, and a recovery skips the graceful stop", async (context) => {
+  const { expect, read, path, isAlive } = serverOf(context);
+  await expect("start", /^ok$/);
+  rmSync(path("pid"));
+  await expect("monitor", /^ok$/);
+  await expect("stop", /^ok$/, { CRM_meta_recovery: "true" });
+  assert.notEqual(read("signal"), "USR1");
+  assert.ok(!isAlive("watch"));
+});
+
+test("another program in the pid file is not the server", async (context) => {
+  const { expect, path } = serverOf(context);
+  writeFileSync(path("pid"), `${process.pid}\n`);
+  await expect("monitor", /^notRunning/).finally(() => rmSync(path("pid")));
+});
+
+test("a suspended server has failed, and is killed", async (context) => {
+  const { expect, signal, isAlive } = serverOf(context);
+  await expect("start", /^ok$/);
+  await signal("SIGSTOP");
+  await expect("monitor", /^error: .*suspended/);
+  await expect("stop", /^ok$/);
+  assert.ok(!isAlive("watch"));
+});
+
+test("the second monitor reloads a change, and a bad one only degrades the server", async (context) => {
+  const { expect, configure, loaded } = serverOf(context);
+  await expect("start", /^ok$/);
+  for (const [text, outcome, attempts] of [
+    ["good", /^ok$/, []],
+    ["half", /^ok$/, []],
+    ["better", /^ok$/, []],
+    ["better", /^ok$/, ["better"]],
+    ["invalid", /^ok$/, []],
+    ["invalid", /^degraded: .*syntax error/, []],
+    ["unusable", /^ok$/, []],
+    ["unusable", /^degraded: cannot load/, ["unusable"]],
+    ["unusable", /^degraded: cannot load/, []],
+    ["better", /^ok$/, []],
+  ] as const) {
+    const before = loaded.length;
+    configure(text);
+    await expect("monitor", outcome);
+    assert.deepEqual(loaded.slice(before), attempts, text);
+  }
+  configure("invalid");
+  await expect("reload", /^degraded: .*previous configuration is still active/);
+  await expect("monitor", /^ok$/, { watch_conf: "false" });
+  await expect("monitor", /^ok$/, { CRM_meta_interval: "0" });
+});
+
+test("a start falls back on the configuration that has served, but a proposal or rollout may not", async (context) => {
+  const { expect, configure, loaded } = serverOf(context);
+  await expect("start", /^ok$/);
+  await expect("stop", /^ok$/);
+  configure("invalid");
+  await expect("ready", /^degraded: .*only the last good configuration works/);
+  await expect("ready", /^error: .*syntax error/, { CRM_meta_proposed: "true" });
+  await expect("ready", /^error: .*syntax error/, { CRM_meta_candidate: "true" });
+  await expect("start", /^ok$/);
+  assert.deepEqual(loaded, ["good", "invalid", "good"]);
+  await expect("monitor", /^degraded: .*using the last good/, { watch_conf: "false" });
+});
+
+test("a server needs its program and a valid configuration", async (context) => {
+  const { expect, configure, path } = serverOf(context);
+  await expect("start", /^notInstalled: .*install the package/, { binary: path("none") });
+  await expect("start", /^notInstalled: parameter conf/, { conf: path("none") });
+  await expect("ready", /^degraded: .*no TCP listener/, {
+    CRM_meta_proposed: "true",
+    CRM_meta_addresses: "198.18.0.100",
+  });
+  configure("invalid");
+  for (const action of ["validate-all", "ready", "start"]) await expect(action, /^error: .*syntax error/);
+});
+
+function processOf(context: TestContext) {
+  return resourceOf(context, PROCESS_AGENT, (directory) => ({ command: "sh program . pid", directory, grace: "0" }));
+}
+
+test("a process starts once, is checked, and gets its stop signal even while it is suspended", async (context) => {
+  const { expect, read, signal } = processOf(context);
+  await expect("start", /^ok$/);
+  await eventually(() => read("pid") !== "");
+  const pid = read("pid");
+  await expect("start", /^ok$/);
+  assert.equal(read("watch"), pid);
+  await expect("monitor", /^ok$/, { check: "test -f program" });
+  await expect("monitor", /^error: .*exit code 3: last$/, { check: "echo first; echo last >&2; exit 3" });
+  await signal("SIGSTOP");
+  await expect("monitor", /^error: .*suspended/);
+  await expect("stop", /^ok$/, { stop_signal: "SIGUSR1", stop_timeout: "60" });
+  assert.equal(read("signal"), "USR1");
+  await expect("monitor", /^notRunning/);
+});
+
+test("a process is not stopped while a child survives, and SIGKILL follows an ignored signal", async (context) => {
+  const { expect, read, signal, isAlive } = processOf(context);
+  await expect("start", /^ok$/);
+  await eventually(() => read("pid") !== "");
+  await signal("SIGKILL");
+  await expect("monitor", /^error: .*children are still running/);
+  await expect("stop", /^ok$/, { stop_signal: "WINCH", stop_timeout: "0" });
+  assert.ok(!isAlive("child"));
+});
+
+test("a process that cannot run is reported with the cause", async (context) => {
+  const { expect, path } = processOf(context);
+  await expect("start", /^error: .*with exit code 1/, { command: "false", grace: "60" });
+  await expect("start", /^notConfigured: parameter command/, { command: "" });
+  await expect("start", /^notConfigured: parameter stop_signal/, { stop_signal: "RTMAX+1" });
+  await expect("start", /^notConfigured: parameter grace/, { grace: "soon" });
+  await expect("stop", /^ok$/, { grace: "soon" });
+  for (const name of ["command", "directory", "envfile", "user", "logfile"])
+    await expect("ready", new RegExp(`^notInstalled: parameter ${name}`), { [name]: path("no/such") });
+});

@@ -1,0 +1,144 @@
+/** What the haproxy agent reads from a configuration and from HAProxy's replies. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import {
+  configuredSettings,
+  listPaths,
+  listServers,
+  withOverrides,
+} from "../../../../../src/agents/builtin/servers/haproxy-configuration.js";
+import {
+  countSessions,
+  isBackendKnownUp,
+  isUp,
+  parseServerTable,
+  parseStatistics,
+} from "../../../../../src/agents/builtin/servers/haproxy-replies.js";
+import {
+  countAttributes,
+  resourceOf,
+  stateAttributes,
+} from "../../../../../src/agents/builtin/servers/server-attributes.js";
+import type { ServerOverrides } from "../../../../../src/core/cib/server-states.js";
+import { agentCall } from "../agent-call.js";
+
+const OVERRIDES: ServerOverrides = new Map([
+  ["app/a", { state: "drain", weight: 9 }],
+  ["app/b", { weight: 7 }],
+  ["app/t2", { state: "maint" }],
+]);
+
+/** A server's row in the reply to `show stat`, with one queued request and two sessions. */
+function statisticsRow(server: string, status: string, check = "L7OK"): string {
+  const columns = { 0: "app", 1: server, 2: 1, 4: 2, 17: status, 23: 5, 32: 2, 36: check, 38: 12 };
+  return `${Object.assign([], columns).join()}\n`;
+}
+
+/** A row in the reply to `show servers state`. */
+function stateRow(server: string, operational: number, adminFlags: number, checkFlags: number): string {
+  return `3 app 1 ${server} 198.18.0.21 ${operational} ${adminFlags} 10 1 60 6 3 4 ${checkFlags} 0\n`;
+}
+
+test("a server inherits from its defaults, and its last option wins", () => {
+  const servers = listServers(`defaults base
+      default-server weight 5 disabled
+    defaults
+      default-server weight 2
+    peers mesh
+      server peer host:1
+    backend app
+      server a host:80 # weight 8
+      default-server weight 3
+      server b host:80
+      server-template t 2-3 host:80 weight 0
+    listen old from base
+      server c host:80
+      server-template u 1 host:80 enabled
+    backend last
+      server d host:80 disabled`);
+  assert.deepEqual(Object.fromEntries([...servers].map(([name, server]) => [name, configuredSettings(server)])), {
+    "app/a": { state: "ready", weight: 2 },
+    "app/b": { state: "ready", weight: 3 },
+    "app/t2": { state: "ready", weight: 0 },
+    "app/t3": { state: "ready", weight: 0 },
+    "old/c": { state: "maint", weight: 5 },
+    "old/u1": { state: "ready", weight: 5 },
+    "last/d": { state: "maint", weight: 2 },
+  });
+});
+
+test("overrides change only the lines of their servers, and expand a template", () => {
+  const text =
+    "backend app\n  server a h:80# old\n  server b h:80\n  server c h:80 # kept\n  server-template t 2 h:80 check";
+  assert.deepEqual(withOverrides(text, OVERRIDES).split("\n"), [
+    "backend app",
+    "  server a h:80 weight 0",
+    "  server b h:80 weight 7",
+    "  server c h:80 # kept",
+    "  server t1 h:80 check",
+    "  server t2 h:80 check disabled",
+  ]);
+});
+
+test("only absolute paths without variables are listed", () => {
+  const text = `stats socket unix@/run/a mode 600
+    .if defined(B)
+    stats socket /run/b
+    .endif
+    stats socket "/run/c"
+    # stats socket /run/d
+    stats socket "/run/$NAME"
+    stats socket 127.0.0.1:9
+    stats uri /stats`;
+  assert.deepEqual(listPaths(text, "stats socket"), ["/run/a", "/run/b", "/run/c"]);
+  assert.deepEqual(listPaths(text, "stats socket", false), ["/run/a", "/run/c"]);
+});
+
+test("the flags of a server give its state and health", () => {
+  const cases = [
+    [2, 0, 6, "ready up"],
+    [0, 0, 6, "ready down"],
+    [2, 0, 2, "ready unchecked"],
+    [2, 0x04, 6, "ready up"],
+    [2, 0x08, 6, "drain up"],
+    [0, 0x10, 6, "drain down"],
+    [0, 0x09, 6, "maint unchecked"],
+    [0, 0x02, 6, "maint unchecked"],
+    [0, 0x20, 6, "maint unchecked"],
+    [0, 0x40, 6, "maint unchecked"],
+  ] as const;
+  for (const [operational, adminFlags, checkFlags, expected] of cases) {
+    const row = stateRow("a", operational, adminFlags, checkFlags);
+    assert.deepEqual(
+      parseServerTable(`1\n# ${row}${row}`).map(({ admin, health }) => `${admin} ${health}`),
+      [expected],
+      row,
+    );
+  }
+});
+
+test("a backend is known to be up after a passed check, or if it has no checks", () => {
+  const cases = [
+    [statisticsRow("a", "UP 1/3") + statisticsRow("b", "DOWN"), true],
+    [statisticsRow("a", "no check", ""), true],
+    [statisticsRow("a", "UP", "* INI"), false],
+    [statisticsRow("a", "DOWN", "L4CON") + statisticsRow("b", "no check", ""), false],
+  ] as const;
+  for (const [reply, expected] of cases) assert.equal(isBackendKnownUp(parseStatistics(reply)), expected, reply);
+});
+
+test("the attributes count servers, and the sessions of a draining one in all workers", () => {
+  const statistics = parseStatistics(
+    statisticsRow("a", "DRAIN") + statisticsRow("b", "UP") + statisticsRow("c", "no check"),
+  );
+  const resource = resourceOf(agentCall("monitor", {}, { OCF_RESOURCE_INSTANCE: "proxy:1" }));
+  assert.deepEqual(countAttributes(resource, statistics, isUp, new Map()), {
+    "servers-up.proxy.app": "2",
+    "servers-down.proxy.app": "1",
+  });
+  const table = parseServerTable(stateRow("a", 2, 8, 6) + stateRow("b", 2, 0, 6));
+  const sessions = countSessions(OVERRIDES, [...statistics, ...statistics]);
+  assert.deepEqual(stateAttributes(resource, table, sessions), {
+    "servers.proxy.app": "app a,drain,up,10,6 b,ready,up,10",
+  });
+});

@@ -1,0 +1,63 @@
+/** What the nginx and httpd agents read from a configuration and from the server's output. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { HTTPD } from "../../../../../src/agents/builtin/servers/httpd.js";
+import { NGINX } from "../../../../../src/agents/builtin/servers/nginx.js";
+import { describeServer, errorIn, type ServerKind } from "../../../../../src/agents/builtin/servers/server.js";
+import { agentCall } from "../agent-call.js";
+
+function serverOf(kind: ServerKind) {
+  return describeServer(kind, agentCall("start", { binary: "/bin/web", conf: "/etc/web/main", pidfile: "/run/web" }));
+}
+
+test("the listeners are those on TCP that depend on no condition", () => {
+  const cases = [
+    [NGINX, "server { listen 198.18.0.1; listen [2001:2:0::1]:443 ssl; }", ["198.18.0.1 80,80", "2001:2::1 443,443"]],
+    [NGINX, "listen 198.18.0.1:81-83;", ["198.18.0.1 81,83"]],
+    [NGINX, "listen 53 udp; listen 443 quic; # ; listen 80;", []],
+    [HTTPD, "<IfModule ssl>\nListen 443\n</IfModule>\n LISTEN '198.18.0.1:81' http\n# Listen 82", ["198.18.0.1 81,81"]],
+  ] as const;
+  for (const [kind, text, expected] of cases)
+    assert.deepEqual(
+      kind.listeners(text).map(({ address, ports }) => `${address} ${ports}`),
+      expected,
+    );
+});
+
+test("a web server has backends only if it passes requests on", () => {
+  const cases = [
+    [NGINX, "location / { proxy_pass http://app; }", true],
+    [NGINX, "fastcgi_pass unix:/run/php;", true],
+    [NGINX, "root /srv; # proxy_pass http://app;", false],
+    [HTTPD, "Listen 80\n  proxypass / http://app/", true],
+    [HTTPD, "SetHandler proxy:fcgi://app", true],
+    [HTTPD, "RewriteRule ^/ http://app/ [L,P]", true],
+    [HTTPD, "RewriteRule ^/ /app [PT]\n# ProxyPass / http://app/", false],
+  ] as const;
+  for (const [kind, text, expected] of cases) assert.equal(kind.hasBackends?.(text), expected, text);
+});
+
+test("certificates are listed without their keys", async () => {
+  const cases = [
+    [NGINX, 'ssl_certificate "/tls/a.pem"; ssl_certificate_key /tls/a.key;'],
+    [HTTPD, "ServerRoot /tls\nSSLCertificateFile a.pem\nSSLCertificateKeyFile a.key"],
+  ] as const;
+  for (const [kind, text] of cases)
+    assert.deepEqual(await kind.certificates?.(await serverOf(kind), text), ["/tls/a.pem"]);
+});
+
+test("the error is found among a server's warnings", async () => {
+  const cases = [
+    [NGINX, "[warn] old\n[emerg] 7#7: unknown directive\ntest failed\n", "unknown directive"],
+    [NGINX, "first\nlast\n", "last"],
+    [NGINX, "", "web has failed without a message"],
+    [HTTPD, "note\nAH00526: line 3:\nInvalid command\nfailed", "AH00526: line 3: Invalid command"],
+    [HTTPD, "AH00558: no name\nAH00112: no root\ncannot bind\nfailed", "cannot bind"],
+  ] as const;
+  for (const [kind, output, expected] of cases) assert.equal(errorIn(await serverOf(kind), output), expected);
+});
+
+test("nginx must run in the background", async () => {
+  const problem = await NGINX.test(await serverOf(NGINX), { file: "", text: "user www;\n daemon off;" }, false);
+  assert.match(problem ?? "", /must run in the background/);
+});

@@ -1,0 +1,158 @@
+/** The files that root runs or reads on an administrator's behalf, where another user can change them. */
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { appendFileSync, chmodSync, existsSync, linkSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import { CHECK_AGENT } from "../../../src/agents/builtin/checks/check-agent.js";
+import { findUnprotected } from "../../../src/agents/builtin/checks/local-probes.js";
+import { readPidFile } from "../../../src/agents/builtin/processes.js";
+import { findMain, saveMain, startDaemon } from "../../../src/agents/builtin/servers/control.js";
+import { NGINX } from "../../../src/agents/builtin/servers/nginx.js";
+import { describeServer } from "../../../src/agents/builtin/servers/server.js";
+import { ServerAgent } from "../../../src/agents/builtin/servers/server-agent.js";
+import { describeExposures } from "../../../src/agents/path-audit.js";
+import { readContent } from "../../../src/cli/crm/file/sources.js";
+import { readInput } from "../../../src/cli/operations/configuration-text.js";
+import { listPrivilegedPaths } from "../../../src/core/cib/privileged-paths.js";
+import { programsOf } from "../../../src/core/model/shell-programs.js";
+import { parseCrmText } from "../../../src/formats/crm/parser.js";
+import { eventually } from "../../lab/support/eventually.js";
+import { temporaryDirectory } from "../daemon/temporary-directory.js";
+import { agentCall, outcomeOf } from "./builtin/agent-call.js";
+
+/** Two directories, each with a `file`. Everyone can write to `open`. */
+function makeDirectories(context: TestContext) {
+  const safe = temporaryDirectory(context);
+  const open = join(safe, "open");
+  mkdirSync(open);
+  chmodSync(open, 0o777);
+  for (const directory of [safe, open]) writeFileSync(join(directory, "file"), directory, { mode: 0o700 });
+  return { safe, open };
+}
+
+test("a command's programs and scripts are told from its data", () => {
+  const cases = {
+    "/a /data >/log 2>&1 </input": ["/a"],
+    "test -f /flag && /a; /b|/c": ["/a", "/b", "/c"],
+    "A=/data /bin/env B=1 timeout -s KILL 2s '/a b'": ["/bin/env", "/a b"],
+    "bash -e /a /data": ["/a"],
+    "sh -ec 'if ! /a; then . /b; fi'": ["/a", "/b"],
+    "cd /app && venv/python3 -u main.py": ["/app/venv/python3", "/app/main.py"],
+    "echo 'x; /text' $(/a)": ["/a"],
+    "perl -ne '/pattern/'": [],
+    "runuser -u app /a; $HOME/b": [],
+  };
+  for (const [command, paths] of Object.entries(cases)) assert.deepEqual(programsOf(command), paths, command);
+});
+
+test("only what runs with root's rights is listed", () => {
+  const text = `primitive a ocf:quorate:check params target=command:/a
+primitive b ocf:quorate:check params command=/no user=app
+primitive c ocf:quorate:process params command=./run check=/c directory=/app
+primitive d ocf:quorate:process params command=/no user=app meta check=command:/d op monitor interval=5s
+primitive e ocf:quorate:nginx params binary=/e pidfile=/pid
+alert f /f`;
+  const parsed = parseCrmText(text, "test", { nodeIds: {} });
+  assert.equal(parsed.kind, "ok");
+  assert.deepEqual(
+    listPrivilegedPaths(parsed.configuration).map(({ owner, path }) => `${owner} ${path}`),
+    ["a /a", "d /d", "c /app/run", "c /c", "e /etc/nginx/nginx.conf", "e /e", "e /pid", "f /f"],
+  );
+});
+
+test("an open directory is reported once, with its cure", async (context) => {
+  const { safe, open } = makeDirectories(context);
+  const paths = [`${safe}/file`, `${safe}/absent`, `${open}/file`, `${open}/absent`];
+  const messages = await describeExposures(paths.map((path) => ({ owner: "web", path })));
+  assert.equal(messages.length, 1);
+  assert.ok(messages[0]?.endsWith(`chmod go-w ${open}`));
+});
+
+test("a secure command is refused wherever it names an untrusted program", async (context) => {
+  const { safe, open } = makeDirectories(context);
+  const find = (command: string) => findUnprotected({ environment: {}, remainingMs: 60_000 }, command);
+  for (const prefix of ["A=1", "timeout 2", "sh -e", `${safe}/file &&`])
+    assert.equal(await find(`${prefix} ${open}/file`), `${open}/file`);
+  assert.equal(await find(`${safe}/file ${open}/file || ${safe}/absent`), undefined);
+});
+
+test("the source of a managed file cannot be redirected to a file of root", async (context) => {
+  const { open } = makeDirectories(context);
+  symlinkSync("../file", `${open}/outward`);
+  symlinkSync("file", `${open}/inward`);
+  await assert.rejects(readContent("/etc/site.pem", [`${open}/outward`]), /which another user can change/);
+  assert.equal(String(await readContent("/etc/site.pem", [`${open}/inward`])), open);
+});
+
+test("root is warned of an input file that another user can change", {
+  skip: process.geteuid?.() !== 0,
+}, async (context) => {
+  const { safe, open } = makeDirectories(context);
+  const warn = context.mock.fn();
+  await readInput({ warn }, `${safe}/file`);
+  assert.equal(warn.mock.callCount(), 0);
+  await readInput({ warn }, `${open}/file`);
+  assert.equal(warn.mock.callCount(), 1);
+});
+
+test("the trial of a check does not run a script that another user can change", async (context) => {
+  const { safe, open } = makeDirectories(context);
+  writeFileSync(`${open}/file`, `touch ${safe}/ran`);
+  const call = agentCall("validate-all", { command: `sh ${open}/file`, CRM_meta_proposed: "true" });
+  assert.match(await outcomeOf(CHECK_AGENT.run(call)), /^invalidParameter: .*chmod go-w/);
+  assert.ok(!existsSync(`${safe}/ran`));
+});
+
+test("an include that another user can change refuses a new proxy, and only degrades an existing one", async (context) => {
+  const { safe, open } = makeDirectories(context);
+  writeFileSync(`${safe}/file`, `include ${open}/*;\n`);
+  const check = (isAdded: boolean) => {
+    const params = { binary: "true", conf: `${safe}/file`, CRM_meta_added: String(isAdded) };
+    return outcomeOf(new ServerAgent(NGINX).run(agentCall("ready", params, { HA_RSCTMP: safe })));
+  };
+  assert.match(await check(true), /^invalidParameter: .*chmod go-w/);
+  assert.match(await check(false), /^degraded: .*chmod go-w/);
+});
+
+test("only a trusted pid file can replace a server that is still running", async (context) => {
+  const { safe } = makeDirectories(context);
+  const pidfile = `${safe}/file`;
+  const start = () => {
+    const child = spawn("sleep", ["600"]);
+    context.after(() => child.kill());
+    writeFileSync(pidfile, `${child.pid}\n`);
+    return child.pid;
+  };
+  const server = await describeServer(NGINX, agentCall("stop", { binary: "sleep", pidfile }, { HA_RSCTMP: safe }));
+  const first = start();
+  await eventually("the first process runs", () => findMain(server) !== undefined);
+  saveMain(server, findMain(server) ?? assert.fail());
+  const second = start();
+  await eventually("the second process counts", () => findMain(server)?.pid === second);
+  chmodSync(safe, 0o777);
+  assert.equal(findMain(server)?.pid, first);
+});
+
+test("a pid file that another user can have made names no process, and causes no error", (context) => {
+  const { open } = makeDirectories(context);
+  for (const name of ["own", "writable", "other"]) writeFileSync(`${open}/${name}`, "42\n", { mode: 0o644 });
+  chmodSync(`${open}/writable`, 0o666);
+  linkSync(`${open}/other`, `${open}/hard-link`);
+  symlinkSync("x".repeat(300), `${open}/too-long`);
+  symlinkSync("/proc/self/mem", `${open}/unreadable`);
+  assert.equal(readPidFile(`${open}/own`), 42);
+  for (const name of ["writable", "hard-link", "too-long", "unreadable"])
+    assert.equal(readPidFile(`${open}/${name}`), undefined, name);
+});
+
+test("a server cannot add to its output once it has started", async (context) => {
+  const { safe } = makeDirectories(context);
+  const pidfile = `${safe}/pid`;
+  const server = await describeServer(NGINX, agentCall("start", { binary: "sleep", pidfile }, { HA_RSCTMP: safe }));
+  const output = await startDaemon(server, ["sh", "-c", 'echo ready; sleep 600 & echo $! >"$0"', pidfile], pidfile);
+  const { pid } = findMain(server) ?? assert.fail();
+  context.after(() => process.kill(pid));
+  assert.equal(output, "ready\n");
+  assert.throws(() => appendFileSync(`/proc/${pid}/fd/2`, "more"), { code: "EPERM" });
+});

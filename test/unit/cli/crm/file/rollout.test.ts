@@ -1,0 +1,55 @@
+/** What `crm file push` tells a script about its rollout. */
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+import { RequestError } from "../../../../../src/cli/common/command-error.js";
+import { rollOut } from "../../../../../src/cli/crm/file/rollout.js";
+import type { Session } from "../../../../../src/cli/operations/session.js";
+import { NO_FILES, type RolloutResult } from "../../../../../src/core/cib/managed-files.js";
+import type { RequestOf } from "../../../../../src/core/protocol/client-api.js";
+import { SITE_PEM, stateWithFile } from "../../../status/file-states.js";
+
+/** Returns the exit code and the last line. With `competingPath`, a rollout of that file makes the first request fail. */
+async function push(outcome: RolloutResult["outcome"], competingPath?: string): Promise<string> {
+  const results: RolloutResult[] = [];
+  const initial = stateWithFile();
+  const state = { ...initial, revision: { ...initial.revision, files: { ...NO_FILES, current: [SITE_PEM], results } } };
+  const lines: string[] = [];
+  const print = (line: string) => lines.push(line);
+  const session = {
+    options: {},
+    isLive: true,
+    terminal: { printError: print },
+    info: print,
+    warn: () => undefined,
+    refuseFile: () => undefined,
+    liveState: async () => state,
+    async *states() {
+      yield state;
+      await new Promise(() => undefined);
+    },
+    async request({ id }: RequestOf<"roll-out-files">) {
+      if (competingPath && results.length === 0) {
+        results.push({ id: "other", paths: [competingPath], outcome: "committed", reason: "", time: 0 });
+        throw new RequestError("conflict", "another rollout is in progress");
+      }
+      results.push({ id, paths: [SITE_PEM.path], outcome, reason: "the reason", time: 0 });
+    },
+  } as unknown as Session;
+  const exitCode = await rollOut({ args: [], options: {}, line: "crm file push", session }, [SITE_PEM]);
+  return `${exitCode} ${lines.at(-1)}`;
+}
+
+// Each command waits until the cluster has been quiet for a second.
+describe("a rollout", { concurrency: true }, () => {
+  for (const [outcome, expected] of [
+    ["committed", "0 /etc/site.pem: version 2 is active on lb1 lb2 lb3"],
+    ["rejected", "78 ERROR: rejected, nothing was installed: the reason"],
+    ["rolled-back", "1 ERROR: rolled back: the reason"],
+  ] as const)
+    test(`reports the outcome ${outcome}`, async () => assert.equal(await push(outcome), expected));
+
+  test("waits for that of another file", async () => assert.match(await push("committed", "/etc/other"), /^0 /));
+
+  test("does not overwrite that of the same file", () =>
+    assert.rejects(push("committed", SITE_PEM.path), RequestError));
+});
