@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { promisify } from "node:util";
-import { eventually } from "../lab/support/eventually.js";
+import { eventually, lineWritten } from "../lab/support/eventually.js";
 import { ROOT } from "./support/commands.js";
 import { runTool } from "./support/run-tool.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
@@ -40,7 +40,7 @@ test("a daemonized crm_mon writes an HTML page and notifies an external agent", 
     await eventually("the page exists", () => existsSync(page));
     assert.match(readFileSync(page, "utf8"), /<html/);
     await runTool("crm", ["resource", "stop", "db"], cluster.socket);
-    await eventually("the agent is notified of the stop", () => existsSync(notifications));
+    await lineWritten(notifications);
     assert.match(readFileSync(notifications, "utf8"), /^bob: stop of db: ok$/m);
   } finally {
     process.kill(pid);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { eventually } from "./support/eventually.js";
+import { eventually, lineWritten } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 await inLab(import.meta.url, () => {
@@ -67,7 +67,7 @@ await inLab(import.meta.url, () => {
       await machine.powerOn();
       machine.spawn(["sh", "-c", "tail -f /dev/null & echo $! >/run/tail.pid; wait"], "ignore");
       await eventually("tail runs", () => machine.processes().some((each) => each.name === "tail"));
-      await eventually("its pid is in the file", () => existsSync(machine.pathInside("/run/tail.pid")));
+      await lineWritten(machine.pathInside("/run/tail.pid"));
     }
     assert.equal(one.signalByName("tail", "SIGKILL"), 1);
     assert.equal(other.processes().filter((each) => each.name === "tail").length, 1);
