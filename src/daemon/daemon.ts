@@ -379,7 +379,7 @@ export class Daemon {
         });
       },
       "probe-machine": ({ peer, addresses }) =>
-        probeMachine(addresses, config.port, () => loop.input({ kind: "machine-responded", peer })),
+        probeMachine(addresses, () => loop.input({ kind: "machine-responded", peer })),
       lease: ({ resource, seconds, gateUntil, addUntil }) => {
         executor.setLeaseDeadline(resource, addUntil);
         gate.setLease(resource, seconds, gateUntil);

@@ -2,10 +2,13 @@
 import { randomBytes } from "node:crypto";
 import { AF_INET, familyOf, internetChecksum, RawSocket } from "./inet.js";
 import { receive, watchReadable } from "./libc.js";
+import { acceptOnly } from "./socket-filter.js";
 
 const IPV4 = { protocol: 1, request: 8, reply: 0 };
 const IPV6 = { protocol: 58, request: 128, reply: 129 };
-/** A flood of ICMP packets must not keep the caller from its other work. */
+/** The offset of the identifier and the sequence number in an echo message. */
+const TOKEN_OFFSET = 4;
+/** Packets that arrive before the filter is attached must not keep the caller from its other work. */
 const MAX_PACKETS_PER_TURN = 512;
 
 /**
@@ -16,7 +19,7 @@ export function ping(address: string, index: number, waitMs: number): Promise<bo
   const isIpv4 = familyOf(address) === AF_INET;
   const { protocol, request, reply } = isIpv4 ? IPV4 : IPV6;
   const raw = new RawSocket(familyOf(address), protocol);
-  // A raw socket receives all ICMP packets. The reply is the one that repeats the identifier, sequence number and data.
+  // The reply is the packet that repeats the identifier, sequence number and data.
   const token = randomBytes(12);
   const packet = Buffer.concat([Buffer.from([request, 0, 0, 0]), token]);
   if (isIpv4) packet.writeUInt16BE(internetChecksum(packet), 2);
@@ -42,6 +45,10 @@ export function ping(address: string, index: number, waitMs: number): Promise<bo
     const timer = setTimeout(() => finish(hasReply()), waitMs);
     const watch = watchReadable(raw.fd, () => hasReply() && finish(true));
     try {
+      // A raw socket receives all ICMP packets. Any user could fill its queue with them, and the reply would be lost.
+      acceptOnly(raw.fd, { hasIpv4Header: isIpv4, offset: TOKEN_OFFSET, word: token.readUInt32BE() });
+      // The queue may be full already.
+      hasReply();
       raw.send(packet, address, index);
     } catch {
       // There is no route, or the firewall has dropped the request.

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { before, describe, type TestContext, test } from "node:test";
 import { runOrFail } from "../../lab/common/command.js";
 import { isRealRoot } from "../../lab/common/debian-package.js";
-import type { Machine } from "../../lab/namespaces/machine.js";
+import { type Machine, macAddress } from "../../lab/namespaces/machine.js";
 import { removeOrphanedDrains } from "../../src/agents/builtin/vip/handover/leftovers.js";
 import { addRoutes } from "../../src/agents/builtin/vip/handover/routes.js";
 import { relayRules } from "../../src/agents/builtin/vip/handover/rules.js";
@@ -21,14 +21,19 @@ import {
 } from "../../src/agents/builtin/vip/handover/sockets.js";
 import { Network } from "../../src/agents/builtin/vip/network.js";
 import { NetworkProber } from "../../src/daemon/executor/network-probe.js";
-import { AF_INET, AF_INET6 } from "../../src/linux/inet.js";
+import { probeMachine } from "../../src/daemon/links/machine-probe.js";
+import { AF_INET, AF_INET6, RawSocket } from "../../src/linux/inet.js";
 import { type NetworkChange, NetworkMonitor } from "../../src/linux/netlink/network-monitor.js";
 import { NETLINK_SOCK_DIAG, sharedSocket } from "../../src/linux/netlink/socket.js";
 import { type SocketQuery, tcpSockets } from "../../src/linux/netlink/tcp-sockets.js";
+import { ping } from "../../src/linux/ping.js";
 import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
+const IPPROTO_ICMP = 1;
+const DROP_IPV4_PINGS =
+  "table ip pings { chain input { type filter hook input priority 0; icmp type echo-request drop; }; }";
 const NEEDS_ROOT = { skip: !isRealRoot() && "needs root" };
 
 /** Blocks, so that no event is handled before all commands have run. */
@@ -121,6 +126,32 @@ await inLab(import.meta.url, () => {
       await eventually("the second next hop answers", async () => (await responds("2001:2::100", 500)) === true);
       ip("route del default");
       assert.equal(await responds("198.18.0.100", 100), false);
+    });
+
+    test("a flood of other ICMP packets does not displace the reply to a ping", async () => {
+      // The request waits for this next hop, which is resolved only after the flood.
+      ip(`route add ${client.address} via 198.18.0.77`);
+      const answered = ping(client.address, 0, 10_000);
+      const flood = new RawSocket(AF_INET, IPPROTO_ICMP);
+      const emptyEchoReply = Buffer.from("0000ffff00000000", "hex");
+      for (let count = 0; count < 2000; count++) flood.send(emptyEchoReply, "127.0.0.1");
+      flood.close();
+      ip(`neigh replace 198.18.0.77 dev lab-switch lladdr ${macAddress(client.address)}`);
+      ip(`route del ${client.address}`, "neigh del 198.18.0.77 dev lab-switch");
+      assert.equal(await answered, true);
+    });
+
+    test("only an answered ping shows that a restarting peer is up, because its users can silence a port", async (context) => {
+      const onFiltered = context.mock.fn();
+      await client.runOrFail(["nft", DROP_IPV4_PINGS]);
+      context.after(() => client.runOrFail(["nft", "delete table ip pings"]));
+      probeMachine([client.address], onFiltered);
+      assert.equal(await ping(client.address, 0, 1000), false);
+      assert.equal(onFiltered.mock.callCount(), 0);
+
+      const onResponse = context.mock.fn();
+      probeMachine([client.address, "198.18.0.2"], onResponse);
+      await eventually("the second address answers", () => onResponse.mock.callCount() > 0);
     });
 
     test("a gateway is not pinged once the only address in its network has moved away", async () => {

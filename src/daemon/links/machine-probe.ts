@@ -1,4 +1,4 @@
-/** Checks whether a peer's machine is up. If no daemon is listening, its kernel still refuses the connection. */
+/** Checks whether the machine of a silent peer is up. */
 
 import { connect } from "node:net";
 import { unlessThrown } from "../../core/model/invariant.js";
@@ -8,19 +8,11 @@ import { ping } from "../../linux/ping.js";
 const TIMEOUT_MS = 900;
 
 /**
- * Calls `onResponse` for each address that answers. While the daemon is stopped, any user of its machine can bind the
- * port and drop the connections, so a ping counts too.
+ * Calls `onResponse` for each address that answers a ping. The cluster port would not do: while the daemon is stopped,
+ * any user of its machine can bind the port and drop the connections, and the machine would seem to have failed.
  */
-export function probeMachine(
-  addresses: readonly string[],
-  port: number,
-  onResponse: () => void,
-  sendPing = answersPing,
-): void {
-  for (const host of addresses)
-    void probePort(host, port).then(async (state) => {
-      if (state !== "filtered" || (await sendPing(host))) onResponse();
-    });
+export function probeMachine(addresses: readonly string[], onResponse: () => void): void {
+  for (const host of addresses) void answersPing(host).then((hasAnswered) => hasAnswered && onResponse());
 }
 
 /**
