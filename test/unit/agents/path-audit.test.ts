@@ -1,7 +1,17 @@
 /** The files that root runs or reads on an administrator's behalf, where another user can change them. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { appendFileSync, chmodSync, existsSync, linkSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { once } from "node:events";
+import {
+  appendFileSync,
+  chmodSync,
+  existsSync,
+  linkSync,
+  mkdirSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { CHECK_AGENT } from "../../../src/agents/builtin/checks/check-agent.js";
@@ -134,6 +144,23 @@ test("only a trusted pid file can replace a server that is still running", async
   assert.equal(findMain(server)?.pid, first);
 });
 
+test("a pid file in an open directory counts only for a process that was started with it", async (context) => {
+  const { safe, open } = makeDirectories(context);
+  const pidfile = `${open}/file`;
+  const start = async (argument: string) => {
+    const child = spawn("sh", ["-c", "echo; read line", argument]);
+    context.after(() => child.kill());
+    await once(child.stdout, "data");
+    writeFileSync(pidfile, `${child.pid}\n`);
+    return child.pid;
+  };
+  const server = await describeServer(NGINX, agentCall("stop", { binary: "sh", pidfile }, { HA_RSCTMP: safe }));
+  await start(`pid ${pidfile}2;`);
+  assert.equal(findMain(server), undefined);
+  const own = await start(`pid ${pidfile};`);
+  assert.equal(findMain(server)?.pid, own);
+});
+
 test("a pid file that another user can have made names no process, and causes no error", (context) => {
   const { open } = makeDirectories(context);
   for (const name of ["own", "writable", "other"]) writeFileSync(`${open}/${name}`, "42\n", { mode: 0o644 });
@@ -146,13 +173,15 @@ test("a pid file that another user can have made names no process, and causes no
     assert.equal(readPidFile(`${open}/${name}`), undefined, name);
 });
 
-test("a server cannot add to its output once it has started", async (context) => {
+test("the output of a server is limited from its start", async (context) => {
   const { safe } = makeDirectories(context);
   const pidfile = `${safe}/pid`;
   const server = await describeServer(NGINX, agentCall("start", { binary: "sleep", pidfile }, { HA_RSCTMP: safe }));
-  const output = await startDaemon(server, ["sh", "-c", 'echo ready; sleep 600 & echo $! >"$0"', pidfile], pidfile);
+  const script = 'echo ready; head -c 2000000 /dev/zero; sleep 600 & echo $! >"$0"';
+  const output = await startDaemon(server, ["sh", "-c", script, pidfile], pidfile);
   const { pid } = findMain(server) ?? assert.fail();
   context.after(() => process.kill(pid));
   assert.equal(output, "ready\n");
+  assert.equal(statSync(`/proc/${pid}/fd/2`).size, 1024 * 1024);
   assert.throws(() => appendFileSync(`/proc/${pid}/fd/2`, "more"), { code: "EPERM" });
 });

@@ -10,7 +10,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary, unlessThrown } from "../../../core/model/invariant.js";
 import { mapValues } from "../../../core/model/records.js";
-import { createMemoryFile, forbidGrowth } from "../../../linux/memory-file.js";
+import { createMemoryFile } from "../../../linux/memory-file.js";
 import { listTcpSockets, type TcpState } from "../../../linux/netlink/tcp-sockets.js";
 import { isSystemUser, socketsOf, userOf } from "../../../linux/programs.js";
 import { findUntrustedComponent } from "../../trusted-path.js";
@@ -22,6 +22,7 @@ import {
   listChildren,
   readPidFile,
   readProcess,
+  readProcessFile,
   type ServerProcess,
   sendSignal,
   sessionSerialOf,
@@ -60,7 +61,7 @@ const DRAIN_POLL_MS: Millis = 200;
 const FLUSHING_STATES: readonly TcpState[] = ["fin-wait-1", "last-ack", "closing"];
 
 const NOBODY_UID = 65534;
-/** Workers inherit the file with the output of the start, so another user decides its size. */
+/** Workers inherit the file with the output of the start. Without error_log, nginx adds a line for every bad request. */
 const MAX_START_OUTPUT_BYTES = 1024 * 1024;
 
 /** The main process as it was last seen. Stored as `PID START_TICKS [SERIAL]`. */
@@ -81,14 +82,23 @@ export function pidFileOf({ call, settings }: Server): string {
 
 /** The saved process counts too, so that a server whose pid file was removed does not look stopped. */
 export function findMain(server: Server): ServerProcess | undefined {
-  const pid = readPidFile(pidFileOf(server));
+  const pid = readMainPid(server);
   const main = pid === undefined ? undefined : readProcess(pid);
-  const saved = findSavedMain(server);
-  if (!main || !hasName(server, main) || !isOwnProcess(main.pid)) return saved;
-  if (!saved || saved.pid === main.pid) return main;
-  // Whoever can write to the directory could have renamed the pid file of another instance.
-  const isTrustedPath = unlessThrown(() => findUntrustedComponent(pidFileOf(server)) === undefined);
-  return isTrustedPath ? main : saved;
+  return main && hasName(server, main) && isOwnProcess(main.pid) ? main : findSavedMain(server);
+}
+
+/**
+ * The owner of a directory on the way to the pid file could have put the file of another instance in its place. The pid
+ * then counts only if root has started that process with the pid file or the configuration of this resource.
+ */
+function readMainPid(server: Server): number | undefined {
+  const file = pidFileOf(server);
+  const pid = readPidFile(file);
+  if (pid === undefined || unlessThrown(() => findUntrustedComponent(file) === undefined)) return pid;
+  if (!isOwnProcess(pid)) return undefined;
+  // nginx joins its arguments with spaces, and ends a directive with a semicolon.
+  const words = ` ${readProcessFile(pid, "cmdline").replace(/[\0;]/g, " ")} `;
+  return [file, server.settings.conf].some((path) => words.includes(` ${path} `)) ? pid : undefined;
 }
 
 function findSavedMain(server: Server): ServerProcess | undefined {
@@ -116,7 +126,7 @@ function loadMain({ call }: Server): SavedProcess | undefined {
 /** The group in which a dead main process may have left workers. Once that is empty, any user can get its number. */
 export function findOrphans(server: Server): ProcessGroup | undefined {
   const saved = loadMain(server);
-  const pid = readPidFile(pidFileOf(server)) ?? saved?.pid;
+  const pid = readMainPid(server) ?? saved?.pid;
   if (pid === undefined || readProcess(pid)) return undefined;
   return new ProcessGroup(pid, (member) => {
     if (!hasName(server, member)) return false;
@@ -176,9 +186,9 @@ export async function startDaemon(
   const environment = mapValues({ ...call.environment, ...unit.environment }, (value, name) =>
     name.startsWith("OCF_RESKEY_") ? undefined : value,
   );
-  const output = createMemoryFile("start-output");
+  const output = createMemoryFile("start-output", MAX_START_OUTPUT_BYTES);
   const outputFile = `/proc/${process.pid}/fd/${output}`;
-  const readOutput = () => readFileStart(outputFile, MAX_START_OUTPUT_BYTES);
+  const readOutput = () => readFileStart(outputFile, MAX_START_OUTPUT_BYTES).split("\0", 1)[0] ?? "";
   try {
     const { rc } = await runProgram(call, withLimits(unit, command), { outputFile, environment });
     if (rc !== 0) throw failure(errorIn(server, readOutput()));
@@ -187,8 +197,6 @@ export async function startDaemon(
     for (const message of readOutput().match(/^prlimit: .*/m) ?? []) call.log(message);
     return readOutput();
   } finally {
-    // Without error_log, nginx would go on to write a line to this file for every bad request.
-    unlessThrown(() => forbidGrowth(output));
     closeSync(output);
   }
 }
