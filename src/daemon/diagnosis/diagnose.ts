@@ -1,25 +1,20 @@
 /** Runs the host task `diagnose` (core/protocol/diagnosis.ts). Everything that it reads is another user's input. */
 
-import { join } from "node:path";
 import { isBuiltIn } from "../../agents/builtin/built-in-agents.js";
 import { SAFE_FILE } from "../../agents/builtin/programs.js";
-import { describeDownServers, describeReachedLimits } from "../../agents/builtin/servers/haproxy-replies.js";
-import { querySocket } from "../../agents/builtin/servers/requests.js";
-import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
+import { unitName } from "../../agents/systemd/unit-name.js";
 import { mayBeUnit } from "../../core/cib/agent-traits.js";
 import { checkAgentType } from "../../core/cib/check-settings.js";
 import type { DiagnosisSubject, Excerpt } from "../../core/protocol/diagnosis.js";
 import { type CheckedPrograms, listenerExcerpts } from "./checked-programs.js";
 import { fullFileSystemsExcerpt } from "./file-systems.js";
+import { haproxyExcerpts } from "./haproxy.js";
 import { excerptOf, MAX_LINES, quoteLine, readOutput } from "./quoting.js";
-import { journalExcerpt, unitExcerpts } from "./units.js";
+import { unitExcerpts } from "./units.js";
 
 const LOG_TAIL_BYTES = 8192;
 /** Where Debian's packages put them. */
 const ERROR_LOGS = { nginx: "/var/log/nginx/error.log", httpd: "/var/log/apache2/error.log" };
-const SHOW_FRONTENDS_AND_SERVERS = "show stat -1 5 -1";
-const HAPROXY_LEAD_SECONDS = 60;
-const HAPROXY_WARNINGS = ["-p", "warning", "_SYSTEMD_UNIT=quorated.service", "_COMM=haproxy"];
 
 /** `agentDirectory` has the state files of the built-in agents. Sources that have nothing to say are left out. */
 export async function diagnose(
@@ -49,10 +44,8 @@ async function checkExcerpts({ agent, checkTarget }: DiagnosisSubject, programs:
   return listenerExcerpts(checkTarget, mayBeUnit(agent) ? unitName(agent.type) : undefined);
 }
 
-async function agentExcerpts(
-  { resource, agent, params, failedAt }: DiagnosisSubject,
-  directory: string,
-): Promise<Excerpt[]> {
+async function agentExcerpts(subject: DiagnosisSubject, directory: string): Promise<Excerpt[]> {
+  const { resource, agent, params, failedAt } = subject;
   if (agent.class === "systemd" || agent.class === "service") return unitExcerpts(agent.type, failedAt);
   if (!isBuiltIn(agent)) return [];
   switch (agent.type) {
@@ -63,7 +56,7 @@ async function agentExcerpts(
     case "httpd":
       return [await logExcerpt(ERROR_LOGS.httpd)];
     case "haproxy":
-      return haproxyExcerpts(join(directory, `haproxy-${resource}.sock`), failedAt);
+      return haproxyExcerpts(subject, directory);
     default:
       return [];
   }
@@ -88,20 +81,4 @@ async function readLastLines(path: string): Promise<string[]> {
     .split("\n")
     .slice(isCut ? 1 : 0)
     .filter(Boolean);
-}
-
-async function haproxyExcerpts(masterSocket: string, failedAt: number | undefined): Promise<Excerpt[]> {
-  const ask = async (command: string) => {
-    const reply = await querySocket(masterSocket, `@1 ${command}`, new AbortController().signal);
-    return reply.kind === "answered" ? reply.text : "";
-  };
-  const [info, statistics] = await Promise.all([ask("show info"), ask(SHOW_FRONTENDS_AND_SERVERS)]);
-  const lines = describeDownServers(statistics, MAX_LINES);
-  if (lines.length > 0) return [{ source: "HAProxy's checks of its servers", lines, command: "crm backend list" }];
-  const limits = describeReachedLimits(info, statistics).slice(0, MAX_LINES);
-  if (limits.length > 0) return [{ source: "HAProxy's connection limits", lines: limits, command: "ss -tn" }];
-  if (!isSystemdRunning()) return [];
-  // All runs of HAProxy share the daemon's unit, so only the time tells them apart.
-  const since = `--since=@${Math.floor((failedAt ?? Date.now()) / 1000) - HAPROXY_LEAD_SECONDS}`;
-  return [await journalExcerpt("HAProxy's last warnings", [...HAPROXY_WARNINGS, since], failedAt)];
 }

@@ -9,6 +9,7 @@ import { describeDownServers, describeReachedLimits } from "../../../../src/agen
 import { CheckedPrograms } from "../../../../src/daemon/diagnosis/checked-programs.js";
 import { diagnose } from "../../../../src/daemon/diagnosis/diagnose.js";
 import { describeFullFileSystems } from "../../../../src/daemon/diagnosis/file-systems.js";
+import { senderMatches } from "../../../../src/daemon/diagnosis/haproxy.js";
 import { findMissingPrerequisites, parseUnitProperties } from "../../../../src/daemon/diagnosis/unit-properties.js";
 import { formatEntries, parseJournal, selectError, selectIncident } from "../../../../src/daemon/diagnosis/units.js";
 import { temporaryDirectory } from "../temporary-directory.js";
@@ -130,4 +131,15 @@ test("HAProxy's connection limits are named only when they are reached", () => {
   ]);
   assert.deepEqual(describeReachedLimits("Maxconn: 80\nCurrConns: 79\n", ""), []);
   assert.deepEqual(describeReachedLimits("", ""), []);
+});
+
+test("HAProxy's journal entries are selected by its executable and users, which no other user can take", async (context) => {
+  const link = join(temporaryDirectory(context), "proxy");
+  symlinkSync(process.execPath, link);
+  const matches = (await senderMatches(link, "userlist all\n user bin password x\nglobal\n user nobody\n")) ?? [];
+  assert.equal(matches[0], `_EXE=${process.execPath}`);
+  assert.deepEqual(
+    matches.filter((match) => !match.startsWith("_EXE=")),
+    ["_UID=0", "_UID=65534"],
+  );
 });

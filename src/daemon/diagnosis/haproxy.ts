@@ -1,0 +1,69 @@
+/** What HAProxy says about its own problem: on its master socket, or else in the journal. */
+
+import { readFile, realpath } from "node:fs/promises";
+import { isAbsolute, join } from "node:path";
+import { SEARCH_PATH } from "../../agents/agent-files.js";
+import { listStatements } from "../../agents/builtin/servers/haproxy-configuration.js";
+import { describeDownServers, describeReachedLimits } from "../../agents/builtin/servers/haproxy-replies.js";
+import { querySocket } from "../../agents/builtin/servers/requests.js";
+import { isSystemdRunning } from "../../agents/systemd/unit-name.js";
+import type { DiagnosisSubject, Excerpt } from "../../core/protocol/diagnosis.js";
+import { MAX_LINES, readOutput } from "./quoting.js";
+import { journalExcerpt } from "./units.js";
+
+const SHOW_FRONTENDS_AND_SERVERS = "show stat -1 5 -1";
+const LEAD_SECONDS = 60;
+
+/** `directory` has the state files of the built-in agents. */
+export async function haproxyExcerpts(
+  { resource, params, failedAt }: DiagnosisSubject,
+  directory: string,
+): Promise<Excerpt[]> {
+  const stateFile = (key: string) => join(directory, `haproxy-${resource}.${key}`);
+  const ask = async (command: string) => {
+    const reply = await querySocket(stateFile("sock"), `@1 ${command}`, new AbortController().signal);
+    return reply.kind === "answered" ? reply.text : "";
+  };
+  const [info, statistics] = await Promise.all([ask("show info"), ask(SHOW_FRONTENDS_AND_SERVERS)]);
+  const lines = describeDownServers(statistics, MAX_LINES);
+  if (lines.length > 0) return [{ source: "HAProxy's checks of its servers", lines, command: "crm backend list" }];
+  const limits = describeReachedLimits(info, statistics).slice(0, MAX_LINES);
+  if (limits.length > 0) return [{ source: "HAProxy's connection limits", lines: limits, command: "ss -tn" }];
+  if (!isSystemdRunning()) return [];
+  const configuration = await readFile(stateFile("active"), "latin1").catch(() => "");
+  const sender = await senderMatches(params.binary || "haproxy", configuration);
+  if (!sender) return [];
+  // All runs of HAProxy share the daemon's unit, so only the time tells them apart.
+  const since = `--since=@${Math.floor((failedAt ?? Date.now()) / 1000) - LEAD_SECONDS}`;
+  const matches = ["-p", "warning", "_SYSTEMD_UNIT=quorated.service", ...sender, since];
+  return [await journalExcerpt("HAProxy's last warnings", matches, failedAt)];
+}
+
+/**
+ * The journal fields that identify HAProxy, or undefined if it is not installed. Other users' programs share the daemon's
+ * unit, and can take any name, so only the executable and the user count. Matches of one field are alternatives.
+ */
+export async function senderMatches(binary: string, configuration: string): Promise<string[] | undefined> {
+  const executables = await findExecutables(binary);
+  if (executables.length === 0) return undefined;
+  const uids = new Set(["0", (await findWorkerUid(configuration)) ?? "0"]);
+  return [...executables.map((path) => `_EXE=${path}`), ...[...uids].map((uid) => `_UID=${uid}`)];
+}
+
+/** `binary` may be a script that executes the server under its usual name. */
+async function findExecutables(binary: string): Promise<string[]> {
+  const candidates = [binary, "haproxy"].flatMap((name) =>
+    isAbsolute(name) ? name : SEARCH_PATH.split(":").map((directory) => join(directory, name)),
+  );
+  const paths = await Promise.all(candidates.map((path) => realpath(path).catch(() => [])));
+  return [...new Set(paths.flat())];
+}
+
+async function findWorkerUid(configuration: string): Promise<string | undefined> {
+  // In a userlist, `user` has further arguments.
+  const [keyword, value] =
+    listStatements(configuration, /^(user|uid)$/).find(({ words }) => words.length === 2)?.words ?? [];
+  if (keyword !== "user" || value === undefined) return value;
+  const entry = await readOutput("getent", ["passwd", "--", value]).catch(() => "");
+  return entry.split(":")[2];
+}
