@@ -62,10 +62,9 @@ async function run(agent, server) {
 test("a new daemon's agents wait until the killed daemon's agents have cleaned up", async (context) => {
   const directory = temporaryDirectory(context);
   const [lock, ready, cleanedUp] = ["lock", "ready", "cleaned-up"].map((name) => join(directory, name));
-  const first = spawnWithAgent(
-    lock,
-    `trap 'sleep 0.7; echo cleaned-up >"${cleanedUp}"; exit' TERM; : >"${ready}"; while :; do sleep 0.05; done`,
-  );
+  // The launcher allows only a second for the cleanup, so the agent suspends it meanwhile.
+  const cleanUp = `kill -STOP $PPID; sleep 0.7; echo cleaned-up >"${cleanedUp}"; kill -CONT $PPID; exit`;
+  const first = spawnWithAgent(lock, `trap '${cleanUp}' TERM; : >"${ready}"; while :; do sleep 0.05; done`);
   await eventually("the first agent runs", () => existsSync(ready ?? ""));
   first.kill("SIGKILL");
   const second = spawnWithAgent(lock, `cat "${cleanedUp}"`);
