@@ -170,12 +170,13 @@ async function startPrometheus(context: TestContext, metrics: string) {
   });
   let log = "";
   server.stderr.on("data", (chunk) => (log += chunk));
-  return async (query: string): Promise<readonly number[]> => {
+  return async (query: string, time?: number): Promise<readonly number[]> => {
+    const parameters = new URLSearchParams({ query, ...(time && { time: String(time) }) });
     for (; ; await delay(100)) {
       assert.equal(server.exitCode, null, log);
       const [, port] = /Listening on.*127\.0\.0\.1:([1-9]\d*)/.exec(log) ?? [];
       if (!port || !log.includes("ready to receive")) continue;
-      const response = await fetch(`http://127.0.0.1:${port}/api/v1/query?${new URLSearchParams({ query })}`);
+      const response = await fetch(`http://127.0.0.1:${port}/api/v1/query?${parameters}`);
       const { data, error } = (await response.json()) as { data: { result: { value: string[] }[] }; error?: string };
       assert.equal(error, undefined, query);
       return data.result.map(({ value }) => Number(value[1]));
@@ -190,11 +191,13 @@ test("every query of the Grafana dashboard returns data from a real Prometheus",
   const state = site({ attributes, readiness }, DAY_MS, { links: [LINK], view });
   const quorum = { view: view.id, quorate: true, votes: 3, expected: 3, requiredVotes: 2, note: publicText`3 of 3` };
   const query = await startPrometheus(context, await scrape({ ...state, status: { ...state.status, quorum } }));
-  while ((await query("quorate_up")).length === 0) await delay(200);
+  // A scrape that times out on a busy machine makes all series stale, so query the time of one that has succeeded.
+  let scrapedAt: number | undefined;
+  for (; scrapedAt === undefined; await delay(200)) [scrapedAt] = await query("timestamp(quorate_up)");
   const { panels } = JSON.parse(readFileSync(resolve("deploy/grafana/quorate-dashboard.json"), "utf8"));
   const maxima = new Map<string, number>();
   for (const { title, targets } of panels) {
-    const values = await query(targets[0].expr.replaceAll("$job", "web"));
+    const values = await query(targets[0].expr.replaceAll("$job", "web"), scrapedAt);
     assert.ok(values.length > 0, `${title} has no data`);
     maxima.set(title, Math.max(...values));
   }
