@@ -4,8 +4,9 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { after, test } from "node:test";
-import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { eventually } from "../../../lab/support/eventually.js";
+import { freePort } from "../../../unit/daemon/loopback.js";
 
 const PROGRAM = fileURLToPath(new URL("../../../../lab/programs/embedded-proxy.js", import.meta.url));
 
@@ -38,15 +39,17 @@ async function unusedPort(): Promise<number> {
 }
 
 async function startProxy(...backends: number[]): Promise<string> {
-  const port = await unusedPort();
+  const port = await freePort();
   const endpoints = backends.map((each) => `127.0.0.1:${each}`);
   proxies.push(spawn(process.execPath, [PROGRAM, String(port), ...endpoints], { stdio: "inherit" }));
   const url = `http://127.0.0.1:${port}/`;
-  for (let tries = 0; tries < 1000; tries++, await delay(10)) {
-    const response = await fetch(url, { headers: { connection: "close" } }).catch(() => undefined);
-    if (response) return url;
-  }
-  throw new Error("the proxy did not start");
+  await eventually("the proxy answers", () =>
+    fetchPage(url).then(
+      () => true,
+      () => false,
+    ),
+  );
+  return url;
 }
 
 async function fetchPage(url: string): Promise<string> {
