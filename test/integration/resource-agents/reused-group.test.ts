@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { sendSignal } from "../../../src/agents/builtin/processes.js";
 import { eventually } from "../../lab/support/eventually.js";
+import { signalAndWait } from "../../lab/support/signals.js";
 import { AgentUnderTest, alive, listChildPids, missing } from "../../unit/resource-agents/agent-under-test.js";
 
 const skip = !existsSync("/proc/self/autogroup") && "the kernel has no autogroups";
@@ -56,10 +57,11 @@ test("a server ignores a later group with the same number and name", {
   await assertIgnored(agent, await reuseGroup(context, agent, ["pid", "process"]));
 
   await start();
+  await eventually("there is a worker", () => listChildPids(agent.watchedPid()).length > 0);
   const workers = listChildPids(agent.watchedPid());
   // A suspended worker cannot notice that its main process has gone. It ignores the SIGHUP for an orphaned group.
-  for (const pid of workers) process.kill(pid, "SIGSTOP");
-  process.kill(agent.watchedPid(), "SIGKILL");
+  await signalAndWait(workers, "SIGSTOP");
+  await signalAndWait([agent.watchedPid()], "SIGKILL");
   assert.equal((await agent.run("monitor")).rc, 1, "its own orphans still count");
   assert.equal((await agent.run("stop")).rc, 0);
   assert.deepEqual(workers.filter(alive), []);

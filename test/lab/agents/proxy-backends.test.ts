@@ -11,6 +11,7 @@ import { makeCertificate } from "../../unit/daemon/files/certificate.js";
 import { listChildPids, type Params } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
 import { inLab } from "../support/in-lab.js";
+import { signalAndWait } from "../support/signals.js";
 import { httpGet } from "./http-client.js";
 import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js";
 
@@ -86,7 +87,7 @@ await inLab(import.meta.url, () => {
       await subject.startBackend();
       await eventually("the backend is used", async () => (await httpStatus(subject)) === 200);
       assert.deepEqual(await codesByLevel(subject, url), { none: 0, 0: 0, 10: 0, 20: 0 });
-      for (const worker of listChildPids(subject.watchedPid())) process.kill(worker, "SIGSTOP");
+      await signalAndWait(listChildPids(subject.watchedPid()), "SIGSTOP");
       assert.deepEqual(await codesByLevel(subject, url), { none: 1, 0: 0, 10: 1, 20: 1 });
       const { rc, reason } = await subject.run("monitor", { ...url, level: "close" });
       assert.deepEqual([rc, reason.includes("OCF_CHECK_LEVEL")], [6, true]);
@@ -100,7 +101,7 @@ await inLab(import.meta.url, () => {
       const { rc, reason } = await subject.run("monitor", url);
       assert.equal(rc, DEGRADED);
       assert.match(reason, /did not respond within 1 s: check the backends/);
-      for (const worker of listChildPids(subject.watchedPid())) process.kill(worker, "SIGSTOP");
+      await signalAndWait(listChildPids(subject.watchedPid()), "SIGSTOP");
       assert.equal((await subject.run("monitor", url)).rc, 1);
     });
 

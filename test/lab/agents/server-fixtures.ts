@@ -11,6 +11,8 @@ export interface ServerKind {
   /** Why the server cannot run on this machine, or false. */
   readonly skipReason: string | false;
   readonly configuration: (directory: string, port: number, body: string) => string;
+  /** The number of workers that the server starts with. */
+  readonly workerCount: number;
   /** The endpoint that the monitor queries in addition to checking the process. */
   readonly healthCheck: "stats socket" | "url";
   /** True if the monitor detects changes to the configuration file. */
@@ -20,6 +22,7 @@ export interface ServerKind {
 const haproxy: ServerKind = {
   agent: "haproxy",
   skipReason: missing("haproxy"),
+  workerCount: 1,
   healthCheck: "stats socket",
   watchesConfiguration: true,
   configuration: (directory, port, body) => `global
@@ -40,6 +43,7 @@ const NGINX_TEMP_PATHS = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
 const nginx: ServerKind = {
   agent: "nginx",
   skipReason: missing("nginx"),
+  workerCount: 1,
   healthCheck: "url",
   watchesConfiguration: true,
   configuration: (directory, port, body) => `user root;
@@ -63,6 +67,7 @@ export function singleUserSkipReason(): string | false {
 const httpd: ServerKind = {
   agent: "httpd",
   skipReason: missing("apache2") || singleUserSkipReason(),
+  workerCount: 3,
   healthCheck: "url",
   watchesConfiguration: false,
   configuration: (directory, port, body) => {
@@ -74,6 +79,7 @@ ErrorLog ${directory}/error.log
 LoadModule mpm_event_module /usr/lib/apache2/modules/mod_mpm_event.so
 LoadModule authz_core_module /usr/lib/apache2/modules/mod_authz_core.so
 LoadModule dir_module /usr/lib/apache2/modules/mod_dir.so
+StartServers 3
 User nobody
 Group nogroup
 DocumentRoot ${directory}/${body}

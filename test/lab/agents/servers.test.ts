@@ -1,14 +1,14 @@
 /** The haproxy, nginx and httpd agents with real servers and injected faults. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
-import { signalProcess } from "../../../lab/namespaces/processes.js";
 import { alive, listChildPids } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
 import { inLab } from "../support/in-lab.js";
+import { signalAndWait } from "../support/signals.js";
 import { httpGet } from "./http-client.js";
 import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js";
 
@@ -40,30 +40,20 @@ async function start(subject: ServerUnderTest): Promise<number> {
   return subject.watchedPid();
 }
 
-async function waitForWorkers(pid: number): Promise<number[]> {
-  await eventually("there are workers", () => listChildPids(pid).length > 0);
+async function waitForWorkers({ workerCount }: ServerKind, pid: number): Promise<number[]> {
+  await eventually("all workers run", () => listChildPids(pid).length >= workerCount);
   return listChildPids(pid);
 }
 
 /** Sends an incomplete request, which keeps the connection open. */
-async function holdConnection(port: number) {
+async function holdConnection({ port, url }: ServerUnderTest) {
   const socket = connect(port, "127.0.0.1");
   socket.on("error", () => undefined); // a reset is expected
   await once(socket, "connect");
   socket.write("GET / HTTP/1.1\r\nHost: localhost\r\n");
+  // A stop resets a connection that the server has not accepted yet. It accepts them in order.
+  await httpGet(url);
   return socket;
-}
-
-async function sendSignal(pids: readonly number[], signal: NodeJS.Signals): Promise<void> {
-  // A worker may already have exited with its main process.
-  for (const pid of pids) signalProcess(pid, signal);
-  if (signal === "SIGKILL") await eventually("the processes have exited", () => !pids.some(alive));
-  if (signal === "SIGSTOP") await eventually("their threads are stopped", () => pids.every(isStopped));
-}
-
-function isStopped(pid: number): boolean {
-  const threads = `/proc/${pid}/task`;
-  return readdirSync(threads).every((each) => /\) T /.test(readFileSync(join(threads, each, "stat"), "utf8")));
 }
 
 await inLab(import.meta.url, () => {
@@ -118,7 +108,7 @@ await inLab(import.meta.url, () => {
 
     testServer("after all processes are killed, monitor returns 7 and start works", async (subject) => {
       const pid = await start(subject);
-      await sendSignal([pid, ...(await waitForWorkers(pid))], "SIGKILL");
+      await signalAndWait([pid, ...(await waitForWorkers(kind, pid))], "SIGKILL");
       assert.equal((await subject.run("monitor")).rc, 7);
       await start(subject);
       assert.equal(await httpGet(subject.url), "first");
@@ -128,8 +118,8 @@ await inLab(import.meta.url, () => {
       "after the main process is killed, orphaned workers fail the monitor and start removes them",
       async (subject) => {
         const pid = await start(subject);
-        const workers = await waitForWorkers(pid);
-        await sendSignal([pid], "SIGKILL");
+        const workers = await waitForWorkers(kind, pid);
+        await signalAndWait([pid], "SIGKILL");
         const { rc, reason } = await subject.run("monitor");
         if (rc !== 7) assert.match(reason, /its workers are still running/);
         await start(subject);
@@ -140,26 +130,26 @@ await inLab(import.meta.url, () => {
 
     testServer("a suspended server fails the monitor and can still be stopped", async (subject) => {
       const pid = await start(subject);
-      const allPids = [pid, ...(await waitForWorkers(pid))];
-      await sendSignal(allPids, "SIGSTOP");
+      const allPids = [pid, ...(await waitForWorkers(kind, pid))];
+      await signalAndWait(allPids, "SIGSTOP");
       assert.equal((await subject.run("monitor")).rc, 1);
       assert.equal((await subject.run("stop")).rc, 0);
       assert.deepEqual(allPids.filter(alive), []);
     });
 
     testServer(`suspended workers fail the monitor's ${kind.healthCheck} check`, async (subject) => {
-      const workers = await waitForWorkers(await start(subject));
-      await sendSignal(workers, "SIGSTOP");
+      const workers = await waitForWorkers(kind, await start(subject));
+      await signalAndWait(workers, "SIGSTOP");
       const { rc, reason } = await subject.run("monitor");
       assert.equal(rc, 1);
       assert.match(reason, /did not respond within 1 s/);
-      await sendSignal(workers, "SIGCONT");
+      await signalAndWait(workers, "SIGCONT");
       assert.equal((await subject.run("monitor")).rc, 0);
     });
 
     testServer("stop refuses new connections, and closes open ones after a few seconds", async (subject) => {
       const pid = await start(subject);
-      const held = await holdConnection(subject.port);
+      const held = await holdConnection(subject);
       let open = true;
       held.once("close", () => {
         open = false;
