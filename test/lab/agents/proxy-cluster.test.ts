@@ -8,6 +8,7 @@ import { stringify } from "yaml";
 import { activeNode, Cluster } from "../../../lab/cluster/cluster.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
+import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
 const WEB_SERVER = fileURLToPath(new URL("../../../lab/programs/web-server.js", import.meta.url));
@@ -40,6 +41,10 @@ await inLab(import.meta.url, () => {
     writeFileSync(join(directory, "proxy.cfg"), CONFIGURATION);
     const serversUp = (state: ClusterState) => state.status.nodes[node.name]?.attributes["servers-up.proxy.app"];
     await cluster.load(resources());
+    // Otherwise the count could pass through 1 on its way to 0, while the server is still starting.
+    const isServing = async () => (await node.machine.run(["curl", "-sf", "127.0.0.1:8001"])).code === 0;
+    await eventually("the server listens", isServing);
+    await cluster.crm("resource", "start", "proxy");
     await cluster.waitFor("the proxy is running", (status) => activeNode(status, "proxy") === node.name);
     await cluster.waitFor("the backend attribute is set", ({ state }) => serversUp(state) === "1");
     assert.match(
@@ -59,7 +64,12 @@ function resources(): string {
     properties: { "stonith-enabled": false },
     resources: {
       server: { agent: "ocf:quorate:process", params: { command }, op },
-      proxy: { agent: "ocf:quorate:haproxy", params: { conf: "/run/proxy/proxy.cfg" }, op },
+      proxy: {
+        agent: "ocf:quorate:haproxy",
+        params: { conf: "/run/proxy/proxy.cfg" },
+        meta: { "target-role": "Stopped" },
+        op,
+      },
     },
   });
 }
