@@ -34,9 +34,11 @@ await inLab(import.meta.url, () => {
     const pid = unitPid(machine);
     process.kill(pid ?? 0, "SIGKILL");
     // The monitor interval is an hour, so the cluster must have reacted to systemd's notification.
+    await eventually("the unit has a new process", () => ![undefined, pid].includes(unitPid(machine)));
+    // Only a status that is read after the restart is sure to contain the failure.
     const restarted = await cluster.waitFor(
       "the unit is running again",
-      (status) => activeNode(status, "web") === first && ![undefined, pid].includes(unitPid(machine)),
+      (status) => activeNode(status, "web") === first,
     );
     const exitReasons = Object.values(restarted.state.status.nodes[first]?.operations ?? {}).map(
       (each) => each.exitReason,
