@@ -9,6 +9,7 @@ import { after, test } from "node:test";
 import { run } from "../../lab/common/command.js";
 import { PROJECT } from "../../lab/common/project.js";
 import { type Outlet, PowerSwitch } from "../../lab/devices/power-switch.js";
+import { holdTimeout } from "../hold-timeout.js";
 import { eventually } from "./support/eventually.js";
 
 class RecordingOutlet implements Outlet {
@@ -42,7 +43,8 @@ const plugs = new Map<string, Outlet>([
   ["lb2", new FailingOutlet()],
 ]);
 const onError = (error: Error) => errors.push(error);
-const powerSwitch = new PowerSwitch({ directory, plugs, bootDelayMs: 1000, onError });
+const BOOT_DELAY_MS = 1000;
+const powerSwitch = new PowerSwitch({ directory, plugs, bootDelayMs: BOOT_DELAY_MS, onError });
 after(() => {
   powerSwitch.close();
   rmSync(directory, { recursive: true });
@@ -82,7 +84,8 @@ test("reboot replies when the machine is off, and powers it on afterwards", asyn
   assert.deepEqual(outlet.log.splice(0), ["off", "on"]);
 });
 
-test("off cancels the pending power-on of a reboot", async () => {
+test("off cancels the pending power-on of a reboot", async (context) => {
+  holdTimeout(context, BOOT_DELAY_MS);
   await request("reboot", "lb1");
   await request("off", "lb1");
   await request("on", "lb1");
