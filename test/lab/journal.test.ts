@@ -39,14 +39,16 @@ await inLab(import.meta.url, () => {
 
   async function waitForIdenticalJournals(): Promise<readonly Entry[]> {
     let entries: readonly Entry[] = [];
-    await eventually("all nodes have the same journal", async () => {
+    // One condition covers both, because a stall can add an entry at any time.
+    await eventually("all nodes have the same journal, also on disk", async () => {
       const journals = await Promise.all(cluster.nodes.map(readOverSocket));
       entries = journals[0] ?? [];
-      return journals.every((journal) => JSON.stringify(journal) === JSON.stringify(entries));
-    });
-    await eventually("the journal is on every disk", () => {
       const [first = [], ...others] = cluster.nodes.map(readFromDisk);
-      return first.length === entries.length && others.every((other) => other.join("\n") === first.join("\n"));
+      return (
+        journals.every((journal) => JSON.stringify(journal) === JSON.stringify(entries)) &&
+        first.length === entries.length &&
+        others.every((other) => other.join("\n") === first.join("\n"))
+      );
     });
     return entries;
   }
@@ -63,7 +65,10 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
 
     const entries = await waitForIdenticalJournals();
-    const stall = entries.find(({ kind, where }) => kind === "stall" && where === victim.name);
+    // A busy machine adds shorter stalls.
+    const [stall] = entries
+      .filter(({ kind, where }) => kind === "stall" && where === victim.name)
+      .sort((a, b) => Number(b.lateMs) - Number(a.lateMs));
     assert.ok(stall);
     const { lateMs, suggestedTokenMs } = stall;
     assert.ok(typeof lateMs === "number" && lateMs >= TOKEN_MS, JSON.stringify(stall));
