@@ -99,7 +99,13 @@ await inLab(import.meta.url, () => {
     await cluster.node("lb1").machine.cutPower();
     await eventually("lb2 is quorate alone", () => isOnlyMember("lb2", true));
     context.diagnostic(`quorate ${Math.round(monotonicMs() - cutAt)} ms after the power cut (token 1000 ms)`);
-    const log = readFileSync(cluster.node("lb2").logFile, "utf8");
+    // The daemon writes its log asynchronously.
+    let log = "";
+    await eventually("the vote is logged after the view", () => {
+      log = readFileSync(cluster.node("lb2").logFile, "utf8");
+      const sinceView = log.split(/"msg":"view [^"]*@lb2: lb2 /).at(-1) ?? "";
+      return log.endsWith("\n") && sinceView !== log && sinceView.includes('"msg":"quorate: 2 of 3 votes (1 from');
+    });
     const viewAt = loggedAt(log, /^view .*@lb2: lb2 /);
     const quorateAt = loggedAt(log, /^quorate: 2 of 3 votes \(1 from/);
     assert.ok(viewAt <= quorateAt, "the votes are those of the new view");
