@@ -1,10 +1,13 @@
 /** `crm backend` on a real cluster under load. The proxy is not cloned, so that a failover starts a new HAProxy. */
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster } from "../../lab/cluster/cluster.js";
+import { SOCKET } from "../../lab/cluster/cluster-node.js";
+import { programArgv } from "../../lab/common/project.js";
 import { startLoad } from "../../lab/measure/load.js";
 import { SITE_ADDRESS } from "../../lab/services/site.js";
 import { backendServers } from "../../src/status/backends.js";
@@ -63,15 +66,21 @@ await inLab(import.meta.url, () => {
     const stopLoad = startRequests();
     await eventually("the load reaches the server", async () => (await requestsToOne()) > 200);
     const workersBefore = await workers();
-    const drain = active.command("crm", "backend", "drain", "app/one", "--wait");
+    const drainArgv = programArgv("crm", "backend", "drain", "app/one", "--wait");
+    const drain = active.machine.spawn(drainArgv, ["ignore", "ignore", "pipe"], { QUORATE_SOCKET: SOCKET });
+    let progress = "";
+    drain.stderr?.on("data", (chunk) => (progress += chunk));
+    const drained = once(drain, "close");
     // The count alone can be 1 between two requests, before the drain is in force.
     await eventually("the server drains its last session", async () =>
       /Server app\/one of proxy: drain, 1 session\n/.test(await cluster.status()),
     );
+    await eventually("the command has seen that session", () => progress.includes("1 session remains"));
     assert.equal(await workers(), workersBefore);
     await get("127.0.0.1:8003/release");
     assert.equal(await held, "one");
-    assert.match((await drain).stderr, /1 session remains.*no sessions remain/s);
+    await drained;
+    assert.match(progress, /1 session remains.*no sessions remain/s);
     const drainedAt = await requestsToOne();
 
     await reload();
