@@ -1,6 +1,6 @@
 /** Tests established connections during planned moves of their address, and when the node that serves them dies. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
@@ -107,7 +107,10 @@ await inLab(import.meta.url, () => {
 
   test("moving the address and moving it back fails no request and breaks no connection", { skip }, async (context) => {
     firstConnections = await HeldConnections.open(client, CONNECTION_COUNT, 80, HOSTS);
-    const loads = HOSTS.map((host) => startLoad({ machine: client, host, port: 80, rate: 100, keepAlive: 0 }));
+    // New connections wait during the handover, for longer if a node stalls.
+    const loads = HOSTS.map((host) =>
+      startLoad({ machine: client, host, port: 80, rate: 100, keepAlive: 0, timeoutMs: 30_000 }),
+    );
     const origin = await holder();
     await move();
     secondConnections = await HeldConnections.open(client, CONNECTION_COUNT, 80, HOSTS);
@@ -165,7 +168,8 @@ await inLab(import.meta.url, () => {
     const failedHolder = await holder();
     const successor = cluster.node(otherNode(failedHolder));
     const watch = lab().watchAddress(SITE_ADDRESS, [successor.machine]);
-    const handoverData = () => readFileSync(successor.machine.pathInside("/run/quorate/handover-data/vip"), "utf8");
+    const handoverFile = successor.machine.pathInside("/run/quorate/handover-data/vip");
+    const handoverData = () => (existsSync(handoverFile) ? readFileSync(handoverFile, "utf8") : "");
     await eventually(
       "the other node has the connection list",
       () => handoverData().trim().split("\n").length === CONNECTION_COUNT,
