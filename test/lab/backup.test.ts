@@ -33,7 +33,8 @@ await inLab(import.meta.url, () => {
     const new2 = await startMachine("new2");
     await Promise.all(["web1", "web2"].map((name) => lab().startWebServer(name)));
     const client = await lab().startClient("client");
-    const fetchPage = async () => (await client.run(["curl", "-sfm1", "http://198.18.0.100/"])).stdout;
+    const fetchPage = async (limitSeconds: number) =>
+      (await client.run(["curl", `-sfm${limitSeconds}`, "http://198.18.0.100/"])).stdout;
 
     await runJoin(lb2, await crm(lb1, "cluster init -y -n web"));
     for (const node of [lb1, lb2]) await node.runOrFail(["cp", join(EXAMPLE, "haproxy.cfg"), PROXY_CONFIG]);
@@ -67,8 +68,8 @@ await inLab(import.meta.url, () => {
     assert.match((await restore()).stderr, /already configured/);
     await crm(new1, "resource start power");
 
-    await eventually("new2 serves", async () => (await fetchPage()).includes(`to ${new2.address}`));
-    for (let count = 0; count < 4; count++) assert.match(await fetchPage(), /^web2/, "web1 is still disabled");
+    await eventually("new2 serves", async () => (await fetchPage(1)).includes(`to ${new2.address}`));
+    for (let count = 0; count < 4; count++) assert.match(await fetchPage(60), /^web2/, "web1 is still disabled");
     assert.equal(await crm(new2, "resource secret db show fake"), "s3cret\n");
     const read = ({ disk }: Machine, path: string) => readFileSync(join(disk, path), "utf8");
     for (const node of [new1, new2]) assert.equal(read(node, PROXY_CONFIG), read(lb1, PROXY_CONFIG));

@@ -6,11 +6,14 @@ import { test } from "node:test";
 import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
 import { monotonicMs } from "../../lab/common/monotonic.js";
 import type { AddressWatch } from "../../lab/measure/address-watch.js";
+import { startLoad } from "../../lab/measure/load.js";
 import type { Outage } from "../../lab/measure/outage.js";
 import type { Prober } from "../../lab/measure/prober.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
 import { fenceCount, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/services/site.js";
+import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
+import { countConnectionAttempts, countSynRetransmissions } from "./support/tcp-counters.js";
 
 /** The index of the scheduling policy in /proc/PID/stat, and its values (proc(5), sched(7)). */
 const SCHEDULING_POLICY = 40;
@@ -147,13 +150,19 @@ await inLab(import.meta.url, () => {
     const before = fenceCount(await cluster.waitUntilSettled(), dc);
     // A process counts as started before it listens.
     assert.ok(await prober.firstSuccess(monotonicMs(), 60_000), "the service responds");
-    const outage = await measureDuring(async () => {
-      await cluster.node(dc).machine.cutPower();
-      await cluster.waitFor("a new DC has fenced the old one", (current) => {
-        return current.state.dc !== dc && fenceCount(current, dc) === before + 1;
-      });
+    // A busy host answers too late for the prober. A request that was dropped for a while shows in the retransmissions.
+    const machine = await lab().startClient("patient");
+    const target = { machine, host: SITE_ADDRESS, port: SITE_PORT };
+    const stopLoad = startLoad({ ...target, rate: 20, keepAlive: 0, timeoutMs: 60_000 });
+    await eventually("the load has begun", async () => (await countConnectionAttempts(machine)) > 0);
+    await cluster.node(dc).machine.cutPower();
+    await cluster.waitFor("a new DC has fenced the old one", (current) => {
+      return current.state.dc !== dc && fenceCount(current, dc) === before + 1;
     });
-    assert.equal(outage.failed, 0, outage.firstError);
+    assert.ok(await prober.firstSuccess(monotonicMs(), 60_000), "the service still responds");
+    const load = await stopLoad();
+    assert.equal(load.failed, 0, load.firstError);
+    assert.equal(await countSynRetransmissions(machine), 0, "no connection attempt was dropped");
     assert.equal(activeNode(await cluster.waitUntilSettled(), "web"), serving);
   });
 

@@ -7,10 +7,10 @@ import { killAndWait, pickVictim } from "../../lab/bench/restart.js";
 import { ViewWatch } from "../../lab/bench/view-watch.js";
 import { activeNode, Cluster } from "../../lab/cluster/cluster.js";
 import { startLoad } from "../../lab/measure/load.js";
-import type { Machine } from "../../lab/namespaces/machine.js";
 import { fenceCount, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/services/site.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
+import { countSynRetransmissions } from "./support/tcp-counters.js";
 
 const TIMEOUT_MS = 60_000;
 
@@ -29,13 +29,6 @@ const CASES: readonly Case[] = [
   // The peers declare the node lost, then wait one more token timeout for it to return.
   { timing: "after the token timeout", tokenMs: 10_000, restartMs: 10_100, prefix: "web" },
 ];
-
-async function countSynRetransmissions(machine: Machine): Promise<number> {
-  const output = await machine.runOrFail(["nstat", "--ignore", "--noupdate", "--zeros", "TcpExtTCPSynRetrans"]);
-  const count = /SynRetrans\s+(\d+)/.exec(output)?.[1];
-  assert.ok(count, output);
-  return Number(count);
-}
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
