@@ -7,9 +7,12 @@ import { EventEmitter, once } from "node:events";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import type { Millis } from "../../src/core/model/duration.js";
+import { LabError } from "../common/command.js";
 import type { Machine } from "../namespaces/machine.js";
 
 const PROGRAM = fileURLToPath(new URL("../programs/held-connections.js", import.meta.url));
+/** Only detects a hang. An idle connection whose server has vanished never ends. */
+const OPEN_TIMEOUT_MS: Millis = 120_000;
 
 export interface ClosedConnection {
   readonly atMs: Millis;
@@ -36,16 +39,19 @@ export class HeldConnections {
 
   private constructor(private readonly child: ChildProcess) {}
 
-  /** Spreads the connections over the hosts. Resolves when all are open. */
+  /** Spreads the connections over the hosts. Resolves when all are open, or one has ended. Rejects with LabError after two minutes. */
   static async open(machine: Machine, count: number, port: number, hosts: readonly string[]): Promise<HeldConnections> {
     const argv = [process.execPath, PROGRAM, String(count), String(port), ...hosts];
     const child = machine.spawn(argv, ["pipe", "pipe", "inherit"]);
     const held = new HeldConnections(child);
     if (!child.stdout) throw new Error("the program has no standard output");
     const lines = createInterface({ input: child.stdout });
-    const open = once(lines, "line");
+    const open = once(lines, "line", { signal: AbortSignal.timeout(OPEN_TIMEOUT_MS) });
     lines.on("line", (line) => held.handleEvent(JSON.parse(line) as ConnectionEvent));
-    await open;
+    await open.catch(() => {
+      child.stdin?.end();
+      throw new LabError(`some connections to ${hosts.join(" ")} got no response within ${OPEN_TIMEOUT_MS} ms`);
+    });
     return held;
   }
 
