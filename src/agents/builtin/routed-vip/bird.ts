@@ -7,6 +7,7 @@
 import { connect } from "node:net";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { hostPrefix } from "../../../linux/inet.js";
+import { isSystemUser } from "../../../linux/programs.js";
 import { descriptorOf, peerCredentials } from "../../../linux/socket.js";
 import { type AgentCall, AgentFailure, failure, isShortage, notInstalled } from "../agent.js";
 
@@ -14,6 +15,8 @@ import { type AgentCall, AgentFailure, failure, isShortage, notInstalled } from 
 const MAX_REPLY_LENGTH = 4 * 1024 * 1024;
 /** IPv4 and IPv6. Each channel repeats the details of its protocol, so their number must be bounded. */
 const MAX_CHANNELS = 2;
+/** Each session costs a query for every address. */
+const MAX_SESSIONS = 256;
 
 /** The IPv4 or IPv6 channel of a protocol. */
 interface Channel {
@@ -58,6 +61,8 @@ export class Bird {
     );
     if (bgp.length === 0)
       throw notInstalled(`BIRD has no BGP protocol with an ipv${version} channel: add one to bird.conf`);
+    if (bgp.length > MAX_SESSIONS)
+      throw notInstalled(`BIRD has more than ${MAX_SESSIONS} BGP protocols: select some with the parameter protocols`);
     const sessions = bgp.filter(({ isUp }) => isUp);
     const down = bgp
       .flatMap((each) => (each.isUp ? [] : `${each.name} to ${each.neighbor} (${each.detail})`))
@@ -143,7 +148,10 @@ export class Bird {
         if (!isComplete) return;
         if (isGreeted) return resolve(text.replace(/^(\d{4}[ -]| )/gm, ""));
         if (text.includes("BIRD 1.")) return reject(notInstalled("BIRD 1 is not supported: install the package bird2"));
-        this.pid = peerCredentials(descriptorOf(socket) as number).pid;
+        const { pid, uid } = peerCredentials(descriptorOf(socket) as number);
+        if (!isSystemUser(uid))
+          return reject(failure(`uid ${uid} listens on ${path}, but BIRD must run as root or a system account`));
+        this.pid = pid;
         text = "";
         isGreeted = true;
         socket.write(`${command}\n`);

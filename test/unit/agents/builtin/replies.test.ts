@@ -1,10 +1,13 @@
 /** The limits on the replies that monitors read, and how the replies are judged. */
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { chmodSync } from "node:fs";
 import { type AddressInfo, createServer, type ListenOptions, type Socket } from "node:net";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { setImmediate as yieldToEvents } from "node:timers/promises";
+import { isRealRoot } from "../../../../lab/common/debian-package.js";
 import type { AgentCall } from "../../../../src/agents/builtin/agent.js";
 import { AttemptLimit } from "../../../../src/agents/builtin/attempt-limit.js";
 import { pingProbe } from "../../../../src/agents/builtin/checks/network-probes.js";
@@ -73,6 +76,30 @@ test("BIRD's reply may arrive byte by byte", async (context) => {
   const bird = birdAt(path);
   await bird.checkBfd("198.18.0.1");
   assert.deepEqual([...bird.warnings], []);
+});
+
+test("BIRD cannot cause an unlimited number of queries", async (context) => {
+  const path = join(temporaryDirectory(context), "socket");
+  const channel = "   Channel ipv4\n     State: UP\n";
+  const session = `1002-up BGP\n   Neighbor address: 198.18.0.9\n${channel}`;
+  await serve(context, { path }, (socket) => {
+    socket.write("0001 BIRD 2.0 ready.\n");
+    socket.once("data", () => socket.end(`1002-lo Direct\n${channel}${session.repeat(257)}0000 \n`));
+  });
+  await assert.rejects(birdAt(path).sessionsFor("198.18.0.1"), /more than 256 BGP protocols/);
+});
+
+test("an ordinary user cannot answer for BIRD", { skip: !isRealRoot() && "needs root" }, async (context) => {
+  const directory = temporaryDirectory(context);
+  chmodSync(directory, 0o777);
+  const path = join(directory, "socket");
+  const script = `process.setuid(12345);
+    net.createServer((socket) => socket.end("0001 BIRD 2.0 ready.\\n")).listen(process.argv[1], console.log)`;
+  const impostor = spawn(process.execPath, ["-e", script, path]);
+  context.after(() => impostor.kill());
+  await once(impostor.stdout, "data");
+  holdTimeout(context, 2000);
+  await assert.rejects(birdAt(path).sessionsFor("198.18.0.1"), /uid 12345 listens/);
 });
 
 test("an error status fails a server only at level 20, and never if its backends are at fault", async (context) => {
