@@ -50,7 +50,7 @@ export interface ProgramOptions extends StartOptions {
   readonly timeoutMs?: Millis;
   readonly input?: string;
   /**
-   * Overwrites the start of this file with the standard output and error. A server that daemonises needs this: it would keep our
+   * Replaces this file with the standard output and error. A server that daemonises itself needs this: it would keep our
    * pipes, and get SIGPIPE after quorated has exited. No other user may control the path.
    */
   readonly outputFile?: string;
@@ -82,7 +82,7 @@ export async function runProgram(
   caller.trace?.(`running ${command.join(" ")}`);
   const program = prepare(caller, command, options);
   const [path = "", ...args] = outputFile
-    ? ["/bin/sh", "-c", 'umask go-w; exec "$@" 1<>"$0" 2>&1', outputFile, ...program.command]
+    ? ["/bin/sh", "-c", 'umask go-w; exec "$@" >"$0" 2>&1', outputFile, ...program.command]
     : program.command;
   const timeoutMs = Math.ceil(Math.min(limitMs, caller.remainingMs));
   const run = { path, args, input, timeoutMs, environment: program.environment };

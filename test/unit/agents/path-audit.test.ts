@@ -2,16 +2,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import {
-  appendFileSync,
-  chmodSync,
-  existsSync,
-  linkSync,
-  mkdirSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { appendFileSync, chmodSync, existsSync, linkSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { CHECK_AGENT } from "../../../src/agents/builtin/checks/check-agent.js";
@@ -157,6 +148,8 @@ test("a pid file in an open directory counts only for a process that was started
   const server = await describeServer(NGINX, agentCall("stop", { binary: "sh", pidfile }, { HA_RSCTMP: safe }));
   await start(`pid ${pidfile}2;`);
   assert.equal(findMain(server), undefined);
+  chmodSync(open, 0o1777);
+  assert.equal(findMain(server), undefined, "in a sticky directory");
   const own = await start(`pid ${pidfile};`);
   assert.equal(findMain(server)?.pid, own);
 });
@@ -173,15 +166,36 @@ test("a pid file that another user can have made names no process, and causes no
     assert.equal(readPidFile(`${open}/${name}`), undefined, name);
 });
 
-test("the output of a server is limited from its start", async (context) => {
+test("a server is found although another user has removed its pid file", async (context) => {
+  const { safe, open } = makeDirectories(context);
+  const pidfile = `${open}/absent`;
+  const main = spawn("sh", ["-c", "(echo; read line); exit", pidfile], { detached: true });
+  context.after(() => main.stdin.end());
+  await once(main.stdout, "data");
+  const server = await describeServer(NGINX, agentCall("stop", { binary: "sh", pidfile }, { HA_RSCTMP: safe }));
+  assert.equal(findMain(server)?.pid, main.pid);
+});
+
+test("a server cannot add to its output once it has started", async (context) => {
   const { safe } = makeDirectories(context);
   const pidfile = `${safe}/pid`;
   const server = await describeServer(NGINX, agentCall("start", { binary: "sleep", pidfile }, { HA_RSCTMP: safe }));
-  const script = 'echo ready; head -c 2000000 /dev/zero; sleep 600 & echo $! >"$0"';
+  const script = 'echo ready >/dev/stderr; sleep 600 & echo $! >"$0"';
   const output = await startDaemon(server, ["sh", "-c", script, pidfile], pidfile);
   const { pid } = findMain(server) ?? assert.fail();
   context.after(() => process.kill(pid));
   assert.equal(output, "ready\n");
-  assert.equal(statSync(`/proc/${pid}/fd/2`).size, 1024 * 1024);
   assert.throws(() => appendFileSync(`/proc/${pid}/fd/2`, "more"), { code: "EPERM" });
+});
+
+test("a start fails if the server prevents the limit on its output", async (context) => {
+  const { safe } = makeDirectories(context);
+  const pidfile = `${safe}/pid`;
+  const server = await describeServer(NGINX, agentCall("start", { binary: "sleep", pidfile }, { HA_RSCTMP: safe }));
+  // F_ADD_SEALS with F_SEAL_SEAL forbids further seals.
+  const script = `perl -e 'fcntl STDERR, 1033, 1'; sleep 600 & echo $! >"$0"`;
+  const outcome = await startDaemon(server, ["sh", "-c", script, pidfile], pidfile).catch(String);
+  const { pid } = findMain(server) ?? assert.fail();
+  context.after(() => process.kill(pid));
+  assert.match(outcome, /prevents the limit on its output/);
 });

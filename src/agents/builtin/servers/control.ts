@@ -10,9 +10,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary, unlessThrown } from "../../../core/model/invariant.js";
 import { mapValues } from "../../../core/model/records.js";
-import { createMemoryFile } from "../../../linux/memory-file.js";
+import { createMemoryFile, forbidGrowth } from "../../../linux/memory-file.js";
 import { listTcpSockets, type TcpState } from "../../../linux/netlink/tcp-sockets.js";
-import { isSystemUser, socketsOf, userOf } from "../../../linux/programs.js";
+import { isOnHost, isSystemUser, listPids, socketsOf, userOf } from "../../../linux/programs.js";
 import { findUntrustedComponent } from "../../trusted-path.js";
 import { type AgentCall, failure, isShortage, readFileStart, waitUntil } from "../agent.js";
 import { ProcessGroup } from "../process-group.js";
@@ -61,7 +61,7 @@ const DRAIN_POLL_MS: Millis = 200;
 const FLUSHING_STATES: readonly TcpState[] = ["fin-wait-1", "last-ack", "closing"];
 
 const NOBODY_UID = 65534;
-/** Workers inherit the file with the output of the start. Without error_log, nginx adds a line for every bad request. */
+/** Workers inherit the file with the output of the start, so another user decides its size. */
 const MAX_START_OUTPUT_BYTES = 1024 * 1024;
 
 /** The main process as it was last seen. Stored as `PID START_TICKS [SERIAL]`. */
@@ -84,21 +84,35 @@ export function pidFileOf({ call, settings }: Server): string {
 export function findMain(server: Server): ServerProcess | undefined {
   const pid = readMainPid(server);
   const main = pid === undefined ? undefined : readProcess(pid);
-  return main && hasName(server, main) && isOwnProcess(main.pid) ? main : findSavedMain(server);
+  if (main && hasName(server, main) && isOwnProcess(main.pid)) return main;
+  return findSavedMain(server) ?? (hasTrustedPidFile(server) ? undefined : searchForMain(server));
 }
 
-/**
- * The owner of a directory on the way to the pid file could have put the file of another instance in its place. The pid
- * then counts only if root has started that process with the pid file or the configuration of this resource.
- */
-function readMainPid(server: Server): number | undefined {
+/** Otherwise another user can remove the file, or put that of another instance in its place, even in a sticky directory. */
+function hasTrustedPidFile(server: Server): boolean {
   const file = pidFileOf(server);
-  const pid = readPidFile(file);
-  if (pid === undefined || unlessThrown(() => findUntrustedComponent(file) === undefined)) return pid;
-  if (!isOwnProcess(pid)) return undefined;
+  return [file, dirname(file)].every((path) => unlessThrown(() => findUntrustedComponent(path) === undefined));
+}
+
+function readMainPid(server: Server): number | undefined {
+  const pid = readPidFile(pidFileOf(server));
+  return pid !== undefined && (hasTrustedPidFile(server) || wasStartedFor(server, pid)) ? pid : undefined;
+}
+
+/** Whether root has started the process with the pid file or the configuration of this resource. */
+function wasStartedFor(server: Server, pid: number): boolean {
+  if (!isOwnProcess(pid) || !isOnHost(pid)) return false;
   // nginx joins its arguments with spaces, and ends a directive with a semicolon.
   const words = ` ${readProcessFile(pid, "cmdline").replace(/[\0;]/g, " ")} `;
-  return [file, server.settings.conf].some((path) => words.includes(` ${path} `)) ? pid : undefined;
+  return [pidFileOf(server), server.settings.conf].some((path) => words.includes(` ${path} `));
+}
+
+/** A test of the configuration has the same arguments, but no workers. */
+function searchForMain(server: Server): ServerProcess | undefined {
+  return listPids()
+    .filter((pid) => wasStartedFor(server, pid))
+    .flatMap((pid) => readProcess(pid) ?? [])
+    .find((each) => hasName(server, each) && each.group === each.pid && listWorkers(each).length > 0);
 }
 
 function findSavedMain(server: Server): ServerProcess | undefined {
@@ -186,16 +200,23 @@ export async function startDaemon(
   const environment = mapValues({ ...call.environment, ...unit.environment }, (value, name) =>
     name.startsWith("OCF_RESKEY_") ? undefined : value,
   );
-  const output = createMemoryFile("start-output", MAX_START_OUTPUT_BYTES);
+  const output = createMemoryFile("start-output");
   const outputFile = `/proc/${process.pid}/fd/${output}`;
-  const readOutput = () => readFileStart(outputFile, MAX_START_OUTPUT_BYTES).split("\0", 1)[0] ?? "";
+  const readOutput = () => readFileStart(outputFile, MAX_START_OUTPUT_BYTES);
+  // Without error_log, nginx would go on to write a line to this file for every bad request.
+  const limitOutput = () => succeeds(() => forbidGrowth(output));
   try {
     const { rc } = await runProgram(call, withLimits(unit, command), { outputFile, environment });
     if (rc !== 0) throw failure(errorIn(server, readOutput()));
     if (!(await waitForMain(server, call.limitToTimeout(START_MS) + EXTRA_START_MS)))
       throw failure(`${pidFile} has no running pid, check the server's log: ${errorIn(server, readOutput())}`);
+    if (!limitOutput())
+      throw failure(`a process of ${server.name} prevents the limit on its output: check its modules and scripts`);
     for (const message of readOutput().match(/^prlimit: .*/m) ?? []) call.log(message);
     return readOutput();
+  } catch (error) {
+    limitOutput();
+    throw error;
   } finally {
     closeSync(output);
   }
