@@ -272,7 +272,7 @@ export class Effects<State> {
 
   #probeMachine(daemon: Daemon<State>, peer: NodeName): void {
     const { network } = this.world;
-    const respond = () => this.loop.deliver(daemon, { kind: "machine-responded", peer });
+    const respond = () => this.loop.deliver(daemon, { kind: "machine-may-be-up", peer });
     for (let link = 0; link < network.linkCount; link++) {
       network.datagram(daemon.node, peer, link, () => {
         if (this.world.machine(peer).responds) network.datagram(peer, daemon.node, link, respond);

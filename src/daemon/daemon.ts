@@ -31,7 +31,7 @@ import { CarrierWatch } from "./links/carrier-watch.js";
 import type { DeliverHint } from "./links/heartbeat-hints.js";
 import { HeartbeatLinks, type HeartbeatLinksSettings } from "./links/heartbeat-links.js";
 import { JoinServer, newToken } from "./links/join-server.js";
-import { mayBeBehindFirewall, probeMachine } from "./links/machine-probe.js";
+import { mayBeBehindFirewall, mayBeUp } from "./links/machine-probe.js";
 import { PeerLinks } from "./links/peer-links.js";
 import { runPreflight } from "./links/preflight.js";
 import type { ListenerHost } from "./links/psk-listener.js";
@@ -379,7 +379,7 @@ export class Daemon {
         });
       },
       "probe-machine": ({ peer, addresses }) =>
-        probeMachine(addresses, () => loop.input({ kind: "machine-responded", peer })),
+        void mayBeUp(addresses).then((isUp) => isUp && loop.input({ kind: "machine-may-be-up", peer })),
       lease: ({ resource, seconds, gateUntil, addUntil }) => {
         executor.setLeaseDeadline(resource, addUntil);
         gate.setLease(resource, seconds, gateUntil);

@@ -21,7 +21,7 @@ import {
 } from "../../src/agents/builtin/vip/handover/sockets.js";
 import { Network } from "../../src/agents/builtin/vip/network.js";
 import { NetworkProber } from "../../src/daemon/executor/network-probe.js";
-import { probeMachine } from "../../src/daemon/links/machine-probe.js";
+import { mayBeUp } from "../../src/daemon/links/machine-probe.js";
 import { AF_INET, AF_INET6, RawSocket } from "../../src/linux/inet.js";
 import { type NetworkChange, NetworkMonitor } from "../../src/linux/netlink/network-monitor.js";
 import { NETLINK_SOCK_DIAG, sharedSocket } from "../../src/linux/netlink/socket.js";
@@ -32,8 +32,7 @@ import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const IPPROTO_ICMP = 1;
-const DROP_IPV4_PINGS =
-  "table ip pings { chain input { type filter hook input priority 0; icmp type echo-request drop; }; }";
+const DROP_IPV4 = "table ip wall { chain input { type filter hook input priority 0; policy drop; }; }";
 const NEEDS_ROOT = { skip: !isRealRoot() && "needs root" };
 
 /** Blocks, so that no event is handled before all commands have run. */
@@ -141,17 +140,15 @@ await inLab(import.meta.url, () => {
       assert.equal(await answered, true);
     });
 
-    test("only an answered ping shows that a restarting peer is up, because its users can silence a port", async (context) => {
-      const onFiltered = context.mock.fn();
-      await client.runOrFail(["nft", DROP_IPV4_PINGS]);
-      context.after(() => client.runOrFail(["nft", "delete table ip pings"]));
-      probeMachine([client.address], onFiltered);
-      assert.equal(await ping(client.address, 0, 1000), false);
-      assert.equal(onFiltered.mock.callCount(), 0);
-
-      const onResponse = context.mock.fn();
-      probeMachine([client.address, "198.18.0.2"], onResponse);
-      await eventually("the second address answers", () => onResponse.mock.callCount() > 0);
+    test("a restarting peer is down only if it is a neighbour and does not answer ARP", async (context) => {
+      await client.runOrFail(["nft", DROP_IPV4]);
+      context.after(() => client.runOrFail(["nft", "delete table ip wall"]));
+      await eventually("a peer that drops everything is up", () => mayBeUp([client.address]));
+      assert.equal(await mayBeUp(["198.18.0.78"]), false);
+      assert.equal(await mayBeUp(["198.19.200.1"]), true, "a peer in another network");
+      ip("neigh replace 198.18.0.78 dev lab-switch lladdr 02:00:00:00:00:78");
+      assert.equal(await mayBeUp(["198.18.0.78"]), true, "a peer with a permanent entry");
+      ip("neigh del 198.18.0.78 dev lab-switch");
     });
 
     test("a gateway is not pinged once the only address in its network has moved away", async () => {

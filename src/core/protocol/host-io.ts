@@ -133,8 +133,8 @@ export type NodeInput =
   | { readonly kind: "restart" }
   /** The facts about this machine have changed. There are none at first. The end of sbd is reported within a second. */
   | { readonly kind: "machine-facts"; readonly facts: MachineFacts }
-  /** The peer's machine has answered a `probe-machine`. */
-  | { readonly kind: "machine-responded"; readonly peer: NodeName };
+  /** The peer's machine has answered a `probe-machine`, or its silence would prove nothing. */
+  | { readonly kind: "machine-may-be-up"; readonly peer: NodeName };
 
 export interface NodeFileReport {
   /** Absent if the file is invalid or has no resources. */
@@ -215,7 +215,7 @@ export type NodeEffect =
   | { readonly kind: "run-preflight"; readonly correlationId: number; readonly preflight: Preflight }
   /** Selects the links for messages to `peer`, best first. All links are used initially, and while none works. */
   | { readonly kind: "route"; readonly peer: NodeName; readonly links: readonly number[] }
-  /** Checks whether the peer's machine is up, even without a daemon. Answered by `machine-responded`, or not at all. */
+  /** Checks whether the peer's machine is up, even without a daemon. Answered by `machine-may-be-up`, or not at all. */
   | { readonly kind: "probe-machine"; readonly peer: NodeName; readonly addresses: readonly string[] }
   /** Checks whether a firewall may hide a silent peer. Answered by a `heartbeat-hint`, or not at all. */
   | { readonly kind: "probe-firewall"; readonly peer: NodeName; readonly addresses: readonly string[] }

@@ -95,8 +95,6 @@ const MAX_UNANSWERED_PROBES = 5;
 /**
  * Probes the machine of a daemon that has announced a restart, so that a power failure or network fault during the
  * restart delays recovery by seconds and not by the whole timeout.
- *
- * Only a machine that has responded once can be found down: a firewall may drop the probes of a healthy one.
  */
 export function isMachineDown({ unansweredProbes = 0 }: PeerExit): boolean {
   return unansweredProbes > MAX_UNANSWERED_PROBES;
@@ -111,8 +109,8 @@ export function probeMachine(context: StepContext, peer: NodeName): void {
   const intervalMs = Math.max(MIN_PROBE_INTERVAL_MS, PROBE_INTERVAL_TOKENS * settings.tokenMs);
   if (!exit || mono - (exit.probedAt ?? Number.NEGATIVE_INFINITY) < intervalMs) return;
   if (exit.newIncarnation !== undefined && silenceMs(membership, peer, mono) < intervalMs) return;
-  const count = exit.unansweredProbes === undefined ? {} : { unansweredProbes: exit.unansweredProbes + 1 };
-  setFencerState(context, { peerExits: { ...peerExits, [peer]: { ...exit, probedAt: mono, ...count } } });
+  const unansweredProbes = (exit.unansweredProbes ?? 0) + 1;
+  setFencerState(context, { peerExits: { ...peerExits, [peer]: { ...exit, probedAt: mono, unansweredProbes } } });
   context.emit({ kind: "probe-machine", peer, addresses: membershipConfig.nodes[peer]?.addresses ?? [] });
 }
 

@@ -32,7 +32,7 @@ export const FENCER = {
     },
     "watchdog-opened": (context, { error }) => handleWatchdogOpened(context, error),
     "machine-facts": (context, { facts }) => observeMachineFacts(context, facts),
-    "machine-responded": (context, { peer }) => handleMachineResponse(context, peer),
+    "machine-may-be-up": (context, { peer }) => handleMachineResponse(context, peer),
   },
   messagesFromDc: {
     "execute-fence": runFenceAgent,
