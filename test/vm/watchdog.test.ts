@@ -31,9 +31,12 @@ await inVmLab(import.meta.url, () => {
     const victim = cluster.emulated("lb1");
     const since = monotonicMs();
     await victim.sh("kill -STOP $(pgrep --oldest --full sbin/quorated)");
+    const reset = await waitUntil(cluster, "the watchdog fires", () => victim.eventSince(since, "WATCHDOG"));
+    // On a fast host, the node would boot and rejoin before the others have finished waiting for its watchdog.
+    await victim.pause();
     const takeover = await firstWrite(cluster, log, since, "lb2", "lb3");
-    const reset = victim.eventSince(since, "WATCHDOG");
-    assert.ok(reset && reset.at < takeover.at, "the resource started elsewhere before the reset");
+    await victim.resume();
+    assert.ok(reset.at < takeover.at, "the resource started elsewhere before the reset");
     context.diagnostic(`reset after ${seconds(reset.at - since)}, takeover after ${seconds(takeover.at - since)}`);
     await waitUntilProtected();
   });
