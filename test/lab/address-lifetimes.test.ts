@@ -1,9 +1,13 @@
 /** Tests the renewal of address lifetimes against the real kernel, with `ip` as the oracle. */
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterEach, beforeEach, describe, test } from "node:test";
 import { runOrFail } from "../../lab/common/command.js";
+import { readWatchFile } from "../../src/daemon/executor/watch-file.js";
 import { AddressLifetimes } from "../../src/daemon/gate/address-lifetimes.js";
 import { linkIndex } from "../../src/linux/netlink/links.js";
+import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
 import { inLab } from "./support/in-lab.js";
 
 const ip = (command: string) => runOrFail(["ip", ...command.split(" ")]);
@@ -49,6 +53,22 @@ await inLab(import.meta.url, () => {
       lifetimes.set("vip", Number.POSITIVE_INFINITY);
       assert.deepEqual(await read(), [2 ** 32 - 1, 2 ** 32 - 1]);
       assert.deepEqual(warnings, []);
+    });
+
+    test("an IPv6 address leaves the route of the host's own address alone, but keeps a route of its own", async (context) => {
+      await ip("link set back up");
+      await ip("link set front up");
+      await ip("address add 2001:2::11/64 dev front nodad");
+      await ip("address add 2001:2:0:1::100/64 dev front nodad");
+      const file = join(temporaryDirectory(context), "watch");
+      writeFileSync(file, "address front 2001:2::100 64\naddress front 2001:2:0:1::100 64\n");
+      await lifetimes.track("vip", readWatchFile(file).addresses);
+      lifetimes.set("vip", 6000);
+      await read();
+      assert.match(await ip("-6 route show 2001:2:0:1::/64"), /dev front/);
+      lifetimes.set("vip", 0);
+      await read();
+      assert.match(await ip("-6 route show 2001:2::/64"), /dev front(?!.*expires)/);
     });
 
     test("a renewal does not bring back addresses whose lease has ended", async () => {

@@ -5,11 +5,13 @@
  * unknown interfaces are ignored, so that a faulty agent cannot harm the daemon. Most agents do not write the file.
  */
 
-import { isIP } from "node:net";
+import { isIP, isIPv6 } from "node:net";
 import { readFileStart } from "../../agents/builtin/agent.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { addressBytes, addressText, hostPrefix } from "../../linux/inet.js";
+import { ADDRESSES, withSharedRoute } from "../../linux/netlink/addresses.js";
 import { linkIndex } from "../../linux/netlink/links.js";
+import { NETLINK_ROUTE, sharedSocket } from "../../linux/netlink/socket.js";
 import type { WatchedAddress } from "./address-watch.js";
 
 /** Enough for ten thousand addresses. */
@@ -30,7 +32,7 @@ export function readWatchFile(file: string): WatchList {
       .flat()
       .filter((word) => /^[1-9]\d{0,9}$/.test(word))
       .map(Number),
-    addresses: parseAddresses(lines.filter(([first]) => first === "address")),
+    addresses: markSharedRoutes(parseAddresses(lines.filter(([first]) => first === "address"))),
   };
 }
 
@@ -44,6 +46,13 @@ function parseAddresses(lines: readonly (readonly string[])[]): WatchedAddress[]
     const prefix = hasLength ? Number(length) : hostPrefix(text);
     return [{ nic, index, address: addressText(addressBytes(text)), prefix }];
   });
+}
+
+/** The renewal of a lifetime needs this, but must not wait for the kernel's list. */
+function markSharedRoutes(addresses: readonly WatchedAddress[]): readonly WatchedAddress[] {
+  if (!addresses.some(({ address }) => isIPv6(address))) return addresses;
+  const listed = unlessThrown(() => sharedSocket(NETLINK_ROUTE).dump(ADDRESSES)) ?? [];
+  return addresses.map((each) => withSharedRoute(each, listed));
 }
 
 function readOrEmpty(file: string): string {

@@ -1,5 +1,5 @@
 /** The IP addresses of interfaces (rtnetlink(7), struct ifaddrmsg). */
-import { AF_INET6, addressBytes, addressText, familyOf, isFamily } from "../inet.js";
+import { AF_INET6, addressBytes, addressText, familyOf, isFamily, isInNetwork } from "../inet.js";
 import {
   Attributes,
   attribute,
@@ -22,10 +22,13 @@ const IFA_ADDRESS = 1;
 const IFA_LOCAL = 2;
 const IFA_LABEL = 3;
 const IFA_CACHEINFO = 6;
+const IFA_FLAGS = 8;
 
 const IFA_F_SECONDARY = 0x01;
 const IFA_F_NODAD = 0x02;
+const IFA_F_DEPRECATED = 0x20;
 const IFA_F_PERMANENT = 0x80;
+const IFA_F_NOPREFIXROUTE = 0x200;
 const RT_SCOPE_LINK = 253;
 const RT_SCOPE_HOST = 254;
 const FOREVER = 0xffffffff;
@@ -35,6 +38,11 @@ export interface InterfaceAddress {
   readonly index: number;
   readonly address: string;
   readonly prefix: number;
+  /**
+   * IPv6 only: the route to the network belongs to another address. The kernel has one such route for all of them. It
+   * would get the lifetime of this address, and the host would lose its network when that ends.
+   */
+  readonly isRouteShared?: boolean;
 }
 
 export interface ListedAddress extends InterfaceAddress {
@@ -42,6 +50,8 @@ export interface ListedAddress extends InterfaceAddress {
   readonly isSecondary: boolean;
   readonly hasLifetime: boolean;
   readonly isLinkLocal: boolean;
+  /** IPv6 only: the kernel maintains a route for it, and `setAddress` has not added it. */
+  readonly needsRoute: boolean;
 }
 
 export const ADDRESSES: Dump<ListedAddress> = {
@@ -52,7 +62,7 @@ export const ADDRESSES: Dump<ListedAddress> = {
 function decodeAddress(payload: Buffer): ListedAddress | undefined {
   const attributes = new Attributes(payload, HEADER_BYTES);
   const family = payload.readUInt8(0);
-  const flags = payload.readUInt8(2);
+  const flags = attributes.get(IFA_FLAGS)?.readUInt32LE() ?? payload.readUInt8(2);
   if (!isFamily(family)) return undefined;
   return {
     index: payload.readUInt32LE(4),
@@ -62,7 +72,16 @@ function decodeAddress(payload: Buffer): ListedAddress | undefined {
     isSecondary: family !== AF_INET6 && (flags & IFA_F_SECONDARY) !== 0,
     hasLifetime: (flags & IFA_F_PERMANENT) === 0,
     isLinkLocal: payload.readUInt8(3) === RT_SCOPE_LINK,
+    needsRoute: family === AF_INET6 && (flags & (IFA_F_DEPRECATED | IFA_F_NOPREFIXROUTE)) === 0,
   };
+}
+
+/** Sets `isRouteShared` if it applies. `listed` are all addresses of the host. */
+export function withSharedRoute<T extends InterfaceAddress>(target: T, listed: readonly ListedAddress[]): T {
+  const isInSameNetwork = ({ index, address, prefix }: ListedAddress) =>
+    index === target.index && prefix === target.prefix && isInNetwork(target.address, address, prefix);
+  const isShared = listed.some((each) => each.needsRoute && each.address !== target.address && isInSameNetwork(each));
+  return isShared ? { ...target, isRouteShared: true } : target;
 }
 
 export interface AddressOptions {
@@ -90,6 +109,7 @@ export function setAddress(target: InterfaceAddress, options: AddressOptions = {
     NLM_F_CREATE | NLM_F_REPLACE,
     identify(target, isIpv6 ? IFA_F_NODAD : 0, scope),
     attribute(IFA_CACHEINFO, Buffer.concat([uint32(isIpv6 ? 0 : valid), uint32(valid), Buffer.alloc(8)])),
+    ...(target.isRouteShared ? [attribute(IFA_FLAGS, uint32(IFA_F_NODAD | IFA_F_NOPREFIXROUTE))] : []),
     ...(label && !isIpv6 ? [attribute(IFA_LABEL, cString(label))] : []),
   );
 }
