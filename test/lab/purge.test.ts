@@ -36,14 +36,18 @@ await inSystemdLab(import.meta.url, () => {
     const client = await lab().startClient("client");
     client.spawn(["socat", "-u", `TCP:${SITE_ADDRESS}:81,retry=60`, "STDOUT"], "ignore");
     await eventually("a client is connected", async () => (await first.sh("ss -Htn sport = :81")) !== "");
-    assert.match(await first.sh("dpkg --remove quorate"), /^quorate: app.service stays disabled/m);
+    const removal = await first.sh("dpkg --remove quorate");
+    assert.match(removal, /^quorate: app.service stays disabled/m);
+    assert.doesNotMatch(removal, /was not stopped/);
     assert.match(await first.sh(DESCRIBE_HOST), /quorate-handover/);
     await first.sh("dpkg --purge quorate");
 
     const second = cluster.node("lb2");
     await cluster.waitFor("lb2 runs the unit", (model) => activeNode(model, "app") === "lb2");
     await second.sh("crm --wait resource maintenance app on; systemctl stop quorated");
-    assert.match(await second.sh("dpkg --purge quorate"), /^quorate: app.service stays disabled/m);
+    const purge = await second.sh("dpkg --purge quorate");
+    assert.match(purge, /^quorate: app.service stays disabled/m);
+    assert.match(purge, /^quorate: app was not stopped/m);
     assert.deepEqual(await describeHosts(), before);
   });
 });
