@@ -68,6 +68,7 @@ function parseAddress(text: string): ListedAddress {
     index: INTERFACES.find(({ name }) => name === nic)?.index ?? 0,
     isSecondary: flag === "secondary",
     hasLifetime: false,
+    needsRoute: false,
     isLinkLocal: address.startsWith("fe80:"),
   };
 }
