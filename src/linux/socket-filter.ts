@@ -15,11 +15,12 @@ const JUMP_IF_EQUAL = 0x15;
 const RETURN = 0x06;
 const WHOLE_PACKET = 0xffff_ffff;
 
-const INSTRUCTION = koffi.struct("sock_filter", { code: "uint16", jt: "uint8", jf: "uint8", k: "uint32" });
-const PROGRAM = koffi.struct("sock_fprog", { len: "ushort", filter: koffi.pointer(INSTRUCTION) });
+/** struct sock_filter and struct sock_fprog. They have no names, because koffi allows each name once in a process. */
+const INSTRUCTION = koffi.struct({ code: "uint16", jt: "uint8", jf: "uint8", k: "uint32" });
+const PROGRAM = koffi.struct({ len: "ushort", filter: koffi.pointer(INSTRUCTION) });
 
-const setFilter = systemCall<[fd: number, level: number, name: number, program: object, length: number]>(
-  "int setsockopt(int, int, int, const sock_fprog *, uint)",
+const setFilter = systemCall<[fd: number, level: number, name: number, program: unknown, length: number]>(
+  "int setsockopt(int, int, int, const void *, uint)",
 );
 
 interface PayloadMatch {
@@ -40,5 +41,6 @@ export function acceptOnly(fd: number, { hasIpv4Header, offset, word }: PayloadM
     { code: RETURN, jt: 0, jf: 0, k: WHOLE_PACKET },
     { code: RETURN, jt: 0, jf: 0, k: 0 },
   ];
-  setFilter(fd, SOL_SOCKET, SO_ATTACH_FILTER, { len: filter.length, filter }, koffi.sizeof(PROGRAM));
+  const program = koffi.as({ len: filter.length, filter }, koffi.pointer(PROGRAM));
+  setFilter(fd, SOL_SOCKET, SO_ATTACH_FILTER, program, koffi.sizeof(PROGRAM));
 }
