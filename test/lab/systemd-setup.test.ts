@@ -53,7 +53,9 @@ await inSystemdLab(import.meta.url, () => {
       await expectRefusal(SERVICE, /lb1: ok\n {2}lb2: FAILED: .*run 'systemctl disable --now grafana-server.service'/);
       await lb2.sh("systemctl disable --now grafana-server");
       const wrongPort = SERVICE.replace(/http:\S+/, "'tcp://127.0.0.1:3001 start_period=1s'");
-      await expectRefusal(wrongPort, /its check fails \(connection refused\).*the change was undone/);
+      // The command may see the failing check, or already the failure of the unit that follows from it.
+      const cause = /(its check fails \(|the health check failed: )connection refused\).*the change was undone/;
+      await expectRefusal(wrongPort, cause);
       for (const node of [lb1, lb2]) await node.sh("! systemctl is-active grafana-server");
     });
 
