@@ -38,7 +38,7 @@ export type Verdict =
   | { readonly kind: "up" }
   /** The cluster is still working on a service. */
   | { readonly kind: "pending"; readonly reason: string }
-  /** `failed`: one of its resources has failed since the change. `down`: nothing is under way that would bring it back. */
+  /** `failed`: one of its resources has failed since the change. `down`: no action in progress would bring it back. */
   | { readonly kind: "failed" | "down"; readonly reason: string };
 
 /** Watches the services that were up, and those in which one of `required` is to start, unless `impact` predicts their end. */
