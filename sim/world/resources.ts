@@ -16,7 +16,7 @@
  */
 
 import { changesAddresses } from "../../src/core/cib/address-operations.js";
-import { isRoutedAddress } from "../../src/core/cib/agent-traits.js";
+import { isAddressAgent, isRoutedAddress } from "../../src/core/cib/agent-traits.js";
 import type { OperationSpec } from "../../src/core/cib/operation-spec.js";
 import { AGENT_WAIT_MS } from "../../src/core/lease/timing.js";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -196,7 +196,9 @@ export class Resources {
   checkReadiness(spec: OperationSpec | undefined, done: (result: ReadinessResult) => void): void {
     const method = !spec || HAS_READY_ACTION.includes(spec.agent.type) ? "ready" : "validate-all";
     const isMet = (this.#preconditions.get(spec?.resource ?? "") ?? "met") === "met";
-    this.clock.after(CHECK_DURATION_MS, () => done({ method, ...exited(isMet ? OcfRc.ok : OcfRc.notInstalled) }));
+    const lacksInterface = spec !== undefined && isAddressAgent(spec.agent);
+    const result = isMet ? exited(OcfRc.ok) : { ...exited(OcfRc.notInstalled), lacksInterface };
+    this.clock.after(CHECK_DURATION_MS, () => done({ method, ...result }));
   }
 
   /** Sets the kernel's lifetime of a leased address: 0 removes it, and Infinity makes it permanent. */

@@ -120,6 +120,7 @@ export const NIGHTLY = [
   "test/lab/ssh.test.ts",
   // lease-gate and two-node
   "test/lab/lease-wire.test.ts",
+  "test/lab/network-restart-pair.test.ts",
   "test/lab/network-tools.test.ts",
   // witness and etcd-connection
   "test/lab/witness-etcd.test.ts",

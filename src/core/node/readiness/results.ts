@@ -94,7 +94,8 @@ export function handleCheckResult(context: StepContext, correlationId: number, r
   const [resource, check] = entry;
   const isHeld = (held: HeldFailure) => held.resource === resource;
   const explainsFailure = state.readiness.heldFailures.some(isHeld) && result.method === "ready";
-  const verdict = interpretResult(state, resource, result, now.mono < (check.block?.until ?? -Infinity));
+  const hasJustFailed = explainsFailure || now.mono < (check.block?.until ?? -Infinity);
+  const verdict = interpretResult(state, resource, result, hasJustFailed);
   const block = explainsFailure && verdict?.state === "unready" ? nextBlock(check, now.mono) : check.block;
   const isBlocked = block !== undefined && now.mono < block.until;
   const isDisproved = activeResources(state).has(resource) && !isBlocked && !preventsStart(check.problem);

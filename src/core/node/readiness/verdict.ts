@@ -19,21 +19,21 @@ export function activeResources({ executor: { execution } }: NodeState): Readonl
 }
 
 /**
- * Undefined if the resource is ready, or if the result is inconclusive. `isBlocked` means that the resource has just
- * failed here although its dependencies were active, so their absence is not the cause.
+ * Undefined if the resource is ready, or if the result is inconclusive. `hasJustFailed` means that the resource has
+ * failed here although its dependencies had started. If they are absent now, the same fault has stopped them.
  */
 export function interpretResult(
   state: NodeState,
   resource: ResourceId,
   { method, kind, rc, exitReason, lacksInterface = false }: ReadinessResult,
-  isBlocked: boolean,
+  hasJustFailed: boolean,
 ): Omit<ReadinessProblem, "since"> | undefined {
   if (kind === "exited" && (rc === OcfRc.ok || rc === OcfRc.unimplemented)) return undefined;
   const reason = exitReason || `${method}: ${describeExitCode(rc)}`;
   if (kind === "not-run" && rc !== OcfRc.error) return { state: "unready", reason };
   if (rc === OcfRc.degraded) return { state: "warning", reason };
   const active = activeResources(state);
-  const absent = isBlocked ? [] : dependenciesOf(state, resource).filter(({ id }) => !active.has(id));
+  const absent = hasJustFailed ? [] : dependenciesOf(state, resource).filter(({ id }) => !active.has(id));
   const failure = { isReadyAction: method === "ready", reason: exitReason, lacksInterface };
   if (absent.some(({ agent, dependent }) => mayExplainFailure(agent, dependent, failure))) return undefined;
   // Not written for standbys: it may try to bind an absent address, or report that the resource is not running.
