@@ -34,8 +34,6 @@ export function repairAddress(context: StepContext, resource: ResourceId, descri
   const spec = context.state.executor.execution.active[resource];
   if (!spec || hasOperationInFlight(context, resource) || isBeingStopped(context, resource)) return;
   if (isMigratingAway(context, resource)) return;
-  // An expired lease is known without a monitor, and nothing else would restore the address.
-  if (!isMonitored(context, resource) && !context.state.leases.holder.leased.includes(resource)) return;
   const blocker = findRepairBlocker(context, resource);
   if (blocker === undefined) {
     recordRepair(context, resource);
@@ -135,6 +133,9 @@ function findRepairBlocker(context: StepContext, resource: ResourceId): Cause | 
   if (hasFailed(context, resource)) return cause("monitor-failed", [], "the resource's monitor has already failed");
   const instance = findLocalInstance(context, resource);
   if (!instance?.managed || instance.blocked) return cause("unmanaged", [], "the resource is unmanaged or blocked");
+  // An expired lease is known without a monitor, and nothing else would restore the address.
+  if (!isMonitored(context, resource) && !context.state.leases.holder.leased.includes(resource))
+    return cause("unmonitored", [], "the resource has no monitor");
   if (isActiveElsewhere(context, instance))
     return cause("duplicate", [], "the resource is also active on another node");
   if (recentRepairTimes(context, resource).length >= MAX_REPAIRS)

@@ -49,7 +49,7 @@ export function appendEntry(context: StepContext, event: JournalEvent, cause?: E
 /** Records a local event on any node. The DC turns the note into an entry. */
 export function recordLocalEvent(context: StepContext, event: JournalEvent): void {
   const { notes } = context.state.journal;
-  const note: JournalNote = { time: uniqueTimestamp(notes, context.now.wall), node: context.self, event };
+  const note = createNote(context, event);
   const dropped = notes.length < MAX_NOTES ? 0 : 1;
   setJournalState(context, { notes: [...notes.slice(dropped), note] });
   if (dropped > 0) updateSync(context, { sentNotes: Math.max(0, context.state.journal.sync.sentNotes - dropped) });
@@ -157,11 +157,14 @@ function dropRecordedNotes(context: StepContext, added: readonly JournalEntry[])
   updateSync(context, { sentNotes: Math.max(0, sync.sentNotes - (notes.length - remaining.length)) });
 }
 
-/** Returns a timestamp that no queued note has. The timestamp identifies the entry that is created from the note. */
-function uniqueTimestamp(notes: readonly JournalNote[], wall: number): number {
-  let time = wall;
-  while (notes.some((queued) => queued.time === time)) time += 1;
-  return time;
+/** The timestamp identifies the entry that is created from the note, so no queued note or stored entry may have it. */
+function createNote({ state, self, now }: StepContext, event: JournalEvent): JournalNote {
+  const { notes, entries } = state.journal;
+  const isTaken = (note: JournalNote) =>
+    notes.some(({ time }) => time === note.time) || entries.some((entry) => isSameEvent(entry, note));
+  let note: JournalNote = { time: now.wall, node: self, event };
+  while (isTaken(note)) note = { ...note, time: note.time + 1 };
+  return note;
 }
 
 function isSameEvent(entry: JournalNote, other: JournalNote): boolean {
