@@ -202,7 +202,8 @@ function pollForward(forward: Forward, last: Progress, seen: Observation, now: M
   const reportedAt = lastReport(last, seen.reports && round !== undefined, now);
   const aliveAt = seen.unresolved.includes(id) ? last.aliveAt : now;
   const unreachable = now >= aliveAt + UNREACHABLE_MS;
-  const done = seen.reports?.includes(doneFlag(id));
+  // The old holder applies a shorter timeout and reports the end. 0 also works without a daemon, as a purge needs.
+  const done = seen.reports?.includes(doneFlag(id)) || seen.drainTimeoutMs === 0;
   if (done || unreachable || now >= Math.min(forward.deadline, reportedAt + MISSING_REPORT_MS)) {
     const effects: Effect[] = [removal];
     if (active) effects.push({ kind: "tickle", connections: forward.connections });

@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { POLL_INTERVAL_MS } from "../../../../src/core/handover/drain.js";
+import { SETTLE_MS } from "../../../../src/core/handover/state.js";
 import { DRAIN_TIMEOUT_MS, type Interruption, Network } from "../../../unit/core/handover/network.js";
 
 type Event = (network: Network) => void;
@@ -151,6 +153,20 @@ test("lowering drain_timeout ends a drain that is in progress", () => {
   network.drainTimeoutMs = 1000;
   network.tick();
   assert.equal(network.open.size, 0);
+});
+
+test("a timeout of 0 ends both sides of a drain while no daemon runs", () => {
+  const network = new Network();
+  network.connect(1);
+  network.move(1);
+  for (let ms = 0; ms <= SETTLE_MS; ms += POLL_INTERVAL_MS) network.tick();
+  for (const node of network.nodes) node.daemonRuns = false;
+  network.drainTimeoutMs = 0;
+  network.tick();
+  assert.deepEqual(
+    network.nodes.map(({ tables }) => tables.size),
+    [0, 0, 0],
+  );
 });
 
 test("drain_timeout=0 makes a plain move", () => {
