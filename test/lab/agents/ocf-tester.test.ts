@@ -25,6 +25,9 @@ const missingTools = missing("ocf-tester", "xmllint");
 const skip =
   missingTools || (singleUserSkipReason() && "ocf-tester needs the user nobody, which this user namespace lacks");
 
+/** ocf-tester starts Node.js dozens of times, which takes more than a minute beside other labs. */
+const options = (directory: string) => ({ env: { HA_RSCTMP: directory }, timeoutMs: 300_000 });
+
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
   const packageCopy = mkdtempSync(join(tmpdir(), "quorate-agents-"));
@@ -37,8 +40,8 @@ await inLab(import.meta.url, () => {
   after(() => rmSync(packageCopy, { recursive: true }));
 
   function command(agent: string, params: Params): string[] {
-    const options = Object.entries(params).flatMap(([name, value]) => ["-o", `${name}=${value}`]);
-    return ["ocf-tester", "-n", "tested", ...options, join(packageCopy, "resource-agents", agent)];
+    const parameters = Object.entries(params).flatMap(([name, value]) => ["-o", `${name}=${value}`]);
+    return ["ocf-tester", "-n", "tested", ...parameters, join(packageCopy, "resource-agents", agent)];
   }
 
   function assertPassed({ code, stdout, stderr }: { code: number; stdout: string; stderr: string }): void {
@@ -54,7 +57,7 @@ await inLab(import.meta.url, () => {
   ] as const) {
     test(`${agent} passes ocf-tester`, { skip }, async () => {
       const subject = new AgentUnderTest(agent, params);
-      assertPassed(await run(command(agent, params), { env: { HA_RSCTMP: subject.directory } }));
+      assertPassed(await run(command(agent, params), options(subject.directory)));
       await subject.dispose();
     });
   }
@@ -62,7 +65,7 @@ await inLab(import.meta.url, () => {
   for (const kind of SERVERS) {
     test(`${kind.agent} passes ocf-tester`, { skip: skip || kind.skipReason }, async () => {
       const subject = new ServerUnderTest(kind);
-      assertPassed(await run(command(kind.agent, { conf: subject.conf }), { env: { HA_RSCTMP: subject.directory } }));
+      assertPassed(await run(command(kind.agent, { conf: subject.conf }), options(subject.directory)));
       await subject.dispose();
     });
   }

@@ -23,7 +23,7 @@ ip link set bond0 up
 
 export OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=vip HA_RSCTMP=/run/agents OCF_RESKEY_CRM_meta_timeout=20000
 for nic in card0.5 bond0; do
-  for ip in 198.19.5.100 fd00:19:5::100; do
+  for ip in 198.19.5.100 2001:2:0:5::100; do
     for operation in start monitor stop monitor; do
       OCF_RESKEY_nic=$nic OCF_RESKEY_ip=$ip "$agent" "$operation"
       code=$?

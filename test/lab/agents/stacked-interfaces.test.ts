@@ -22,7 +22,8 @@ const ARGUMENTS = [
   "con=null",
   "con0=null,fd:1",
 ];
-const TIMEOUT_MS = 60_000;
+/** Only detects a hang. The guest needs about 25 s of CPU time, and shares the cores with other labs. */
+const TIMEOUT_MS = 300_000;
 
 const skip = existsSync(KERNEL) ? false : "not installed: user-mode-linux, which Debian has for some processors only";
 
@@ -30,7 +31,7 @@ test("vip works on a VLAN and on a bond", { skip }, async () => {
   const { stdout } = await promisify(execFile)(KERNEL, [...ARGUMENTS, `init=${INIT}`], { timeout: TIMEOUT_MS });
   const lines = stdout.split(/\r?\n/);
   for (const nic of ["card0.5", "bond0"])
-    for (const ip of ["198.19.5.100", "fd00:19:5::100"]) {
+    for (const ip of ["198.19.5.100", "2001:2:0:5::100"]) {
       const results = lines
         .filter((line) => line.startsWith(`${nic} ${ip} `))
         .map((line) => line.split(" ").slice(2).join(" "));
