@@ -65,7 +65,7 @@ await inLab(import.meta.url, () => {
       await lifetimes.track("vip", readWatchFile(file).addresses);
       lifetimes.set("vip", 6000);
       await read();
-      assert.match(await ip("-6 route show 2001:2:0:1::/64"), /dev front/);
+      assert.match(await ip("-6 route get 2001:2:0:1::1"), /dev front/);
       lifetimes.set("vip", 0);
       await read();
       assert.match(await ip("-6 route show 2001:2::/64"), /dev front(?!.*expires)/);

@@ -7,6 +7,7 @@
  *
  * Never: a renewal is in progress after `track` has resolved for an empty list; the main loop waits for the kernel.
  */
+import { isIPv6 } from "node:net";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
@@ -59,7 +60,10 @@ export class AddressLifetimes {
     const lateMs = Math.max(0, this.host.now() - requestedAt - TOLERATED_DELAY_MS);
     const lifetimeSeconds = seconds - Math.ceil(lateMs / 1000);
     if (lifetimeSeconds <= 0) return;
-    throwFirst(await this.open().requestInThread(addresses.map((each) => setAddress(each, { lifetimeSeconds }))));
+    // When a permanent IPv6 address gets a lifetime, Linux 6.18 marks its route as expired. A second request repairs that.
+    const routeOwners = addresses.filter(({ address, isRouteShared }) => isIPv6(address) && !isRouteShared);
+    const requests = [...addresses, ...routeOwners].map((each) => setAddress(each, { lifetimeSeconds }));
+    throwFirst(await this.open().requestInThread(requests));
     this.lastProblem = undefined;
   }
 
