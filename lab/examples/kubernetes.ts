@@ -23,10 +23,15 @@ import type { Setup, Site } from "./site.js";
 const NODES = ["lb1", "lb2", "lb3"];
 const TIMEOUT_MS = 120_000;
 
-/** Prints each value of the ConfigMap. Like a controller, it watches again whenever the connection ends. */
+/**
+ * Prints each value of the ConfigMap. Like a controller, it watches again whenever the connection ends.
+ *
+ * It watches a list. For a single object, kubectl drops the first event, and so misses a change just after it has read the object.
+ */
 const WATCH_SCRIPT = `
 while :; do
-  kubectl get configmap example --watch --output 'jsonpath={.data.value}{"\\n"}' 2>>"$0/kubectl.log"
+  kubectl get configmaps --field-selector metadata.name=example --watch \\
+    --output 'jsonpath={.data.value}{"\\n"}' 2>>"$0/kubectl.log"
   echo ended
   sleep 0.5
 done`;

@@ -26,7 +26,8 @@ const skip =
   missingTools || (singleUserSkipReason() && "ocf-tester needs the user nobody, which this user namespace lacks");
 
 /** ocf-tester starts Node.js dozens of times, which takes more than a minute beside other labs. */
-const options = (directory: string) => ({ env: { HA_RSCTMP: directory }, timeoutMs: 300_000 });
+const TIMEOUT_MS = 300_000;
+const options = (directory: string) => ({ env: { HA_RSCTMP: directory }, timeoutMs: TIMEOUT_MS });
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
@@ -75,6 +76,6 @@ await inLab(import.meta.url, () => {
     await machine.powerOn();
     await machine.runOrFail(["ip", "addr", "add", "fd00:18::11/64", "dev", "eth0", "nodad"]);
     for (const ip of ["198.18.0.100", "fd00:18::100", "198.18.0.101 fd00:18::101"])
-      assertPassed(await machine.run(command("vip", { ip })));
+      assertPassed(await machine.run(command("vip", { ip }), { timeoutMs: TIMEOUT_MS }));
   });
 });
