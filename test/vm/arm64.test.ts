@@ -44,9 +44,7 @@ await inVmLab(import.meta.url, () => {
       location vip-prefers-lb1 vip 100: lb1
       ${SLOW_OPERATIONS}`);
     await answeredBy("aarch64");
-    // The first lifetime is one second. On a busy host it can end before the guest renews it, and the address is then added again.
-    const listed = await waitUntil(cluster, "the guest lists the address", addressOnGuest, 2000);
-    assert.match(listed, /valid_lft \d+sec/);
+    assert.match(await addressOnGuest(), /valid_lft \d+sec/, "the kernel limits the lifetime of a leased address");
     assert.match(await guest.sh("nft list ruleset"), new RegExp(`${address} timeout`), "the lease gate is loaded");
 
     await lab().network.unplug("lb1");
