@@ -124,7 +124,34 @@ function defineTests(): void {
         await expectNoLeftovers(lb1);
       });
 
+      test("a local user can neither list the node's state nor block a start with a lock", async () => {
+        await assert.rejects(lb1.sh("runuser --user nobody ls /var/lib/quorate"), /Permission denied/);
+        // Docker creates the directory with this mode.
+        await lb1.sh("chmod 755 /var/lib/quorate");
+        await lb1.sh("find /var/lib/quorate -maxdepth 1 -exec systemd-run --uid nobody flock {} sleep 600 ';'");
+        await waitForOutput(lb1, "flock --nonblock /var/lib/quorate true || echo locked", /^locked$/m);
+        await lb1.sh(`${COMPOSE} start`);
+        await waitUntilHealthy(DOCKER_CRM);
+        await waitUntilServedBy(lb1);
+      });
+
+      test("the next start removes the rules of a drain whose container was killed", async () => {
+        const listDrain = "ip rule list table 5405; nft list tables | grep handover";
+        const connections = await HeldConnections.open(client, CONNECTIONS, 80, [ADDRESS]);
+        await lb1.sh(`${DOCKER_CRM} --force node standby lb1`);
+        await waitUntilServedBy(lb2);
+        await lb1.sh("docker kill quorate");
+        assert.match(await lb1.sh(listDrain), /lookup 5405/);
+        await lb1.sh(`${COMPOSE} start`);
+        await waitForOutput(lb1, listDrain, /^$/);
+        await connections.close();
+        await waitForOutput(lb2, `${DOCKER_CRM} status full`, /Node lb1: standby/);
+        await lb2.sh(`${DOCKER_CRM} node online lb1`);
+        await waitUntilServedBy(lb1);
+      });
+
       test("a new container takes the cluster's port back from a local user", async () => {
+        await lb1.sh(`${COMPOSE} stop`);
         await occupyClusterPort(lb1);
         await lb1.sh(`${COMPOSE} up --detach --force-recreate`);
         await expectPortTakenBack(lb1, "docker logs quorate");
