@@ -11,6 +11,7 @@ import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { actingView } from "../../membership/membership.js";
 import { hasLossyPeer } from "../../membership/path-quality.js";
 import { silenceMs } from "../../membership/state.js";
+import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
@@ -36,6 +37,7 @@ export function updateTwoNode(context: StepContext): void {
       const usage = watch.usage ? undefined : ({ use: "probing", streak: 0, due: context.now.mono } as const);
       updateWatch(context, resource, { usage, isPeerPresent: undefined, peerDeadSince: undefined });
     }
+    trackPeerLifetime(context, watch);
     startDueProbes(context, resource);
     announceIfSoleHolder(context, resource);
   }
@@ -113,6 +115,21 @@ function isDaemonDead({ status, fencer, membership, settings }: NodeState, node:
   return exit !== undefined && exit.newIncarnation === undefined && state === "lost" && !awaited;
 }
 
+/** Only a member learns that maintenance has begun or ended. An unmanaged address has no watch. */
+function trackPeerLifetime(context: StepContext, { target, peerLifetimeSince }: AddressWatch): void {
+  const { state, now, self } = context;
+  const view = actingView(state.membership);
+  const peer = view && memberNames(view).find((node) => node !== self);
+  if (peer === undefined) return;
+  const since = isInMaintenance(state, peer) ? undefined : (peerLifetimeSince ?? now.mono);
+  if (since !== peerLifetimeSince) updateWatch(context, target.resource, { peerLifetimeSince: since });
+}
+
+/** Whether the node's daemon lived to give the address a lifetime. One that died in maintenance has left it permanent. */
+function hasSetLifetime({ peerLifetimeSince }: AddressWatch, state: NodeState, node: NodeName, now: number): boolean {
+  return peerLifetimeSince !== undefined && silenceMs(state.membership, node, now) < now - peerLifetimeSince;
+}
+
 /**
  * Whether the peer's address is expiring, so that this node may take it while it still answers. If it answers for longer
  * than a lifetime, it belongs to another host, or the peer's daemon has restarted out of reach.
@@ -174,9 +191,8 @@ function recordUse(context: StepContext, resource: ResourceId, isAnswered: boole
   const hasLowerId = state.nodeIds[self] === Math.min(...Object.values(state.nodeIds));
   const { hadGateway, gateway } = watch;
   const isLossy = !answersReliably(gateway) && hasLossyPeer(state.membership);
-  // The addresses of a node in maintenance do not expire.
   const isPeerDead = Object.keys(state.nodeIds).some(
-    (node) => isDaemonDead(state, node, now.mono) && !isInMaintenance(state, node),
+    (node) => isDaemonDead(state, node, now.mono) && hasSetLifetime(watch, state, node, now.mono),
   );
   const peerDeadSince = isPeerDead && !isLossy ? (watch.peerDeadSince ?? now.mono) : undefined;
   const input = { isHeld, isAnswered, isPeerPresent, isLossy, gateway: gateway.state, hadGateway, hasLowerId };

@@ -52,6 +52,8 @@ export interface AddressWatch {
   readonly announced?: GatewayState | "unknown" | undefined;
   /** See `UseInput.isPeerPresent`. Known only while this node holds the address without its peer. */
   readonly isPeerPresent?: boolean | undefined;
+  /** Since when the peer has had reason to give the address a lifetime. Absent while its copy would be permanent. */
+  readonly peerLifetimeSince?: number | undefined;
   /** When this node concluded that the absent peer's daemon is dead. */
   readonly peerDeadSince?: number | undefined;
   /** Present while the peer is absent. */
