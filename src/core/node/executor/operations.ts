@@ -66,8 +66,8 @@ export function executeOperation(
 }
 
 /**
- * Records a monitor that has yet to run with its expected result, so that the transition does not wait for it, possibly
- * for hours. The first run reports if it disagrees.
+ * Records a monitor that has no usable result yet with its expected one, so that the transition does not wait for it,
+ * possibly for hours. The next run reports if it disagrees.
  */
 function confirmDelayedMonitor(context: StepContext, call: Call): void {
   const result = { kind: "exited", rc: call.expectedRc, exitReason: "", execMs: 0, queueMs: 0 } as const;
@@ -212,7 +212,7 @@ export function handleOperationFinished(context: StepContext, correlationId: num
   const { [correlationId]: call, ...calls } = context.state.executor.execution.calls;
   if (!call) return;
   setCalls(context, calls);
-  const restoring = call.isRepeat && isBeingRestored(context, call.spec.resource);
+  const restoring = call.spec.interval > 0 && isBeingRestored(context, call.spec.resource);
   if (!restoring) trackActiveResource(context, call.spec, result);
   if (context.state.fenced) {
     if (!call.isRepeat) logOperationResult(context, call.spec, buildRecord(context, call, result, undefined));
@@ -233,7 +233,9 @@ export function handleOperationFinished(context: StepContext, correlationId: num
   const seemsActive = recurring && ACTIVE_CODES.includes(evaluated.result.rc);
   const failedCheck = seemsActive ? checkFailure(context.state.executor.checks, call.spec.resource) : undefined;
   const record = buildRecord(context, call, failedCheck ?? (recurring ? evaluated.result : result), previousRecord);
-  if (!call.isRepeat || !(restoring || sameResult(previousRecord, record))) {
+  if (restoring) {
+    if (!call.isRepeat) confirmDelayedMonitor(context, call);
+  } else if (!call.isRepeat || !sameResult(previousRecord, record)) {
     logOperationResult(context, call.spec, record, call.isRepeat ? previousRecord : undefined);
     reportResult(context, key, record, !call.isRepeat);
   }
