@@ -113,6 +113,10 @@ function defineTests(): void {
         await connections.close();
       });
 
+      test("a report in the state volume reaches the host", async () => {
+        await lb1.sh(`${DOCKER_CRM} report /var/lib/quorate/report; tar --list --file /var/lib/quorate/report.*`);
+      });
+
       test("a stop moves the address with its connections, and leaves nothing on the host", async () => {
         await waitUntilHealthy(DOCKER_CRM);
         const connections = await HeldConnections.open(client, CONNECTIONS, 80, [ADDRESS]);
