@@ -122,6 +122,7 @@ export const NIGHTLY = [
   "test/lab/lease-wire.test.ts",
   "test/lab/network-restart-pair.test.ts",
   "test/lab/network-tools.test.ts",
+  "test/lab/slow-start.test.ts",
   // witness and etcd-connection
   "test/lab/witness-etcd.test.ts",
   // systemd-setup, restart and web

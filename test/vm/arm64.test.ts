@@ -11,6 +11,9 @@ import { openLabForFile } from "../lab/support/in-lab.js";
 import { inVmLab, SLOW_OPERATIONS, waitUntil } from "./support/in-vm-lab.js";
 
 const SERVE_ARCHITECTURE = "setsid socat TCP-LISTEN:80,fork,reuseaddr 'EXEC:uname -m' </dev/null >/dev/null 2>&1 &";
+const RECORD_ADDRESSES = "setsid ip -4 -oneline monitor address </dev/null >/run/address-events 2>&1 &";
+/** The agent adds an address for one second, so a longer lifetime comes from the daemon. */
+const FROM_FIRST_RENEWAL = /valid_lft (?![01]sec)\d+sec.*/s;
 
 if (!insideLab()) await prepareArm64Image();
 
@@ -27,6 +30,7 @@ await inVmLab(import.meta.url, () => {
       "/usr/bin/node arm64\n",
     );
     for (const node of cluster.nodes) await node.sh(SERVE_ARCHITECTURE);
+    await guest.sh(RECORD_ADDRESSES);
     await cluster.start("10s").catch(async ({ message }: Error) => {
       assert.fail(`${message}\n${await guest.sh("tail -n 30 /var/log/quorated.log")}`);
     });
@@ -39,13 +43,17 @@ await inVmLab(import.meta.url, () => {
       return waitUntil(cluster, `${architecture} answers at ${address}`, isAnswered, 2000);
     };
     const addressOnGuest = () => guest.sh(`ip -oneline address show to ${address}`);
+    const eventsSinceRenewal = async () => FROM_FIRST_RENEWAL.exec(await guest.sh("cat /run/address-events"))?.[0];
     await cluster.configure(`
       primitive vip ocf:quorate:vip params ip=${address}
       location vip-prefers-lb1 vip 100: lb1
       ${SLOW_OPERATIONS}`);
+    // An emulated start can outlast the first lifetime. test/lab/slow-start.test.ts covers that case.
+    await waitUntil(cluster, "the daemon renews the address", eventsSinceRenewal, 2000);
     await answeredBy("aarch64");
     assert.match(await addressOnGuest(), /valid_lft \d+sec/, "the kernel limits the lifetime of a leased address");
     assert.match(await guest.sh("nft list ruleset"), new RegExp(`${address} timeout`), "the lease gate is loaded");
+    assert.doesNotMatch((await eventsSinceRenewal()) ?? "", /Deleted/);
 
     await lab().network.unplug("lb1");
     await answeredBy("x86_64");
