@@ -187,7 +187,7 @@ export class Effects<State> {
       case "lease":
         if (effect.seconds !== undefined) machine.resources.lease(effect.resource, effect.seconds);
         machine.resources.allowAdding(effect.resource, effect.addUntil && machine.clockTime(effect.addUntil));
-        machine.resources.gate.set(effect.resource, effect.gateUntil && machine.clockTime(effect.gateUntil));
+        machine.resources.setGate(effect.resource, effect.gateUntil && machine.clockTime(effect.gateUntil));
         return;
       case "probe-firewall":
         this.#probeFirewall(daemon, effect.peer);

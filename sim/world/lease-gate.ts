@@ -21,7 +21,7 @@ export class LeaseGate {
   /** The deadlines that the daemon has asked for, and those that are in the kernel. Both on the machine's clock. */
   readonly #requested = new Map<ResourceId, Millis>();
   readonly #closesAt = new Map<ResourceId, Millis>();
-  /** The addresses whose current deadline was asked for while the gate did not work. */
+  /** The addresses whose current deadline was asked for while the gate did not work, or is that of a first lease. */
   readonly #ungated = new Set<ResourceId>();
   #inherited = new Set<ResourceId>();
 
@@ -69,6 +69,16 @@ export class LeaseGate {
     if (this.#condition !== "works") this.#apply(resource, undefined);
     else if (!isExtension || this.delayMs === 0) this.#apply(resource, until);
     else this.#applyLate(resource, until);
+  }
+
+  /**
+   * Like `set`, for an address that is on its interface. If it has had no lease, its first one is as long as a lease
+   * without a gate, and the other nodes assume that (docs/internals/safety.md).
+   */
+  setForActive(resource: ResourceId, until: Millis | undefined): void {
+    const isFirstLease = !this.#requested.has(resource);
+    this.set(resource, until);
+    if (isFirstLease) this.#ungated.add(resource);
   }
 
   /** A new daemon does not know the gates of its predecessor. */

@@ -207,6 +207,12 @@ export class Resources {
     this.#expireAt(resource, this.clock.now + seconds * 1000 + (seconds > 0 ? KERNEL_EXPIRY_DELAY_MS : 0));
   }
 
+  /** Sets or removes the time at which the gate silences a leased address. */
+  setGate(resource: ResourceId, until: Millis | undefined): void {
+    if (this.#active.has(resource)) this.gate.setForActive(resource, until);
+    else this.gate.set(resource, until);
+  }
+
   /** Per leased address, the time until the kernel has silenced it if nothing renews it. */
   get remainingLeases(): readonly { readonly resource: ResourceId; readonly ms: Millis; readonly isGated: boolean }[] {
     return [...this.#leases].flatMap(([resource, expiresAt]) => {
