@@ -1,5 +1,6 @@
 /** Runs Debian's agents on a real cluster: start, recovery from a fault, failover and stop. */
 import assert from "node:assert/strict";
+import { defaultMaxListeners, setMaxListeners } from "node:events";
 import { type TestContext, test } from "node:test";
 import { overlaySystemDirectories } from "../../../lab/namespaces/system-overlay.js";
 import { thirdPartyAgents } from "../../conformance/ocf/survey.js";
@@ -8,6 +9,9 @@ import { SCENARIOS } from "./life-cycle/all-scenarios.js";
 import { ScenarioRunner } from "./life-cycle/runner.js";
 import type { AgentScenario } from "./life-cycle/scenario.js";
 import { singleUserSkipReason } from "./server-fixtures.js";
+
+// The scenarios run at once, and Node.js adds a listener for each to the signal of the hook that they share.
+setMaxListeners(defaultMaxListeners + SCENARIOS.length);
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });

@@ -11,7 +11,7 @@ import { Lab, type LabSettings } from "../../../lab/lab.js";
 import { insideLab, runIsolated, whyLabUnavailable } from "../../../lab/namespaces/isolation.js";
 import { requireExitAfterLastTest } from "../../runner/exit-deadline.js";
 
-/** Closing a lab ends its machines and deletes their disks. */
+/** Closing a lab ends its machines. */
 const EXIT_DEADLINE_MS = 30_000;
 
 export async function inLab(url: string, tests: () => void): Promise<void> {
@@ -36,7 +36,8 @@ export function openLabForFile(settings: Omit<LabSettings, "directory"> = {}): (
   });
   after(async () => {
     await lab?.close();
-    rmSync(directory, { recursive: true, force: true });
+    // Deleting the disks of container hosts can take longer than the deadline, which only looks for open handles.
+    process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
   });
   return () => {
     if (!lab) throw new Error("the lab is not open yet");
