@@ -71,7 +71,6 @@ test_packages=(
   "apt-utils apt-ftparchive"
   "gnupg gpg"
 )
-[ "$(uname -m)" != x86_64 ] || test_packages+=("user-mode-linux linux.uml")
 systemd_packages=("debootstrap debootstrap" "binutils readelf")
 release_packages=(
   "apt-utils apt-ftparchive"

@@ -139,7 +139,6 @@ export const NIGHTLY = [
   "test/lab/agents/life-cycles.test.ts",
   "test/lab/agents/ping-cluster.test.ts",
   "test/lab/agents/ocf-tester.test.ts",
-  "test/lab/agents/stacked-interfaces.test.ts",
   // two-sites-bad-input
   "test/lab/two-sites.test.ts",
   // handover
@@ -167,7 +166,6 @@ export const LABS_WITHOUT_CLUSTER = [
   "test/lab/agents/routed-vip.test.ts",
   "test/lab/agents/server-stop.test.ts",
   "test/lab/agents/servers.test.ts",
-  "test/lab/agents/stacked-interfaces.test.ts",
   "test/lab/agents/third-party-agents.test.ts",
   "test/lab/agents/vip.test.ts",
   "test/lab/apt-install.test.ts",

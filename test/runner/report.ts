@@ -11,7 +11,6 @@ const EXPECTED_SKIPS = [
   /^loop devices need/,
   /^other users cannot run this checkout/,
   /^this Node\.js cannot be packaged/,
-  ...(process.arch === "x64" ? [] : [/user-mode-linux/]),
   ...(process.getuid?.() === 0 ? [] : [/\broot\b/]),
 ];
 

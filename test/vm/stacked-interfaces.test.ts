@@ -44,6 +44,25 @@ link add link br0 name br0.5 up type vlan id 5
 address add ${address}/24 dev br0.5
 END`;
 
+/** A VLAN and a bond that are directly on their cards, and lead nowhere. */
+const ADD_PLAIN_INTERFACES = `ip -batch - <<END
+link add card0 up type dummy
+link add card1 type dummy
+link add link card0 name card0.5 up type vlan id 5
+link add bond2 type bond mode active-backup
+link set card1 master bond2
+link set bond2 up
+END`;
+
+/** Prints a line for each operation: its name, its exit code, and the number of addresses afterwards. */
+const runLifeCycle = (nic: string) => `
+export OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=plain OCF_RESKEY_CRM_meta_timeout=60000
+export OCF_RESKEY_nic=${nic} OCF_RESKEY_ip="198.19.5.100 2001:2:0:5::100"
+for operation in start monitor stop monitor; do
+  /usr/lib/quorate/resource-agents/vip $operation >&2 && code=0 || code=$?
+  echo $operation $code $(ip -oneline address show dev ${nic} scope global | wc -l)
+done`;
+
 await inVmLab(import.meta.url, () => {
   const lab = openLabForFile();
   let cluster: VmCluster;
@@ -115,5 +134,12 @@ await inVmLab(import.meta.url, () => {
       wire.history.filter(({ machines }) => machines.length > 1),
       [],
     );
+  });
+
+  test("the agent also works on a plain VLAN and on a plain bond", async () => {
+    const guest = cluster.node("lb1");
+    await guest.sh(ADD_PLAIN_INTERFACES);
+    for (const nic of ["card0.5", "bond2"])
+      assert.equal(await guest.sh(runLifeCycle(nic)), "start 0 2\nmonitor 0 2\nstop 0 0\nmonitor 7 0\n", nic);
   });
 });
