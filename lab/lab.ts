@@ -160,7 +160,7 @@ export class Lab {
   async close(): Promise<void> {
     this.powerSwitch.close();
     for (const close of this.closers.reverse()) await close();
-    await Promise.all([...this.machines.values()].map((machine) => machine.cutPower()));
+    await Promise.all([...this.machines.values()].map((machine) => machine.close()));
   }
 }
 

@@ -85,6 +85,7 @@ export class Machine {
   init = IDLE_INIT;
   boot: () => Promise<void> = async () => undefined;
   private running: RunningInit | undefined;
+  private isClosed = false;
   private queue: Promise<void> = Promise.resolve();
 
   constructor(
@@ -123,10 +124,10 @@ export class Machine {
     return this.running.initPid;
   }
 
-  /** Does nothing if the machine is on. */
+  /** Does nothing if the machine is on, or has been closed. */
   powerOn(): Promise<void> {
     return this.enqueue(async () => {
-      if (this.running) return;
+      if (this.running || this.isClosed) return;
       const init = await this.makeNamespaces();
       this.running = init;
       init.unshare.once("exit", (_code, signal) => this.onInitExit(init, signal));
@@ -149,6 +150,12 @@ export class Machine {
       await exited;
       this.running = undefined;
     });
+  }
+
+  /** Cuts the power for good. A reboot that is in progress would otherwise bring the machine back. */
+  close(): Promise<void> {
+    this.isClosed = true;
+    return this.cutPower();
   }
 
   /** Handles the exit of init. SIGHUP means that a reboot was requested (see reboot(2) and pid_namespaces(7)). */

@@ -28,6 +28,15 @@ await inLab(import.meta.url, () => {
     assert.equal(Number(session), pid);
   });
 
+  test("a reboot that is in progress does not bring back a closed machine", async () => {
+    const machine = lab().addMachine("closed", "node");
+    await machine.powerOn();
+    const rebooted = machine.cutPower().then(() => machine.powerOn());
+    await machine.close();
+    await rebooted;
+    assert.equal(machine.powered, false);
+  });
+
   test("a power cut kills every process of the machine and preserves its disk", async () => {
     const machine = lab().addMachine("mortal", "node");
     await machine.powerOn();
