@@ -16,10 +16,15 @@ const CHECK_MS = 60_000;
 /** A scenario is long from this simulated time on, at the default token timeout. */
 const LONG_MS = 180_000;
 const DEFAULT_TOKEN_MS = 1000;
+/** `npm test` runs these as well. They are too specific to stand for their folders. */
+const ALSO_SHORT = [
+  "lease/start-before-first-acknowledgement.scn",
+  "two-node-availability/maintenance-ends-without-daemon.scn",
+];
 
 /**
  * Defines a test for each scenario of this length: it must produce the output recorded in its file. The `short` ones
- * are the shortest of each folder, which is one subject.
+ * are the shortest of each folder, which is one subject, and those of `ALSO_SHORT`.
  */
 export function testScenarios(length: "short" | "medium" | "long"): void {
   const scenarios = readdirSync(FOLDER, { recursive: true, encoding: "utf8" })
@@ -29,10 +34,12 @@ export function testScenarios(length: "short" | "medium" | "long"): void {
       return { file, text, simulatedMs: equivalentDurationMs(parseScenario(text)) };
     })
     .sort((a, b) => a.simulatedMs - b.simulatedMs || a.file.localeCompare(b.file));
-  for (const [index, { file, text, simulatedMs }] of scenarios.entries()) {
-    const isShortest = index === scenarios.findIndex((each) => dirname(each.file) === dirname(file));
+  const candidates = scenarios.filter(({ file }) => !ALSO_SHORT.includes(file));
+  for (const { file, text, simulatedMs } of scenarios) {
+    const shortest = candidates.find((each) => dirname(each.file) === dirname(file));
+    const isShort = file === shortest?.file || ALSO_SHORT.includes(file);
     const byDuration = simulatedMs < LONG_MS ? "medium" : "long";
-    if (length !== (isShortest ? "short" : byDuration)) continue;
+    if (length !== (isShort ? "short" : byDuration)) continue;
     test(file, () => assert.equal(runScenario(text, productionCore, readConfiguration).text, text));
   }
 }
