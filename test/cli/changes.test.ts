@@ -60,9 +60,9 @@ const WITHOUT_EXAMPLE = [
   "configure commit",
   // This needs a set-up. setup.test.ts makes its dry run.
   "setup remove",
-  // These need keepalived. test/lab/keepalived-takeover.test.ts makes their dry runs.
+  // These need keepalived. test/lab/migration/keepalived-takeover.test.ts makes their dry runs.
   ...["setup from-keepalived", "setup to-keepalived"],
-  // These need Pacemaker. test/lab/pacemaker-takeover.test.ts makes their dry runs.
+  // These need Pacemaker. test/lab/migration/pacemaker-takeover.test.ts makes their dry runs.
   ...["setup from-pacemaker", "setup to-pacemaker"],
 ];
 

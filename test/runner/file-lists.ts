@@ -7,7 +7,7 @@ export const FAST = [
   "test/integration/daemon/node-file.test.ts",
   "test/integration/resource-agents/check.test.ts",
   "test/integration/resource-agents/notify.test.ts",
-  "test/lab/two-node.test.ts",
+  "test/lab/membership/two-node.test.ts",
 ];
 
 /** Files in those folders that catch too little for their cost, and so belong to `test:full`. */
@@ -75,7 +75,7 @@ export const SAMPLED = [
   "test/cli/takeover-faults.test.ts",
   "test/integration/sim/seeds/sites.test.ts",
   "test/integration/sim/two-node-race.test.ts",
-  "test/lab/two-sites-bad-input.test.ts",
+  "test/lab/sites/two-sites-bad-input.test.ts",
   "test/unit/formats/cluster-yaml/parser.test.ts",
   "test/unit/formats/crm/parser.test.ts",
   "test/unit/formats/keepalived/translation.test.ts",
@@ -91,8 +91,8 @@ export const NIGHTLY = [
   // brute-force and verifier
   "test/integration/core/scheduler/optimal-placement.test.ts",
   // web and integration/cli/live-screen
-  "test/lab/dashboard.test.ts",
-  "test/lab/live-screen.test.ts",
+  "test/lab/monitoring/dashboard.test.ts",
+  "test/lab/monitoring/live-screen.test.ts",
   // seeds/first and scenarios
   "test/integration/core/membership/large-cluster.test.ts",
   "test/integration/core/membership/partial-connectivity.test.ts",
@@ -106,57 +106,57 @@ export const NIGHTLY = [
   "test/integration/sim/seeds/further.test.ts",
   "test/integration/sim/seeds/selected.test.ts",
   // cli/diagnosis and unit/daemon/diagnosis
-  "test/lab/systemd-diagnosis.test.ts",
+  "test/lab/systemd/systemd-diagnosis.test.ts",
   // examples/dns-pair and one-file
-  "test/lab/ansible-changes.test.ts",
-  "test/lab/ansible.test.ts",
-  "test/lab/containers.test.ts",
+  "test/lab/installation/ansible-changes.test.ts",
+  "test/lab/installation/ansible.test.ts",
+  "test/lab/installation/containers.test.ts",
   "test/lab/examples/kubernetes.test.ts",
   "test/lab/examples/others.test.ts",
-  "test/lab/how-to-guides.test.ts",
-  "test/lab/tutorials.test.ts",
+  "test/lab/examples/how-to-guides.test.ts",
+  "test/lab/examples/tutorials.test.ts",
   // links and cluster-setup
-  "test/lab/addresses.test.ts",
-  "test/lab/ssh.test.ts",
+  "test/lab/membership/addresses.test.ts",
+  "test/lab/installation/ssh.test.ts",
   // lease-gate and two-node
-  "test/lab/lease-wire.test.ts",
-  "test/lab/network-restart-pair.test.ts",
-  "test/lab/network-tools.test.ts",
-  "test/lab/slow-start.test.ts",
+  "test/lab/addresses/lease-wire.test.ts",
+  "test/lab/addresses/network-restart-pair.test.ts",
+  "test/lab/addresses/network-tools.test.ts",
+  "test/lab/addresses/slow-start.test.ts",
   // witness and etcd-connection
-  "test/lab/witness-etcd.test.ts",
+  "test/lab/membership/witness-etcd.test.ts",
   // systemd-setup, restart and web
   "test/lab/agents/stock-debian.test.ts",
-  "test/lab/announced-restart.test.ts",
-  "test/lab/package.test.ts",
-  "test/lab/purge.test.ts",
-  "test/lab/systemd-checks.test.ts",
-  "test/lab/systemd-maintenance.test.ts",
-  "test/lab/systemd-shutdown.test.ts",
-  "test/lab/systemd-web.test.ts",
+  "test/lab/systemd/announced-restart.test.ts",
+  "test/lab/installation/package.test.ts",
+  "test/lab/installation/purge.test.ts",
+  "test/lab/systemd/systemd-checks.test.ts",
+  "test/lab/systemd/systemd-maintenance.test.ts",
+  "test/lab/systemd/systemd-shutdown.test.ts",
+  "test/lab/systemd/systemd-web.test.ts",
   // agents/servers, agents/vip and operations
   "test/lab/agents/host-faults.test.ts",
   "test/lab/agents/life-cycles.test.ts",
   "test/lab/agents/ping-cluster.test.ts",
   "test/lab/agents/ocf-tester.test.ts",
   // two-sites-bad-input
-  "test/lab/two-sites.test.ts",
+  "test/lab/sites/two-sites.test.ts",
   // handover
-  "test/lab/handover-failures.test.ts",
+  "test/lab/addresses/handover-failures.test.ts",
   // cluster and watchdog
-  "test/lab/crash-test.test.ts",
-  "test/lab/ipmi.test.ts",
-  "test/lab/sbd.test.ts",
+  "test/lab/fencing/crash-test.test.ts",
+  "test/lab/fencing/ipmi.test.ts",
+  "test/lab/fencing/sbd.test.ts",
   // keepalived and pacemaker-takeover
-  "test/lab/keepalived-takeover.test.ts",
-  "test/lab/pcs.test.ts",
+  "test/lab/migration/keepalived-takeover.test.ts",
+  "test/lab/migration/pcs.test.ts",
   // take-port and administration
-  "test/lab/hostile-neighbour.test.ts",
+  "test/lab/security/hostile-neighbour.test.ts",
 ];
 
 /** These labs start no cluster, so they have no token timeout that a busy machine could miss. */
 export const LABS_WITHOUT_CLUSTER = [
-  "test/lab/address-lifetimes.test.ts",
+  "test/lab/kernel/address-lifetimes.test.ts",
   "test/lab/agents/candidate-files.test.ts",
   "test/lab/agents/configuration-watch.test.ts",
   "test/lab/agents/host-faults.test.ts",
@@ -168,13 +168,13 @@ export const LABS_WITHOUT_CLUSTER = [
   "test/lab/agents/servers.test.ts",
   "test/lab/agents/third-party-agents.test.ts",
   "test/lab/agents/vip.test.ts",
-  "test/lab/apt-install.test.ts",
-  "test/lab/full-disk.test.ts",
-  "test/lab/isolation.test.ts",
-  "test/lab/linux.test.ts",
-  "test/lab/machine.test.ts",
-  "test/lab/network.test.ts",
-  "test/lab/power-switch.test.ts",
-  "test/lab/take-port.test.ts",
-  "test/lab/tickle.test.ts",
+  "test/lab/installation/apt-install.test.ts",
+  "test/lab/storage/full-disk.test.ts",
+  "test/lab/harness/isolation.test.ts",
+  "test/lab/kernel/linux.test.ts",
+  "test/lab/harness/machine.test.ts",
+  "test/lab/harness/network.test.ts",
+  "test/lab/harness/power-switch.test.ts",
+  "test/lab/security/take-port.test.ts",
+  "test/lab/kernel/tickle.test.ts",
 ];

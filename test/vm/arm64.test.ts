@@ -48,7 +48,7 @@ await inVmLab(import.meta.url, () => {
       primitive vip ocf:quorate:vip params ip=${address}
       location vip-prefers-lb1 vip 100: lb1
       ${SLOW_OPERATIONS}`);
-    // An emulated start can outlast the first lifetime. test/lab/slow-start.test.ts covers that case.
+    // An emulated start can outlast the first lifetime. test/lab/addresses/slow-start.test.ts covers that case.
     await waitUntil(cluster, "the daemon renews the address", eventsSinceRenewal, 2000);
     await answeredBy("aarch64");
     assert.match(await addressOnGuest(), /valid_lft \d+sec/, "the kernel limits the lifetime of a leased address");

@@ -1,0 +1,152 @@
+/**
+ * Runs the `sh` code blocks of the how-to guides on the README's cluster: three nodes, `crm setup load-balancer`, and no
+ * fence device. After each section the service must answer, and no resource may be stopped or waiting for a device.
+ */
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { PROJECT } from "../../../lab/common/project.js";
+import { whyLabUnavailable } from "../../../lab/namespaces/isolation.js";
+
+const GUIDES = join(PROJECT, "docs/how-to");
+/** Ends a guide that waits for something that never happens. */
+const TIMEOUT_MS = 600_000;
+
+interface Section {
+  readonly guide: string;
+  readonly heading: string;
+}
+
+const sections = (guide: string, ...headings: string[]): Section[] => headings.map((heading) => ({ guide, heading }));
+
+/** In the order in which they run. */
+const SECTIONS: readonly Section[] = [
+  ...sections(
+    "move-resources.md",
+    "Move a resource once",
+    "Keep a resource on or off a node",
+    "Prefer a node",
+    "Find out why a resource is where it is",
+  ),
+  ...sections("health-checks.md", "Set it up", "Add a check to any resource", "See the results"),
+  ...sections(
+    "change-configuration.md",
+    "Change one object",
+    "Keep the configuration in a file",
+    "Undo a change",
+    "Use the shell",
+    "Work on a copy",
+    "Simulate a failure",
+  ),
+  ...sections("maintenance.md", "Reboot a node"),
+  ...sections("alerts.md", "Send mail"),
+  ...sections("backends.md", "Take a server out for maintenance"),
+  ...sections("tune-failure-detection.md", "Choose a token timeout"),
+  ...sections(
+    "managed-files.md",
+    "Start managing files",
+    "Give each node its own values",
+    "Many certificates and large maps",
+  ),
+  ...sections("secrets.md", "Set a secret"),
+  ...sections("access-control.md", "Use ACLs"),
+  ...sections("maintenance.md", "Keep resources on a node that reboots"),
+];
+
+/** The guides that need more than this cluster, or that have a test of their own. */
+const OTHER_GUIDES: Readonly<Record<string, string>> = {
+  "bgp-anycast.md": "needs a router",
+  "change-addresses.md": "addresses.test.ts",
+  "cloud.md": "needs a cloud",
+  "etcd.md": "needs etcd",
+  "fence-devices.md": "needs a fence device",
+  "install.md": "apt-install.test.ts",
+  "live-screen.md": "live-screen.test.ts",
+  "load-balancer.md": "creates this cluster",
+  "lvs.md": "needs IPVS: test/vm/lvs.test.ts",
+  "migrate-from-keepalived.md": "keepalived-takeover.test.ts",
+  "migrate-from-pacemaker.md": "pacemaker-takeover.test.ts",
+  "monitoring.md": "systemd-web.test.ts",
+  "nodes.md": "the last step of this test",
+  "service.md": "systemd-setup.test.ts",
+  "two-sites.md": "two-sites.test.ts",
+  "watchdog.md": "needs a watchdog",
+  "work-offline.md": "needs no cluster",
+};
+
+const SET_UP = `
+set -e; exec 2>&1
+join=$(on lb1 crm cluster init --yes -q --name web </dev/null | tail -n 1)
+for node in lb2 lb3; do on $node $join -q; done
+for node in lb1 lb2 lb3; do on $node cp examples/three-nodes/haproxy.cfg /etc/haproxy/; done
+on lb1 crm setup load-balancer --vip 198.18.0.100 --proxy haproxy --yes
+on lb1 crm resource locate lb-vip | grep -q lb1 || on lb1 crm --wait resource move lb-vip lb1
+eventually() { local end=$((SECONDS + 30)); until "$@"; do [ $SECONDS -lt $end ] || return 1; sleep 0.2; done; }
+is_served() { on client curl -fsm 1 http://198.18.0.100/ >/dev/null; }
+is_sound() { is_served && ! on lb1 crm_mon -s | grep -E 'CRIT|fenc'; }
+`;
+
+/** The files, the service and the resource that the guides assume. */
+const EXAMPLES = `
+on lb1 sh -ec 'cd /etc/haproxy; mkdir certs; echo "example.com servers" >hosts.map
+  openssl req -x509 -newkey ed25519 -nodes -subj /CN=site -keyout certs/a.pem -out site.pem; cat certs/a.pem >>site.pem
+  cp site.pem certs/a.pem'
+{ cat examples/three-nodes/haproxy.cfg; echo '# {{node}} {{address}}:{{port}}'; } >"$LAB/copy.cfg"
+for node in lb1 lb2 lb3; do on $node setsid -f node dist/lab/programs/web-server.js $node 8080 >/dev/null 2>&1; done
+printf /run/app.state >"$LAB/password.txt"
+on lb1 crm configure primitive app ocf:quorate:Dummy meta requires=quorum
+`;
+
+/** After a removal and without another `crm setup`, the remaining pair fails over. */
+const SHRINK = `
+on lb3 crm cluster stop
+on lb1 crm --yes cluster remove lb3
+on lb1 crm status | grep 'lb-vip.*: availability mode'
+power off "$(on lb1 crm resource locate lb-vip | awk '{ print $NF }')"
+eventually is_served
+`;
+
+/** The section's commands, with this cluster's names in place of the guide's examples. */
+function commandsOf({ guide, heading }: Section): string {
+  const text = readFileSync(join(GUIDES, guide), "utf8")
+    .split(/^## /m)
+    .find((each) => each.startsWith(`${heading}\n`));
+  const blocks = [...(text ?? "").matchAll(/^ *```(\w*)\n(.*?)\n *```$/gms)];
+  const commands = blocks.flatMap(([, language, body = ""]) => (language === "sh" || language === "" ? body : []));
+  assert.ok(commands.length > 0, `${guide} has no commands under "${heading}"`);
+  return commands
+    .join("\n")
+    .replace(/^(INFO:|usermod) .*$/gm, "")
+    .replace("fence-lb1 set password", "app set state")
+    .replace("crm setup ", "crm --yes setup ")
+    .replace("meta:web:", "meta:lb-vip:")
+    .replace(/(?<= )(web|vip)(?=\s|$|\.monitor)/g, "lb-vip")
+    .replaceAll(" app/", " servers/")
+    .replace(/ 7\.[34]\b/g, () => ` "$(crm configure history | grep -Eo '[0-9]+\\.[0-9]+' | head -n 1)"`);
+}
+
+function stepOf(section: Section): string {
+  return [
+    `echo "=== ${section.guide}: ${section.heading}"`,
+    `cat >"$LAB/section.sh" <<'END_OF_SECTION'\n${commandsOf(section)}\nEND_OF_SECTION`,
+    `on lb1 sh -c 'cd "$LAB" && EDITOR=true CIB_shadow_dir="$LAB" bash -ex section.sh' </dev/null`,
+    "eventually is_sound",
+  ].join("\n");
+}
+
+test("every how-to guide is run here, or has a reason why not", () => {
+  const listed = new Set([...SECTIONS.map(({ guide }) => guide), ...Object.keys(OTHER_GUIDES)]);
+  assert.deepEqual(readdirSync(GUIDES).sort(), [...listed].sort());
+});
+
+test("the how-to guides work on the README's cluster", { skip: whyLabUnavailable() }, () => {
+  const script = [SET_UP, EXAMPLES, ...SECTIONS.map(stepOf), SHRINK].join("\n");
+  const { status, stdout } = spawnSync(process.execPath, [join(PROJECT, "dist/lab/shell/main.js"), "-c", script], {
+    cwd: PROJECT,
+    encoding: "utf8",
+    timeout: TIMEOUT_MS,
+  });
+  assert.equal(status, 0, stdout.slice(Math.max(0, stdout.lastIndexOf("=== "))));
+});

@@ -1,0 +1,237 @@
+/**
+ * Tests the lease gate against the real kernel, as a client sees it. The test process is the holder: its addresses are
+ * permanent and on the lab's switch, so only the gate can silence them.
+ */
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { afterEach, before, beforeEach, describe, test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
+import { runOrFail } from "../../../lab/common/command.js";
+import type { Machine } from "../../../lab/namespaces/machine.js";
+import { BuiltInAgents } from "../../../src/agents/builtin/built-in-agents.js";
+import type { OperationSpec } from "../../../src/core/cib/operation-spec.js";
+import type { OperationResult } from "../../../src/core/protocol/host-io.js";
+import { LeaseGate } from "../../../src/daemon/gate/lease-gate.js";
+import { eventually } from "../support/eventually.js";
+import { inLab, openLabForFile } from "../support/in-lab.js";
+
+const OWN = "198.18.0.2";
+const VIP4 = "198.18.0.100";
+const VIP6 = "fd00:18::100";
+const SUCCESS: OperationResult = { kind: "exited", rc: 0, exitReason: "", execMs: 0, queueMs: 0 };
+const LONG_MS = 600_000;
+
+function operation(name: string, type = "vip"): OperationSpec {
+  const params = { ip: `${VIP4},FD00:18:0::100`, CRM_meta_requires: "lease" };
+  const agent = { class: "ocf", provider: "quorate", type } as const;
+  return { resource: "vip", agent, operation: name, interval: 0, timeoutMs: 20_000, params };
+}
+
+await inLab(import.meta.url, () => {
+  const lab = openLabForFile();
+  describe("the lease gate", () => {
+    let client: Machine;
+    let gate: LeaseGate;
+    let reports: (string | undefined)[];
+    let now: () => number;
+
+    const isConfirmed = () => reports.length > 0 && reports.at(-1) === undefined;
+    const renew = (ms: number, seconds = 600) => gate.setLease("vip", seconds, performance.now() + ms);
+    const ping = async (address: string) => (await client.run(["ping", "-c1", "-W0.2", address])).code === 0;
+    const untilOpen = () => eventually("the gate is open", async () => (await ping(VIP4)) && (await ping(VIP6)));
+
+    function createGate(): void {
+      reports = [];
+      gate = new LeaseGate({ now: () => now(), report: (problem) => reports.push(problem), warn: () => undefined });
+      gate.setEnabled(true);
+    }
+
+    async function openGate(): Promise<void> {
+      createGate();
+      await eventually("the gate is confirmed", isConfirmed);
+    }
+
+    /** Resolves when the kernel has applied the lease, because a start waits for that. */
+    async function start(ms: number, seconds?: number): Promise<void> {
+      renew(ms, seconds);
+      await gate.around(operation("start"), async () => SUCCESS);
+    }
+
+    /** First with the client's cached MAC address, then with ARP and NDP. */
+    async function assertSilent(): Promise<void> {
+      assert.deepEqual(await Promise.all([ping(VIP4), ping(VIP6)]), [false, false]);
+      await client.runOrFail(["ip", "neigh", "flush", "all"]);
+      await Promise.all([ping(VIP4), ping(VIP6)]);
+      assert.doesNotMatch(await client.runOrFail(["ip", "neigh"]), /100 .*lladdr/);
+    }
+
+    before(async () => {
+      client = await lab().startClient("client");
+      await client.runOrFail(["ip", "address", "add", "fd00:18::51/64", "dev", "eth0", "nodad"]);
+      // The IPv4 address is on another interface than the one that answers for it.
+      const addresses = [`${OWN}/24 dev lab-switch`, `${VIP4}/32 dev lo`, `${VIP6}/64 dev lab-switch nodad`];
+      for (const address of addresses) await runOrFail(["ip", "address", "add", ...address.split(" ")]);
+    });
+
+    beforeEach(async () => {
+      now = () => performance.now();
+      await openGate();
+      await start(LONG_MS);
+      await untilOpen();
+    });
+
+    afterEach(() => gate.close());
+
+    test("the addresses are silent after the deadline, until a renewal or the end of a migration", async () => {
+      await start(100);
+      await delay(110);
+      await assertSilent();
+      await eventually("the node's own address answers", () => ping(OWN));
+      renew(LONG_MS);
+      await untilOpen();
+      await start(0);
+      await gate.around(operation("migrate_to", "routed-vip"), async () => SUCCESS);
+      await assertSilent();
+      await gate.around(operation("migrate_to"), async () => SUCCESS);
+      await untilOpen();
+    });
+
+    test("gratuitous ARP, which bypasses the packet filter, is held back while the gate is closed", async (context) => {
+      const address = "198.18.0.101";
+      const agents = new BuiltInAgents();
+      context.after(() => agents.close());
+      await runOrFail(["ip", "address", "add", `${address}/24`, "dev", "lab-switch"]);
+      await client.runOrFail(["sh", "-c", "echo 1 >/proc/sys/net/ipv4/conf/eth0/arp_accept"]);
+      const isAnnounced = async () => (await client.runOrFail(["ip", "neigh", "show", address])).includes("lladdr");
+      renew(0);
+      const spec = operation("start");
+      await gate.around({ ...spec, params: { ...spec.params, ip: address } }, async () => SUCCESS);
+      const environment = { OCF_RESKEY_ip: address, OCF_RESKEY_CRM_meta_requires: "lease" };
+      await agents.run({ type: "vip", action: "announce", environment, timeoutMs: LONG_MS });
+      await delay(100);
+      assert.equal(await isAnnounced(), false);
+      renew(LONG_MS);
+      await eventually("the announcement arrives", isAnnounced);
+
+      // A monitor sends nothing itself, so these are the periodic announcements.
+      const forget = () => client.runOrFail(["ip", "neigh", "flush", "to", address]);
+      agents.close();
+      const periodic = new BuiltInAgents();
+      context.after(() => periodic.close());
+      renew(0);
+      await gate.around({ ...spec, params: { ...spec.params, ip: address } }, async () => SUCCESS);
+      await forget();
+      const monitor = { type: "vip", action: "monitor", timeoutMs: LONG_MS };
+      await periodic.run({ ...monitor, environment: { ...environment, OCF_RESKEY_announce_interval: "1" } });
+      await delay(1200);
+      assert.equal(await isAnnounced(), false);
+      renew(LONG_MS);
+      await eventually("a periodic announcement arrives", isAnnounced);
+    });
+
+    test("an address on two interfaces is silent on the one whose lease has ended", async () => {
+      const LINK_LOCAL = "fe80::1";
+      await runOrFail(["ip", "address", "add", `${LINK_LOCAL}/64`, "dev", "lab-switch", "nodad"]);
+      const lease = async (nic: string, ms: number) => {
+        const spec = operation("start");
+        gate.setLease(nic, 600, performance.now() + ms);
+        const params = { ...spec.params, ip: `${VIP4} ${LINK_LOCAL}`, nic };
+        await gate.around({ ...spec, resource: nic, params }, async () => SUCCESS);
+      };
+      const answers = () => Promise.all([ping(VIP4), ping(`${LINK_LOCAL}%eth0`)]);
+      await lease("other", 0);
+      await lease("lab-switch", LONG_MS);
+      await eventually("both answer", async () => (await answers()).every(Boolean));
+      await lease("other", LONG_MS);
+      await lease("lab-switch", 0);
+      assert.deepEqual(await answers(), [false, false]);
+      const saved = await runOrFail(["nft", "list", "table", "inet", "quorate-lease"]);
+      assert.match(saved, /"lab-switch" \. fe80::1/);
+      await runOrFail(["nft", "--check", "-f", "-"], { input: saved });
+      for (const nic of ["other", "lab-switch"]) gate.setLease(nic, Number.POSITIVE_INFINITY, undefined);
+      await untilOpen();
+    });
+
+    test("a renewal that was computed before a freeze does not reopen the gate", async () => {
+      await start(0);
+      const deadline = performance.now() + 2000;
+      gate.setLease("vip", 600, deadline);
+      // The update reads the clock once to see that it is due, and then to compute the timeouts.
+      let reads = 0;
+      now = () => {
+        const time = performance.now();
+        if (++reads === 2) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, deadline + 10 - time);
+        return time;
+      };
+      await eventually("the freeze is over", () => reads >= 2);
+      await assertSilent();
+    });
+
+    test("the gate stays closed through a flushed ruleset, and then through the death of the daemon", async () => {
+      await start(0);
+      await runOrFail(["nft", "flush", "ruleset"]);
+      await assertSilent();
+      await start(LONG_MS);
+      await untilOpen();
+      await start(0);
+      await gate.close();
+      await assertSilent();
+      await openGate();
+      await assertSilent();
+    });
+
+    test("rules that the kernel refuses are reported, and loaded once it accepts them", async () => {
+      gate.setEnabled(false);
+      await gate.close();
+      const rival = spawn("nft", ["--interactive"], {
+        stdio: ["pipe", "ignore", "inherit"],
+        env: { ...process.env, HOME: "/none" },
+      });
+      rival.stdin.write("add table inet quorate-lease { flags owner; }\n");
+      await eventually("the table is taken", async () =>
+        /owner/.test(await runOrFail(["nft", "list", "ruleset", "inet"])),
+      );
+      createGate();
+      await eventually("it is reported", () => /refused the rules: .*EPERM/.test(reports.at(-1) ?? "")).finally(() =>
+        rival.kill(),
+      );
+      await start(LONG_MS);
+      await untilOpen();
+      await eventually("the gate is confirmed", isConfirmed);
+      await start(0);
+      await assertSilent();
+    });
+
+    test("a thousand addresses are gated together", async () => {
+      const others = Array.from({ length: 1100 }, (_, index) => `198.19.${index >> 8}.${index & 255}`);
+      const addresses = [...others, VIP4, VIP6].map((address) => ({ address }));
+      gate.track("vip", addresses);
+      const isGuarded = async () =>
+        (await runOrFail(["nft", "list", "set", "inet quorate-lease guarded4"])).includes(`${others.at(-1)} `);
+      await eventually("all are guarded", isGuarded);
+      await untilOpen();
+      renew(0);
+      await eventually("the gate is closed", async () => !(await ping(VIP4)));
+      await assertSilent();
+    });
+
+    test("a gate that nobody maintains, or that a saved ruleset restores, opens after the address lifetime", async () => {
+      await start(0, 1);
+      const saved = await runOrFail(["nft", "list", "ruleset"]);
+      await gate.close();
+      await untilOpen();
+      await runOrFail(["nft", "-f", "-"], { input: `flush ruleset\n${saved}` });
+      await untilOpen();
+      await openGate();
+      await runOrFail(["nft", "-f", "-"], { input: `flush ruleset\n${saved}` });
+    });
+
+    test("nothing is left when leases are no longer used", async () => {
+      await start(0);
+      gate.setLease("vip", Number.POSITIVE_INFINITY, undefined);
+      await untilOpen();
+      gate.setEnabled(false);
+      await eventually("the tables are gone", async () => !/quorate/.test(await runOrFail(["nft", "list", "tables"])));
+    });
+  });
+});

@@ -1,0 +1,43 @@
+/** Starts the daemon on the files of earlier versions. See "Compatibility fixtures" in docs/internals/releasing.md. */
+import assert from "node:assert/strict";
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { mountPrivateDirectories } from "../../../lab/namespaces/private-mounts.js";
+import {
+  FIXTURES,
+  frozenVersions,
+  NODE_DIRECTORIES,
+  STORED,
+  startFrozenNode,
+} from "../../compatibility/frozen-node.js";
+import { eventually } from "../support/eventually.js";
+import { inLab, openLabForFile } from "../support/in-lab.js";
+
+await inLab(import.meta.url, () => {
+  const lab = openLabForFile();
+
+  for (const [index, version] of frozenVersions().entries()) {
+    test(`a node of ${version} keeps its configuration, secret, file and journal`, async () => {
+      const machine = lab().addMachine(`lb${index + 1}`, "node");
+      cpSync(join(FIXTURES, version, "node"), machine.disk, { recursive: true });
+      machine.boot = () => mountPrivateDirectories(machine, lab());
+      await machine.powerOn();
+      // git does not store permissions.
+      await machine.runOrFail(["chmod", "-R", "go=", ...NODE_DIRECTORIES.map((directory) => `/${directory}`)]);
+      const { crm, stop } = await startFrozenNode(machine);
+
+      const configuration = await crm("configure", "show");
+      for (const element of [/group site db web/, /clone caches cache/, /50: #uname eq lb1/, /Mandatory: caches site/])
+        assert.match(configuration, element);
+      assert.equal((await crm("resource", "secret", "db", "show", "fake")).trim(), STORED.secret);
+      assert.equal(await crm("file", "show", STORED.file), STORED.fileContent);
+      await eventually("the resources run", async () =>
+        /lb1/.test(await crm("resource", "locate", "web").catch(() => "")),
+      );
+      assert.match(await crm("history", "events", "--from", "2026-01-01T00:00"), /crm configure load/);
+      await crm("--force", "configure", "property", "dc-deadtime=61s");
+      assert.doesNotMatch(await stop(), /damaged|"level":"?(error|50)/);
+    });
+  }
+});
