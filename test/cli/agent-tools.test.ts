@@ -1,3 +1,4 @@
+// Tags: full
 /** The tools that agents call: their output, their requests and their exit codes. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

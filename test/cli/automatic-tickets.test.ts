@@ -1,3 +1,4 @@
+// Tags: full
 /** `crm site ticket add|remove` and `crm site switchover` at one site, against the simulated etcd. */
 
 import assert from "node:assert/strict";

@@ -1,3 +1,4 @@
+// Tags: full
 /** `crm backend` against a simulated cluster. The tests set the attributes that the agent would report. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";

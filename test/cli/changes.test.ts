@@ -1,3 +1,4 @@
+// Tags: full
 /** Every change passes one path, which predicts its impact and then proceeds, warns, asks or refuses. */
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: full
 /** Commands that work on CIB_file, on a shadow CIB or on no CIB at all, and therefore need no daemon. */
 import assert from "node:assert/strict";
 import { execFile, spawnSync } from "node:child_process";

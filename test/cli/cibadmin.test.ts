@@ -1,3 +1,4 @@
+// Tags: full
 /** Changes to a running cluster through `cibadmin` and `crm_diff`. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

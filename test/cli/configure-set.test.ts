@@ -1,3 +1,4 @@
+// Tags: full
 /** `crm configure set` on objects other than the options of a resource. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: full
 /** `crm_resource` against a canned daemon. */
 import { after, before, test } from "node:test";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";

@@ -1,3 +1,4 @@
+// Tags: full
 /** `crm cluster etcd` and the registration of the cluster's name, against the simulated etcd. */
 
 import assert from "node:assert/strict";

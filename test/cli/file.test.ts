@@ -1,3 +1,4 @@
+// Tags: full
 /** `crm file` against a simulated cluster, whose nodes have disks of their own. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";

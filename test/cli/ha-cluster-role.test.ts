@@ -1,3 +1,4 @@
+// Tags: full
 /**
  * The calls with which the Ansible role `ha_cluster` configures a running cluster through its crmsh back end. It builds
  * the configuration in a shadow CIB, and applies the difference as a patch.

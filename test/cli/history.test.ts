@@ -1,3 +1,4 @@
+// Tags: full
 /** The output of `crm history` for a hand-written journal, in the notation of transcripts.test.ts. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: full
 /** Text that other users, agents or peers have stored can neither drive a terminal nor become syntax. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

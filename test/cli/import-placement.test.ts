@@ -1,3 +1,4 @@
+// Tags: full
 /** `crm configure import` of a CIB in which Pacemaker runs resources. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";

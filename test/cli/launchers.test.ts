@@ -1,3 +1,4 @@
+// Tags: full
 /** Starts each program as a user does. The other command tests run many commands in one process. */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";

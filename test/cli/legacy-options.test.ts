@@ -1,3 +1,4 @@
+// Tags: full
 /** Commands that set one option translate legacy names and warn of typos, like a loaded file. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: full
 /** The `ra`, `maintenance` and `options` levels, and the `verify`, `simulate` and `report` commands. */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: full
 /** What the commands leave behind and say when maintenance begins and ends, and the exit code of `--wait`. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: full
 /** Loading a file leaves alone what commands such as `crm node standby` have set. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: full
 /** Calls that pcs makes and that need no daemon. */
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: full
 /** What the commands say about protection, and how it follows the cluster's shape. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: full
 /**
  * Plants a marker in every private place, drives a simulated cluster through failures, and searches everything that an
  * unprivileged user can read for it.

@@ -1,3 +1,4 @@
+// Tags: full
 /** A standby that cannot take over is reported everywhere, and planned work does not send a service there. */
 
 import assert from "node:assert/strict";

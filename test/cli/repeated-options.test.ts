@@ -1,3 +1,4 @@
+// Tags: full
 /** Gives every option of every program twice. The option must keep both values, or the command must be refused. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: full
 /** `crm resource secret`: the value appears in the request, but not in the comment or the configuration. */
 import { after, before, test } from "node:test";
 import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";

@@ -1,3 +1,4 @@
+// Tags: long
 /** `crm setup` against a simulated cluster. The tutorials run it with real agents. */
 
 import assert from "node:assert/strict";

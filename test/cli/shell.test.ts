@@ -1,3 +1,4 @@
+// Tags: full
 /**
  * The crm shell, run from pipes, files and a pseudo-terminal. In the expected output, standard error starts with `!`
  * and requests to the cluster with `>`. A non-zero exit code comes last.

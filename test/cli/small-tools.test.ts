@@ -1,3 +1,4 @@
+// Tags: full
 /** The smaller Pacemaker and corosync tools, such as `crm_failcount`, `cibadmin` and `corosync-quorumtool`. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

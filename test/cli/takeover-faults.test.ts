@@ -1,3 +1,4 @@
+// Tags: full, sampled
 /** Every fault at every call of a takeover and of the way back. test/cli/takeover.test.ts has the guards. */
 import { test } from "node:test";
 import { isSampleRun } from "../runner/sample.js";

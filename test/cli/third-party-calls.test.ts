@@ -1,3 +1,4 @@
+// Tags: full
 /**
  * Every form of call that Debian 12's resource agents, fence agents, DRBD and PAF make, with the output that they parse.
  * The formats are those of Pacemaker 2.1.5 and corosync 3.1. The calls run in order against a simulated cluster,

@@ -1,3 +1,4 @@
+// Tags: full
 /** `crm_ticket`, `crm site ticket` and the display of tickets, on a simulated cluster and on a CIB file. */
 
 import assert from "node:assert/strict";

@@ -1,3 +1,4 @@
+// Tags: full
 /** A call through the tool server must behave like the same tool in its own process. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";

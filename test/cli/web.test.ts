@@ -1,3 +1,4 @@
+// Tags: full
 /** Runs `quorate-web` against a fake daemon. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";

@@ -1,3 +1,4 @@
+// Tags: full
 /** Exit codes of commands whose requests the cluster refuses or leaves unanswered. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: nightly
 /**
  * Mutates the commands of the contract scenarios by adding or dropping an argument, misspelling a name, or inserting
  * hostile text. A command that fails must print a short error, suggest the correct name, and change nothing.

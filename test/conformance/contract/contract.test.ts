@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Every command and option in the CLI contract either works as specified or is refused with an alternative. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

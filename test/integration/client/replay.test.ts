@@ -1,3 +1,4 @@
+// Tags: unit
 /** The saved input that a transition's journal entry names reproduces the decision that the DC made. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: fast
 import assert from "node:assert/strict";
 import { chmodSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

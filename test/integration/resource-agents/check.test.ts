@@ -1,3 +1,4 @@
+// Tags: fast
 /** The `check` agent's mapping from command results to attribute values. */
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: fast
 /** The `notify` agent's states, arguments and users. */
 import assert from "node:assert/strict";
 import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";

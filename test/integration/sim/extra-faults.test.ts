@@ -1,3 +1,4 @@
+// Tags: nightly
 /**
  * Runs scenarios with additional random faults. To search for new bugs, run `npm run sim -- test/scenario
  * --extra-faults 100`.

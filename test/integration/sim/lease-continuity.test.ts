@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Losing a voter that does not hold a leased address never interrupts it, at whatever moment that happens. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

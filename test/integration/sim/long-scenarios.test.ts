@@ -1,3 +1,4 @@
+// Tags: nightly, long
 import { testScenarios } from "../../unit/sim/scenario-files.js";
 
 testScenarios("long");

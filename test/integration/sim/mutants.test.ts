@@ -1,3 +1,4 @@
+// Tags: nightly, long
 /** A mutant is a copy of the core with a deliberate bug. Each must violate the invariant that it targets. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";

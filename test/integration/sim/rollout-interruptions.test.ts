@@ -1,3 +1,4 @@
+// Tags: nightly
 /** A rollout that is interrupted at any moment ends with one version on all nodes, which the journal names. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: long
 import { testScenarios } from "../../unit/sim/scenario-files.js";
 
 testScenarios("medium");

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** The simulator is deterministic: a seed gives the same trace on any thread. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";

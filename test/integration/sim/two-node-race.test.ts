@@ -1,3 +1,4 @@
+// Tags: sampled
 /**
  * Runs the two-node fencing race without a configured delay, 100 times each for a partition, a lost carrier and a power
  * cut. Exactly one node must be fenced, once. If only one node can serve, that node must survive.

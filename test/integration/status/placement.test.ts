@@ -1,3 +1,4 @@
+// Tags: unit
 /** Where the address of a set-up goes when checks and backends fail, and what the assessment says meanwhile. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

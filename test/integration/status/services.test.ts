@@ -1,3 +1,4 @@
+// Tags: unit
 /** What every display says about the services of a simulated cluster, and whether the predicted loss comes true. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: nightly, long
 /**
  * Injects failures during planned moves of an address. Afterwards the site must be served, the address must never have
  * been on two nodes, and no handover rules or addresses may remain.

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Tests a cluster whose address is behind the lease gate. Conflicts are judged by who answers ARP on the wire. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** A pair in availability mode with an IPv4 and an IPv6 address, on hosts whose network ifupdown manages. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Reloads and restarts the host's network manager and firewall under a leased address. */
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** A leased address whose start outlasts the lifetime of one second with which the agent adds it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

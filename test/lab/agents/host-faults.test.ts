@@ -1,3 +1,4 @@
+// Tags: nightly
 /** The server agents on imperfect hosts: full disks, foreign listeners, competing units, and the `ready` action. */
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";

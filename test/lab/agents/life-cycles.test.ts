@@ -1,3 +1,4 @@
+// Tags: nightly, long
 /** Runs Debian's agents on a real cluster: start, recovery from a fault, failover and stop. */
 import assert from "node:assert/strict";
 import { defaultMaxListeners, setMaxListeners } from "node:events";

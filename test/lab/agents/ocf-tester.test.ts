@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Every resource agent passes `ocf-tester` of Debian's resource-agents, with real programs. */
 import assert from "node:assert/strict";
 import { chmodSync, cpSync, mkdtempSync, rmSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Connectivity-based placement with Quorate's and Pacemaker's `ping` agents, using a host on a second network. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";

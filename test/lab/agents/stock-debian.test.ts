@@ -1,3 +1,4 @@
+// Tags: nightly
 /** The haproxy agent with Debian's configuration and unit, under real systemd with journald as the only logger. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

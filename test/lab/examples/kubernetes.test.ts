@@ -1,3 +1,4 @@
+// Tags: nightly
 import { testExamples } from "./test-examples.js";
 
 testExamples((name) => name === "kubernetes");

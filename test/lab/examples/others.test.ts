@@ -1,3 +1,4 @@
+// Tags: nightly, long
 import { testExamples } from "./test-examples.js";
 
 testExamples((name) => name !== "dns-pair" && name !== "kubernetes");

@@ -1,3 +1,4 @@
+// Tags: nightly, long
 /**
  * Runs each tutorial in docs/tutorials as written, in the shell of `npm run lab`.
  *

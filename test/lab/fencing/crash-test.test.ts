@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Runs `crm cluster crash_test` with real faults, and compares its report with the state of the cluster. */
 import assert from "node:assert/strict";
 import { once } from "node:events";

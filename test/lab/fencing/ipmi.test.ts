@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Fencing with Debian's fence_ipmilan against ipmi_sim. Each node has a BMC that really cuts its power. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: nightly, long
 /**
  * Poison-pill fencing with Debian's sbd on every node and `fence_sbd`. On a message, sbd has the kernel reboot its
  * machine. The disk is a loop device, and the watchdog is a mock (lab/devices/watchdog.ts).

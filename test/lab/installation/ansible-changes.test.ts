@@ -1,3 +1,4 @@
+// Tags: nightly, long
 /** Takes a load balancer, an address and a unit through ten changes from Ansible, under load. Each play changes all three. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: nightly, long
 /** Runs the Ansible role over SSH: it creates a cluster, is idempotent, and applies changes one node at a time. */
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: nightly, long
 /** A pair runs the container image as deploy/container/README.md says: first with Compose, and then as a static pod. */
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";

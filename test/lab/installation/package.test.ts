@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Installs, runs, upgrades and removes the Debian package. The tests in test/release cover releases and the RPM. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Purges the package from a pair that is in use. package.test.ts covers a machine without systemd. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: nightly
 /**
  * Tests the `crm cluster` commands that reach other nodes, over a real sshd on each. They never prompt for a password:
  * a node that rejects the key is reported, and the others are still processed.

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Changes of addresses, tokens and keys in a cluster with one link. No node may be fenced. */
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";

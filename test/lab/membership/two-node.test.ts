@@ -1,3 +1,4 @@
+// Tags: fast
 /** Tests failover in a two-node cluster with `two_node` and `wait_for_all`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

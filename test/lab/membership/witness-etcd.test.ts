@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Tests a two-node cluster with a real etcd as its quorum device. */
 import assert from "node:assert/strict";
 import { join } from "node:path";

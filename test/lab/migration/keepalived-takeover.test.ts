@@ -1,3 +1,4 @@
+// Tags: nightly
 /**
  * Takes over from keepalived and HAProxy under real systemd, and goes back, while a client sends requests. The pair is
  * set up as docs/how-to/migrate-from-keepalived.md describes.

@@ -1,3 +1,4 @@
+// Tags: nightly
 /**
  * Builds a two-node web cluster with Debian's pcs, on machines that have installed our packages. The steps are those of
  * Clusters from Scratch that need no pcsd. ocf:pacemaker:Stateful replaces DRBD, which needs a kernel module.

@@ -1,3 +1,4 @@
+// Tags: nightly
 /**
  * A user without any rights fills the process and socket tables of a node, with names that imitate our programs or break
  * parsers. No operation may fail. The durations with and without that user are printed, and should differ by less than a

@@ -1,3 +1,4 @@
+// Tags: long, sampled
 /** Gives two real sites bad credentials, a duplicate name and an old etcd. Status must name each cause. */
 import assert from "node:assert/strict";
 import { copyFileSync, writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: nightly, long
 /** Tests the faults of two real sites that the example two-sites does not show. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

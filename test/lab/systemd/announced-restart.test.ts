@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Upgrades under real systemd, with daemons that start more slowly than the grace period after a crash allows. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Health checks of real systemd units. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

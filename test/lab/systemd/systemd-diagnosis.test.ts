@@ -1,3 +1,4 @@
+// Tags: nightly
 /** On a packaged pair, `crm status` and `crm why` on one node show what a program has said on the other. */
 import assert from "node:assert/strict";
 import { before, describe, test } from "node:test";

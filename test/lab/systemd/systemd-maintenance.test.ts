@@ -1,3 +1,4 @@
+// Tags: nightly, long
 /**
  * Planned maintenance under real systemd: upgrades and reboots of the active node cause no fencing and no failed
  * request, while one core is busy. Run it with `npm test -- test/lab/systemd/systemd-maintenance.test.ts`, as root.

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** `systemctl reboot` and `poweroff` under real systemd: the cluster, not systemd, decides the order of the stops. */
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** The packaged quorate-web and quorate-witness under their hardened units. */
 import assert from "node:assert/strict";
 import { before, describe, test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: full
 /** Whatever text a client manages to store, each format prints it so that it parses back to the same value. */
 
 import assert from "node:assert/strict";

@@ -1,3 +1,4 @@
+// Tags: full
 /** Reads the messages and files that earlier versions wrote. See "Compatibility fixtures" in docs/internals/releasing.md. */
 import assert from "node:assert/strict";
 import { cpSync, readFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: full
 /** Checks that each agent's metadata is complete and matches its actions. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";

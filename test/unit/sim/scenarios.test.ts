@@ -1,3 +1,4 @@
+// Tags: long
 import { testScenarios } from "./scenario-files.js";
 
 testScenarios("short");

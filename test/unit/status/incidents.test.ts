@@ -1,3 +1,4 @@
+// Tags: full
 /** Incidents found in the journals of simulated clusters. */
 
 import assert from "node:assert/strict";

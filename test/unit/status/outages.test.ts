@@ -1,3 +1,4 @@
+// Tags: full
 /** The outages that the journal shows, compared with what the clients of a simulated cluster saw. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: computation
 /** How the live screen reacts to keys, state changes and a lost connection. See snapshots.test.ts for complete frames. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Membership in a cluster that is too large for a readable scenario. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Cuts random pairs of nodes. The views must stop changing, and must merge into one after the network heals. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

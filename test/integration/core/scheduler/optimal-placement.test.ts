@@ -1,3 +1,4 @@
+// Tags: nightly
 /**
  * Compares the scheduler with a brute-force search. Each random cluster is built twice: as a configuration, and
  * independently as a placement problem. The placement after one transition must be optimal for that problem, and must

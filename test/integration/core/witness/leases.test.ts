@@ -1,3 +1,4 @@
+// Tags: nightly
 /**
  * Runs witness clients and the arbiter under random views, delays, losses, restarts and 8.33 % clock slew, and
  * checks that two disjoint views never hold a lease at the same time.

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** The short form of `npm run fuzz`. */
 import { test } from "node:test";
 import { fuzz } from "../../../fuzz/run.js";

@@ -1,3 +1,4 @@
+// Tags: nightly
 /** The simulator seeds after those of first.test.ts. */
 import { testSeeds } from "./test-seeds.js";
 

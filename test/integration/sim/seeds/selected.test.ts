@@ -1,3 +1,4 @@
+// Tags: nightly
 /** Simulator seeds that draw a rare feature or check. */
 import { textMatches } from "../../../../sim/fuzz/selectors.js";
 import { testSeeds } from "./test-seeds.js";

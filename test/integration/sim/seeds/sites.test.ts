@@ -1,3 +1,4 @@
+// Tags: sampled
 /** Simulator seeds with several sites that share an automatic ticket. */
 import { sampled } from "../../../runner/sample.js";
 import { testSeeds } from "./test-seeds.js";

@@ -1,3 +1,4 @@
+// Tags: long
 /** The server and process agents, with shell scripts as their programs. */
 import assert from "node:assert/strict";
 import { existsSync, rmSync, writeFileSync } from "node:fs";

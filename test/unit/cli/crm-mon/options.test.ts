@@ -1,3 +1,4 @@
+// Tags: computation
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { formatHelp } from "../../../../src/cli/common/command-line.js";

@@ -1,3 +1,4 @@
+// Tags: computation, long
 /**
  * The output and the requests of commands, for one fixed cluster state. They run in this process, without a daemon and
  * without the review of changes, so each takes milliseconds. The format is that of test/cli/support/transcript.ts.

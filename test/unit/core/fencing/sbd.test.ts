@@ -1,3 +1,4 @@
+// Tags: long
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { NO_CONDITIONS } from "../../../../src/core/cib/conditions.js";

@@ -1,3 +1,4 @@
+// Tags: full
 /** The predicted impact of drawn changes is compared with what the simulated machines then do. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

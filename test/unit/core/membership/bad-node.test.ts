@@ -1,3 +1,4 @@
+// Tags: full
 /** One node is lossy, flapping or slow. The others must stay together, keep quorum and keep their address. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

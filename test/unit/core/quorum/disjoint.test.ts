@@ -1,3 +1,4 @@
+// Tags: full
 /**
  * Two disjoint partitions are never quorate at once: under any valid membership configuration, and through any sequence
  * of splits, merges and reconfigurations, including writes that reach only some members.

@@ -1,3 +1,4 @@
+// Tags: full
 /** Properties of the scheduler on random configurations that use every feature. SCHEDULER_RUNS sets their number. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

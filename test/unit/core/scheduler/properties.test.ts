@@ -1,3 +1,4 @@
+// Tags: full
 /** Properties that the scheduler must have on every cluster, checked on random ones. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: unit
 /** The arbitration of one ticket against the model of etcd, with interleavings that need exact control. */
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: computation
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { StaleTokenError, serverError } from "../../../../src/daemon/etcd/failures.js";

@@ -1,3 +1,4 @@
+// Tags: computation
 import assert from "node:assert/strict";
 import { constants } from "node:os";
 import { test } from "node:test";

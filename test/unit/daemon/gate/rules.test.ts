@@ -1,3 +1,4 @@
+// Tags: computation
 /** The transactions of the lease gate (docs/internals/lease-gate.md). */
 import assert from "node:assert/strict";
 import { test } from "node:test";

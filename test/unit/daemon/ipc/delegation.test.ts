@@ -1,3 +1,4 @@
+// Tags: full
 /** What the short forms of ACL permissions grant, and what they withhold. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: computation
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { OutgoingStream } from "../../../../src/daemon/links/outgoing-stream.js";

@@ -1,3 +1,4 @@
+// Tags: sampled
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";

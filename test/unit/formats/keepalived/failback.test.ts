@@ -1,3 +1,4 @@
+// Tags: full
 /** Failback of imported keepalived configurations, in the simulator. The expectations come from keepalived 2.2.7. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: sampled
 /** Translation of keepalived.conf to a cluster configuration. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: full, long
 /** Faults that the product once had, in the scenarios to which the fuzzer shrank them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: full
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { shrinkList, shrinkTestCase } from "../../../../sim/fuzz/shrink.js";

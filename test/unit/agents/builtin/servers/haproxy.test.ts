@@ -1,3 +1,4 @@
+// Tags: computation
 /** What the haproxy agent reads from a configuration and from HAProxy's replies. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

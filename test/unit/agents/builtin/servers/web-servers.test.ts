@@ -1,3 +1,4 @@
+// Tags: computation
 /** What the nginx and httpd agents read from a configuration and from the server's output. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

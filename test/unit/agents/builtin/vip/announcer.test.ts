@@ -1,3 +1,4 @@
+// Tags: computation
 /** When an address is announced. The lab checks the packets. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

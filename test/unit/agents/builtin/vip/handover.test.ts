@@ -1,3 +1,4 @@
+// Tags: computation
 /** The routes and rules of a planned move (docs/internals/handover.md). */
 import assert from "node:assert/strict";
 import { test } from "node:test";

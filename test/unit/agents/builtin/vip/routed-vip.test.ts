@@ -1,3 +1,4 @@
+// Tags: computation
 /** What the routed-vip agent concludes from BIRD's replies, and what it asks of the kernel. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: computation
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readSettings, type VipSettings } from "../../../../../src/agents/builtin/vip/settings.js";

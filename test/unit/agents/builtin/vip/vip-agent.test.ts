@@ -1,3 +1,4 @@
+// Tags: computation
 /** What each action of the vip agent asks of the kernel, and what it reports. */
 import assert from "node:assert/strict";
 import { constants } from "node:os";

@@ -1,3 +1,4 @@
+// Tags: unit
 /** Resolving a command line to a command and its options. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

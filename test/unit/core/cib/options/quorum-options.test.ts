@@ -1,3 +1,4 @@
+// Tags: full
 /** Parsing, formatting and editing of quorum options. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";

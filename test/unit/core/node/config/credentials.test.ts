@@ -1,3 +1,4 @@
+// Tags: full
 /** Join tokens and key rotation in a simulated cluster. */
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: full
 /** No configuration or request can crash a daemon, and a scheduler failure does not affect running resources. */
 
 import assert from "node:assert/strict";

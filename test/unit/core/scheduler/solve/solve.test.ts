@@ -1,3 +1,4 @@
+// Tags: full
 /** The solver on its own: the objective, ties, large components, hard instances and explanations. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";

@@ -1,3 +1,4 @@
+// Tags: full, long
 /**
  * Each mutant breaks one stage of the scheduler. The verifier must report a violation with the mutant, and none without
  * it.
