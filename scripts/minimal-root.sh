@@ -78,7 +78,7 @@ environment=(
   npm_config_registry="$(npm config get registry)"
   npm_config_update_notifier=false
 )
-for name in CI TERM TEST_SEED {http,https,no}_proxy {HTTP,HTTPS,NO}_PROXY; do
+for name in CI TERM TEST_SEED TEST_FAIL_ON_FLAKY {http,https,no}_proxy {HTTP,HTTPS,NO}_PROXY; do
   [ -z "${!name-}" ] || environment+=("$name=${!name}")
 done
 # All processes of the command end with it, and with this script.

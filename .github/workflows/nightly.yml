@@ -16,8 +16,8 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - name: Properties
-            command: TEST_SEED=$((${{ github.run_id }} % 1000000000)) bash .ci/run
+          - name: Properties and flaky files
+            command: TEST_FAIL_ON_FLAKY=1 TEST_SEED=$((${{ github.run_id }} % 1000000000)) bash .ci/run
           - name: Examples and long labs
             command: npm run test:nightly
             micromamba: true

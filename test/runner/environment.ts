@@ -2,7 +2,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { constants, getPriority, setPriority, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { isComputation, isLabTest, suiteOf } from "./suites.js";
+import { forbidShortTokens } from "../../lab/cluster/token.js";
+import { VIOLATION_LOG } from "../../lab/common/safety.js";
+import { RUN_DIRECTORY, violationLogPath } from "./run-directory.js";
+import { joinStalledProcesses } from "./stalls.js";
+import { readTestFile } from "./suites.js";
 
 /** Leaves a file a third of a core that a lab wants too. */
 const NICENESS_BESIDE_LABS = 3;
@@ -14,13 +18,17 @@ const SESSION_NICENESS = 10;
 /** The variables with which a user configures Quorate's programs. */
 const USER_SETTINGS = /^(CIB_|OCF_|HA_|PCMK_|(VISUAL|EDITOR|PAGER|NO_COLOR|FORCE_COLOR|NOTIFY_SOCKET|JOURNAL_STREAM)$)/;
 
-export async function prepareTestFile(file: string): Promise<void> {
-  const isFast = suiteOf(file) === "fast";
+export async function prepareTestFile(path: string): Promise<void> {
+  const { suite, kind } = readTestFile(path);
   // The runner overlaps computations with all other files, which must not be delayed by them.
-  if (isComputation(file) && isFast) setPriority(Math.max(getPriority(), FAST_COMPUTATION_NICENESS));
-  else if (isComputation(file)) await giveWayToLabs();
-  else if (!isLabTest(file)) setPriority(Math.max(getPriority(), NICENESS_BESIDE_LABS));
-  if (/^test\/(unit|cli)\//.test(file)) hideHost();
+  if (kind === "computation" && suite === "fast") setPriority(Math.max(getPriority(), FAST_COMPUTATION_NICENESS));
+  else if (kind === "computation") await giveWayToLabs();
+  else if (kind === "unit" || kind === "integration") setPriority(Math.max(getPriority(), NICENESS_BESIDE_LABS));
+  if (/^test\/(unit|cli)\//.test(path)) hideHost();
+  if (kind !== "timed") forbidShortTokens();
+  const runDirectory = process.env[RUN_DIRECTORY];
+  if (runDirectory !== undefined) process.env[VIOLATION_LOG] = violationLogPath(runDirectory, path);
+  joinStalledProcesses();
 }
 
 /**

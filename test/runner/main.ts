@@ -1,31 +1,18 @@
-/** The test runner behind scripts/test.sh: `main.js SUITE [FILE...]`. Exits with 1 unless the run succeeded. */
+/** The test runner behind scripts/test.sh: `main.js SUITE [PATH...]`. Exits with 1 unless the run succeeded. */
 import { setMaxListeners } from "node:events";
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import { run } from "node:test";
 import { fileURLToPath } from "node:url";
-import { Argument, InvalidArgumentError } from "commander";
-import { createCommand, parseOrExit } from "../../lab/common/command-line.js";
-import { prepareVmLab } from "../../lab/vm/image.js";
-import { prepareReleases } from "../release/support/releases.js";
-import { SAMPLED } from "./file-lists.js";
+import { parseOrExit } from "../../lab/common/command-line.js";
+import { parseOptions } from "./options.js";
+import { Outcome } from "./outcome.js";
 import { Report } from "./report.js";
+import { QUEUE_LIST, queuePath, RUN_DIRECTORY, violationLogPath } from "./run-directory.js";
 import { SAMPLE_ONLY } from "./sample.js";
-import {
-  canShareProcess,
-  compiledPath,
-  filesOfShard,
-  isClusterLab,
-  isComputation,
-  QUEUE,
-  QUEUE_LIST,
-  type Shard,
-  SUITES,
-  type Suite,
-  suiteFiles,
-  suiteOf,
-} from "./suites.js";
+import { withStalls } from "./stalls.js";
+import { allowsRerun, compiledPath, type Kind, sharesProcess, type TestFile } from "./suites.js";
 import { readUsage, USAGE_LOG, usedCpuMs } from "./usage.js";
 
 /** Only detects hangs. It starts with the file's process, so time spent in the queue does not count. */
@@ -33,28 +20,26 @@ const FILE_TIMEOUT_MS = 1_800_000;
 /** A computation gets almost no CPU time while other tests use all cores. */
 const COMPUTATION_TIMEOUT_MS = 7_200_000;
 const CORES = availableParallelism();
-/** Labs have real token timeouts, so each needs a core at times. */
-const CONCURRENT_LABS = Math.min(Math.max(CORES, 2), 4);
+/** Labs mostly wait for token timeouts. */
+const CONCURRENT_LABS = Math.min(CORES + 1, 6);
 /** The remaining files wait for processes and sockets for about half of their time. */
 const CONCURRENT_FILES = Math.min(CORES + 1, 8);
 const SHARED_PROCESS = fileURLToPath(new URL("./shared-process.js", import.meta.url));
+/** The longest pauses of `--stall`, well below the token timeouts of ordinary labs and of timed ones. */
+const MAX_STALL_MS = 1000;
+const MAX_TIMED_STALL_MS = 100;
 
-const command = createCommand("scripts/test.sh", "Run a test suite, or only the given test files.")
-  .addArgument(new Argument("<suite>", "the suite to run").choices(SUITES))
-  .argument("[file...]", "test sources to run instead of the whole suite")
-  .option("--shard <I/N>", "run only part I of N", parseShard, { index: 1, count: 1 });
-parseOrExit((args) => command.parse(args, { from: "user" }));
-const [suite, named] = command.processedArgs as [Suite, string[]];
-const selected = named.length > 0 ? named.map((file) => relative(".", file)) : suiteFiles(suite);
-if (named.length === 0 && (suite === "fast" || suite === "full")) process.env[SAMPLE_ONLY] = "1";
-if (named.length === 0 && suite === "nightly") selected.push(...SAMPLED);
-const files = filesOfShard(selected, command.opts<{ shard: Shard }>().shard);
-const report = new Report(console.log, !["", "0", "false"].includes(process.env.CI ?? ""));
+const { suite, isWholeSuite, files, repeat, stall } = parseOrExit(parseOptions);
+const rounds = repeat ?? 1;
+if (isWholeSuite && (suite === "fast" || suite === "full")) process.env[SAMPLE_ONLY] = "1";
+const report = new Report(console.log, suite === "nightly" || isEnabled("TEST_FAIL_ON_FLAKY"));
+/** The first outcome of each file that waits for its rerun. */
+const pendingReruns = new Map<TestFile, Outcome>();
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-test-run-"));
 const usageLog = join(directory, "usage.jsonl");
 process.env[USAGE_LOG] = usageLog;
-process.env[QUEUE] = directory;
+process.env[RUN_DIRECTORY] = directory;
 
 // Collects the warnings of every Node.js process that inherits the environment, including daemons and commands.
 const warningsFile = join(directory, "warnings.log");
@@ -65,58 +50,121 @@ process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ""} --trace-warnings -
 if (suite !== "release") delete process.env.NODE_EXTRA_CA_CERTS;
 
 const interruption = new AbortController();
-setMaxListeners(Number.POSITIVE_INFINITY, interruption.signal);
+// node:test listens to both for each running file.
+setMaxListeners(Number.POSITIVE_INFINITY, interruption.signal, process);
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => interruption.abort());
 
-function parseShard(text: string): Shard {
-  const match = /^(\d+)\/(\d+)$/.exec(text);
-  const index = Number(match?.[1]);
-  const count = Number(match?.[2]);
-  if (index >= 1 && index <= count) return { index, count };
-  throw new InvalidArgumentError("Use I/N with I from 1 to N, such as 2/3.");
+function isEnabled(variable: string): boolean {
+  return !["", "0", "false"].includes(process.env[variable] ?? "");
 }
 
-async function runProcesses(paths: readonly string[], concurrency: number, timeout: number): Promise<void> {
+async function runProcess(script: string, timeout: number): Promise<Outcome> {
   const { signal } = interruption;
-  if (paths.length === 0 || signal.aborted) return;
-  for await (const event of run({ files: paths, concurrency, timeout, signal })) {
-    if (!signal.aborted) report.add(event);
+  const outcome = new Outcome((failure) => report.printFailure(failure), isEnabled("CI"));
+  if (signal.aborted) return outcome;
+  for await (const event of run({ files: [script], timeout, signal })) {
+    if (!signal.aborted) outcome.add(event);
+  }
+  return outcome;
+}
+
+async function runFile({ path, kind }: TestFile): Promise<Outcome> {
+  const violationLog = violationLogPath(directory, path);
+  writeFileSync(violationLog, "");
+  const outcome = await runProcess(
+    compiledPath(path),
+    kind === "computation" ? COMPUTATION_TIMEOUT_MS : FILE_TIMEOUT_MS,
+  );
+  outcome.addViolations(path, readFileSync(violationLog, "utf8"));
+  return outcome;
+}
+
+function needsRerun(file: TestFile, { failures, violatedSafety }: Outcome): boolean {
+  return failures.length > 0 && !violatedSafety && repeat === undefined && allowsRerun(file);
+}
+
+async function runFiles(selected: readonly TestFile[], concurrency: number): Promise<void> {
+  // The workers share one iterator, so each takes the next file that has not started.
+  const queue = selected.values();
+  const work = async () => {
+    for (const file of queue) {
+      const outcome = await runFile(file);
+      if (needsRerun(file, outcome)) pendingReruns.set(file, outcome);
+      else report.add(outcome);
+    }
+  };
+  await Promise.all(Array.from({ length: concurrency }, work));
+}
+
+function filesOfKind(...kinds: readonly Kind[]): TestFile[] {
+  return files.filter(({ kind }) => kinds.includes(kind));
+}
+
+async function runComputations(): Promise<void> {
+  const separate = filesOfKind("computation").filter((file) => !sharesProcess(file));
+  await runFiles(separate, CORES);
+  const sharing = files.filter(sharesProcess).map(({ path }) => path);
+  const queue = queuePath(directory);
+  mkdirSync(queue);
+  writeFileSync(join(queue, QUEUE_LIST), JSON.stringify(sharing));
+  const processes = sharing.slice(0, CORES).map(() => runProcess(SHARED_PROCESS, COMPUTATION_TIMEOUT_MS));
+  for (const outcome of await Promise.all(processes)) report.add(outcome);
+  rmSync(queue, { recursive: true });
+}
+
+/** Each kind has a lower priority than the one before it (environment.ts), and so uses the time in which that one waits. */
+async function runUntimedFiles(): Promise<void> {
+  await Promise.all([
+    runFiles(filesOfKind("lab"), CONCURRENT_LABS),
+    runFiles(filesOfKind("unit", "integration"), CONCURRENT_FILES),
+    runComputations(),
+  ]);
+}
+
+function runTimedFiles(): Promise<void> {
+  return runFiles(filesOfKind("timed"), 1);
+}
+
+async function runRound(round: number): Promise<void> {
+  if (rounds > 1) console.log(`Round ${round} of ${rounds}`);
+  if (stall) {
+    await withStalls(MAX_STALL_MS, runUntimedFiles);
+    await withStalls(MAX_TIMED_STALL_MS, runTimedFiles);
+  } else {
+    await runUntimedFiles();
+    await runTimedFiles();
   }
 }
 
-function runFiles(sources: readonly string[], concurrency: number, timeout = FILE_TIMEOUT_MS): Promise<void> {
-  return runProcesses(sources.map(compiledPath), concurrency, timeout);
+async function rerunFailedFiles(): Promise<void> {
+  for (const [file, first] of pendingReruns) {
+    if (!interruption.signal.aborted) console.log(`Running ${file.path} once more, alone`);
+    const second = await runFile(file);
+    if (interruption.signal.aborted) report.add(first);
+    else report.addRerun(file.path, first, second);
+  }
 }
 
-async function runComputations(sources: readonly string[]): Promise<void> {
-  const sharing = sources.filter(canShareProcess);
-  const separate = sources.filter((file) => !sharing.includes(file));
-  await runFiles(separate, CORES, COMPUTATION_TIMEOUT_MS);
-  writeFileSync(join(directory, QUEUE_LIST), JSON.stringify(sharing));
-  const processes = sharing.slice(0, CORES);
-  await Promise.all(processes.map(() => runProcesses([SHARED_PROCESS], 1, COMPUTATION_TIMEOUT_MS)));
+/** The files of each of these suites share an image or packages. Their modules are slow to load. */
+async function prepareSuites(): Promise<void> {
+  if (files.some((file) => file.suite === "vm")) {
+    const { prepareVmLab } = await import("../../lab/vm/image.js");
+    await prepareVmLab();
+  }
+  if (files.some((file) => file.suite === "release")) {
+    const { prepareReleases } = await import("../release/support/releases.js");
+    prepareReleases();
+  }
 }
 
 console.log(`Running ${files.length} test files on ${CORES} cores`);
 const progress = setInterval(
-  () => report.printProgress(readUsage(usageLog).length, files.length, performance.now()),
+  () => report.printProgress(readUsage(usageLog).length, files.length * rounds + pendingReruns.size, performance.now()),
   suite === "fast" ? 10_000 : 60_000,
 ).unref();
-const vmFiles = files.filter((file) => suiteOf(file) === "vm");
-const releaseFiles = files.filter((file) => suiteOf(file) === "release");
-const others = files.filter((file) => !vmFiles.includes(file) && !releaseFiles.includes(file));
-const ordinaryFiles = others.filter((file) => !isClusterLab(file) && !isComputation(file));
-// Each kind has a lower priority than the one before it (environment.ts), and so uses the time in which that one waits.
-await Promise.all([
-  runFiles(others.filter(isClusterLab), CONCURRENT_LABS),
-  runFiles(ordinaryFiles, CONCURRENT_FILES),
-  runComputations(others.filter(isComputation)),
-]);
-// The files share one image. They run one at a time, because each emulated node takes a whole core.
-if (vmFiles.length > 0) await prepareVmLab();
-await runFiles(vmFiles, 1);
-if (releaseFiles.length > 0) prepareReleases();
-await runFiles(releaseFiles, 1);
+await prepareSuites();
+for (let round = 1; round <= rounds && !interruption.signal.aborted; round++) await runRound(round);
+await rerunFailedFiles();
 clearInterval(progress);
 if (interruption.signal.aborted) console.log("Interrupted: the counts are incomplete");
 report.addWarnings(readFileSync(warningsFile, { encoding: "utf8", flag: "a+" }));

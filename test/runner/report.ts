@@ -1,54 +1,47 @@
-/** Turns node:test events into a short report: details of failures, reasons for skips, and the counts. */
-import type { TestEvent } from "node:test/reporters";
-import { isLabTest, sourcePath } from "./suites.js";
+/** Prints a short report of a run: details of failures, flaky files, reasons for skips, and the counts. */
+import type { Failure, Outcome } from "./outcome.js";
+import { isLabTest } from "./suites.js";
 import type { FileUsage } from "./usage.js";
-
-/** Skips that installing the suite's packages cannot avoid. Under CI any other skip is a failure. */
-const EXPECTED_SKIPS = [
-  /^optional: /,
-  /^this kernel /,
-  /^real-time scheduling is not permitted/,
-  /^loop devices need/,
-  /^other users cannot run this checkout/,
-  /^this Node\.js cannot be packaged/,
-  ...(process.getuid?.() === 0 ? [] : [/\broot\b/]),
-];
 
 /** Only tests use mock timers. */
 const EXPECTED_WARNING = /^ExperimentalWarning: The MockTimers API/;
 
-/** The name of the test with which shared-process.ts waits for a file. It is not counted. */
-export const END_OF_FILE = "end of file";
-
 const SLOWEST_FILES = 10;
-const MAX_DETAIL_LINES = 60;
-const MAX_OUTPUT_CHARS = 3000;
-
-type Result = Extract<TestEvent, { type: "test:fail" | "test:pass" }>["data"];
 
 export class Report {
   private passed = 0;
   private readonly failures: string[] = [];
   private readonly skipReasons: string[] = [];
-  /** The end of each file's output, which is the only explanation when its process crashes. */
-  private readonly outputs = new Map<string, string>();
+  /** The failures in the first run of each file that passed in its rerun. */
+  private readonly flakyFiles = new Map<string, readonly Failure[]>();
 
   constructor(
     private readonly print: (line: string) => void,
-    private readonly failOnUnexpectedSkip: boolean,
+    private readonly failOnFlaky: boolean,
   ) {}
 
   get succeeded(): boolean {
     return this.failures.length === 0 && this.passed + this.skipReasons.length > 0;
   }
 
-  add({ type, data }: TestEvent): void {
-    if (type === "test:stdout" || type === "test:stderr") this.addOutput(sourceOf(data), data.message);
-    if (type === "test:diagnostic") this.addOutput(sourceOf(data), `${data.message}\n`);
-    if (type !== "test:pass" && type !== "test:fail") return;
-    if (type === "test:fail") this.addError(data, data.details.error);
-    else if (data.skip !== undefined) this.addSkip(data);
-    else if (data.details.type !== "suite" && data.name !== END_OF_FILE) this.passed++;
+  add({ passed, failures, skipReasons }: Outcome): void {
+    this.passed += passed;
+    this.failures.push(...failures.map(({ title }) => title));
+    this.skipReasons.push(...skipReasons);
+  }
+
+  /** Counts a file that failed, and then ran once more. */
+  addRerun(path: string, first: Outcome, second: Outcome): void {
+    if (second.failures.length > 0) {
+      this.add(second);
+    } else if (second.passed === 0 || second.skipReasons.length > first.skipReasons.length) {
+      // The rerun may have skipped the test that failed.
+      this.add(first);
+    } else {
+      this.add(second);
+      this.flakyFiles.set(path, first.failures);
+      if (this.failOnFlaky) this.failures.push(`${path}: flaky`);
+    }
   }
 
   /** Fails the run if Node.js has warned. `log` is the content of the file given to `--redirect-warnings`. */
@@ -59,6 +52,10 @@ export class Report {
       this.failures.push(`process warning: ${warning.split("\n")[0]}`);
       this.print(`FAIL process warning: ${warning}`);
     }
+  }
+
+  printFailure({ title, details }: Failure): void {
+    this.print([`FAIL ${title}`, ...details].join("\n  "));
   }
 
   printProgress(endedFiles: number, allFiles: number, elapsedMs: number): void {
@@ -78,51 +75,23 @@ export class Report {
     for (const reason of new Set(skipReasons)) {
       print(`skipped (${skipReasons.filter((each) => each === reason).length}): ${reason}`);
     }
+    this.printFlakyFiles();
     for (const failure of failures) print(`failed: ${failure}`);
     print(`# cpu_ms ${cpuMs}`);
     print(`# duration_ms ${Math.round(elapsedMs)}`);
+    print(`# flaky ${this.flakyFiles.size}`);
     print(`# tests ${passed + failures.length + skipReasons.length}`);
     print(`# pass ${passed}`);
     print(`# fail ${failures.length}`);
     print(`# skipped ${skipReasons.length}`);
   }
 
-  private addOutput(file: string, text: string): void {
-    this.outputs.set(file, `${this.outputs.get(file) ?? ""}${text}`.slice(-MAX_OUTPUT_CHARS));
+  private printFlakyFiles(): void {
+    for (const [path, failures] of this.flakyFiles) {
+      const output = failures.flatMap(({ title, details }) => [title, ...details]);
+      this.print([`FLAKY ${path} failed, and then passed alone. Its first output:`, ...output].join("\n  "));
+    }
   }
-
-  private addSkip(result: Result): void {
-    const reason = typeof result.skip === "string" ? result.skip : "no reason given";
-    if (!this.failOnUnexpectedSkip || EXPECTED_SKIPS.some((each) => each.test(reason))) this.skipReasons.push(reason);
-    else this.addFailure(result, `unexpected skip under CI: ${reason}`);
-  }
-
-  private addError(result: Result, error: Error & { failureType?: string }): void {
-    // The failed subtests have already been reported.
-    if (error.failureType === "subtestsFailed" && this.failures.length > 0) return;
-    this.addFailure(result, formatError(error.cause ?? error));
-  }
-
-  private addFailure(result: Result, details: string): void {
-    const file = sourceOf(result);
-    const title = `${file}: ${result.name}`;
-    const lines = details.split("\n").filter((line) => !/^\s+at .*\bnode:/.test(line));
-    const output = this.outputs.get(file)?.split("\n") ?? [];
-    this.outputs.delete(file);
-    this.failures.push(title);
-    this.print([`FAIL ${title}`, ...lines.slice(0, MAX_DETAIL_LINES), ...output].join("\n  "));
-  }
-}
-
-/** Includes the causes: fast-check keeps the failed assertion there. */
-function formatError(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  const text = error.stack ?? error.message;
-  return error.cause === undefined ? text : `${text}\ncaused by: ${formatError(error.cause)}`;
-}
-
-function sourceOf({ file }: { readonly file?: string | undefined }): string {
-  return file ? sourcePath(file.replace(/^file:\/\//, "")) : "unknown file";
 }
 
 function formatSeconds(ms: number): string {

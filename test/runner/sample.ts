@@ -1,4 +1,4 @@
-/** Lets CI run a sample of an expensive test. `test:nightly` runs all of it (SAMPLED in file-lists.ts). */
+/** Lets CI run a sample of an expensive test. `test:nightly` runs all of it if the file has the tag `sampled`. */
 
 /** The environment variable that the runner sets for a whole run of `npm test` or `test:full`. */
 export const SAMPLE_ONLY = "QUORATE_TEST_SAMPLE";

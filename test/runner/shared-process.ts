@@ -9,11 +9,12 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { prepareTestFile } from "./environment.js";
 import { requireExit } from "./exit-deadline.js";
-import { END_OF_FILE } from "./report.js";
-import { compiledPath, QUEUE, QUEUE_LIST } from "./suites.js";
+import { END_OF_FILE } from "./outcome.js";
+import { QUEUE_LIST, queuePath, RUN_DIRECTORY } from "./run-directory.js";
+import { compiledPath } from "./suites.js";
 import { recordUsage } from "./usage.js";
 
-const queue = process.env[QUEUE] ?? "";
+const queue = queuePath(process.env[RUN_DIRECTORY] ?? "");
 const files: string[] = JSON.parse(readFileSync(join(queue, QUEUE_LIST), "utf8"));
 
 function claim(index: number): boolean {

@@ -1,62 +1,110 @@
-/** Assigns every test file to exactly one suite. Paths are those of the sources, relative to the repository root. */
+/**
+ * Says how each test file runs. Its folder gives the defaults, and tags in its first line change them:
+ *
+ *     // Tags: nightly, timed
+ *
+ * CONTRIBUTING.md explains the tags. Paths are those of the sources, relative to the repository root.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { FAST, LABS_WITHOUT_CLUSTER, NIGHTLY, SLOW } from "./file-lists.js";
-
-/** These start first, so that a run does not end with one long file and an idle core. */
-const LONGEST =
-  /\/((long-)?scenarios|mutants|setup|transcripts|tutorials|ansible[a-z-]*|containers|others|life-cycles|handover-failures|systemd-maintenance|sbd|two-sites[a-z-]*)\.test\.ts$/;
-
-/** These only compute. They wait for no process, socket or timer, so a slow run cannot make them fail. */
-const COMPUTATIONS = [
-  "test/unit/agents/builtin/servers/",
-  "test/unit/agents/builtin/vip/",
-  "test/unit/cli/crm/",
-  "test/unit/cli/crm-mon/",
-  "test/unit/cli/stonith-admin/",
-  "test/unit/cli/transcripts/",
-  "test/unit/core/",
-  "test/unit/daemon/config/local-node.test.ts",
-  "test/unit/daemon/etcd/failures.test.ts",
-  "test/unit/daemon/gate/address-lifetimes.test.ts",
-  "test/unit/daemon/gate/rules.test.ts",
-  "test/unit/daemon/links/outgoing-stream.test.ts",
-  "test/unit/formats/",
-  "test/unit/sim/",
-  "test/unit/status/",
-  "test/unit/tui/",
-  "test/unit/wire/",
-  "test/integration/core/",
-  "test/integration/sim/",
-];
-
-/** A hook outside a `describe`, or a change to the environment, would affect the other files of a process. */
-const GLOBAL_EFFECT = /^(before|after)(Each)?\(|delete process\.env|process\.env\.\w+ = /m;
-
-/** The environment variable with the directory of the queue of shared-process.ts, and the list of files in it. */
-export const QUEUE = "QUORATE_TEST_QUEUE";
-export const QUEUE_LIST = "files.json";
 
 export const SUITES = ["fast", "full", "nightly", "vm", "release"] as const;
 export type Suite = (typeof SUITES)[number];
 
-export function suiteFiles(suite: Suite): string[] {
-  return readdirSync("test", { recursive: true, encoding: "utf8" })
-    .filter((file) => file.endsWith(".test.ts"))
-    .map((file) => `test/${file}`)
-    .filter((file) => suiteOf(file) === suite)
-    .sort((a, b) => Number(LONGEST.test(b)) - Number(LONGEST.test(a)) || a.localeCompare(b));
+/**
+ * - `computation` waits for no process, socket or timer, so a slow run cannot make it fail.
+ * - `unit` may wait, but must pass on any machine.
+ * - `integration` and `lab` run real programs, whose time limits a long stall can exceed.
+ * - `timed` needs a quiet machine.
+ */
+const KINDS = ["computation", "unit", "integration", "lab", "timed"] as const;
+export type Kind = (typeof KINDS)[number];
+
+const FLAGS = ["long", "sampled", "safety"] as const;
+type Flag = (typeof FLAGS)[number];
+
+export interface TestFile {
+  readonly path: string;
+  readonly suite: Suite;
+  readonly kind: Kind;
+  readonly flags: readonly Flag[];
 }
 
-export function suiteOf(file: string): Suite {
-  if (file.startsWith("test/vm/")) return "vm";
-  if (file.startsWith("test/release/")) return "release";
-  if (isListed(NIGHTLY, file)) return "nightly";
-  return isListed(FAST, file) && !isListed(SLOW, file) ? "fast" : "full";
+/** The first match counts. */
+const FOLDERS: readonly (readonly [folder: string, suite: Suite, kind: Kind])[] = [
+  ["test/unit/cli/crm/", "fast", "computation"],
+  ["test/unit/core/", "fast", "computation"],
+  ["test/unit/formats/", "fast", "computation"],
+  ["test/unit/sim/", "fast", "computation"],
+  ["test/unit/status/", "fast", "computation"],
+  ["test/unit/wire/", "fast", "computation"],
+  ["test/unit/", "fast", "unit"],
+  ["test/cli/", "fast", "unit"],
+  ["test/conformance/", "full", "unit"],
+  ["test/integration/core/", "full", "computation"],
+  ["test/integration/sim/", "full", "computation"],
+  ["test/integration/", "full", "integration"],
+  ["test/lab/", "full", "lab"],
+  ["test/vm/", "vm", "timed"],
+  ["test/release/", "release", "timed"],
+];
+
+const TAGS_PREFIX = "// Tags: ";
+
+export class TestFileError extends Error {}
+
+/** Returns how the file with this source text runs. Throws TestFileError for a wrong tag or an unknown folder. */
+export function parseTestFile(path: string, text: string): TestFile {
+  const defaults = FOLDERS.find(([folder]) => path.startsWith(folder));
+  if (!defaults) throw new TestFileError(`${path}: its folder belongs to no suite; see "Suites" in CONTRIBUTING.md`);
+  const [, suite, kind] = defaults;
+  const tags = parseTags(path, text);
+  const chooseOne = <Tag extends string>(choices: readonly Tag[]): Tag | undefined => {
+    const chosen = choices.filter((each) => tags.includes(each));
+    if (chosen.length > 1) throw new TestFileError(`${path}:1:1: the tags ${chosen.join(" and ")} conflict; keep one`);
+    return chosen[0];
+  };
+  const flags = FLAGS.filter((each) => tags.includes(each));
+  return { path, suite: chooseOne(SUITES) ?? suite, kind: chooseOne(KINDS) ?? kind, flags };
 }
 
-function isListed(list: readonly string[], file: string): boolean {
-  return list.some((entry) => file.startsWith(entry));
+function parseTags(path: string, text: string): string[] {
+  const lines = text.split("\n");
+  // The search is lenient, so that a misplaced or misspelt line is refused instead of ignored.
+  const index = lines.findLastIndex((each) => /^\/[/*]+\s*tags?\s*:/i.test(each));
+  const line = lines[index];
+  if (line === undefined) return [];
+  if (index > 0 || !line.startsWith(TAGS_PREFIX))
+    throw new TestFileError(`${path}:${index + 1}:1: write the tags in the first line, after "${TAGS_PREFIX}"`);
+  const tags = line
+    .slice(TAGS_PREFIX.length)
+    .split(",")
+    .map((tag) => tag.trim());
+  const known: readonly string[] = [...SUITES, ...KINDS, ...FLAGS];
+  const unknown = tags.find((tag) => !known.includes(tag));
+  if (unknown === undefined) return tags;
+  const column = line.lastIndexOf(unknown) + 1;
+  throw new TestFileError(`${path}:1:${column}: unknown tag "${unknown}"; the tags are ${known.join(", ")}`);
+}
+
+export function readTestFile(path: string): TestFile {
+  return parseTestFile(path, readFileSync(path, "utf8"));
+}
+
+/** Returns the test files in a folder and below it. The long ones come first, so that no core is idle at the end. */
+export function listTestFiles(folder = "test"): TestFile[] {
+  const rank = ({ flags }: TestFile) => (flags.includes("long") ? 0 : 1);
+  return readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".test.ts"))
+    .map((name) => readTestFile(`${folder}/${name}`))
+    .sort((a, b) => rank(a) - rank(b) || a.path.localeCompare(b.path));
+}
+
+/** Returns the files that a suite runs. The nightly suite adds the sampled files of the others (sample.ts). */
+export function suiteFiles(suite: Suite): TestFile[] {
+  return listTestFiles().filter(
+    (file) => file.suite === suite || (suite === "nightly" && file.flags.includes("sampled")),
+  );
 }
 
 /** One of `count` parts of a run. `index` starts at 1. */
@@ -66,26 +114,23 @@ export interface Shard {
 }
 
 /** Deals the files out in turn. Neighbours have similar costs, so the shards take similar times. */
-export function filesOfShard(files: readonly string[], { index, count }: Shard): string[] {
+export function filesOfShard(files: readonly TestFile[], { index, count }: Shard): TestFile[] {
   return files.filter((_, position) => position % count === index - 1);
 }
 
-export function isLabTest(file: string): boolean {
-  return file.startsWith("test/lab/");
+export function isLabTest(path: string): boolean {
+  return path.startsWith("test/lab/");
 }
 
-/** Whether the file runs daemons with real token timeouts. */
-export function isClusterLab(file: string): boolean {
-  return isLabTest(file) && !isListed(LABS_WITHOUT_CLUSTER, file);
+/** Whether the file runs in shared-process.ts. Most unit tests take less time than loading the modules that they test. */
+export function sharesProcess({ path, kind }: TestFile): boolean {
+  return path.startsWith("test/unit/") && kind === "computation";
 }
 
-export function isComputation(file: string): boolean {
-  return isListed(COMPUTATIONS, file);
-}
-
-/** Most unit tests take less time than loading the modules that they test. */
-export function canShareProcess(file: string): boolean {
-  return file.startsWith("test/unit/") && isComputation(file) && !GLOBAL_EFFECT.test(readFileSync(file, "utf8"));
+/** Whether a stall can explain a failure of the file, which may then run once more. */
+export function allowsRerun({ path, kind, flags }: TestFile): boolean {
+  if (kind === "computation" || kind === "unit" || flags.includes("safety")) return false;
+  return isLabTest(path) || path.startsWith("test/integration/");
 }
 
 /** The absolute path of a source's compiled file. */
