@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { eventually } from "./lab/support/eventually.js";
 
@@ -22,7 +23,7 @@ export function holdTimeout(context: TestContext, timeoutMs: number): () => Prom
     },
   );
   return async () => {
-    await eventually(`a timer of ${timeoutMs} ms is set`, () => expire !== undefined);
+    await eventually(`a timer of ${timeoutMs} ms is set`, () => assert.notEqual(expire, undefined));
     expire?.();
     expire = undefined;
   };

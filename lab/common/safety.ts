@@ -18,7 +18,7 @@ export function stopRecordingViolations(): void {
 }
 
 /** Runs synchronous assertions that no stall can excuse. A failure is recorded, and also ends an `eventually`. */
-export function assertSafety(promise: string, assertions: () => undefined): void {
+export function assertSafety(promise: string, assertions: () => void): void {
   try {
     assertions();
   } catch (cause) {

@@ -38,7 +38,7 @@ test("a daemonized crm_mon writes an HTML page and notifies an external agent", 
   assert.deepEqual(started, { stdout: "", stderr: "" });
   const pid = Number(readFileSync(pidFile, "utf8"));
   try {
-    await eventually("the page exists", () => existsSync(page));
+    await eventually("the page exists", () => assert.ok(existsSync(page)));
     assert.match(readFileSync(page, "utf8"), /<html/);
     await runTool("crm", ["resource", "stop", "db"], cluster.socket);
     await lineWritten(notifications);

@@ -22,7 +22,7 @@ async function setUp(context: TestContext) {
   const server = new ToolProcess(join(temporaryDirectory(context), "tools"), daemon.socket, pino({ level: "silent" }));
   context.after(() => Promise.all([server.close(), daemon.close()]));
   server.ensureListening();
-  await eventually("the tool server listens", () => existsSync(server.path));
+  await eventually("the tool server listens", () => assert.ok(existsSync(server.path)));
   const call = async (environment: Readonly<Record<string, string>>, name: string, ...args: readonly string[]) => {
     // Any CIB_ variable makes a tool run in its own process.
     const { CIB_shadow_dir: _shadows, ...inherited } = process.env;
@@ -110,5 +110,5 @@ test("an idle tool server finishes its calls and exits, and the next call starts
   await expire();
   assert.equal((await call(environment, "crm_node", "-n")).stdout, "lb1\n");
   assert.match(await text(slowCaller.end("crm_node\x001\0-n")), /lb1/);
-  await eventually("the first tool server has exited", () => !existsSync(`/proc/${first}`));
+  await eventually("the first tool server has exited", () => assert.ok(!existsSync(`/proc/${first}`)));
 });

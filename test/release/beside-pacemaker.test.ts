@@ -31,7 +31,7 @@ function defineTests(): void {
   let lb2: SystemdNode;
   const onBoth = (script: string) => Promise.all(cluster.nodes.map((node) => node.sh(script)));
   const shows = (command: string, pattern: RegExp) =>
-    eventually(`${command} shows ${pattern}`, async () => pattern.test(await lb1.sh(`${command} || true`)));
+    eventually(`${command} shows ${pattern}`, async () => assert.match(await lb1.sh(`${command} || true`), pattern));
   const pacemakerProcesses = () => onBoth("pgrep 'corosync|pacemaker'");
 
   test("installing the package changes none of Pacemaker's processes, files and commands", async () => {

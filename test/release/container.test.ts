@@ -63,7 +63,7 @@ await inLab(import.meta.url, () => {
   const server = async () =>
     (await sh(client, `sleep 0.3; socat -t 5 - TCP:${ADDRESS}:80,connect-timeout=2 || true`)).trim();
   const servedBy = (...names: string[]) =>
-    eventually(`${names.join(" or ")} serves`, async () => names.includes(await server()), TIMEOUT_MS);
+    eventually(`${names.join(" or ")} serves`, async () => assert.ok(names.includes(await server())), TIMEOUT_MS);
   const networkState = (machine: Machine) => sh(machine, "ip -brief -4 address; ip rule; nft list tables");
   let cleanState: string;
 
@@ -142,11 +142,11 @@ await inLab(import.meta.url, () => {
     connection.stdout?.on("data", (data) => {
       received += data;
     });
-    await eventually("the connection is open", () => received === "lb1\n");
+    await eventually("the connection is open", () => assert.equal(received, "lb1\n"));
     const stopped = sh(lb1, "podman stop quorate >/dev/null; podman inspect --format '{{.State.ExitCode}}' quorate");
     await servedBy("lb2", "lb3");
     connection.stdin?.write("still here\n");
-    await eventually("the connection still works", () => received === "lb1\nstill here\n");
+    await eventually("the connection still works", () => assert.equal(received, "lb1\nstill here\n"));
     // The connection stays open, so the drain has to end by itself.
     assert.equal(await stopped, "0\n");
     assert.equal(await networkState(lb1), cleanState);
@@ -159,7 +159,7 @@ await inLab(import.meta.url, () => {
     const allOnline = () =>
       eventually(
         "all nodes are online",
-        async () => /Online: \[ lb1 lb2 lb3 \]/.test(await inContainer(other, "crm status")),
+        async () => assert.match(await inContainer(other, "crm status"), /Online: \[ lb1 lb2 lb3 \]/),
         TIMEOUT_MS,
       );
     await allOnline();

@@ -33,7 +33,7 @@ function defineTests(): void {
     await node.sh("quorated --witness-key | install -m 600 -o quorate-witness /dev/stdin /etc/quorate/web.key");
     await node.sh("systemctl start quorate-witness");
     await eventually("the witness has started", async () =>
-      (await node.journalctl("--unit=quorate-witness")).includes("starting quorate-witness"),
+      assert.match(await node.journalctl("--unit=quorate-witness"), /starting quorate-witness/),
     );
     assert.equal(await userOf("bin/[q]uorate-witness"), "quorate-witness");
     await node.sh("systemctl stop quorate-witness");
@@ -62,10 +62,10 @@ function defineTests(): void {
       const find = `pgrep -f '[t]ool.js ${worker}-worker'`;
       await node.sh(`kill -KILL $(${find})`);
       await eventually(`the ${worker} worker runs on the new Node.js`, async () =>
-        (await node.sh(`readlink /proc/$(${find})/exe || true`)).startsWith("/lab/"),
+        assert.ok((await node.sh(`readlink /proc/$(${find})/exe || true`)).startsWith("/lab/")),
       );
     }
-    await eventually("the daemon answers", async () => (await node.command("quorate", "status")).code === 0);
+    await eventually("the daemon answers", async () => assert.equal((await node.command("quorate", "status")).code, 0));
     await node.sh("quorate --force --wait configure primitive site ocf:quorate:Dummy meta requires=quorum");
     assert.match(await node.sh("quorate status"), /site\s.*Started lb1/);
     assert.equal(await identity(), before);

@@ -79,12 +79,12 @@ function defineTests(): void {
 
   async function expectManager(manager: "Pacemaker" | "Quorate"): Promise<void> {
     const [command, units] = manager === "Quorate" ? ["quorate ", PACEMAKER_IS_RETIRED] : ["", PACEMAKER_RUNS];
-    let status = "";
-    const isComplete = async () => {
-      status = await lb1.sh(`${command}crm_mon -1r || true`);
-      return ALL_RUN.every((pattern) => pattern.test(status));
+    const readCompleteStatus = async () => {
+      const text = await lb1.sh(`${command}crm_mon -1r || true`);
+      for (const pattern of ALL_RUN) assert.match(text, pattern);
+      return text;
     };
-    await eventually("all resources run", isComplete, TIMEOUT_MS).catch(() => assert.fail(status));
+    const status = await eventually("all resources run", readCompleteStatus, TIMEOUT_MS);
     assert.doesNotMatch(status, /unmanaged|maintenance|DISABLED|Failed Resource/);
     assert.deepEqual(await onBoth(UNITS), [units, units]);
   }
@@ -118,7 +118,7 @@ function defineTests(): void {
     }
     await onBoth("systemctl unmask haproxy; systemctl disable haproxy; systemctl enable --now corosync pacemaker");
     const isUp = async () => /Online: \[ lb1 lb2 \]/.test(await lb1.sh("crm_mon -1 || true"));
-    await eventually("Pacemaker is up", isUp, TIMEOUT_MS);
+    await eventually("Pacemaker is up", async () => assert.ok(await isUp()), TIMEOUT_MS);
     await lb1.sh("cat >/tmp/resources; crm --force configure load update /tmp/resources", RESOURCES);
     for (const node of cluster.nodes) await node.sh(`${CIBSECRET} set app fake 'first secret'`);
     await lb1.sh("crm_ticket --ticket site --grant --force; crm_resource --wait");
@@ -171,7 +171,7 @@ function defineTests(): void {
     const [holder, survivor] = (await lb1.sh(FINGERPRINT)).includes(ADDRESS) ? [lb1, lb2] : [lb2, lb1];
     await holder.machine.cutPower();
     const hasMoved = async () => (await survivor.sh(FINGERPRINT)).includes(ADDRESS);
-    await eventually("the other node has the address", hasMoved, TIMEOUT_MS);
+    await eventually("the other node has the address", async () => assert.ok(await hasMoved()), TIMEOUT_MS);
     await client.runOrFail(["curl", "--silent", "--fail", "--retry", "5", "--retry-all-errors", `http://${ADDRESS}/`]);
     assert.ok(lab().powerSwitch.history.length > 0, "the lost node was fenced");
     await holder.waitUntilBooted();

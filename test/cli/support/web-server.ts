@@ -1,4 +1,5 @@
 /** Runs `quorate-web` as a process, and sends it requests. */
+import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { request as httpRequest, type IncomingMessage } from "node:http";
@@ -26,7 +27,7 @@ export async function startWeb(context: TestContext, socket: string, ...args: re
   const waitForLog = (pattern: RegExp) =>
     eventually(`the log matches ${pattern}`, () => {
       if (child.exitCode !== null) throw new Error(log);
-      return pattern.test(log);
+      assert.match(log, pattern);
     });
   await waitForLog(/connected to quorated/);
   const open = async (path: string, options: RequestOptions = {}): Promise<IncomingMessage> => {

@@ -28,7 +28,7 @@ async function startImpostor(context: TestContext, name: string, title: string):
   const child = spawn("perl", args, { uid: NOBODY, gid: NOBODY, cwd: "/", stdio: "ignore" });
   context.after(() => child.kill("SIGKILL"));
   const pid = child.pid ?? 0;
-  await eventually("sudo has made itself root", () => userOf(pid) === 0);
+  await eventually("sudo has made itself root", () => assert.equal(userOf(pid), 0));
   assert.equal(readFileSync(`/proc/${pid}/comm`, "utf8"), `${name}\n`);
   return pid;
 }

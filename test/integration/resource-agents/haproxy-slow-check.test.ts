@@ -44,7 +44,7 @@ test("the readiness check of an HAProxy that waits for a name server gives a rea
 
   const reasons = context.mock.method(AgentCall.prototype, "setExitReason").mock;
   const silent = check("two", "");
-  await eventually("the agent has a reason", () => reasons.callCount() > 0);
+  await eventually("the agent has a reason", () => assert.ok(reasons.callCount() > 0));
   await expireAction();
   assert.match(await silent, /^timed-out: .*names of its servers resolve$/);
 });

@@ -23,7 +23,7 @@ async function start(subject: AgentUnderTest): Promise<number> {
 
 /** The scripts below set their traps before they start a child. */
 function trapsInstalled(pid: number): Promise<void> {
-  return eventually("the script has a child", () => listChildPids(pid).length > 0);
+  return eventually("the script has a child", () => assert.ok(listChildPids(pid).length > 0));
 }
 
 test("start and stop are idempotent", () =>
@@ -60,7 +60,7 @@ test("after the program is killed, monitor returns 7 and start works", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
     const pid = await start(subject);
     process.kill(pid, "SIGKILL");
-    await eventually("the program has exited", () => !alive(pid));
+    await eventually("the program has exited", () => assert.ok(!alive(pid)));
     assert.equal((await subject.run("monitor")).rc, 7);
     assert.notEqual(await start(subject), pid);
   }));
@@ -68,10 +68,10 @@ test("after the program is killed, monitor returns 7 and start works", () =>
 test("children that outlive the program fail the monitor, and stop kills them", () =>
   withProcess({ command: "sh -c 'sleep 1000 & sleep 1000; true'" }, async (subject) => {
     const pid = await start(subject);
-    await eventually("both children run", () => listChildPids(pid).length === 2);
+    await eventually("both children run", () => assert.equal(listChildPids(pid).length, 2));
     const children = listChildPids(pid);
     process.kill(pid, "SIGKILL");
-    await eventually("the program has exited", () => !alive(pid));
+    await eventually("the program has exited", () => assert.ok(!alive(pid)));
     const { rc, reason } = await subject.run("monitor");
     assert.equal(rc, 1);
     assert.match(reason, /its children are still running/);
@@ -112,7 +112,7 @@ test("a suspended program fails the monitor with a hint, and can still be stoppe
   withProcess({ command: "sleep 1000" }, async (subject) => {
     const pid = await start(subject);
     process.kill(pid, "SIGSTOP");
-    await eventually("the monitor fails", async () => (await subject.run("monitor")).rc === 1);
+    await eventually("the monitor fails", async () => assert.equal((await subject.run("monitor")).rc, 1));
     assert.match((await subject.run("monitor")).reason, new RegExp(`kill -CONT ${pid}`));
     assert.equal((await subject.run("stop")).rc, 0);
     assert.ok(!alive(pid));
@@ -145,7 +145,9 @@ test("the program runs in its directory, with its environment file, in a session
     writeFileSync(envfile, "CHEESE='old gouda'\n");
     await subject.run("start", { envfile, directory: "/usr" });
     const pid = subject.watchedPid();
-    await eventually("the program sleeps", () => readFileSync(`/proc/${pid}/stat`, "utf8").includes("(sleep) S"));
+    await eventually("the program sleeps", () =>
+      assert.match(readFileSync(`/proc/${pid}/stat`, "utf8"), /\(sleep\) S/),
+    );
     assert.match(readFileSync(`/proc/${pid}/environ`, "utf8"), /(^|\0)CHEESE=old gouda(\0|$)/);
     const [, group, session] = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.split(" ").slice(1) ?? [];
     assert.deepEqual([group, session], [String(pid), String(pid)]);
@@ -164,7 +166,7 @@ test("runs as another user", { skip: process.getuid?.() !== 0 && "needs root" },
   withProcess({ command: "sleep 1000", user: "nobody", check: 'test "$(id -un)" = nobody' }, async (subject) => {
     const pid = await start(subject);
     const isNobody = () => /^Uid:\t65534\t65534\t65534\t65534$/m.test(readFileSync(`/proc/${pid}/status`, "utf8"));
-    await eventually("the program runs as that user", async () => isNobody());
+    await eventually("the program runs as that user", async () => assert.ok(isNobody()));
     assert.equal((await subject.run("monitor")).rc, 0);
   }),
 );
@@ -210,7 +212,7 @@ test(
       const shared = sharedDirectory(subject);
       writeFileSync(`${shared}/env`, `touch ${shared}/$(id -un)\n`);
       assert.equal((await subject.run("start", { envfile: `${shared}/env` })).rc, 0);
-      await eventually("the file is read as nobody", () => existsSync(`${shared}/nobody`));
+      await eventually("the file is read as nobody", () => assert.ok(existsSync(`${shared}/nobody`)));
       assert.ok(!existsSync(`${shared}/root`));
     }),
 );

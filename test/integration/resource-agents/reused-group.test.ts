@@ -27,7 +27,7 @@ async function reuseGroup(context: TestContext, agent: AgentUnderTest, keys: rea
   const pid = agent.watchedPid();
   const all = [pid, ...listChildPids(pid)];
   process.kill(-pid, "SIGKILL");
-  await eventually("the resource has died", () => !all.some(alive));
+  await eventually("the resource has died", () => assert.ok(!all.some(alive)));
   const { group, member } = await startStranger(context);
   for (const file of keys.map((key) => join(agent.directory, "state", `${agent.agent}-web:0.${key}`)))
     writeFileSync(file, readFileSync(file, "utf8").replace(/^\d+/, String(group)));
@@ -57,7 +57,7 @@ test("a server ignores a later group with the same number and name", {
   await assertIgnored(agent, await reuseGroup(context, agent, ["pid", "process"]));
 
   await start();
-  await eventually("there is a worker", () => listChildPids(agent.watchedPid()).length > 0);
+  await eventually("there is a worker", () => assert.ok(listChildPids(agent.watchedPid()).length > 0));
   const workers = listChildPids(agent.watchedPid());
   // A suspended worker cannot notice that its main process has gone. It ignores the SIGHUP for an orphaned group.
   await signalAndWait(workers, "SIGSTOP");

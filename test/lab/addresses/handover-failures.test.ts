@@ -43,9 +43,9 @@ await inLab(import.meta.url, () => {
     cluster.crm("resource", "param", "vip", "set", "drain_timeout", `${seconds}`);
   // Polls, because journal entries reach the members in batches, later than the status does.
   const waitForJournalEntry = (entry: RegExp) =>
-    eventually(`the journal has ${entry}`, async () => entry.test(await cluster.crm("history", "log")));
+    eventually(`the journal has ${entry}`, async () => assert.match(await cluster.crm("history", "log"), entry));
   const waitUntilAllClosed = ({ closedConnections }: HeldConnections) =>
-    eventually("all connections have ended", () => closedConnections.length === CONNECTION_COUNT);
+    eventually("all connections have ended", () => assert.equal(closedConnections.length, CONNECTION_COUNT));
 
   async function moveTo({ name }: LabNode): Promise<void> {
     await cluster.crm("resource", "move", "vip", name);
@@ -74,7 +74,7 @@ await inLab(import.meta.url, () => {
       await client.runOrFail(["ip", "neigh", "flush", "dev", "eth0"]);
       assert.equal(await client.runOrFail(["curl", "-sS", "-m", "30", SITE_ADDRESS]), "here");
       for (const { machine } of cluster.nodes) {
-        await eventually(`no handover state remains on ${machine.name}`, () => isClean(machine));
+        await eventually(`no handover state remains on ${machine.name}`, async () => assert.ok(await isClean(machine)));
       }
       assert.deepEqual(watch.conflicts.splice(0), []);
     });
@@ -144,7 +144,9 @@ await inLab(import.meta.url, () => {
         const { machine } = move[side];
         const removeMock = await mock(machine, "nft", `${NFT} "$@"; touch ${MOCK_DIRECTORY}/reached; exec sleep 60`);
         const command = move.source.command("crm", "resource", "move", "vip", move.target.name);
-        await eventually("its rules are loaded", () => existsSync(machine.pathInside(`${MOCK_DIRECTORY}/reached`)));
+        await eventually("its rules are loaded", () =>
+          assert.ok(existsSync(machine.pathInside(`${MOCK_DIRECTORY}/reached`))),
+        );
         removeMock();
         await failAndRejoin(move[side], injectFault);
         await command;
@@ -157,11 +159,11 @@ await inLab(import.meta.url, () => {
     await setDrainTimeout(300);
     await moveTo(target);
     await cluster.waitUntilSettled();
-    await eventually(`${source.name} drains`, () => drainers().length > 0);
+    await eventually(`${source.name} drains`, () => assert.ok(drainers().length > 0));
     for (const { pid } of drainers()) signalProcess(pid, "SIGKILL");
-    await eventually("the process has exited", () => drainers().length === 0);
+    await eventually("the process has exited", () => assert.equal(drainers().length, 0));
     await source.command("crm", "cluster", "health");
-    await eventually(`${source.name} drains again`, () => drainers().length > 0);
+    await eventually(`${source.name} drains again`, () => assert.ok(drainers().length > 0));
   });
 
   testMove("connections survive a crash of the daemons and drain processes on both nodes", async (move) => {
@@ -176,7 +178,7 @@ await inLab(import.meta.url, () => {
     await waitForConnectionCount();
     for (const node of [move.source, move.target]) {
       const drainers = () => node.machine.processes().filter(({ command }) => /vip-drain/.test(command));
-      await eventually(`${node.name} drains`, () => drainers().length > 0);
+      await eventually(`${node.name} drains`, () => assert.ok(drainers().length > 0));
       for (const { pid } of drainers()) signalProcess(pid, "SIGKILL");
       await failAndRejoin(node, killDaemon);
     }

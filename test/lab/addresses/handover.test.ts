@@ -51,7 +51,7 @@ await inLab(import.meta.url, () => {
     // HAProxy keeps a connection on which it has not seen a request, like a session in TCP mode.
     const session = client.spawn(["bash", "-c", `cat </dev/tcp/${SITE_ADDRESS}/80`], "ignore");
     const sockets = () => cluster.node(origin).machine.runOrFail(["ss", "-Htn", "state", "established", "sport = :80"]);
-    await eventually("the session is open", async () => (await sockets()) !== "");
+    await eventually("the session is open", async () => assert.notEqual(await sockets(), ""));
     await cluster.crm("node", "standby", origin);
     await cluster.waitFor("the drain has begun", ({ state }) => awaitedDrains(state).length > 0);
     // Longer than a proxy waits on a node that drains nothing.
@@ -61,7 +61,7 @@ await inLab(import.meta.url, () => {
     assert.match(stdout, new RegExp(`${origin} still serves 1 connection to vip, until `));
 
     await cluster.crm("resource", "param", "vip", "set", "drain_timeout", "1");
-    await eventually("the session is reset", () => session.exitCode !== null);
+    await eventually("the session is reset", () => assert.notEqual(session.exitCode, null));
     await cluster.crm("resource", "param", "vip", "delete", "drain_timeout");
     await cluster.crm("--wait", "node", "online", origin);
     assert.deepEqual(lab().powerSwitch.history, []);
@@ -80,12 +80,14 @@ await inLab(import.meta.url, () => {
       const lines = await cluster.node(origin).machine.runOrFail(["ss", "-Htn", "state", state, "sport = :81"]);
       return lines.split("\n").filter(Boolean).length;
     };
-    await eventually("the server listens", async () => (await countSockets("listening")) === 1);
+    await eventually("the server listens", async () => assert.equal(await countSockets("listening"), 1));
     const sessions = HOSTS.map((host) => machine.spawn(["bash", "-c", `cat </dev/tcp/${host}/81`], "ignore"));
-    await eventually("the sessions are open", async () => (await countSockets("established")) === HOSTS.length);
+    await eventually("the sessions are open", async () =>
+      assert.equal(await countSockets("established"), HOSTS.length),
+    );
     await move();
-    await eventually("the clients are reset", () => sessions.every(({ exitCode }) => exitCode !== null));
-    await eventually("the server is reset", async () => (await countSockets("established")) === 0);
+    await eventually("the clients are reset", () => assert.ok(sessions.every(({ exitCode }) => exitCode !== null)));
+    await eventually("the server is reset", async () => assert.equal(await countSockets("established"), 0));
     server.kill();
   });
 
@@ -150,9 +152,8 @@ await inLab(import.meta.url, () => {
     const oldHolder = otherNode(await holder());
     const { machine } = cluster.node(oldHolder);
     await machine.cutPower();
-    await eventually(
-      "its connections are reset",
-      () => secondConnections.closedConnections.length === CONNECTION_COUNT,
+    await eventually("its connections are reset", () =>
+      assert.equal(secondConnections.closedConnections.length, CONNECTION_COUNT),
     );
     assert.deepEqual([...new Set(secondConnections.closedConnections.map(({ reason }) => reason))], ["ECONNRESET"]);
     assert.deepEqual(firstConnections.closedConnections, []);
@@ -170,12 +171,11 @@ await inLab(import.meta.url, () => {
     const watch = lab().watchAddress(SITE_ADDRESS, [successor.machine]);
     const handoverFile = successor.machine.pathInside("/run/quorate/handover-data/vip");
     const handoverData = () => (existsSync(handoverFile) ? readFileSync(handoverFile, "utf8") : "");
-    await eventually(
-      "the other node has the connection list",
-      () => handoverData().trim().split("\n").length === CONNECTION_COUNT,
+    await eventually("the other node has the connection list", () =>
+      assert.equal(handoverData().trim().split("\n").length, CONNECTION_COUNT),
     );
     await cluster.node(failedHolder).machine.cutPower();
-    await eventually("all are reset", () => firstConnections.closedConnections.length === CONNECTION_COUNT);
+    await eventually("all are reset", () => assert.equal(firstConnections.closedConnections.length, CONNECTION_COUNT));
     const takeoverMs = watch.holderChanges.find((each) => each.holder === successor.name)?.atMs ?? monotonicMs();
     const resetDelayMs = Math.max(...firstConnections.closedConnections.map(({ atMs }) => atMs)) - takeoverMs;
     context.diagnostic(`all reset ${Math.round(resetDelayMs)} ms after the new holder had the address`);

@@ -49,7 +49,7 @@ await inLab(import.meta.url, () => {
     let wire: WireWatch;
     let holder: LabNode;
 
-    const untilMoved = () => eventually("another node answers", () => wire.holder() !== holder.name);
+    const untilMoved = () => eventually("another node answers", () => assert.notEqual(wire.holder(), holder.name));
     const untilComplete = () =>
       cluster.waitFor("all are members", (model) => cluster.nodes.every(({ name }) => isMember(model, name)));
 
@@ -65,8 +65,8 @@ await inLab(import.meta.url, () => {
 
     beforeEach(async () => {
       holder = cluster.node(activeNode(await cluster.waitUntilSettled(), "vip") ?? "");
-      await eventually("the holder answers", () => wire.history.at(-1)?.machines[0] === holder.name);
-      await eventually("the holder's gate guards the address", () => isGuarded(holder));
+      await eventually("the holder answers", () => assert.equal(wire.history.at(-1)?.machines[0], holder.name));
+      await eventually("the holder's gate guards the address", async () => assert.ok(await isGuarded(holder)));
     });
 
     afterEach(async () => {
@@ -84,7 +84,9 @@ await inLab(import.meta.url, () => {
       const held = await HeldConnections.open(await lab().startClient("client"), 4, SITE_PORT, [SITE_ADDRESS]);
       await cluster.crm("resource", "move", "vip", cluster.nodes.find((node) => node !== holder)?.name ?? "");
       await untilMoved();
-      await eventually("the old holder's gate has released the address", async () => !(await isGuarded(holder)));
+      await eventually("the old holder's gate has released the address", async () =>
+        assert.ok(!(await isGuarded(holder))),
+      );
       assert.equal(await held.countResponding(30_000), 4);
       await held.close();
     });
@@ -113,18 +115,20 @@ await inLab(import.meta.url, () => {
       assert.match(await listAddresses(), /198\.18\.0\.100\/24 .*valid_lft \dsec/s, "the address has a lifetime");
       signalQuorate(holder, "SIGSTOP");
       await untilMoved();
-      await eventually("the lifetime has ended", async () => !(await listAddresses()).includes(SITE_ADDRESS));
+      await eventually("the lifetime has ended", async () =>
+        assert.ok(!(await listAddresses()).includes(SITE_ADDRESS)),
+      );
       signalQuorate(holder, "SIGCONT");
       await untilComplete();
       assert.notEqual(activeNode(await cluster.waitUntilSettled(), "vip"), holder.name, "it does not fail back");
     });
 
     test("the address keeps running, and loses its gate, when it is no longer leased", async () => {
-      await eventually("the gate guards the address", () => isGuarded(holder));
+      await eventually("the gate guards the address", async () => assert.ok(await isGuarded(holder)));
       await cluster.crm("resource", "meta", "vip", "set", "requires", "quorum");
       const listTables = () => holder.machine.runOrFail(["nft", "list", "tables"]);
-      await eventually("the gate is gone", async () => !(await listTables()).includes("quorate-lease"));
-      await eventually("the holder answers", () => wire.history.at(-1)?.machines[0] === holder.name);
+      await eventually("the gate is gone", async () => assert.doesNotMatch(await listTables(), /quorate-lease/));
+      await eventually("the holder answers", () => assert.equal(wire.history.at(-1)?.machines[0], holder.name));
     });
   });
 });

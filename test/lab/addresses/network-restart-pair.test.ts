@@ -29,9 +29,8 @@ await inSystemdLab(import.meta.url, () => {
       (model) => activeNode(model, "vip6") !== undefined,
     );
     for (const address of [SITE_ADDRESS, SITE_ADDRESS_6])
-      await eventually(
-        `${address} answers`,
-        async () => (await client.run(["ping", "-c1", "-W1", address])).code === 0,
+      await eventually(`${address} answers`, async () =>
+        assert.equal((await client.run(["ping", "-c1", "-W1", address])).code, 0),
       );
     return activeNode(status, "vip6") ?? "";
   }

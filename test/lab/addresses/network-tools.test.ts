@@ -90,7 +90,7 @@ function defineTests(): void {
     const status = await cluster.waitFor("the holder answers", (model) => {
       return wire.history.at(-1)?.machines.includes(activeNode(model, "vip") ?? "") === true;
     });
-    await eventually("the client reaches the address", () => isReachable(SITE_ADDRESS));
+    await eventually("the client reaches the address", async () => assert.ok(await isReachable(SITE_ADDRESS)));
     return cluster.node(activeNode(status, "vip") ?? "");
   }
 
@@ -132,11 +132,13 @@ function defineTests(): void {
         const start = wire.history.length;
         await frozen.sh("systemctl kill --signal=STOP quorated");
         context.after(() => frozen.sh("systemctl kill --signal=CONT quorated"));
-        await eventually("another node answers", () => wire.holder() !== frozen.name);
+        await eventually("another node answers", () => assert.notEqual(wire.holder(), frozen.name));
         const keepAddress = `ip address replace ${SITE_ADDRESS}/24 dev eth0`;
         for (const reload of reloads) {
           await frozen.sh(`${keepAddress}; ${reload}; ${keepAddress}`);
-          await eventually("the frozen node is on the network", () => isReachable(frozen.machine.address));
+          await eventually("the frozen node is on the network", async () =>
+            assert.ok(await isReachable(frozen.machine.address)),
+          );
           await delay(10 * ARP_PERIOD_MS);
           assert.deepEqual(conflictsSince(start), [], reload);
         }

@@ -63,7 +63,7 @@ await inLab(import.meta.url, () => {
       const waitForMarker = (marker: string) =>
         eventually(`the monitor reports ${marker}`, async () => {
           await machine.runOrFail(["sh", "-c", `ip route add blackhole ${marker} && ip route delete ${marker}`]);
-          return output.includes(marker);
+          assert.ok(output.includes(marker));
         });
       await waitForMarker("198.19.1.1");
       await action();

@@ -25,7 +25,7 @@ await inLab(import.meta.url, () => {
     // The first start of all may have to wait for its lease, which a frozen daemon would never grant.
     await cluster.waitUntilSettled();
     await cluster.load(CONFIGURATION);
-    await eventually("the address answers", answers);
+    await eventually("the address answers", async () => assert.ok(await answers()));
     await cluster.crm("--force", "--wait", "resource", "stop", "vip");
 
     let events = "";
@@ -34,13 +34,13 @@ await inLab(import.meta.url, () => {
     });
     const started = cluster.crm("resource", "start", "vip");
     const isProbing = async () => (await machine.runOrFail(["ip", "neighbour", "show", SITE_ADDRESS])) !== "";
-    await eventually("the agent probes the address", isProbing);
+    await eventually("the agent probes the address", async () => assert.ok(await isProbing()));
     holder.signalDaemon("SIGSTOP");
-    await eventually("the kernel removes the address", () => events.includes("Deleted"));
+    await eventually("the kernel removes the address", () => assert.match(events, /Deleted/));
     holder.signalDaemon("SIGCONT");
     await started;
 
-    await eventually("the address answers again", answers);
+    await eventually("the address answers again", async () => assert.ok(await answers()));
     assert.equal(activeNode(await cluster.waitUntilSettled(), "vip"), holder.name);
     assert.match(await cluster.crm("resource", "failcount", "vip", "show", holder.name), /value=0$/m);
   });

@@ -116,7 +116,7 @@ async function start(subject: ServerUnderTest): Promise<void> {
 
 function waitForResponse(subject: ServerUnderTest, body: string): Promise<void> {
   const request = () => httpGet(subject.url).catch(() => undefined);
-  return eventually(`the server responds with ${body}`, async () => (await request()) === body);
+  return eventually(`the server responds with ${body}`, async () => assert.equal(await request(), body));
 }
 
 async function runMonitor(subject: ServerUnderTest): Promise<number> {

@@ -155,12 +155,12 @@ await inLab(import.meta.url, () => {
       messages += data;
     });
     try {
-      await eventually("the socket exists", () => existsSync(socket));
+      await eventually("the socket exists", () => assert.ok(existsSync(socket)));
       editConfiguration(subject, "defaults\n", `  chroot ${root}\n  log ${socket} local0\ndefaults\n  log global\n`);
       editConfiguration(subject, "mode http", "mode http\n  option httplog");
       await expect(subject, "start", 0);
       await httpGet(`${subject.url}logged`);
-      await eventually("the request is logged", () => messages.includes("GET /logged"));
+      await eventually("the request is logged", () => assert.match(messages, /GET \/logged/));
       assert.ok(!readFileSync("/proc/self/mounts", "utf8").includes(root), "the mount is private");
     } finally {
       syslog.kill();

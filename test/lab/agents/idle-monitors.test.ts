@@ -31,13 +31,16 @@ class MonitoredServer extends ServerUnderTest {
     };
     const before = childPageFaults();
     const result = await this.agents.run({ type: this.agent, action: "monitor", environment, timeoutMs: 60_000, host });
-    assert.ok(result.kind === "exited");
+    if (result.kind !== "exited") throw new Error(JSON.stringify(result));
     this.log = result.stderr;
     return { rc: result.rc, hasForked: childPageFaults() !== before || this.log.includes(": running ") };
   }
 
   async settle(params: Params = {}): Promise<void> {
-    await eventually("a monitor has nothing to do", async () => !(await this.monitor(params)).hasForked && !this.log);
+    await eventually("a monitor has nothing to do", async () => {
+      assert.ok(!(await this.monitor(params)).hasForked);
+      assert.ok(!this.log);
+    });
   }
 }
 
@@ -51,7 +54,7 @@ await inLab(import.meta.url, () => {
       const pids = [subject.watchedPid(), ...listChildPids(subject.watchedPid())];
       signalProcess(-subject.watchedPid(), "SIGKILL");
       for (const pid of pids) signalProcess(pid, "SIGKILL");
-      await eventually("the server has exited", () => !pids.some(alive));
+      await eventually("the server has exited", () => assert.ok(!pids.some(alive)));
       assert.deepEqual(await subject.monitor(), { rc: 7, hasForked: false });
     });
 
@@ -61,7 +64,9 @@ await inLab(import.meta.url, () => {
       subject.configure("other");
       assert.deepEqual([await subject.monitor(), await subject.monitor()], [QUIET, { rc: 0, hasForked: true }]);
       await subject.settle();
-      await eventually("the edit is active", async () => (await httpGet(subject.url).catch(() => "")) === "other");
+      await eventually("the edit is active", async () =>
+        assert.equal(await httpGet(subject.url).catch(() => ""), "other"),
+      );
     });
   }
 
@@ -77,7 +82,7 @@ await inLab(import.meta.url, () => {
     await subject.settle();
     writeFileSync(join(sites, "one", "new.part"), "return 200 new;");
     await subject.settle();
-    await eventually("the file is active", async () => (await httpGet(subject.url).catch(() => "")) === "new");
+    await eventually("the file is active", async () => assert.equal(await httpGet(subject.url).catch(() => ""), "new"));
   });
 
   serverTest(haproxy, "servers are counted without a stats socket", async (subject) => {
@@ -86,7 +91,7 @@ await inLab(import.meta.url, () => {
     await subject.run("start");
     await eventually("the server counts as down", async () => {
       await subject.monitor();
-      return subject.attributes["servers-down.web.app"] === "1";
+      assert.equal(subject.attributes["servers-down.web.app"], "1");
     });
   });
 

@@ -25,7 +25,7 @@ await inLab(import.meta.url, () => {
 
     const traces = join(lab().powerDirectory, "traces");
     await cluster.crm("resource", "trace", "vm", traces);
-    await eventually("its next monitor is traced", () => hasShellTrace(traces, "vm.monitor_2s."));
+    await eventually("its next monitor is traced", () => assert.ok(hasShellTrace(traces, "vm.monitor_2s.")));
     assert.equal(await waitForActiveNode(), first);
     assert.deepEqual(await listOperations(first), ["start"]);
 

@@ -66,7 +66,7 @@ await inLab(import.meta.url, () => {
   for (const kind of [haproxy, nginx]) {
     proxyTest(kind, "start waits for the backend, and then the proxy serves", async (subject) => {
       const started = subject.run("start", { url: subject.url, backend_wait: "20" });
-      await eventually("the proxy itself answers", async () => (await httpStatus(subject)) !== undefined);
+      await eventually("the proxy itself answers", async () => assert.notEqual(await httpStatus(subject), undefined));
       await subject.startBackend();
       const { rc, stderr } = await started;
       assert.deepEqual([rc, stderr.includes("no backend")], [0, false]);
@@ -82,10 +82,12 @@ await inLab(import.meta.url, () => {
     proxyTest(kind, "OCF_CHECK_LEVEL sets the monitor depth", async (subject) => {
       const url = { url: subject.url };
       await subject.run("start", { ...url, backend_wait: "0" });
-      await eventually("the proxy knows that it has no backend", async () => (await httpStatus(subject)) !== 200);
+      await eventually("the proxy knows that it has no backend", async () =>
+        assert.notEqual(await httpStatus(subject), 200),
+      );
       assert.deepEqual(await codesByLevel(subject, url), { none: DEGRADED, 0: 0, 10: 0, 20: DEGRADED });
       await subject.startBackend();
-      await eventually("the backend is used", async () => (await httpStatus(subject)) === 200);
+      await eventually("the backend is used", async () => assert.equal(await httpStatus(subject), 200));
       assert.deepEqual(await codesByLevel(subject, url), { none: 0, 0: 0, 10: 0, 20: 0 });
       await signalAndWait(listChildPids(subject.watchedPid()), "SIGSTOP");
       assert.deepEqual(await codesByLevel(subject, url), { none: 1, 0: 0, 10: 1, 20: 1 });
@@ -124,15 +126,14 @@ await inLab(import.meta.url, () => {
       for (let reload = 0; reload < 3; reload++) {
         held.push(await holdRequest(subject.port, server));
         assert.equal((await subject.run("reload", { max_old_workers: "9" })).rc, 0);
-        await eventually(
-          "nginx's old workers are shutting down",
-          () => listChildPids(pid).filter(isAcceptingWorker).length <= 1,
+        await eventually("nginx's old workers are shutting down", () =>
+          assert.ok(listChildPids(pid).filter(isAcceptingWorker).length <= 1),
         );
       }
-      await eventually("each held request keeps a worker", () => listChildPids(pid).length >= 4);
+      await eventually("each held request keeps a worker", () => assert.ok(listChildPids(pid).length >= 4));
       const { rc, stderr } = await subject.run("monitor", { max_old_workers: "1" });
       assert.equal(rc, 0, stderr);
-      await eventually("two connections are closed", () => held.filter(({ closed }) => closed).length === 2);
+      await eventually("two connections are closed", () => assert.equal(held.filter(({ closed }) => closed).length, 2));
       assert.deepEqual(
         held.map(({ closed }) => closed),
         [true, true, false],
@@ -166,7 +167,7 @@ await inLab(import.meta.url, () => {
     const hostile = { server_states: "app/one=drain;shutdown app/t1=257" };
     assert.equal((await subject.run("reload-agent", hostile)).rc, 0);
     const configured = ["app/one no check 7", "app/t1 no check 1", "app/t2 no check 1", "app/off MAINT 1"];
-    await eventually("the new worker answers", () => servers().includes("hashed/one no check 2"));
+    await eventually("the new worker answers", () => assert.ok(servers().includes("hashed/one no check 2")));
     assert.deepEqual(servers().slice(0, 4), configured);
     assert.match(
       (await subject.run("monitor", hostile)).reason,

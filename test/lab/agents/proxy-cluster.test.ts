@@ -43,7 +43,7 @@ await inLab(import.meta.url, () => {
     await cluster.load(resources());
     // Otherwise the count could pass through 1 on its way to 0, while the server is still starting.
     const isServing = async () => (await node.machine.run(["curl", "-sf", "127.0.0.1:8001"])).code === 0;
-    await eventually("the server listens", isServing);
+    await eventually("the server listens", async () => assert.ok(await isServing()));
     await cluster.crm("resource", "start", "proxy");
     await cluster.waitFor("the proxy is running", (status) => activeNode(status, "proxy") === node.name);
     await cluster.waitFor("the backend attribute is set", ({ state }) => serversUp(state) === "1");

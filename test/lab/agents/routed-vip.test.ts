@@ -38,13 +38,13 @@ await inLab(import.meta.url, () => {
   let routerBird: Bird;
 
   const agent = (action: string, params: Params = {}) => runAgent(node, "routed-vip", action, { ip, ...params });
-  const untilReady = () => eventually("the sessions are up", async () => (await agent("ready")).code === 0);
+  const untilReady = () => eventually("the sessions are up", async () => assert.equal((await agent("ready")).code, 0));
   const answers = async (address: string) => (await router.run(["ping", "-c1", "-W1", address])).code === 0;
 
   function untilRouted(expected: readonly string[]) {
     return eventually(`the router has routes to [${expected}]`, async () => {
       const routes = await routerBird.command("show route protocol peer");
-      return ADDRESSES.every((address) => routes.includes(`${address}/`) === expected.includes(address));
+      assert.ok(ADDRESSES.every((address) => routes.includes(`${address}/`) === expected.includes(address)));
     });
   }
 
@@ -150,12 +150,12 @@ await inLab(import.meta.url, () => {
   test("a session that is down fails the resource, and one without BFD degrades it", { skip }, async () => {
     assert.equal((await agent("start")).code, 0);
     await routerBird.command("disable peer");
-    await eventually("the monitor fails", async () => (await agent("monitor")).code === 1);
+    await eventually("the monitor fails", async () => assert.equal((await agent("monitor")).code, 1));
     await assertFails("monitor", 1, /no BGP session is established for IPv4: peer to 198.18.\S+ \(\w+, \w+/);
     await routerBird.command("disable bfd1");
     await routerBird.command("enable peer");
-    await eventually("the session is up", async () => (await agent("monitor", { bfd: "false" })).code === 0);
-    await eventually("the monitor is degraded", async () => (await agent("monitor")).code === 190);
+    await eventually("the session is up", async () => assert.equal((await agent("monitor", { bfd: "false" })).code, 0));
+    await eventually("the monitor is degraded", async () => assert.equal((await agent("monitor")).code, 190));
     await assertFails("ready", 190, /^BFD to 198.18.\S+ is down[^;]*$/);
   });
 
@@ -164,7 +164,7 @@ await inLab(import.meta.url, () => {
     await bird.stop("SIGKILL");
     for (const action of ["monitor", "ready", "start"]) await assertFails(action, 1, /BIRD is not running/);
     bird.start();
-    await eventually("BIRD answers", async () => (await bird.command("show status")).includes("running"));
+    await eventually("BIRD answers", async () => assert.match(await bird.command("show status"), /running/));
     node.signalByName("bird", "SIGSTOP");
     await assertFails("monitor", 1, /BIRD does not respond within 2 s/);
     // The daemon waits only two seconds for the check that explains the failure.

@@ -47,10 +47,12 @@ await inLab(import.meta.url, () => {
   proxyTest("a proxy that is suspended during the drain is killed", async (subject) => {
     await startWithOpenRequest(subject);
     await expectStop(subject, {}, async () => {
-      await eventually("the listener is closed", () =>
-        httpGet(subject.url, AbortSignal.timeout(200)).then(
-          () => false,
-          (error) => error.code === "ECONNREFUSED",
+      await eventually("the listener is closed", async () =>
+        assert.ok(
+          await httpGet(subject.url, AbortSignal.timeout(200)).then(
+            () => false,
+            (error) => error.code === "ECONNREFUSED",
+          ),
         ),
       );
       for (const worker of listChildPids(subject.watchedPid())) process.kill(worker, "SIGSTOP");
@@ -69,7 +71,9 @@ await inLab(import.meta.url, () => {
       symlinkSync("/bin/sleep", program);
       const impostor = spawn(program, ["600"], { uid: 65534, gid: 65534, detached: true });
       try {
-        await eventually("it has the name", () => readFileSync(`/proc/${impostor.pid}/comm`, "utf8") === "haproxy\n");
+        await eventually("it has the name", () =>
+          assert.equal(readFileSync(`/proc/${impostor.pid}/comm`, "utf8"), "haproxy\n"),
+        );
         mkdirSync(join(subject.directory, "state"));
         writeFileSync(join(subject.directory, "state", "haproxy-web:0.pid"), `${impostor.pid}\n`);
         assert.equal((await subject.run("monitor")).rc, 7);
@@ -97,6 +101,6 @@ async function expectStop(subject: ServerUnderTest, params: Params, meanwhile?: 
   const pid = subject.watchedPid();
   const stop = subject.run("stop", { ...WITH_DRAIN, ...params });
   await meanwhile?.();
-  await eventually("the proxy has exited", () => !alive(pid));
+  await eventually("the proxy has exited", () => assert.ok(!alive(pid)));
   assert.equal((await stop).rc, 0);
 }

@@ -41,7 +41,7 @@ async function start(subject: ServerUnderTest): Promise<number> {
 }
 
 async function waitForWorkers({ workerCount }: ServerKind, pid: number): Promise<number[]> {
-  await eventually("all workers run", () => listChildPids(pid).length >= workerCount);
+  await eventually("all workers run", () => assert.ok(listChildPids(pid).length >= workerCount));
   return listChildPids(pid);
 }
 
@@ -155,11 +155,11 @@ await inLab(import.meta.url, () => {
         open = false;
       });
       const stopped = subject.run("stop");
-      await eventually("new connections are refused", () => refusesConnections(subject.url));
+      await eventually("new connections are refused", async () => assert.ok(await refusesConnections(subject.url)));
       assert.ok(open, "the held connection is left alone until the deadline");
       assert.equal((await stopped).rc, 0);
       assert.ok(!alive(pid));
-      await eventually("the held connection is closed", () => !open);
+      await eventually("the held connection is closed", () => assert.ok(!open));
     });
 
     testServer("reload activates the new configuration without failing a request", async (subject) => {
@@ -178,7 +178,9 @@ await inLab(import.meta.url, () => {
       while (reloading) await httpGet(subject.url).catch((error) => failures.push(error));
       await reloads;
       assert.deepEqual(failures, []);
-      await eventually("the newest configuration answers", async () => (await httpGet(subject.url)) === "fourth");
+      await eventually("the newest configuration answers", async () =>
+        assert.equal(await httpGet(subject.url), "fourth"),
+      );
     });
 
     testServer("a stale pid file that names an unrelated process is ignored", async (subject) => {

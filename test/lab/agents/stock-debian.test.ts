@@ -21,11 +21,13 @@ await inSystemdLab(import.meta.url, () => {
     await cluster.setUp();
     const node = cluster.node("lb1");
     const statusShows = (pattern: RegExp) =>
-      eventually(`the status shows ${pattern}`, async () => pattern.test(await cluster.status()));
+      eventually(`the status shows ${pattern}`, async () => assert.match(await cluster.status(), pattern));
     await node.sh("cat >>/etc/haproxy/haproxy.cfg; rm -r /run/haproxy", FRONTEND);
     await cluster.configure("primitive proxy ocf:quorate:haproxy op monitor interval=1s");
     assert.equal(await node.sh("curl -s http://127.0.0.1/logged"), "served");
-    await eventually("the request is logged", async () => /GET \/logged/.test(await node.journalctl("-t", "haproxy")));
+    await eventually("the request is logged", async () =>
+      assert.match(await node.journalctl("-t", "haproxy"), /GET \/logged/),
+    );
 
     await node.sh("systemctl unmask haproxy; systemctl enable haproxy");
     await statusShows(/haproxy\.service is enabled, .*systemctl disable --now haproxy\.service/);
@@ -34,7 +36,9 @@ await inSystemdLab(import.meta.url, () => {
       /shares 0\.0\.0\.0:80 with haproxy .*systemctl disable --now haproxy\.service.*enabled and active/,
     );
     await node.sh("systemctl disable --now haproxy.service");
-    await eventually("the unit is no longer reported", async () => !/haproxy\.service/.test(await cluster.status()));
+    await eventually("the unit is no longer reported", async () =>
+      assert.doesNotMatch(await cluster.status(), /haproxy\.service/),
+    );
     assert.equal(await node.sh("curl -s http://127.0.0.1/"), "served");
     assert.doesNotMatch(await node.sh("crm_mon -1f"), /fail-count/);
 

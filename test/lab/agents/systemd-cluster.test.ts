@@ -34,7 +34,7 @@ await inLab(import.meta.url, () => {
     const pid = unitPid(machine);
     process.kill(pid ?? 0, "SIGKILL");
     // The monitor interval is an hour, so the cluster must have reacted to systemd's notification.
-    await eventually("the unit has a new process", () => ![undefined, pid].includes(unitPid(machine)));
+    await eventually("the unit has a new process", () => assert.ok(![undefined, pid].includes(unitPid(machine))));
     // Only a status that is read after the restart is sure to contain the failure.
     const restarted = await cluster.waitFor(
       "the unit is running again",
@@ -50,10 +50,8 @@ await inLab(import.meta.url, () => {
     await cluster.crm("resource", "stop", "web");
     const secondMachine = cluster.node(second).machine;
     await eventually("the unit is stopped and its drop-in is removed", () => {
-      return (
-        unitPid(secondMachine) === undefined &&
-        !existsSync(secondMachine.pathInside("/run/systemd/system/web.service.d"))
-      );
+      assert.equal(unitPid(secondMachine), undefined);
+      assert.ok(!existsSync(secondMachine.pathInside("/run/systemd/system/web.service.d")));
     });
     assert.deepEqual(cluster.unexpectedExits, []);
 

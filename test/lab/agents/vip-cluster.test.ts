@@ -37,7 +37,7 @@ await inLab(import.meta.url, () => {
   async function measureRestoreMs(address: string): Promise<number> {
     await removeAddress(address);
     const began = monotonicMs();
-    await eventually(`${address} is back`, () => holdsAddress(holder, address));
+    await eventually(`${address} is back`, () => assert.ok(holdsAddress(holder, address)));
     return monotonicMs() - began;
   }
 
@@ -131,7 +131,7 @@ await inLab(import.meta.url, () => {
     const since = monotonicMs();
     await repair();
     await eventually(`all are announced after ${description}`, () => {
-      return ADDRESSES.every((address) => announcements.forAddress(address, since).length >= 4);
+      assert.ok(ADDRESSES.every((address) => announcements.forAddress(address, since).length >= 4));
     });
     announcements.stop();
   }
@@ -155,7 +155,7 @@ await inLab(import.meta.url, () => {
     await lab().network.isolate(holder.port(1));
     await eventually("the link is down", async () => {
       const links = (await cluster.dcStatus())?.state.links ?? [];
-      return links.some(({ link, up }) => link === 1 && !up);
+      assert.ok(links.some(({ link, up }) => link === 1 && !up));
     });
     await expectAnnouncements("the network has healed", () => lab().network.heal());
     await cluster.waitUntilSettled();
@@ -171,7 +171,9 @@ await inLab(import.meta.url, () => {
       (status) => ![undefined, old.name].includes(activeNode(status, "web")),
     );
     await lab().network.plug(old.port(1));
-    await eventually("the old holder is ready", async () => !(await cluster.status()).includes("cannot take over"));
+    await eventually("the old holder is ready", async () =>
+      assert.doesNotMatch(await cluster.status(), /cannot take over/),
+    );
     holder = cluster.node(activeNode(await cluster.waitUntilSettled(), "web") ?? "").machine;
   });
 
@@ -197,7 +199,9 @@ await inLab(import.meta.url, () => {
 
   async function assertReported(pattern: RegExp): Promise<void> {
     assert.match(await cluster.status(), pattern);
-    await eventually(`the journal has ${pattern}`, async () => pattern.test(await cluster.crm("history", "log")));
+    await eventually(`the journal has ${pattern}`, async () =>
+      assert.match(await cluster.crm("history", "log"), pattern),
+    );
   }
 });
 

@@ -89,7 +89,8 @@ await inLab(import.meta.url, () => {
     return (await neighbour.runOrFail(["ip", "neigh", "show", ip])).includes(DEAD_NODE_MAC);
   }
 
-  const waitForAnnouncerExit = () => eventually("announcing ended", () => !node.processes().some(isAnnouncer));
+  const waitForAnnouncerExit = () =>
+    eventually("announcing ended", () => assert.ok(!node.processes().some(isAnnouncer)));
   const isAnnouncer = (each: { command: string }) => /built-in-agent/.test(each.command);
 
   beforeEach(async () => {
@@ -204,7 +205,7 @@ await inLab(import.meta.url, () => {
       await lab().network.heal();
       assert.equal(code, 1);
       assert.match(reason, /eth0, which has no carrier/);
-      await eventually("the carrier is back", async () => (await vip("monitor", { ip })).code === 0);
+      await eventually("the carrier is back", async () => assert.equal((await vip("monitor", { ip })).code, 0));
     });
 
     test(`${name}: without privileges, start fails, and stop succeeds only if the address is absent`, async () => {
@@ -242,7 +243,7 @@ await inLab(import.meta.url, () => {
     // after 5 s, and so on.
     const allAnnounced = (ip: string) =>
       [30, 5, 1, 0].every((seconds, laterCount) => countAfter(ip, seconds) > laterCount);
-    await eventually("announcements after 0, 1, 5 and 30 s", () => ips.every(allAnnounced), 120_000);
+    await eventually("announcements after 0, 1, 5 and 30 s", () => assert.ok(ips.every(allAnnounced)), 120_000);
     await waitForAnnouncerExit();
     announcements.stop();
   });
@@ -288,7 +289,7 @@ await inLab(import.meta.url, () => {
       if (/Unknown device type|not supported/.test(stderr)) return context.skip(`this kernel has no ${kind}`);
       assert.equal(code, 0, stderr);
       for (const line of setupCommands) await node.runOrFail(["ip", ...line.split(" ")]);
-      await eventually("the interface has a carrier", async () => (await listAddresses(nic)).includes("UP"));
+      await eventually("the interface has a carrier", async () => assert.match(await listAddresses(nic), /UP/));
       for (const ip of ["198.19.5.100", "fd00:19:5::100"]) {
         assert.deepEqual(await exitCodes(["start", "monitor"], { ip, nic }), [0, 0]);
         assert.ok(await usesAddress(ip, nic));
@@ -356,7 +357,9 @@ await inLab(import.meta.url, () => {
       process.stdin.resume().on("end", process.exit);`;
       const program = node.spawn([process.execPath, "-e", script, ip, node.address], ["pipe", "ignore", "inherit"]);
       const clients = () => node.runOrFail(["ss", "-Htn", "state", "established", "dport = 7000"]);
-      await eventually("both clients are connected", async () => (await clients()).match(/:7000/g)?.length === 2);
+      await eventually("both clients are connected", async () =>
+        assert.equal((await clients()).match(/:7000/g)?.length, 2),
+      );
       assert.equal((await vip("stop", { ip })).code, 0);
       const remaining = await clients();
       program.stdin?.end();
@@ -382,7 +385,7 @@ await inLab(import.meta.url, () => {
     const params = { ip: "fd00:19::101", nic: "noipv6" };
     await node.runOrFail(["ip", "link", "add", "noipv6", "up", "type", "veth", "peer", "name", "peer6"]);
     await node.runOrFail(["ip", "link", "set", "peer6", "up"]);
-    await eventually("the interface is ready", async () => (await vip("ready", params)).code === 0);
+    await eventually("the interface is ready", async () => assert.equal((await vip("ready", params)).code, 0));
     for (const [command, reason] of [
       ["sysctl net.ipv6.conf.noipv6.disable_ipv6=1", /IPv6 is disabled on noipv6/],
       ["ip link set noipv6 mtu 1200", /MTU is at least 1280/],
@@ -401,7 +404,7 @@ await inLab(import.meta.url, () => {
       await node.runOrFail(["sysctl", `net.ipv6.conf.eth0.forwarding=${forwarding}`]);
       await cacheDeadNodeMac(ip);
       await vip("start", { ip });
-      await eventually("the announcement arrives", async () => !(await hasDeadNodeMac(ip)));
+      await eventually("the announcement arrives", async () => assert.ok(!(await hasDeadNodeMac(ip))));
       assert.equal(/\brouter\b/.test(await neighbour.runOrFail(["ip", "neigh", "show", ip])), forwarding === 1);
       await vip("stop", { ip });
     }

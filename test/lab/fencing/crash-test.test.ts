@@ -60,8 +60,8 @@ await inLab(import.meta.url, () => {
       output += text;
     });
     await eventually("the daemon was killed three times", () => {
-      assert.equal(loop.exitCode, null, output);
-      return unexpectedExits.length >= before + 3;
+      if (loop.exitCode !== null) throw new Error(output);
+      assert.ok(unexpectedExits.length >= before + 3);
     });
     // Simulate Ctrl-C.
     for (const { pid, command } of machine.processes())

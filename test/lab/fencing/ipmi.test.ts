@@ -128,7 +128,7 @@ else
       assert.equal(code, 1, stderr);
       assert.match(stderr, /bmc-lb2 reported success, but lb2 is still running; check the device's parameters/);
       assert.ok(cluster.node("lb2").machine.powered);
-      await eventually("the daemon of lb2 has exited", () => cluster.node("lb2").unexpectedExits.length > 0);
+      await eventually("the daemon of lb2 has exited", () => assert.ok(cluster.node("lb2").unexpectedExits.length > 0));
       assert.deepEqual(cluster.node("lb2").unexpectedExits, [{ node: "lb2", reason: "exit code 100" }]);
     });
   });

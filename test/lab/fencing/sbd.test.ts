@@ -79,7 +79,7 @@ else
     test("a message on the disk resets the machine", async () => {
       const { machine } = cluster.node("lb3");
       await cluster.node("lb1").machine.runOrFail(["sbd", "-d", device, "message", "lb3", "reset"]);
-      await eventually("lb3 is reset", () => !machine.powered);
+      await eventually("lb3 is reset", () => assert.ok(!machine.powered));
       await cluster.waitFor("lb3 is lost", (model) => !isMember(model, "lb3"));
       await cluster.waitFor("lb3 is back", (model) => isMember(model, "lb3"));
     });
@@ -111,7 +111,7 @@ else
       const { machine } = cluster.node(victim);
       const before = watchdogs.get(victim)?.resets.length ?? 0;
       await cluster.node(victim).command("crm", "cluster", "crash_test", "-f", "--kill-sbd");
-      await eventually(`${victim} is reset`, () => !machine.powered);
+      await eventually(`${victim} is reset`, () => assert.ok(!machine.powered));
       assert.equal(watchdogs.get(victim)?.resets.length, before + 1);
       await cluster.waitFor(`${victim} is lost`, (model) => !isMember(model, victim));
       await cluster.waitFor(`${victim} is back`, (model) => isMember(model, victim));
@@ -121,7 +121,7 @@ else
       const victim = await waitForActiveNode();
       const { machine } = cluster.node(victim);
       assert.ok(machine.signalByName("sbd", "SIGSTOP") > 0);
-      await eventually(`${victim} is reset`, () => !machine.powered);
+      await eventually(`${victim} is reset`, () => assert.ok(!machine.powered));
       await waitForActiveNode();
     });
   });

@@ -46,7 +46,7 @@ await inLab(import.meta.url, () => {
     );
     await waitUntilArmed();
     // This process may not yet have read the daemons' writes.
-    await eventually("every watchdog runs", () => NAMES.every((name) => cluster.watchdog(name).running));
+    await eventually("every watchdog runs", () => assert.ok(NAMES.every((name) => cluster.watchdog(name).running)));
     assert.equal(await cluster.crm("fence", "show", "lb1"), "lb1: its 5s watchdog; never tested\n");
   });
 

@@ -45,6 +45,6 @@ for (const signal of ["SIGKILL", "SIGTERM", "SIGINT", "SIGHUP"] as const) {
   test(`${signal} to the launcher kills every process of its lab`, { skip: whyLabUnavailable() }, async () => {
     const { launcher, labDirectory } = await startLab(signal);
     launcher.kill(signal);
-    await eventually("no process is left", () => findProcesses(labDirectory).length === 0);
+    await eventually("no process is left", () => assert.equal(findProcesses(labDirectory).length, 0));
   });
 }

@@ -42,7 +42,7 @@ await inLab(import.meta.url, () => {
     await machine.powerOn();
     machine.spawn(["sh", "-c", "setsid sleep 1000 & setsid sleep 1000 & wait"], "ignore");
     const sleepers = () => machine.processes().filter((each) => each.command === "sleep 1000").length;
-    await eventually("both sleep processes are running", () => sleepers() === 2);
+    await eventually("both sleep processes are running", () => assert.equal(sleepers(), 2));
     writeFileSync(join(machine.disk, "kept"), "still here");
     const before = machine.processes().map((each) => each.pid);
     assert.ok(before.length >= 4, `${before}`);
@@ -61,9 +61,9 @@ await inLab(import.meta.url, () => {
     const machine = lab().addMachine("frozen", "node");
     await machine.powerOn();
     const nsenter = machine.spawn(["sleep", "1000"], "ignore");
-    await eventually("sleep is running", () => machine.signalByName("sleep", "SIGSTOP") === 2); // init has one too
+    await eventually("sleep is running", () => assert.equal(machine.signalByName("sleep", "SIGSTOP"), 2)); // init has one too
     await eventually("sleep and its nsenter parent are stopped", () => {
-      return readFileSync(`/proc/${nsenter.pid}/stat`, "utf8").split(" ")[2] === "T";
+      assert.equal(readFileSync(`/proc/${nsenter.pid}/stat`, "utf8").split(" ")[2], "T");
     });
     await machine.cutPower();
     assert.equal(machine.powered, false);
@@ -75,7 +75,7 @@ await inLab(import.meta.url, () => {
     for (const machine of [one, other]) {
       await machine.powerOn();
       machine.spawn(["sh", "-c", "tail -f /dev/null & echo $! >/run/tail.pid; wait"], "ignore");
-      await eventually("tail runs", () => machine.processes().some((each) => each.name === "tail"));
+      await eventually("tail runs", () => assert.ok(machine.processes().some((each) => each.name === "tail")));
       await lineWritten(machine.pathInside("/run/tail.pid"));
     }
     assert.equal(one.signalByName("tail", "SIGKILL"), 1);

@@ -50,7 +50,7 @@ await inLab(import.meta.url, () => {
     assert.match(await a().runOrFail(["ip", "-o", "link", "show", "eth0"]), /NO-CARRIER/);
     await lab().network.heal();
     // The machine detects the carrier a moment later.
-    await eventually("b reaches a", () => reaches(b(), a()));
+    await eventually("b reaches a", async () => assert.ok(await reaches(b(), a())));
   });
 
   test("an isolated machine keeps its carrier but cannot reach others", async () => {

@@ -80,7 +80,7 @@ test("off and on reply after they have completed", async () => {
 
 test("reboot replies when the machine is off, and powers it on afterwards", async () => {
   assert.equal(await request("reboot", "lb1"), "ok\n");
-  await eventually("the machine is on again", () => outlet.powered);
+  await eventually("the machine is on again", () => assert.ok(outlet.powered));
   assert.deepEqual(outlet.log.splice(0), ["off", "on"]);
 });
 

@@ -55,7 +55,7 @@ await inLab(import.meta.url, () => {
   test("the address watch reports simultaneous holders, but not consecutive ones", async () => {
     assert.equal(watch.conflicts.length, 0);
     await changeAddress("add", web[1].machine);
-    await eventually("two holders are reported", () => watch.conflicts.length > 0);
+    await eventually("two holders are reported", () => assert.ok(watch.conflicts.length > 0));
     assert.deepEqual(watch.conflicts[0]?.holders, ["web1", "web2"]);
     await changeAddress("del", web[0].machine);
     assert.equal(watch.holder(), "web2");

@@ -220,7 +220,7 @@ function defineTests(): void {
     test("a correction is applied while a service is down", async () => {
       const health = () => cluster.node("lb1").sh("quorate crm_mon -s || true");
       await onAllNodes("sed -i s/,:8081// /etc/api.cfg; systemctl restart api");
-      await eventually("the service is down", async () => (await health()).includes("CRIT"));
+      await eventually("the service is down", async () => assert.match(await health(), /CRIT/));
       const { hasFailed, output } = await play(withOptions({ api: { check: "http://127.0.0.1:8080/" } }), QUICK);
       const endMs = monotonicMs();
       assert.ok(!hasFailed, output);

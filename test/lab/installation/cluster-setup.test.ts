@@ -55,7 +55,7 @@ await inLab(import.meta.url, () => {
     for (const node of nodes) await node.runOrFail(["cp", join(EXAMPLE, "haproxy.cfg"), "/etc/haproxy/"]);
     await step(lb1, "configure", "load", "update", join(EXAMPLE, "web.yaml"));
     const isPageServed = async () => (await client.run(["curl", "-sfm1", "http://198.18.0.100/"])).code === 0;
-    await eventually("the page is served", isPageServed);
+    await eventually("the page is served", async () => assert.ok(await isPageServed()));
     const [formed, served] = [formedMs, performance.now() - began].map((ms) => (ms / 1000).toFixed(1));
     context.diagnostic(`${steps} commands and a file; a cluster after ${formed} s, a page after ${served} s`);
 
@@ -74,7 +74,11 @@ await inLab(import.meta.url, () => {
     const keys = () => nodes.map(({ disk }) => readFileSync(join(disk, "etc/quorate/key"), "utf8"));
     const [oldKey] = keys();
     await crm(lb2, "cluster", "rotate-key");
-    await eventually("every key file has the new key", async () => keys().every((key) => key !== oldKey), 60_000);
+    await eventually(
+      "every key file has the new key",
+      async () => assert.ok(keys().every((key) => key !== oldKey)),
+      60_000,
+    );
     assert.equal(new Set(keys()).size, 1);
     assert.match(await crm(lb3, "status"), /Online: \[ lb1 lb2 lb3 \]/);
   });
@@ -103,7 +107,7 @@ await inLab(import.meta.url, () => {
     await Promise.all([cs1, cs2].map((machine) => crm(machine, "cluster", "start")));
     // `crm cluster start` returns when the daemon responds, which is before the nodes have met.
     const quorum = () => crm(cs2, "cluster", "quorum");
-    await eventually("both nodes are members", async () => (await quorum()).includes("2 of 2 votes"));
+    await eventually("both nodes are members", async () => assert.match(await quorum(), /2 of 2 votes/));
     assert.match(await quorum(), /2 of 2 votes \(two_node\), 1 needed/);
   });
 

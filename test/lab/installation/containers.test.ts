@@ -38,16 +38,16 @@ const POD_LOG = "cat /var/log/pods/*/quorate/*.log";
 
 /** Repeats the script until its output matches. A timeout reports the last output and the node's logs. */
 async function waitForOutput(node: SystemdNode, script: string, expected: RegExp): Promise<void> {
-  let output = "";
-  const matches = async () => {
+  const assertOutput = async () => {
     await delay(500);
-    output = await node.sh(`{ ${script}; } 2>&1 || true`);
-    return expected.test(output);
+    assert.match(await node.sh(`{ ${script}; } 2>&1 || true`), expected);
   };
-  await eventually(`${script} prints ${expected} on ${node.name}`, matches, TIMEOUT_MS).catch(async (error: Error) => {
-    const logs = await node.sh(`journalctl --lines 20; { docker logs quorate || ${POD_LOG}; } 2>&1 | tail -n 30`);
-    assert.fail([error.message, output, logs].join("\n"));
-  });
+  await eventually(`${script} prints ${expected} on ${node.name}`, assertOutput, TIMEOUT_MS).catch(
+    async (error: Error) => {
+      const logs = await node.sh(`journalctl --lines 20; { docker logs quorate || ${POD_LOG}; } 2>&1 | tail -n 30`);
+      assert.fail([error.message, logs].join("\n"));
+    },
+  );
 }
 
 /** Lets the user `nobody` bind the cluster's port until the node's next boot. */
@@ -98,7 +98,9 @@ function defineTests(): void {
       async function waitUntilServedBy(node: SystemdNode): Promise<void> {
         await waitForOutput(node, `ip address show dev eth0 to ${ADDRESS}`, /inet/);
         const request = ["curl", "--silent", "--max-time", "2", ADDRESS];
-        await eventually(`${node.name} serves`, async () => (await client.run(request)).stdout === node.name);
+        await eventually(`${node.name} serves`, async () =>
+          assert.equal((await client.run(request)).stdout, node.name),
+        );
       }
 
       before(async () => {

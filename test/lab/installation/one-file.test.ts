@@ -28,11 +28,11 @@ setup:
     const crm = (node: Machine, ...args: string[]) => node.runOrFail(programArgv("crm", ...args));
     const waitForAddress = (node: Machine, address: string) =>
       eventually(`${node.name} has ${address}`, async () =>
-        (await node.runOrFail(["ip", "address"])).includes(address),
+        assert.ok((await node.runOrFail(["ip", "address"])).includes(address)),
       );
     const waitForSummary = (node: Machine, pattern: RegExp) =>
       eventually(`${node.name} reports ${pattern}`, async () =>
-        pattern.test((await node.run(programArgv("crm_mon", "-s"))).stdout),
+        assert.match((await node.run(programArgv("crm_mon", "-s"))).stdout, pattern),
       );
     for (const node of nodes) {
       node.boot = () => mountPrivateDirectories(node, lab());
@@ -49,7 +49,10 @@ setup:
     for (const node of nodes) write(node, text);
     await crm(ns1, "cluster", "start");
     await eventually("ns1 says what it waits for", async () =>
-      /is loaded when all nodes have joined; start ns2/.test((await ns1.run(programArgv("crm", "status"))).stdout),
+      assert.match(
+        (await ns1.run(programArgv("crm", "status"))).stdout,
+        /is loaded when all nodes have joined; start ns2/,
+      ),
     );
     await crm(ns2, "cluster", "start");
     await waitForAddress(ns1, "198.18.0.100");

@@ -36,7 +36,7 @@ await inSystemdLab(import.meta.url, () => {
     await holder.sh("systemd-run --collect socat TCP-LISTEN:81,reuseaddr PIPE");
     const client = await lab().startClient(name);
     client.spawn(["socat", "-u", `TCP:${SITE_ADDRESS}:81,retry=60`, "STDOUT"], "ignore");
-    await eventually("a client is connected", async () => (await holder.sh("ss -Htn sport = :81")) !== "");
+    await eventually("a client is connected", async () => assert.notEqual(await holder.sh("ss -Htn sport = :81"), ""));
   }
 
   test("a purge during a drain or in maintenance restores the host, and names the disabled unit", async () => {

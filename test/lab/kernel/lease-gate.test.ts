@@ -38,7 +38,11 @@ await inLab(import.meta.url, () => {
     const isConfirmed = () => reports.length > 0 && reports.at(-1) === undefined;
     const renew = (ms: number, seconds = 600) => gate.setLease("vip", seconds, performance.now() + ms);
     const ping = async (address: string) => (await client.run(["ping", "-c1", "-W0.2", address])).code === 0;
-    const untilOpen = () => eventually("the gate is open", async () => (await ping(VIP4)) && (await ping(VIP6)));
+    const untilOpen = () =>
+      eventually("the gate is open", async () => {
+        assert.ok(await ping(VIP4));
+        assert.ok(await ping(VIP6));
+      });
 
     function createGate(): void {
       reports = [];
@@ -48,7 +52,7 @@ await inLab(import.meta.url, () => {
 
     async function openGate(): Promise<void> {
       createGate();
-      await eventually("the gate is confirmed", isConfirmed);
+      await eventually("the gate is confirmed", () => assert.ok(isConfirmed()));
     }
 
     /** Resolves when the kernel has applied the lease, because a start waits for that. */
@@ -86,7 +90,7 @@ await inLab(import.meta.url, () => {
       await start(100);
       await delay(110);
       await assertSilent();
-      await eventually("the node's own address answers", () => ping(OWN));
+      await eventually("the node's own address answers", async () => assert.ok(await ping(OWN)));
       renew(LONG_MS);
       await untilOpen();
       await start(0);
@@ -111,7 +115,7 @@ await inLab(import.meta.url, () => {
       await delay(100);
       assert.equal(await isAnnounced(), false);
       renew(LONG_MS);
-      await eventually("the announcement arrives", isAnnounced);
+      await eventually("the announcement arrives", async () => assert.ok(await isAnnounced()));
 
       // A monitor sends nothing itself, so these are the periodic announcements.
       const forget = () => client.runOrFail(["ip", "neigh", "flush", "to", address]);
@@ -126,7 +130,7 @@ await inLab(import.meta.url, () => {
       await delay(1200);
       assert.equal(await isAnnounced(), false);
       renew(LONG_MS);
-      await eventually("a periodic announcement arrives", isAnnounced);
+      await eventually("a periodic announcement arrives", async () => assert.ok(await isAnnounced()));
     });
 
     test("an address on two interfaces is silent on the one whose lease has ended", async () => {
@@ -141,7 +145,7 @@ await inLab(import.meta.url, () => {
       const answers = () => Promise.all([ping(VIP4), ping(`${LINK_LOCAL}%eth0`)]);
       await lease("other", 0);
       await lease("lab-switch", LONG_MS);
-      await eventually("both answer", async () => (await answers()).every(Boolean));
+      await eventually("both answer", async () => assert.ok((await answers()).every(Boolean)));
       await lease("other", LONG_MS);
       await lease("lab-switch", 0);
       assert.deepEqual(await answers(), [false, false]);
@@ -163,7 +167,7 @@ await inLab(import.meta.url, () => {
         if (++reads === 2) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, deadline + 10 - time);
         return time;
       };
-      await eventually("the freeze is over", () => reads >= 2);
+      await eventually("the freeze is over", () => assert.ok(reads >= 2));
       await assertSilent();
     });
 
@@ -189,15 +193,15 @@ await inLab(import.meta.url, () => {
       });
       rival.stdin.write("add table inet quorate-lease { flags owner; }\n");
       await eventually("the table is taken", async () =>
-        /owner/.test(await runOrFail(["nft", "list", "ruleset", "inet"])),
+        assert.match(await runOrFail(["nft", "list", "ruleset", "inet"]), /owner/),
       );
       createGate();
-      await eventually("it is reported", () => /refused the rules: .*EPERM/.test(reports.at(-1) ?? "")).finally(() =>
-        rival.kill(),
-      );
+      await eventually("it is reported", () =>
+        assert.match(reports.at(-1) ?? "", /refused the rules: .*EPERM/),
+      ).finally(() => rival.kill());
       await start(LONG_MS);
       await untilOpen();
-      await eventually("the gate is confirmed", isConfirmed);
+      await eventually("the gate is confirmed", () => assert.ok(isConfirmed()));
       await start(0);
       await assertSilent();
     });
@@ -208,10 +212,10 @@ await inLab(import.meta.url, () => {
       gate.track("vip", addresses);
       const isGuarded = async () =>
         (await runOrFail(["nft", "list", "set", "inet quorate-lease guarded4"])).includes(`${others.at(-1)} `);
-      await eventually("all are guarded", isGuarded);
+      await eventually("all are guarded", async () => assert.ok(await isGuarded()));
       await untilOpen();
       renew(0);
-      await eventually("the gate is closed", async () => !(await ping(VIP4)));
+      await eventually("the gate is closed", async () => assert.ok(!(await ping(VIP4))));
       await assertSilent();
     });
 
@@ -231,7 +235,9 @@ await inLab(import.meta.url, () => {
       gate.setLease("vip", Number.POSITIVE_INFINITY, undefined);
       await untilOpen();
       gate.setEnabled(false);
-      await eventually("the tables are gone", async () => !/quorate/.test(await runOrFail(["nft", "list", "tables"])));
+      await eventually("the tables are gone", async () =>
+        assert.doesNotMatch(await runOrFail(["nft", "list", "tables"]), /quorate/),
+      );
     });
   });
 });

@@ -42,7 +42,7 @@ async function watchNetwork(context: TestContext) {
   const changes: NetworkChange[] = [];
   const monitor = new NetworkMonitor({ changed: (change) => changes.push(change), failed: assert.fail });
   context.after(() => monitor.close());
-  await eventually("the first listing", () => changes.length > 0);
+  await eventually("the first listing", () => assert.ok(changes.length > 0));
   const removed = () => changes.flatMap((change) => change.removed.map(({ address }) => address));
   return { monitor, changes, removed };
 }
@@ -68,12 +68,12 @@ await inLab(import.meta.url, () => {
         "address add 198.19.0.1/32 dev front",
         "address del 198.19.0.2/32 dev front",
       );
-      await eventually("the removal", () => removed().length > 0);
+      await eventually("the removal", () => assert.ok(removed().length > 0));
       assert.deepEqual(removed(), ["198.19.0.2"]);
       const states = () => changes.flatMap(({ carriers }) => carriers.filter(({ name }) => name === "front"));
       for (const [count, state] of ["down", "up"].entries()) {
         ip(`link set back ${state}`);
-        await eventually(`the carrier is ${state}`, () => states().length > count);
+        await eventually(`the carrier is ${state}`, () => assert.ok(states().length > count));
       }
       assert.deepEqual(
         states().map(({ state }) => state),
@@ -86,9 +86,9 @@ await inLab(import.meta.url, () => {
       const { removed } = await watchNetwork(context);
       const flood = Array<string>(30_000).fill("address replace 198.19.0.1/32 dev front");
       ip(...flood, "address del 198.19.0.3/32 dev front");
-      await eventually("the lost removal", () => removed().includes("198.19.0.3"));
+      await eventually("the lost removal", () => assert.ok(removed().includes("198.19.0.3")));
       ip("address del 198.19.0.4/32 dev front");
-      await eventually("a later removal", () => removed().includes("198.19.0.4"));
+      await eventually("a later removal", () => assert.ok(removed().includes("198.19.0.4")));
     });
 
     test("an address belongs to the narrowest network without a gateway", () => {
@@ -122,7 +122,9 @@ await inLab(import.meta.url, () => {
         "route add ::/0 nexthop via 2001:2::99 nexthop via fe80::51 dev lab-switch",
       );
       assert.equal(await responds("198.18.0.100", 100), false);
-      await eventually("the second next hop answers", async () => (await responds("2001:2::100", 500)) === true);
+      await eventually("the second next hop answers", async () =>
+        assert.equal(await responds("2001:2::100", 500), true),
+      );
       ip("route del default");
       assert.equal(await responds("198.18.0.100", 100), false);
     });
@@ -143,7 +145,7 @@ await inLab(import.meta.url, () => {
     test("a restarting peer is down only if it is a neighbour and does not answer ARP", async (context) => {
       await client.runOrFail(["nft", DROP_IPV4]);
       context.after(() => client.runOrFail(["nft", "delete table ip wall"]));
-      await eventually("a peer that drops everything is up", () => mayBeUp([client.address]));
+      await eventually("a peer that drops everything is up", async () => assert.ok(await mayBeUp([client.address])));
       assert.equal(await mayBeUp(["198.18.0.78"]), false);
       assert.equal(await mayBeUp(["198.19.200.1"]), true, "a peer in another network");
       ip("neigh replace 198.18.0.78 dev lab-switch lladdr 02:00:00:00:00:78");
@@ -222,7 +224,7 @@ await inLab(import.meta.url, () => {
         for (const socket of [...clients, ...accepted]) socket.on("error", () => undefined).destroy();
         for (const server of servers) server.close();
       });
-      await eventually("all are connected", () => accepted.length === 4);
+      await eventually("all are connected", () => assert.equal(accepted.length, 4));
       const listeners = listListeners(["198.18.0.2", "2001:2::2"]).filter((each) => / 800.$/.test(each));
       assert.deepEqual(listeners.toSorted(), ["198.18.0.2 8001", "2001:2::2 8001", "2001:2::2 8002"]);
       assert.deepEqual(listSockets(["198.18.0.2"]).connections.toSorted(), [

@@ -1,4 +1,5 @@
 /** Tests the reset of a failed node's connections against real kernels, without a cluster. */
+import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { SITE_ADDRESS } from "../../../lab/services/site.js";
@@ -11,7 +12,9 @@ const CLIENT = `net.connect({ host: "${SITE_ADDRESS}", port: 80, localPort: ${CL
 
 function waitForSocket(machine: Machine, state: string): Promise<void> {
   const list = () => machine.runOrFail(["ss", "-Htn", "state", state, "sport = :80"]);
-  return eventually(`${machine.name} has a socket in the state ${state}`, async () => (await list()) !== "");
+  return eventually(`${machine.name} has a socket in the state ${state}`, async () =>
+    assert.notEqual(await list(), ""),
+  );
 }
 
 await inLab(import.meta.url, () => {
@@ -41,6 +44,6 @@ await inLab(import.meta.url, () => {
     const connection = `${SITE_ADDRESS} 80 ${client.address} ${CLIENT_PORT}`;
     const tickle = `import("${SOCKETS_MODULE}").then(({ tickleClients }) => tickleClients(["${connection}"]))`;
     await first.runOrFail([process.execPath, "-e", tickle]);
-    await eventually("the client is reset", () => session.exitCode !== null);
+    await eventually("the client is reset", () => assert.notEqual(session.exitCode, null));
   });
 });

@@ -26,7 +26,7 @@ function quorated(node: LabNode, option: string) {
 
 function waitForMismatch(node: LabNode, pattern: RegExp): Promise<void> {
   return eventually(`${node.name} reports ${pattern}`, async () =>
-    ((await node.state())?.mismatches ?? []).some(({ message }) => pattern.test(message)),
+    assert.ok(((await node.state())?.mismatches ?? []).some(({ message }) => pattern.test(message))),
   );
 }
 
@@ -103,7 +103,7 @@ await inLab(import.meta.url, () => {
     editConfig(lb3, (yaml) => yaml.replace("198.18.0.203", "198.18.0.223"));
     assert.match((await quorated(lb3, "--check")).stderr, /198.18.0.203, the address of lb3 in revision/);
     lb3.startDaemon();
-    await eventually("lb3 waits", () => readFileSync(lb3.logFile, "utf8").includes("waiting for the address"));
+    await eventually("lb3 waits", () => assert.match(readFileSync(lb3.logFile, "utf8"), /waiting for the address/));
     assert.match((await quorated(lb3, "--repair-addresses")).stderr, /stop it first/);
     await lb3.stopDaemon();
     assert.equal((await quorated(lb3, "--repair-addresses")).code, 0);

@@ -154,7 +154,7 @@ await inLab(import.meta.url, () => {
     const machine = await lab().startClient("patient");
     const target = { machine, host: SITE_ADDRESS, port: SITE_PORT };
     const stopLoad = startLoad({ ...target, rate: 20, keepAlive: 0, timeoutMs: 60_000 });
-    await eventually("the load has begun", async () => (await countConnectionAttempts(machine)) > 0);
+    await eventually("the load has begun", async () => assert.ok((await countConnectionAttempts(machine)) > 0));
     await cluster.node(dc).machine.cutPower();
     await cluster.waitFor("a new DC has fenced the old one", (current) => {
       return current.state.dc !== dc && fenceCount(current, dc) === before + 1;

@@ -42,7 +42,7 @@ await inLab(import.meta.url, () => {
 
   async function waitForFailedLinks(node: LabNode, expected: readonly string[]): Promise<void> {
     await eventually(`${node.name} shows ${expected.join(", ") || "no"} failed links`, async () => {
-      return JSON.stringify(await failedLinks(node)) === JSON.stringify(expected);
+      assert.deepEqual(await failedLinks(node), expected);
     });
   }
 

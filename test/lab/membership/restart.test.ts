@@ -48,7 +48,7 @@ await inLab(import.meta.url, () => {
       await watch.waitForAll(TIMEOUT_MS);
       await cluster.load(siteConfiguration(lab(), names));
       const isServed = async () => (await client.run(["curl", "-fm1", `${SITE_ADDRESS}:${SITE_PORT}`])).code === 0;
-      await eventually("the site is served", isServed);
+      await eventually("the site is served", async () => assert.ok(await isServed()));
 
       const serving = activeNode(await cluster.waitUntilSettled(TIMEOUT_MS), "web") ?? "";
       const webServerPids = () => {

@@ -36,38 +36,47 @@ await inLab(import.meta.url, () => {
     assert.equal((await firstMachine.runOrFail(["cat", "/proc/sys/net/ipv4/conf/eth0/arp_announce"])).trim(), "2");
     const peerRoute = ["blackhole", cluster.node(second).machine.address];
     await firstMachine.runOrFail(["ip", "route", "add", ...peerRoute]);
-    await eventually("the absent peer answers", async () => (await findings(second))?.use === "in-use");
+    await eventually("the absent peer answers", async () => assert.equal((await findings(second))?.use, "in-use"));
     assert.deepEqual([await holds(first), await holds(second)], [true, false]);
 
     await network.isolate(first);
     await firstMachine.runOrFail(["ip", "route", "delete", ...peerRoute]);
-    await eventually("the address is taken over", () => holds(second));
-    await eventually("the gateway is missed", async () => (await findings(first))?.gateway === "unreachable");
+    await eventually("the address is taken over", async () => assert.ok(await holds(second)));
+    await eventually("the gateway is missed", async () =>
+      assert.equal((await findings(first))?.gateway, "unreachable"),
+    );
     assert.ok(await holds(first), "a node that hears nobody keeps the address");
 
     await network.heal();
     // The isolated node may reach the gateway again before it rejoins, and then either node may keep the address.
-    await eventually("one node releases the address", async () => (await holds(first)) !== (await holds(second)));
+    await eventually("one node releases the address", async () =>
+      assert.notEqual(await holds(first), await holds(second)),
+    );
     const [holder, standby] = (await holds(first)) ? [first, second] : [second, first];
     assert.equal(activeNode(await cluster.waitUntilSettled(), "vip"), holder);
 
     await network.block(holder, "gateway");
-    await eventually("the address follows the gateway", async () => (await holds(standby)) && !(await holds(holder)));
+    await eventually("the address follows the gateway", async () => {
+      assert.ok(await holds(standby));
+      assert.ok(!(await holds(holder)));
+    });
 
     await network.heal();
-    await eventually("both reach the gateway", async () => (await findings(holder))?.gateway === "reachable");
+    await eventually("both reach the gateway", async () =>
+      assert.equal((await findings(holder))?.gateway, "reachable"),
+    );
     await cluster.waitUntilSettled();
     const frozen = (await holds(holder)) ? holder : standby;
     const successor = frozen === holder ? standby : holder;
     cluster.node(frozen).signalDaemon("SIGSTOP");
-    await eventually(
-      "the address leaves a frozen daemon",
-      async () => (await holds(successor)) && !(await holds(frozen)),
-    );
+    await eventually("the address leaves a frozen daemon", async () => {
+      assert.ok(await holds(successor));
+      assert.ok(!(await holds(frozen)));
+    });
 
     for (const { machine } of cluster.nodes) await machine.cutPower();
     await cluster.node(second).machine.powerOn();
-    await eventually("a lone node serves", () => holds(second));
+    await eventually("a lone node serves", async () => assert.ok(await holds(second)));
     const { code, stderr } = await cluster.node(second).command("crm", "node", "attribute", second, "set", "rack", "1");
     assert.equal(code, 0, stderr);
     assert.deepEqual(cluster.unexpectedExits, []);

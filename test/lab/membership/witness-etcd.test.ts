@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Cluster } from "../../../lab/cluster/cluster.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import { Etcd, whyEtcdUnavailable } from "../../../lab/services/etcd.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
@@ -18,12 +19,12 @@ await inLab(import.meta.url, () => {
   const readState = (name: string) => cluster.node(name).state(60_000);
 
   function waitForVotes(name: string, votes: string): Promise<unknown> {
-    return eventually(`${name} has ${votes}`, async () => (await readState(name))?.quorumNote === votes);
+    return eventually(`${name} has ${votes}`, async () => assert.equal((await readState(name))?.quorumNote, votes));
   }
 
   function waitForReason(name: string, reason: RegExp): Promise<unknown> {
     return eventually(`${name} reports ${reason}`, async () =>
-      reason.test((await readState(name))?.witness?.reason ?? ""),
+      assert.match((await readState(name))?.witness?.reason ?? "", reason),
     );
   }
 
@@ -63,8 +64,8 @@ await inLab(import.meta.url, () => {
       // Read lb2 first: lb1 must have lost the vote before lb2 gets it.
       const lb2 = (await readState("lb2"))?.quorate;
       const lb1 = (await readState("lb1"))?.quorate;
-      assert.ok(!(lb1 && lb2), "both are quorate");
-      return lb2 === true;
+      assertSafety("at most one partition is quorate", () => assert.ok(!(lb1 && lb2)));
+      assert.equal(lb2, true);
     });
   });
 
@@ -76,7 +77,7 @@ await inLab(import.meta.url, () => {
     assert.ok((await readRevision()).split("\n").includes(record));
     await etcd.restoreSnapshot(snapshot);
     await eventually("lb2 has written the record back", async () =>
-      (await readRevision()).split("\n").includes(record),
+      assert.ok((await readRevision()).split("\n").includes(record)),
     );
 
     await cluster.node("lb2").machine.cutPower();

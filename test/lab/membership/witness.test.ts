@@ -6,6 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { activeNode, Cluster, isMember } from "../../../lab/cluster/cluster.js";
 import { LabWitness } from "../../../lab/cluster/witness.js";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import { fenceCount, siteConfiguration } from "../../../lab/services/site.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { eventually } from "../support/eventually.js";
@@ -24,14 +25,8 @@ await inLab(import.meta.url, () => {
   let cluster: Cluster;
   let witness: LabWitness;
 
-  async function readState(name: string): Promise<ClusterState> {
-    let state: ClusterState | undefined;
-    await eventually(`${name} answers`, async () => {
-      state = await cluster.node(name).state();
-      return state !== undefined;
-    });
-    assert.ok(state);
-    return state;
+  function readState(name: string): Promise<ClusterState> {
+    return eventually(`${name} answers`, async () => (await cluster.node(name).state()) ?? assert.fail("no response"));
   }
 
   async function isOnlyMember(name: string, quorate: boolean): Promise<boolean> {
@@ -50,7 +45,7 @@ await inLab(import.meta.url, () => {
     await eventually("both are members, with the vote of the witness", async () => {
       const lb1 = await readState("lb1");
       const lb2 = await readState("lb2");
-      return [lb1, lb2].every((state) => state.quorate && state.quorumNote === "3 of 3 votes (1 from the witness)");
+      assert.ok([lb1, lb2].every((state) => state.quorate && state.quorumNote === "3 of 3 votes (1 from the witness)"));
     });
     const { stdout } = await cluster.node("lb2").command("crm", "corosync", "status", "qdevice");
     assert.match(stdout, /State: +Connected\nVotes: +1 of 1/);
@@ -58,10 +53,10 @@ await inLab(import.meta.url, () => {
 
   test("in a partition without fencing, exactly one node stays quorate", async () => {
     await lab().network.partition([["lb1"], ["lb2"]]);
-    await eventually(
-      "lb1 is quorate alone and lb2 is not",
-      async () => (await isOnlyMember("lb1", true)) && (await isOnlyMember("lb2", false)),
-    );
+    await eventually("lb1 is quorate alone and lb2 is not", async () => {
+      assert.ok(await isOnlyMember("lb1", true));
+      assert.ok(await isOnlyMember("lb2", false));
+    });
     for (const deadline = monotonicMs() + 4000; monotonicMs() < deadline; await delay(50)) {
       assert.deepEqual([(await readState("lb1")).quorate, (await readState("lb2")).quorate], [true, false]);
     }
@@ -82,14 +77,14 @@ await inLab(import.meta.url, () => {
       // Read lb2 first: lb1 must have lost the vote before lb2 gets it.
       const lb2 = (await readState("lb2")).quorate;
       const lb1 = (await readState("lb1")).quorate;
-      assert.ok(!(lb1 && lb2), "both are quorate");
-      return lb2;
+      assertSafety("at most one partition is quorate", () => assert.ok(!(lb1 && lb2)));
+      assert.ok(lb2);
     });
     await lab().network.heal();
-    await eventually(
-      "both nodes are quorate",
-      async () => (await readState("lb1")).quorate && (await readState("lb2")).quorate,
-    );
+    await eventually("both nodes are quorate", async () => {
+      assert.ok((await readState("lb1")).quorate);
+      assert.ok((await readState("lb2")).quorate);
+    });
   });
 
   test("after a power cut the survivor gets the vote as soon as its view is installed", async (context) => {
@@ -97,14 +92,16 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
     const cutAt = monotonicMs();
     await cluster.node("lb1").machine.cutPower();
-    await eventually("lb2 is quorate alone", () => isOnlyMember("lb2", true));
+    await eventually("lb2 is quorate alone", async () => assert.ok(await isOnlyMember("lb2", true)));
     context.diagnostic(`quorate ${Math.round(monotonicMs() - cutAt)} ms after the power cut (token 1000 ms)`);
     // The daemon writes its log asynchronously.
     let log = "";
     await eventually("the vote is logged after the view", () => {
       log = readFileSync(cluster.node("lb2").logFile, "utf8");
       const sinceView = log.split(/"msg":"view [^"]*@lb2: lb2 /).at(-1) ?? "";
-      return log.endsWith("\n") && sinceView !== log && sinceView.includes('"msg":"quorate: 2 of 3 votes (1 from');
+      assert.match(log, /\n$/);
+      assert.notEqual(sinceView, log);
+      assert.match(sinceView, /"msg":"quorate: 2 of 3 votes \(1 from/);
     });
     const viewAt = loggedAt(log, /^view .*@lb2: lb2 /);
     const quorateAt = loggedAt(log, /^quorate: 2 of 3 votes \(1 from/);
@@ -130,7 +127,9 @@ await inLab(import.meta.url, () => {
 
   test("both nodes stay quorate without the witness, and the status reports it", async () => {
     await witness.machine.cutPower();
-    await eventually("the witness is unreachable", async () => (await readState("lb1")).witness?.contact === "silent");
+    await eventually("the witness is unreachable", async () =>
+      assert.equal((await readState("lb1")).witness?.contact, "silent"),
+    );
     assert.ok((await readState("lb1")).quorate);
     assert.match(await cluster.status(), /Witness: .* is unreachable from/);
   });

@@ -91,7 +91,9 @@ await inSystemdLab(import.meta.url, () => {
   }
 
   async function expectKeepalived(): Promise<void> {
-    await eventually("the node with the higher priority has the address", async () => (await holders()) === "1 0");
+    await eventually("the node with the higher priority has the address", async () =>
+      assert.equal(await holders(), "1 0"),
+    );
     assert.deepEqual(await units(), Array(2).fill("enabled enabled\nactive active"));
     assert.doesNotMatch((await crm("configure show")).stdout, /primitive|location|tag/);
   }
@@ -119,7 +121,7 @@ await inSystemdLab(import.meta.url, () => {
       }
       await onBoth(INSTALL);
       await Promise.all(cluster.nodes.map((node) => node.installPackage()));
-      await eventually("keepalived has elected lb1", async () => (await holders()) === "1 0");
+      await eventually("keepalived has elected lb1", async () => assert.equal(await holders(), "1 0"));
     });
 
     test("the cluster is created with the nodes' own addresses", async () => {
@@ -173,7 +175,7 @@ await inSystemdLab(import.meta.url, () => {
       await lb1.sh(`systemd-run --unit container -p KillSignal=SIGKILL unshare --pid --mount --fork sh -c '${script}'`);
       await eventually("the takeover is refused", async () => {
         const { stderr } = await crm("setup from-keepalived --dry-run");
-        return /on lb1 runs in a container.*copy \/proc\/\d+\/root\/run\/empty.conf/.test(stderr);
+        assert.match(stderr, /on lb1 runs in a container.*copy \/proc\/\d+\/root\/run\/empty.conf/);
       }).finally(() => lb1.sh("systemctl stop container"));
     });
 

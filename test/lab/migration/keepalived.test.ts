@@ -83,7 +83,7 @@ await inLab(import.meta.url, () => {
         machine(node)
           .processes()
           .some(({ name }) => name === "keepalived");
-      await eventually("keepalived exits", () => !isRunning());
+      await eventually("keepalived exits", () => assert.ok(!isRunning()));
     },
   };
   const quorate: Stack = {

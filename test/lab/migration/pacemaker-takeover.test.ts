@@ -55,11 +55,11 @@ async function fingerprint(machines: readonly Machine[]): Promise<string> {
 
 function waitForStatus(description: string, status: () => Promise<string>): Promise<unknown> {
   const patterns = [/vip\s.*Started pm2/, /server\s.*Started pm2/, /\sPromoted:? (\[ )?pm/, /Unpromoted:? (\[ )?pm/];
-  const isComplete = async () => {
+  const assertComplete = async () => {
     const text = await status();
-    return patterns.every((pattern) => pattern.test(text));
+    for (const pattern of patterns) assert.match(text, pattern);
   };
-  return eventually(description, isComplete, TIMEOUT_MS);
+  return eventually(description, assertComplete, TIMEOUT_MS);
 }
 
 await inLab(import.meta.url, () => {
@@ -82,7 +82,11 @@ await inLab(import.meta.url, () => {
       await machine.runOrFail(["sh", "-c", MOUNT_SCRIPT + PRIVATE_DIRECTORIES, machine.disk]);
       await startPacemaker(machine);
     });
-    await eventually("Pacemaker is up", async () => /Online: \[ pm1 pm2/.test(await pacemakerStatus()), TIMEOUT_MS);
+    await eventually(
+      "Pacemaker is up",
+      async () => assert.match(await pacemakerStatus(), /Online: \[ pm1 pm2/),
+      TIMEOUT_MS,
+    );
     writeFileSync(resources, RESOURCES);
     await pacemaker(pm1, `crm -F configure load update ${resources} && crm_resource --wait`);
     await waitForStatus("Pacemaker runs the resources", pacemakerStatus);

@@ -40,7 +40,7 @@ await inLab(import.meta.url, () => {
     const servedBy = (node: string) =>
       eventually(`${node} serves the site`, async () => {
         const { stdout } = await client.run(["sh", "-c", `sleep 0.2; curl -sm1 http://${VIP}/`]);
-        return stdout.trim() === node;
+        assert.equal(stdout.trim(), node);
       });
 
     assert.match(await pcs("status"), /^Cluster name: web\n.*Online: \[ lb1 lb2 \]/s);
@@ -123,7 +123,7 @@ async function installCluster(nodes: readonly Machine[]): Promise<void> {
   );
   for (const node of nodes)
     await eventually("all nodes are online", async () =>
-      /Online: \[ lb1 lb2 \]/.test((await node.run(["crm_mon", "-1"])).stdout),
+      assert.match((await node.run(["crm_mon", "-1"])).stdout, /Online: \[ lb1 lb2 \]/),
     ).catch(async (error: Error) => {
       const reports = nodes.map((each) => sh(each, "hostname; crm_mon -1 2>&1 || true; tail -n 30 /run/quorated.log"));
       assert.fail([error.message, ...(await Promise.all(reports))].join("\n"));

@@ -1,4 +1,5 @@
 /** Runs Pacemaker's sample alert agent, from Debian's package, on a cluster that loses a node. */
+import assert from "node:assert/strict";
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -36,7 +37,7 @@ await inLab(import.meta.url, () => {
 
     function waitForAlert(message: string): Promise<void> {
       const matches = (line: string) => line.endsWith(`: ${message}`) && /^\d\d:\d\d:\d\d\.\d{6}: /.test(line);
-      return eventually(message, () => readFileSync(log, "utf8").split("\n").some(matches));
+      return eventually(message, () => assert.ok(readFileSync(log, "utf8").split("\n").some(matches)));
     }
   });
 });

@@ -20,7 +20,9 @@ await inLab(import.meta.url, () => {
 
   function expectStatus(status: number, path = "/health/resources/job"): Promise<void> {
     const curl = `curl -s -o /dev/null -w %{http_code} http://127.0.0.1:9665${path}`.split(" ");
-    return eventually(`the check returns ${status}`, async () => (await node.machine.run(curl)).stdout === `${status}`);
+    return eventually(`the check returns ${status}`, async () =>
+      assert.equal((await node.machine.run(curl)).stdout, `${status}`),
+    );
   }
 
   test("a flood is bounded, and affects neither health checks nor the membership", async () => {

@@ -56,7 +56,7 @@ await inLab(import.meta.url, () => {
       context.after(() => nft("flush ruleset"));
       assert.equal((await connect(port, address).toArray()).join(""), "daemon");
       server.close();
-      await eventually("the rules are gone", () => !nft("list tables").includes("quorate"));
+      await eventually("the rules are gone", () => assert.doesNotMatch(nft("list tables"), /quorate/));
     });
 
     test(`UDP on ${address} works in both directions, although the intruder is connected to the peer`, async (context) => {

@@ -59,12 +59,12 @@ await inLab(import.meta.url, () => {
     // One session stays on a worker from before a reload.
     await cluster.crm("backend", "weight", "app/two", "0", "--wait");
     const held = get(`${SITE_ADDRESS}/hold`);
-    await eventually("the request is held", async () => (await get("127.0.0.1:8003/held")) === "1");
+    await eventually("the request is held", async () => assert.equal(await get("127.0.0.1:8003/held"), "1"));
     await reload();
     await cluster.crm("backend", "weight", "app/two", "default", "--wait");
 
     const stopLoad = startRequests();
-    await eventually("the load reaches the server", async () => (await requestsToOne()) > 200);
+    await eventually("the load reaches the server", async () => assert.ok((await requestsToOne()) > 200));
     const workersBefore = await workers();
     const drainArgv = programArgv("crm", "backend", "drain", "app/one", "--wait");
     const drain = active.machine.spawn(drainArgv, ["ignore", "ignore", "pipe"], { QUORATE_SOCKET: SOCKET });
@@ -73,9 +73,9 @@ await inLab(import.meta.url, () => {
     const drained = once(drain, "close");
     // The count alone can be 1 between two requests, before the drain is in force.
     await eventually("the server drains its last session", async () =>
-      /Server app\/one of proxy: drain, 1 session\n/.test(await cluster.status()),
+      assert.match(await cluster.status(), /Server app\/one of proxy: drain, 1 session\n/),
     );
-    await eventually("the command has seen that session", () => progress.includes("1 session remains"));
+    await eventually("the command has seen that session", () => assert.match(progress, /1 session remains/));
     assert.equal(await workers(), workersBefore);
     await get("127.0.0.1:8003/release");
     assert.equal(await held, "one");
@@ -103,7 +103,7 @@ await inLab(import.meta.url, () => {
 
     await cluster.crm("backend", "enable", "app/one", "--wait");
     assert.match(await cluster.crm("backend", "list"), /app\/one +ready +up +3 /);
-    await eventually("the server is used again", async () => (await get(SITE_ADDRESS)) === "one");
+    await eventually("the server is used again", async () => assert.equal(await get(SITE_ADDRESS), "one"));
   });
 });
 

@@ -24,7 +24,7 @@ await inLab(import.meta.url, () => {
   const faultFile = (node: string) => join(lab().settings.directory, `broken.${node}`);
   const openConnections = () => HeldConnections.open(client, CONNECTION_COUNT, 80, [SITE_ADDRESS]);
   const waitUntilAllClosed = ({ closedConnections }: HeldConnections) =>
-    eventually("all connections have ended", () => closedConnections.length === CONNECTION_COUNT);
+    eventually("all connections have ended", () => assert.equal(closedConnections.length, CONNECTION_COUNT));
   const holder = async () => activeNode(await cluster.waitUntilSettled(), "vip") ?? "";
 
   async function repair(node: string): Promise<void> {
@@ -60,7 +60,7 @@ await inLab(import.meta.url, () => {
     assert.equal(await client.runOrFail(["curl", "-sS", "-m", "30", SITE_ADDRESS]), "here");
     const incident = `check app failed on ${source} (exit code 1); vip started on ${target} (recovered, no service for`;
     await eventually("the history has the incident", async () =>
-      (await cluster.crm("history", "events")).includes(incident),
+      assert.ok((await cluster.crm("history", "events")).includes(incident)),
     );
     await repair(source);
   });
@@ -80,7 +80,7 @@ await inLab(import.meta.url, () => {
       await held.close();
     }
     await eventually("the journal says why", async () =>
-      /failed during the drain/.test(await cluster.crm("history", "log")),
+      assert.match(await cluster.crm("history", "log"), /failed during the drain/),
     );
   });
 });

@@ -24,7 +24,8 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
     const node = cluster.node("lb1");
     const crm = (...args: readonly string[]) => node.command("crm", "cluster", "etcd", ...args);
-    const shows = (text: RegExp) => eventually(String(text), async () => text.test((await crm("show")).stdout));
+    const shows = (text: RegExp) =>
+      eventually(String(text), async () => assert.match((await crm("show")).stdout, text));
     const workers = () => node.machine.processes().filter(({ command }) => command.includes("etcd-worker"));
     assert.equal(workers().length, 0);
 

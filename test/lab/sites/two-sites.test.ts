@@ -29,7 +29,9 @@ await inLab(import.meta.url, () => {
     await context.test("the observer reports an address that is added at the standby site", async () => {
       const { address, machines } = sites.other(sites.active);
       await machines[0]?.runOrFail(["ip", "address", "add", `${address}/24`, "dev", "eth0"]);
-      await eventually("a conflict", () => sites.problems().some((each) => each.startsWith("both sites were active")));
+      await eventually("a conflict", () =>
+        assert.ok(sites.problems().some((each) => each.startsWith("both sites were active"))),
+      );
     });
   });
 });

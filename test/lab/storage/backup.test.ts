@@ -68,7 +68,7 @@ await inLab(import.meta.url, () => {
     assert.match((await restore()).stderr, /already configured/);
     await crm(new1, "resource start power");
 
-    await eventually("new2 serves", async () => (await fetchPage(1)).includes(`to ${new2.address}`));
+    await eventually("new2 serves", async () => assert.ok((await fetchPage(1)).includes(`to ${new2.address}`)));
     for (let count = 0; count < 4; count++) assert.match(await fetchPage(60), /^web2/, "web1 is still disabled");
     assert.equal(await crm(new2, "resource secret db show fake"), "s3cret\n");
     const read = ({ disk }: Machine, path: string) => readFileSync(join(disk, path), "utf8");

@@ -33,7 +33,7 @@ await inLab(import.meta.url, () => {
       assert.equal((await crm("resource", "secret", "db", "show", "fake")).trim(), STORED.secret);
       assert.equal(await crm("file", "show", STORED.file), STORED.fileContent);
       await eventually("the resources run", async () =>
-        /lb1/.test(await crm("resource", "locate", "web").catch(() => "")),
+        assert.match(await crm("resource", "locate", "web").catch(() => ""), /lb1/),
       );
       assert.match(await crm("history", "events", "--from", "2026-01-01T00:00"), /crm configure load/);
       await crm("--force", "configure", "property", "dc-deadtime=61s");

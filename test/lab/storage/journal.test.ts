@@ -37,20 +37,16 @@ await inLab(import.meta.url, () => {
     return [...new Set(content.trimEnd().split("\n"))].map((line) => line.slice(line.indexOf(" ") + 1)).sort();
   }
 
-  async function waitForIdenticalJournals(): Promise<readonly Entry[]> {
-    let entries: readonly Entry[] = [];
-    // One condition covers both, because a stall can add an entry at any time.
-    await eventually("all nodes have the same journal, also on disk", async () => {
-      const journals = await Promise.all(cluster.nodes.map(readOverSocket));
-      entries = journals[0] ?? [];
-      const [first = [], ...others] = cluster.nodes.map(readFromDisk);
-      return (
-        journals.every((journal) => JSON.stringify(journal) === JSON.stringify(entries)) &&
-        first.length === entries.length &&
-        others.every((other) => other.join("\n") === first.join("\n"))
-      );
+  function waitForIdenticalJournals(): Promise<readonly Entry[]> {
+    // One block covers both, because a stall can add an entry at any time.
+    return eventually("all nodes have the same journal, also on disk", async () => {
+      const [entries = [], ...otherJournals] = await Promise.all(cluster.nodes.map(readOverSocket));
+      for (const journal of otherJournals) assert.deepEqual(journal, entries);
+      const [lines = [], ...otherFiles] = cluster.nodes.map(readFromDisk);
+      assert.equal(lines.length, entries.length);
+      for (const file of otherFiles) assert.deepEqual(file, lines);
+      return entries;
     });
-    return entries;
   }
 
   test("a stall of 1.5 token timeouts is reported on all nodes, with its length and a suggested token", async () => {

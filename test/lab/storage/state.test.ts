@@ -22,7 +22,7 @@ await inLab(import.meta.url, () => {
     const waitForSameHistory = () =>
       eventually(
         "the same history on all nodes",
-        async () => new Set(await Promise.all(cluster.nodes.map(history))).size === 1,
+        async () => assert.equal(new Set(await Promise.all(cluster.nodes.map(history))).size, 1),
         TIMEOUT_MS,
       );
     const restartAfter = async (damage: (state: string) => void) => {

@@ -1,6 +1,7 @@
 /**
  * Records the gratuitous ARP and unsolicited neighbour advertisements that a machine receives, using nftables tracing.
  */
+import assert from "node:assert/strict";
 import { createInterface } from "node:readline";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
@@ -28,7 +29,7 @@ export class Announcements {
       if (address) announcements.received.push({ address, atMs: monotonicMs() });
     });
     await eventually("nft monitor is listening", async () =>
-      isTracing(await machine.runOrFail(["cat", "/proc/net/netlink"])),
+      assert.ok(isTracing(await machine.runOrFail(["cat", "/proc/net/netlink"]))),
     );
     return announcements;
   }

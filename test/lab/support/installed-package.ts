@@ -109,7 +109,7 @@ async function testWebServer(machine: Machine): Promise<void> {
     const script = `fetch("http://127.0.0.1:9700${path}").then((response) => response.text()).then(console.log)`;
     return (await machine.run(["/usr/lib/quorate/bin/node", "-e", script])).stdout;
   };
-  await eventually("the status is served", async () => (await get("/api/v1/status")).includes('"site"'));
+  await eventually("the status is served", async () => assert.match(await get("/api/v1/status"), /"site"/));
   assert.match(await get("/"), /<script/);
   await machine.runOrFail(["sh", "-ec", "kill $(cat /run/test-web.pid)"]);
 }

@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { signalProcess } from "../../../lab/namespaces/processes.js";
@@ -8,8 +9,8 @@ import { eventually } from "./eventually.js";
 export async function signalAndWait(pids: readonly number[], signal: NodeJS.Signals): Promise<void> {
   // A worker may already have exited with its main process.
   for (const pid of pids) signalProcess(pid, signal);
-  if (signal === "SIGKILL") await eventually("the processes have exited", () => !pids.some(alive));
-  if (signal === "SIGSTOP") await eventually("their threads are stopped", () => pids.every(isStopped));
+  if (signal === "SIGKILL") await eventually("the processes have exited", () => assert.ok(!pids.some(alive)));
+  if (signal === "SIGSTOP") await eventually("their threads are stopped", () => assert.ok(pids.every(isStopped)));
 }
 
 function isStopped(pid: number): boolean {

@@ -27,8 +27,8 @@ await inSystemdLab(import.meta.url, () => {
     const cluster = await SystemdCluster.boot(lab(), 2);
     const node = cluster.node("lb1");
     const expectStatus = (pattern: RegExp) =>
-      eventually(`the status has ${pattern}`, async () => pattern.test(await node.sh("crm status full || true"))).catch(
-        async (error: Error) => assert.fail(`${error.message}\n${await node.sh("crm status full || true")}`),
+      eventually(`the status has ${pattern}`, async () =>
+        assert.match(await node.sh("crm status full || true"), pattern),
       );
     await cluster.setUp();
     for (const each of cluster.nodes) {
@@ -42,7 +42,7 @@ await inSystemdLab(import.meta.url, () => {
     await cluster.configure(CONFIGURATION);
     const resultOf = async (id: string) => (await cluster.dcStatus())?.state.status.nodes.lb1?.conditions?.checks[id];
     const expectReason = (id: string, reason: string) =>
-      eventually(`${id}: ${reason}`, async () => (await resultOf(id))?.reason === reason);
+      eventually(`${id}: ${reason}`, async () => assert.equal((await resultOf(id))?.reason, reason));
 
     await expectReason("own-runs", "the unit is active");
     await node.sh("systemctl kill --signal=KILL own");
@@ -61,10 +61,12 @@ await inSystemdLab(import.meta.url, () => {
     await node.sh("systemctl kill --signal=STOP haproxy");
     await expectStatus(/the health check failed: timed out after 1 s/);
     await eventually("the proxy answers again", async () =>
-      (await node.sh("curl -sfm 1 localhost && echo yes || true")).includes("yes"),
+      assert.match(await node.sh("curl -sfm 1 localhost && echo yes || true"), /yes/),
     );
     await expectStatus(/lb2.*app.service is running outside the cluster's control/);
     await cluster.node("lb2").sh("systemctl stop app");
-    await eventually("the warning ends", async () => !(await node.sh("crm status full || true")).includes("outside"));
+    await eventually("the warning ends", async () =>
+      assert.doesNotMatch(await node.sh("crm status full || true"), /outside/),
+    );
   });
 });

@@ -24,11 +24,7 @@ await inSystemdLab(import.meta.url, () => {
   const onBoth = (script: string) => Promise.all([lb1.sh(script), lb2.sh(script)]);
 
   async function expectOutput(command: string, pattern: RegExp): Promise<void> {
-    let output = "";
-    await eventually(command, async () => {
-      output = await lb1.sh(`${command} 2>&1 || true`);
-      return pattern.test(output);
-    }).catch(() => assert.match(output, pattern));
+    await eventually(command, async () => assert.match(await lb1.sh(`${command} 2>&1 || true`), pattern));
   }
 
   describe("a packaged pair", () => {
@@ -54,7 +50,7 @@ await inSystemdLab(import.meta.url, () => {
 
     test("the unit behind a checked port is found after it has died", async () => {
       await eventually("the unit is recorded", async () =>
-        /listener-/.test(await lb2.sh("ls /var/lib/quorate/agents")),
+        assert.match(await lb2.sh("ls /var/lib/quorate/agents"), /listener-/),
       );
       await lb2.sh("echo misspelt >>/etc/app4000.cfg; systemctl restart app4000");
       await expectOutput("crm why own", /On lb2, the journal of app4000.*unknown keyword 'misspelt'/s);

@@ -93,7 +93,8 @@ await inSystemdLab(import.meta.url, () => {
     const oldPid = await daemonPid();
     await node.installPackage();
     await eventually("a new daemon has rejoined", async () => {
-      return (await daemonPid()) !== oldPid && (await node.state())?.quorate === true;
+      assert.notEqual(await daemonPid(), oldPid);
+      assert.equal((await node.state())?.quorate, true);
     });
     assert.equal((await findActiveNode()).name, node.name, "the address has not moved");
     assert.equal(node.boots, boots);
@@ -148,10 +149,10 @@ await inSystemdLab(import.meta.url, () => {
     const victim = cluster.nodes.find((node) => node !== dc)?.name ?? "";
     await dc.sh("journalctl --rotate --vacuum-time=1us");
     await lab().network.isolate(victim);
-    await eventually(`${victim} is fenced`, () => lab().powerSwitch.history.includes(`reboot ${victim}`));
+    await eventually(`${victim} is fenced`, () => assert.ok(lab().powerSwitch.history.includes(`reboot ${victim}`)));
     await eventually("the fencing is logged as a warning", async () => {
       const warnings = await dc.journalctl("--priority=warning", "--unit=quorated", "--output=cat");
-      return warnings.split("\n").some((line) => /fenc/i.test(line) && line.includes(victim));
+      assert.ok(warnings.split("\n").some((line) => /fenc/i.test(line) && line.includes(victim)));
     });
   });
 });

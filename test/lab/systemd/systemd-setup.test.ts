@@ -34,8 +34,8 @@ await inSystemdLab(import.meta.url, () => {
     assert.equal(await lb1.sh("crm configure show"), configuration);
   }
   const expectNoWarning = () =>
-    eventually("the status has no warning", async () => /OK/.test(await lb1.sh("crm_mon -s || true"))).catch(async () =>
-      assert.fail(await lb1.sh("crm status full || true")),
+    eventually("the status has no warning", async () => assert.match(await lb1.sh("crm_mon -s || true"), /OK/)).catch(
+      async () => assert.fail(await lb1.sh("crm status full || true")),
     );
 
   describe("a pair without a fence device", () => {
@@ -78,7 +78,7 @@ await inSystemdLab(import.meta.url, () => {
       await expectNoWarning();
       await lb2.powerOff();
       const request = "curl -sfm 1 http://198.18.0.103:3000 && curl -skfm 1 https://198.18.0.102:6443 && echo served";
-      await eventually("lb1 serves both", async () => (await lb1.sh(`${request} || true`)).includes("served"));
+      await eventually("lb1 serves both", async () => assert.match(await lb1.sh(`${request} || true`), /served/));
     });
   });
 });

@@ -27,9 +27,9 @@ await inSystemdLab(import.meta.url, () => {
   let cluster: SystemdCluster;
   let node: SystemdNode;
   const expectOutput = (script: string, pattern: RegExp) =>
-    eventually(`${script} prints ${pattern}`, async () => pattern.test(await node.sh(`${script} || true`))).catch(
-      async (error: Error) => assert.fail(`${error.message}\n${await node.journalctl("--unit=quorate-w*")}`),
-    );
+    eventually(`${script} prints ${pattern}`, async () =>
+      assert.match(await node.sh(`${script} || true`), pattern),
+    ).catch(async (error: Error) => assert.fail(`${error.message}\n${await node.journalctl("--unit=quorate-w*")}`));
   const mainPid = async (unit: string) => (await node.sh(`systemctl show --value --property MainPID ${unit}`)).trim();
 
   async function assertRunIsReadOnly(unit: string): Promise<void> {

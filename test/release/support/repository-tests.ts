@@ -72,7 +72,7 @@ function defineTests(component: keyof typeof MAX_FURTHER_PACKAGES): void {
     publish(first.repository);
     client.spawn([process.execPath, "-e", FILE_SERVER, join(lab().settings.directory, "published")], "ignore");
     const url = `http://${client.address}`;
-    await eventually("the repository is served", () => isServed(`${url}/quorate.gpg`));
+    await eventually("the repository is served", async () => assert.ok(await isServed(`${url}/quorate.gpg`)));
     await onAllNodes(`
       cp /usr/share/keyrings/debian-archive-keyring.gpg /etc/apt/keyrings/quorate.gpg
       echo "deb [signed-by=/etc/apt/keyrings/quorate.gpg] ${url} stable ${component}" >/etc/apt/sources.list.d/quorate.list`);
@@ -109,7 +109,7 @@ function defineTests(component: keyof typeof MAX_FURTHER_PACKAGES): void {
     const joinCommand = /crm cluster join .*/.exec(await node.sh("crm cluster init --yes --name web"))?.[0] ?? "false";
     for (const other of cluster.nodes.slice(1)) await other.sh(joinCommand);
     await node.sh(`crm setup load-balancer --yes --vip ${address} --proxy haproxy`);
-    await eventually("the site is served", () => isServed(`http://${address}/`));
+    await eventually("the site is served", async () => assert.ok(await isServed(`http://${address}/`)));
   });
 
   test("a rolling `apt upgrade` fails no request, and moves nothing", async (context) => {
@@ -122,7 +122,8 @@ function defineTests(component: keyof typeof MAX_FURTHER_PACKAGES): void {
       await node.sh(`${UPDATE}; ${APT} upgrade`);
       await eventually(`${node.name} is back with the new version`, async () => {
         const state = await node.state();
-        return state?.version === second.version && state.quorate;
+        assert.equal(state?.version, second.version);
+        assert.ok(state.quorate);
       });
       assert.equal(await holder(), before);
     }
@@ -134,7 +135,7 @@ function defineTests(component: keyof typeof MAX_FURTHER_PACKAGES): void {
   test("another node serves after a power cut", async () => {
     const lost = cluster.node((await holder()) ?? "");
     await lost.machine.cutPower();
-    await eventually("the site is served again", () => isServed(`http://${address}/`));
+    await eventually("the site is served again", async () => assert.ok(await isServed(`http://${address}/`)));
     await lost.powerOn();
     await cluster.waitFor(`${lost.name} has rejoined`, (model) => isMember(model, lost.name));
   });
@@ -151,8 +152,8 @@ function defineTests(component: keyof typeof MAX_FURTHER_PACKAGES): void {
       assert.notDeepEqual(await serviceProcesses(node), []);
       await node.sh(`${APT} purge quorate`);
       const isEmpty = async () => (await serviceProcesses(node)).length === 0;
-      await eventually(`nothing runs on ${node.name}`, isEmpty).catch(async (error: Error) =>
-        assert.fail(`${error.message}; found: ${(await serviceProcesses(node)).join("; ")}`),
+      await eventually(`nothing runs on ${node.name}`, async () => assert.ok(await isEmpty())).catch(
+        async (error: Error) => assert.fail(`${error.message}; found: ${(await serviceProcesses(node)).join("; ")}`),
       );
       assert.ok(!(await node.sh("ip address show")).includes(`${address}/`));
       assert.equal(await node.sh("nft list tables"), "");

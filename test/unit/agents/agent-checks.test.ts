@@ -99,7 +99,7 @@ describe("meta-data", () => {
     assert.ok(result.kind === "unreadable");
     assert.match(result.reason, /within 1500 ms/);
     const pids = readFileSync(join(directory, "pids"), "utf8").trim().split(" ");
-    for (const pid of pids) await eventually(`${pid} is gone`, () => !alive(Number(pid)));
+    for (const pid of pids) await eventually(`${pid} is gone`, () => assert.ok(!alive(Number(pid))));
   });
 
   it("is not requested from a missing agent", async () => {

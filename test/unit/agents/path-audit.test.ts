@@ -127,10 +127,10 @@ test("only a trusted pid file can replace a server that is still running", async
   };
   const server = await describeServer(NGINX, agentCall("stop", { binary: "sleep", pidfile }, { HA_RSCTMP: safe }));
   const first = start();
-  await eventually("the first process runs", () => findMain(server) !== undefined);
+  await eventually("the first process runs", () => assert.notEqual(findMain(server), undefined));
   saveMain(server, findMain(server) ?? assert.fail());
   const second = start();
-  await eventually("the second process counts", () => findMain(server)?.pid === second);
+  await eventually("the second process counts", () => assert.equal(findMain(server)?.pid, second));
   chmodSync(safe, 0o777);
   assert.equal(findMain(server)?.pid, first);
 });

@@ -87,7 +87,7 @@ test("the node installs a view only after its epoch is on disk, and exits on req
   await traces.until((text) => text.startsWith("proposing view 1@lb1"));
   assert.equal(loop.state().view, undefined);
   done();
-  await eventually("a view", () => loop.state().view !== undefined);
+  await eventually("a view", () => assert.notEqual(loop.state().view, undefined));
   assert.deepEqual(loop.state().view?.id, { epoch: 1, node: "lb1", incarnation: 1 });
   loop.input({ kind: "shutdown" });
   assert.equal(await exits.take(), "exit: shutdown requested");
@@ -99,7 +99,7 @@ test("a failed write is reported to the node, which retries", async () => {
   (await writes.take()).done("ENOSPC: no space left on device");
   const retry = await writes.take();
   retry.done();
-  await eventually("quorum", () => loop.state().quorate);
+  await eventually("quorum", () => assert.ok(loop.state().quorate));
   assert.equal(exits.size, 0);
   loop.stop();
 });

@@ -31,7 +31,7 @@ test("a hung worker that has dropped root dies with the daemon", NEEDS_ROOT, asy
   const pid = Number(await once(daemon.stdout, "data"));
   assert.ok(processStartTime(pid));
   daemon.kill("SIGKILL");
-  await eventually("the worker is gone", () => processStartTime(pid) === undefined);
+  await eventually("the worker is gone", () => assert.equal(processStartTime(pid), undefined));
 });
 
 test("a locked program can still grow and shrink its heap", () => {
@@ -50,7 +50,10 @@ test("a process that waits for a busy child does not count as asleep", async (co
     const { pid = assert.fail() } = shell;
     const stop = () => process.kill(-pid, "SIGKILL");
     const isAsleep = () => readFileSync(`/proc/${pid}/stat`, "latin1").includes(") S ");
-    await eventually(`it is reported as ${expected}`, () => isAsleep() && processState(pid) === expected).finally(stop);
+    await eventually(`it is reported as ${expected}`, () => {
+      assert.ok(isAsleep());
+      assert.equal(processState(pid), expected);
+    }).finally(stop);
   };
   await stateOf("sleep 60", "S");
   if (!existsSync(`/proc/self/task/${process.pid}/children`)) return context.skip("this kernel does not list children");

@@ -38,7 +38,9 @@ async function assertFails(client: EtcdClient, cause: string, reason: RegExp, re
 }
 
 function recovers(client: EtcdClient): Promise<void> {
-  return eventually("a write succeeds", async () => (await client.request(put("key"), TIMEOUT_MS)).kind === "ok");
+  return eventually("a write succeeds", async () =>
+    assert.equal((await client.request(put("key"), TIMEOUT_MS)).kind, "ok"),
+  );
 }
 
 describe("with a real etcd", { skip: whyEtcdUnavailable() }, () => {
@@ -121,7 +123,7 @@ describe("with a real etcd", { skip: whyEtcdUnavailable() }, () => {
     await issue(true);
     const client = connect({ endpoints: [member.clientUrl] });
     await eventually("the member listens", async () =>
-      /expired/.test(JSON.stringify(await client.request(READ, TIMEOUT_MS))),
+      assert.match(JSON.stringify(await client.request(READ, TIMEOUT_MS)), /expired/),
     );
     await assertFails(client, "certificate", /the certificate of etcd at https:.* expired on 2020-01-31/);
     await recovers(connect());
@@ -139,7 +141,9 @@ describe("with a real etcd", { skip: whyEtcdUnavailable() }, () => {
     try {
       // On a busy machine, the member's other threads keep answering until one of them has received the signal.
       const direct = connect({ endpoints: [silent.clientUrl] });
-      await eventually("the member is silent", async () => (await direct.request(READ, 1000)).kind === "failed");
+      await eventually("the member is silent", async () =>
+        assert.equal((await direct.request(READ, 1000)).kind, "failed"),
+      );
       await succeed(client, READ);
       await succeed(client, put("key"));
     } finally {
@@ -153,7 +157,9 @@ describe("with a real etcd", { skip: whyEtcdUnavailable() }, () => {
     await etcd.saveSnapshot(snapshot);
     const { header } = await succeed(client, put("lost"));
     await Promise.all(etcd.members.slice(1).map((member) => member.kill()));
-    await eventually("no leader", async () => /has no leader/.test(JSON.stringify(await client.request(READ, 1000))));
+    await eventually("no leader", async () =>
+      assert.match(JSON.stringify(await client.request(READ, 1000)), /has no leader/),
+    );
     await etcd.stop();
     await assertFails(client, "unreachable", /cannot reach etcd at https:.*ECONN/);
 
@@ -207,7 +213,7 @@ test("an overloaded etcd gets one login, however many requests time out", async 
   const client = new EtcdClient({ endpoints: [endpoint], prefix: "/", clusterId: "id", user: "u", passwordFile });
   await eventually("requests follow the login", async () => {
     await client.request(READ, 200);
-    return requests >= 3 || logins > 1;
+    assert.ok(requests >= 3 || logins > 1);
   });
   assert.equal(logins, 1);
 });

@@ -79,16 +79,15 @@ async function startReal(context: TestContext): Promise<Subject> {
       return async (keepsClusterId) => {
         await etcd.restoreSnapshot(file, keepsClusterId ? undefined : "another");
         // Requests with the old token hang.
-        await eventually(
-          "the client logs in again",
-          async () => outcome(await client.request(readRequest("key"), 1000)) === "ok",
+        await eventually("the client logs in again", async () =>
+          assert.equal(outcome(await client.request(readRequest("key"), 1000)), "ok"),
         );
       };
     },
     fill: () =>
       eventually("etcd is full", async () => {
         const result = await request(transaction({ kind: "put", key: "filler", value: "x".repeat(50_000) }));
-        return outcome(result) === "no-space";
+        assert.equal(outcome(result), "no-space");
       }),
   };
 }
@@ -107,7 +106,7 @@ function outcome(result: EtcdResult): string {
 
 async function succeed(etcd: Subject, request: EtcdRequest): Promise<EtcdSuccess> {
   const result = await etcd.request(request);
-  assert.ok(result.kind === "ok", JSON.stringify(result));
+  if (result.kind !== "ok") throw new Error(JSON.stringify(result));
   return result;
 }
 
@@ -132,9 +131,9 @@ for (const [name, start] of [
       let lease = "";
       await eventually("a key is attached to a short lease", async () => {
         lease = await grant(etcd, 2);
-        return outcome(await etcd.request(put("short", lease))) === "ok";
+        assert.equal(outcome(await etcd.request(put("short", lease))), "ok");
       });
-      await eventually("the key expires", async () => !(await keys(etcd)).includes("short"));
+      await eventually("the key expires", async () => assert.ok(!(await keys(etcd)).includes("short")));
       assert.deepEqual(await keys(etcd), ["long"]);
       assert.equal(outcome(await etcd.request({ kind: "lease-keepalive", lease })), "lease-not-found");
     });

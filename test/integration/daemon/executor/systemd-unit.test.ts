@@ -142,7 +142,7 @@ test("a hanging start times out, monitors wait for it, and a stop replaces it", 
   assert.equal(systemd.unit("web.service").ActiveState, "inactive");
 
   const started = run("start");
-  await eventually("the unit is activating", () => systemd.unit("web.service").ActiveState === "activating");
+  await eventually("the unit is activating", () => assert.equal(systemd.unit("web.service").ActiveState, "activating"));
   systemd.unit("web.service").finishStart();
   assert.equal(await started, "exited 0");
 });
@@ -163,7 +163,7 @@ test("a start and a stop outlast their timeout while systemd works on the unit",
   for (const [operation, finish] of Object.entries(endings)) {
     extensions.length = 0;
     const result = run(operation, "web", { timeoutMs: 900 });
-    await eventually("the second poll", () => extensions.length >= 2);
+    await eventually("the second poll", () => assert.ok(extensions.length >= 2));
     finish();
     assert.equal(await result, "exited 0");
   }
@@ -183,7 +183,7 @@ test("a monitor waits for a unit that is inactive halfway through a restart", { 
   unit.beginRestart(100);
   const reads = context.mock.getter(unit, "Job");
   const monitored = run("monitor");
-  await eventually("the monitor has seen the job", () => reads.mock.callCount() > 0);
+  await eventually("the monitor has seen the job", () => assert.ok(reads.mock.callCount() > 0));
   unit.finishStart();
   assert.equal(await monitored, "exited 0");
 });
@@ -194,7 +194,7 @@ test("a crashed unit is detected immediately, is not restarted by systemd, and c
   const { run, systemd, exitedResources } = await setUp(context, { "web.service": { restarts: true } });
   assert.equal(await run("start"), "exited 0");
   systemd.unit("web.service").kill("SIGKILL");
-  await eventually("the exit is reported", () => exitedResources.length === 1);
+  await eventually("the exit is reported", () => assert.equal(exitedResources.length, 1));
   assert.equal(await run("monitor"), "exited 7: web.service is failed (signal)");
   assert.equal(await run("start"), "exited 0");
 });
@@ -203,7 +203,7 @@ test("a monitor reports a crash that systemd has not noticed yet", { skip }, asy
   const { run, systemd, exitedResources } = await setUp(context, { "web.service": { exitNoticeDelayMs: 300 } });
   await run("start");
   systemd.unit("web.service").kill("SIGKILL");
-  await eventually("the exit is reported", () => exitedResources.length === 1);
+  await eventually("the exit is reported", () => assert.equal(exitedResources.length, 1));
   assert.equal(await run("monitor"), "exited 7: web.service is failed (signal)");
 });
 
@@ -238,7 +238,9 @@ test("losing the bus fails running operations, and later ones reconnect", {
   const fixture = await setUp(context, { "web.service": { start: "never-done" }, "db.service": {} });
   const { run, bus, openBus, openSystemd } = fixture;
   const started = run("start");
-  await eventually("the unit is activating", () => fixture.systemd.unit("web.service").ActiveState === "activating");
+  await eventually("the unit is activating", () =>
+    assert.equal(fixture.systemd.unit("web.service").ActiveState, "activating"),
+  );
   await bus.kill();
   for (const result of await Promise.all([started, run("monitor", "db")])) {
     assert.match(result, /^exited 1: (web|db)\.service: systemd cannot be reached over D-Bus: /);

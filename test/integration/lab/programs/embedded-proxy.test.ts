@@ -43,10 +43,12 @@ async function startProxy(...backends: number[]): Promise<string> {
   const endpoints = backends.map((each) => `127.0.0.1:${each}`);
   proxies.push(spawn(process.execPath, [PROGRAM, String(port), ...endpoints], { stdio: "inherit" }));
   const url = `http://127.0.0.1:${port}/`;
-  await eventually("the proxy answers", () =>
-    fetchPage(url).then(
-      () => true,
-      () => false,
+  await eventually("the proxy answers", async () =>
+    assert.ok(
+      await fetchPage(url).then(
+        () => true,
+        () => false,
+      ),
     ),
   );
   return url;

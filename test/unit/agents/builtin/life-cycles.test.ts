@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { type BuiltInAgent, failure, readIfPresent, waitUntil } from "../../../../src/agents/builtin/agent.js";
+import { type BuiltInAgent, failure, readIfPresent } from "../../../../src/agents/builtin/agent.js";
 import { PROCESS_AGENT } from "../../../../src/agents/builtin/process/process-agent.js";
 import { readProcess } from "../../../../src/agents/builtin/processes.js";
 import { startDaemon } from "../../../../src/agents/builtin/servers/control.js";
@@ -12,6 +12,7 @@ import { NGINX } from "../../../../src/agents/builtin/servers/nginx.js";
 import type { ServerKind } from "../../../../src/agents/builtin/servers/server.js";
 import { ServerAgent } from "../../../../src/agents/builtin/servers/server-agent.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
+import { eventually } from "../../../lab/support/eventually.js";
 import { temporaryDirectory } from "../../daemon/temporary-directory.js";
 import { agentCall, outcomeOf } from "./agent-call.js";
 
@@ -23,10 +24,6 @@ export -p >environment
 echo $! >child
 echo $$ >"$2"
 wait`;
-
-async function eventually(condition: () => boolean): Promise<void> {
-  assert.ok(await waitUntil(agentCall("monitor"), 60_000, condition));
-}
 
 function resourceOf(context: TestContext, agent: BuiltInAgent, paramsIn: (directory: string) => Values) {
   // Hooks run in order, and the stop needs the directory.
@@ -47,7 +44,7 @@ function resourceOf(context: TestContext, agent: BuiltInAgent, paramsIn: (direct
     const pid = Number(read("watch"));
     assert.ok(pid > 1);
     process.kill(pid, name);
-    await eventually(() => readProcess(pid)?.isSuspended !== false);
+    await eventually("the signal has taken effect", () => assert.notEqual(readProcess(pid)?.isSuspended, false));
   }
 
   return { path, read, expect, signal, isAlive: (pidFile: string) => readProcess(Number(read(pidFile))) !== undefined };
@@ -188,7 +185,7 @@ function processOf(context: TestContext) {
 test("a process starts once, is checked, and gets its stop signal even while it is suspended", async (context) => {
   const { expect, read, signal } = processOf(context);
   await expect("start", /^ok$/);
-  await eventually(() => read("pid") !== "");
+  await eventually("the program has written its pid", () => assert.notEqual(read("pid"), ""));
   const pid = read("pid");
   await expect("start", /^ok$/);
   assert.equal(read("watch"), pid);
@@ -204,7 +201,7 @@ test("a process starts once, is checked, and gets its stop signal even while it 
 test("a process is not stopped while a child survives, and SIGKILL follows an ignored signal", async (context) => {
   const { expect, read, signal, isAlive } = processOf(context);
   await expect("start", /^ok$/);
-  await eventually(() => read("pid") !== "");
+  await eventually("the program has written its pid", () => assert.notEqual(read("pid"), ""));
   await signal("SIGKILL");
   await expect("monitor", /^error: .*children are still running/);
   await expect("stop", /^ok$/, { stop_signal: "WINCH", stop_timeout: "0" });

@@ -18,7 +18,7 @@ async function startGroup(context: TestContext, body: string): Promise<number> {
     sendSignal(-leader, "SIGKILL");
     parent.kill();
   });
-  await eventually("the leader has exited", () => readProcess(leader) === undefined);
+  await eventually("the leader has exited", () => assert.equal(readProcess(leader), undefined));
   return leader;
 }
 

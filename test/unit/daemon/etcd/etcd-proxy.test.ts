@@ -18,11 +18,12 @@ test("an idle worker is stopped, and a later request starts another", async (con
   const waitForWorker = () =>
     eventually("the worker responds", async () => {
       const result = await proxy.request(options, readRequest("key"), 10_000);
-      return result.kind === "failed" && result.cause === "unreachable";
+      assert.equal(result.kind, "failed");
+      assert.equal(result.cause, "unreachable");
     });
   await waitForWorker();
   assert.ok(hasChild());
   await expire();
-  await eventually("the worker has exited", () => !hasChild());
+  await eventually("the worker has exited", () => assert.ok(!hasChild()));
   await waitForWorker();
 });

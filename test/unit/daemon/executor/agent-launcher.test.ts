@@ -21,12 +21,15 @@ test("agents are killed when the launcher dies, and the next agent gets a new la
   const hanging = runAgent({ path: "/bin/sh", args: ["-c", 'echo $$ >"$0"; exec sleep 20', file], ...defaults });
   const launcher = Number(parent);
   assert.match(readFileSync(`/proc/${launcher}/cmdline`, "latin1"), /agent-launcher/);
-  await eventually("the agent runs", () => existsSync(file) && readFileSync(file, "utf8").endsWith("\n"));
+  await eventually("the agent runs", () => {
+    assert.ok(existsSync(file));
+    assert.match(readFileSync(file, "utf8"), /\n$/);
+  });
   process.kill(launcher, "SIGKILL");
   const result = await hanging;
   assert.equal(result.kind === "signalled" && result.signal, "SIGKILL");
   const agent = Number(readFileSync(file, "utf8"));
-  await eventually("the agent is gone", () => processStartTime(agent) === undefined);
+  await eventually("the agent is gone", () => assert.equal(processStartTime(agent), undefined));
   const next = assertSucceeded(await runAgent({ path: "/bin/sh", args: ["-c", "echo $PPID"], ...defaults }));
   assert.notEqual(next.stdout, parent);
 });
@@ -41,12 +44,15 @@ test("killing the daemon kills running agents, but not the servers that agents s
     `${DAEMON}\nrun(...${JSON.stringify([agent, server])})`,
   ]);
   const pidIn = (file: string) => (existsSync(file) ? Number(readFileSync(file, "utf8")) : 0);
-  await eventually("both run", () => pidIn(agent) > 0 && pidIn(server) > 0);
+  await eventually("both run", () => {
+    assert.ok(pidIn(agent) > 0);
+    assert.ok(pidIn(server) > 0);
+  });
   const agentPid = pidIn(agent);
   const serverPid = pidIn(server);
   context.after(() => process.kill(serverPid, "SIGKILL"));
   daemon.kill("SIGKILL");
-  await eventually("the agent is gone", () => processStartTime(agentPid) === undefined);
+  await eventually("the agent is gone", () => assert.equal(processStartTime(agentPid), undefined));
   assert.ok(processStartTime(serverPid));
 });
 
@@ -65,7 +71,7 @@ test("a new daemon's agents wait until the killed daemon's agents have cleaned u
   // The launcher allows only a second for the cleanup, so the agent suspends it meanwhile.
   const cleanUp = `kill -STOP $PPID; sleep 0.7; echo cleaned-up >"${cleanedUp}"; kill -CONT $PPID; exit`;
   const first = spawnWithAgent(lock, `trap '${cleanUp}' TERM; : >"${ready}"; while :; do sleep 0.05; done`);
-  await eventually("the first agent runs", () => existsSync(ready ?? ""));
+  await eventually("the first agent runs", () => assert.ok(existsSync(ready ?? "")));
   first.kill("SIGKILL");
   const second = spawnWithAgent(lock, `cat "${cleanedUp}"`);
   assert.equal(await text(second.stdout), "cleaned-up\n");

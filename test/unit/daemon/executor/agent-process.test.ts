@@ -58,7 +58,7 @@ test("a hanging agent times out and is killed with its children", async (context
     assert.equal(summarize(await result), "timed-out 1: killed after 300 ms");
     const child = Number(readFileSync(pidFile, "utf8"));
     assert.ok(child > 1);
-    await eventually(`${name}: child ${child} is gone`, () => processStartTime(child) === undefined);
+    await eventually(`${name}: child ${child} is gone`, () => assert.equal(processStartTime(child), undefined));
   }
 });
 

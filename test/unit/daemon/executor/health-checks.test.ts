@@ -90,15 +90,15 @@ test("a paused check keeps its result and makes no attempt until it is resumed",
   });
   const run = (path: string) => checkRun({ target: `http://${address}/${path}`, interval: "100ms" });
   checks.set("app", run("running"), false);
-  await eventually("the check passes", () => reports.length > 0);
+  await eventually("the check passes", () => assert.ok(reports.length > 0));
   checks.set("app", { ...run("paused"), isPaused: true }, false);
   status = 503;
   checks.set("other", { ...run("other"), resource: "other" }, false);
-  await eventually("another check fails", () => reports.at(-1)?.state === "failing");
+  await eventually("another check fails", () => assert.equal(reports.at(-1)?.state, "failing"));
   checks.set("other", undefined, false);
   reports.length = 0;
   checks.set("app", run("running"), false);
-  await eventually("the resumed check fails", () => reports.at(-1)?.state === "failing");
+  await eventually("the resumed check fails", () => assert.equal(reports.at(-1)?.state, "failing"));
   assert.deepEqual([reports[0]?.state, pausedRequests], ["passing", 0]);
 });
 
@@ -121,7 +121,7 @@ test("HTTP: a reply that is endless, slow or cut off fails, and its connection i
     "failed: connection closed without a complete reply",
   );
   assert.equal(await attempt({ target: `http://${address}/slow`, timeout: "200ms" }), "failed: timed out after 0.2 s");
-  await eventually("the connections are closed", () => open === 0);
+  await eventually("the connections are closed", () => assert.equal(open, 0));
 });
 
 test("HTTP: every way to end a body, an interim reply, and a server of another protocol", async (context) => {
@@ -187,11 +187,11 @@ test("a refused connection is confirmed without waiting for the interval, unless
   const params = { target: `tcp://${await listen(context, server)}`, interval: "1h" };
   quick.checks.set("app", checkRun({ ...params, fall: "2" }), false);
   patient.checks.set("app", checkRun({ ...params, fall: "3" }), false);
-  await eventually("both pass", () => quick.reports.length + patient.reports.length === 2);
+  await eventually("both pass", () => assert.equal(quick.reports.length + patient.reports.length, 2));
   server.close();
   await patient.attempt(params);
   await quick.attempt(params);
-  await eventually("the check fails", () => quick.reports.at(-1)?.state === "failing");
+  await eventually("the check fails", () => assert.equal(quick.reports.at(-1)?.state, "failing"));
   assert.equal(patient.reports.at(-1)?.state, "passing");
 });
 
@@ -217,12 +217,15 @@ test("a recycled worker or a reload that passes the socket on fails nothing, and
   listener.close();
   await once(output.stdout, "data");
   checks.set("app", checkRun({ target, interval: "100ms", fall: "1" }), false);
-  await eventually("both are watched", () => isWatched(master.pid) && isWatched(worker.pid));
+  await eventually("both are watched", () => {
+    assert.ok(isWatched(master.pid));
+    assert.ok(isWatched(worker.pid));
+  });
   worker.kill();
   await once(worker, "exit");
   input.stdin.write("\n");
   const successor = Number(await once(output.stdout, "data"));
-  await eventually("the successor is watched", () => isWatched(successor));
+  await eventually("the successor is watched", () => assert.ok(isWatched(successor)));
   assert.deepEqual(
     reports.map(({ state }) => state),
     ["passing"],
@@ -236,9 +239,9 @@ test("the exit of the listening process fails a check without waiting for the in
   context.after(() => server.kill());
   const port = Number(await once(server.stdout, "data"));
   checks.set("app", checkRun({ target: `tcp://127.0.0.1:${port}`, interval: "1h", fall: "2" }), false);
-  await eventually("the process is watched", () => isWatched(server.pid));
+  await eventually("the process is watched", () => assert.ok(isWatched(server.pid)));
   server.kill("SIGKILL");
-  await eventually("the check fails", () => reports.at(-1)?.reason === "connection refused");
+  await eventually("the check fails", () => assert.equal(reports.at(-1)?.reason, "connection refused"));
 });
 
 test("the search for a listener's process ends after a number of steps", async (context) => {
@@ -298,7 +301,7 @@ test("a check that was replaced or removed makes no further attempt", async (con
   checks.set("app", run("/waiting"), false);
   while (reports.length === 0) await checks.awaitResult("app");
   checks.set("app", run("/replaced"), false);
-  await eventually("three intervals have passed", () => requests.length >= 7);
+  await eventually("three intervals have passed", () => assert.ok(requests.length >= 7));
   assert.deepEqual(
     requests.filter((path) => path !== "/clock"),
     ["/waiting", "/replaced", "/removed"],
@@ -350,18 +353,21 @@ test("a hung command delays no other check, and its whole process group is kille
   const expire = holdTimeout(context, 77_000);
   const file = join(stateDirectory, "pid");
   const hung = attempt({ command: `(trap '' TERM; exec sleep 600) & echo $! >${file}; wait`, timeout: "77s" });
-  await eventually("the command runs", () => existsSync(file) && readFileSync(file, "utf8").endsWith("\n"));
+  await eventually("the command runs", () => {
+    assert.ok(existsSync(file));
+    assert.match(readFileSync(file, "utf8"), /\n$/);
+  });
   assert.equal(await attempt({ command: "true" }), "passed: exit code 0");
   await expire();
   assert.equal(await hung, "failed: timed out after 77 s");
-  await eventually("the child is gone", () => !alive(Number(readFileSync(file, "utf8"))));
+  await eventually("the child is gone", () => assert.ok(!alive(Number(readFileSync(file, "utf8")))));
 });
 
 test("the processes that a command leaves behind lose their output if they flood it, or are too many", async (context) => {
   const { attempt, stateDirectory } = setUp(context);
   const flooder = join(stateDirectory, "flooder");
   await attempt({ command: `yes & echo $! >${flooder}` });
-  await eventually("the flood has ended", () => !alive(Number(readFileSync(flooder, "utf8"))));
+  await eventually("the flood has ended", () => assert.ok(!alive(Number(readFileSync(flooder, "utf8")))));
 
   const writer = join(stateDirectory, "writer");
   await attempt({ command: `while echo; do sleep 0.1; done & echo $! >${writer}` });
@@ -370,7 +376,7 @@ test("the processes that a command leaves behind lose their output if they flood
   await Promise.all(Array.from({ length: 15 }, leaveProcess));
   assert.ok(isWriting());
   await leaveProcess();
-  await eventually("the oldest has lost its output", () => !isWriting());
+  await eventually("the oldest has lost its output", () => assert.ok(!isWriting()));
 });
 
 async function startProgram(context: TestContext, uid?: number) {
@@ -388,9 +394,9 @@ test("the exit of a process is reported without waiting for the interval", async
   const { checks, reports } = setUp(context);
   const { child, target } = await startProgram(context);
   checks.set("app", checkRun({ target, interval: "1h" }), false);
-  await eventually("the check passes", () => reports.at(-1)?.state === "passing");
+  await eventually("the check passes", () => assert.equal(reports.at(-1)?.state, "passing"));
   child.kill("SIGKILL");
-  await eventually("the check fails", () => reports.at(-1)?.state === "failing");
+  await eventually("the check fails", () => assert.equal(reports.at(-1)?.state, "failing"));
 });
 
 test("another user's process counts only if that user is named", {
@@ -411,7 +417,7 @@ test("only changes are reported, a flapping target causes none, and a new execut
   );
   const run = checkRun({ target: `http://${address}/`, interval: "100ms", fall: "3" });
   first.checks.set("app", run, false);
-  await eventually("all replies have been sent", () => times.length > statuses.length + 2);
+  await eventually("all replies have been sent", () => assert.ok(times.length > statuses.length + 2));
   first.checks.close();
   const [passing, failing, ...others] = first.reports;
   assert.deepEqual([passing?.attribute?.value, failing?.attribute?.value, others], [1, 0, []]);
@@ -442,7 +448,7 @@ test("a check fails if the executor hung during its attempt, or died during two"
     return [next.checks.recover(run, hasHung), next.reports[0]?.state];
   };
   checks.set("app", run, false);
-  await eventually("the check passes", () => reports.length > 0);
+  await eventually("the check passes", () => assert.ok(reports.length > 0));
   assert.deepEqual(recover(true), [false, "passing"], "a hang between attempts");
   assert.deepEqual(recover(false), [false, "passing"], "the first crash");
   assert.deepEqual(recover(false), [true, "failing"], "the second crash");
@@ -457,7 +463,7 @@ test("the failure of another node causes an attempt at once, whose report names 
   checks.set("app", { ...run, peers: { passing: ["b 1"], failing: [] } }, false);
   // The first attempt has begun already, so it confirms nothing.
   checks.set("app", { ...run, peers: { passing: [], failing: ["b 2"] } }, false);
-  await eventually("the confirmation", () => reports.length === 2);
+  await eventually("the confirmation", () => assert.equal(reports.length, 2));
   assert.deepEqual(
     reports.map(({ evidence }) => evidence?.after),
     [[], ["b 2"]],

@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
@@ -27,7 +28,7 @@ export async function waitForTrace(directory: string, name: string): Promise<str
   const listTraces = () =>
     (existsSync(directory) ? readdirSync(directory) : []).filter((file) => file.startsWith(name)).sort();
   await eventually("a trace is written", () =>
-    listTraces().some((file) => readFileSync(join(directory, file), "utf8") !== ""),
+    assert.ok(listTraces().some((file) => readFileSync(join(directory, file), "utf8") !== "")),
   );
   return readFileSync(join(directory, listTraces().at(-1) ?? ""), "utf8");
 }

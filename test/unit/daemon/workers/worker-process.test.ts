@@ -31,7 +31,7 @@ async function freeze(program: string): Promise<void> {
   const pid = listChildProcesses(process.pid).find(({ commandLine }) => commandLine.includes(program))?.pid;
   assert.ok(pid);
   process.kill(pid, "SIGSTOP");
-  await eventually("it has stopped", () => readFileSync(`/proc/${pid}/stat`, "latin1").includes(") T "));
+  await eventually("it has stopped", () => assert.match(readFileSync(`/proc/${pid}/stat`, "latin1"), /\) T /));
 }
 
 for (const program of ["executor-worker", "store-worker", "ipc-worker", "etcd-worker"]) {
@@ -60,7 +60,7 @@ test("a call that finds the worker frozen goes to its replacement", async (t) =>
   const frozen = await worker.use((each) => each.ping().then(() => each));
   await freeze("ipc-worker");
   const answered = worker.use((each) => each.ping().then(() => each));
-  await eventually("the call waits", () => timer.delayMs === PING_INTERVAL_MS);
+  await eventually("the call waits", () => assert.equal(timer.delayMs, PING_INTERVAL_MS));
   for (let round = 0; round < 2; round++) timer.tick();
   assert.notEqual(await answered, frozen);
 });
@@ -100,5 +100,7 @@ test("a worker has a heap limit, its own OOM score, and no root if it needs none
   assert.equal(read("oom_score_adj"), "0\n");
   const account = process.getuid?.() === 0 && (await userIds(CLUSTER_USER));
   if (account)
-    await eventually("it has dropped root", () => read("status").includes(`Uid:${`\t${account.uid}`.repeat(4)}`));
+    await eventually("it has dropped root", () =>
+      assert.ok(read("status").includes(`Uid:${`\t${account.uid}`.repeat(4)}`)),
+    );
 });

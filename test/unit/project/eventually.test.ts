@@ -1,0 +1,36 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { assertSafety, stopRecordingViolations } from "../../../lab/common/safety.js";
+import { eventually } from "../../lab/support/eventually.js";
+
+test("a block is repeated until its assertions pass, and returns what it saw", async () => {
+  let attempts = 0;
+  const seen = await eventually("the third attempt", async () => {
+    assert.equal(++attempts, 3);
+    return attempts;
+  });
+  assert.equal(seen, 3);
+});
+
+test("a timeout shows the last failure", async () => {
+  let attempts = 0;
+  const waiting = eventually("a miracle", () => assert.fail(`attempt ${++attempts}.`), 30);
+  await assert.rejects(
+    waiting,
+    ({ message }: Error) => message.includes("a miracle") && message.includes(`attempt ${attempts}.`),
+  );
+});
+
+test("a violation of safety ends the wait", async () => {
+  stopRecordingViolations();
+  let holders = 2;
+  const waiting = eventually("a move", () => assertSafety("there is one holder", () => assert.equal(holders--, 1)));
+  await assert.rejects(waiting, /it is not true that there is one holder/);
+});
+
+test("a condition that is returned instead of asserted is refused", async () => {
+  await assert.rejects(
+    eventually("a move", () => false),
+    /assert the condition/,
+  );
+});
