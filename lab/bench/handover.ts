@@ -4,6 +4,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../src/core/model/duration.js";
+import { TIMING_PROFILES } from "../../src/core/model/timing.js";
 import { activeNode, Cluster } from "../cluster/cluster.js";
 import { monotonicMs } from "../common/monotonic.js";
 import { HeldConnections } from "../measure/held-connections.js";
@@ -24,7 +25,7 @@ export const handover = defineBench(
     held: { description: "number of long-lived connections", defaults: [100], min: 1, max: 10_000 },
   },
   async (lab, { moves: [moves = 0], rate: [rate = 0], held: [connectionCount = 0] }, log) => {
-    const cluster = await Cluster.start(lab, { size: 2, twoNode: true });
+    const cluster = await Cluster.start(lab, { size: 2, twoNode: true, tokenMs: TIMING_PROFILES.default });
     const machine = await lab.startClient("client");
     const names = cluster.nodes.map(({ name }) => name);
     await cluster.load(proxiedSite(lab, names, SITE_ADDRESS));

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { NotConnected } from "../../src/client/cluster-client.js";
 import type { Millis } from "../../src/core/model/duration.js";
+import { TIMING_PROFILES } from "../../src/core/model/timing.js";
 import { SCHEDULER_INPUT_DIRECTORY } from "../../src/wire/frames.js";
 import { activeNode, Cluster } from "../cluster/cluster.js";
 import type { LabNode } from "../cluster/node.js";
@@ -123,7 +124,7 @@ function formatQuarters({ nodes }: Cluster, series: readonly Series[]): string {
 
 async function startCluster(lab: Lab): Promise<Cluster> {
   await Promise.all(["web1", "web2"].map((name) => lab.startWebServer(name)));
-  const cluster = await Cluster.start(lab);
+  const cluster = await Cluster.start(lab, { tokenMs: TIMING_PROFILES.default });
   await cluster.waitUntilSettled();
   const proxy = ["--proxy", "haproxy", "--config", join(PROJECT, "examples/three-nodes/haproxy.cfg")];
   await cluster.crm("--yes", "setup", "load-balancer", "--vip", SITE_ADDRESS, ...proxy);

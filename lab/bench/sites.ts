@@ -1,4 +1,6 @@
 /** Measures the recovery of an automatic ticket in the example two-sites, and compares it with the documented bound. */
+
+import { TIMING_PROFILES } from "../../src/core/model/timing.js";
 import * as faults from "../sites/faults.js";
 import { TwoSites } from "../sites/two-sites.js";
 import { defineBench } from "./bench.js";
@@ -26,7 +28,7 @@ export const sites = defineBench(
     repetitions: { description: "runs per case", defaults: [3], min: 1, max: 100 },
   },
   async (lab, { cases, repetitions: [repetitions = 0] }, log) => {
-    const twoSites = await TwoSites.start(lab);
+    const twoSites = await TwoSites.start(lab, TIMING_PROFILES.default);
     const boundMs = await twoSites.recoveryBoundMs();
     const series: Series[] = [{ label: "recovery bound", unit: "ms", values: [boundMs] }];
     const late: string[] = [];

@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { Random } from "../../sim/random.js";
 import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
 import { formatVersion } from "../../src/core/cib/revision.js";
+import { TIMING_PROFILES } from "../../src/core/model/timing.js";
 import { activeNode, Cluster } from "../cluster/cluster.js";
 import type { LabNode } from "../cluster/node.js";
 import { LabError } from "../common/command.js";
@@ -21,7 +22,7 @@ const SETTLE_MS = 90_000;
 
 /** Returns the violations, and writes the history to `history.json` in the lab's directory. */
 export async function runChaos(lab: Lab, minutes: number, seed: number): Promise<readonly string[]> {
-  const cluster = await Cluster.start(lab);
+  const cluster = await Cluster.start(lab, { tokenMs: TIMING_PROFILES.default });
   const { nodes } = cluster;
   await cluster.load(configuration(lab, nodes), "chaos.crm");
   await settle(cluster);

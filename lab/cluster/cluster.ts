@@ -10,6 +10,7 @@ import type { LabWatchdog } from "../devices/watchdog.js";
 import type { Lab } from "../lab.js";
 import { type DaemonExit, LabNode } from "./node.js";
 import { RunningCluster } from "./running-cluster.js";
+import { LONG_TOKEN_MS, requireSuitableToken } from "./token.js";
 
 export { activeNode, isMember } from "./running-cluster.js";
 
@@ -20,7 +21,7 @@ export interface ClusterSettings {
   readonly size?: number;
   /** The prefix of the node names; default `lb`. Needed for a second cluster in the same lab. */
   readonly prefix?: string;
-  /** Default 1000. */
+  /** Default LONG_TOKEN_MS. Demos and benchmarks pass the product's default. */
   readonly tokenMs?: Millis;
   /** Links per node, 1 to 4; default 1. */
   readonly links?: number;
@@ -51,6 +52,7 @@ export class Cluster extends RunningCluster<LabNode> {
 
   /** Creates the nodes and powers them on. Does not wait for the cluster to form. */
   static async start(lab: Lab, settings: ClusterSettings = {}): Promise<Cluster> {
+    if (settings.tokenMs !== undefined) requireSuitableToken(settings.tokenMs);
     const names = Array.from({ length: settings.size ?? 3 }, (_, index) => `${settings.prefix ?? "lb"}${index + 1}`);
     const machines = names.map((name, index) => {
       const subnet = settings.subnets?.[index];
@@ -103,7 +105,7 @@ function commonYaml(settings: ClusterSettings, nodes: readonly object[]) {
   const { witness } = settings;
   return {
     cluster: settings.name ?? "lab",
-    token: formatDuration(settings.tokenMs ?? 1000),
+    token: formatDuration(settings.tokenMs ?? LONG_TOKEN_MS),
     port: 5405,
     link_mode: settings.linkMode ?? "passive",
     nodes,

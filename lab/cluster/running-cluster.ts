@@ -13,6 +13,7 @@ import { type CommandResult, LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
 import type { Program } from "../common/project.js";
 import type { ClusterNode } from "./cluster-node.js";
+import { LONG_TOKEN_MS } from "./token.js";
 
 const TIMEOUT_MS: Millis = 60_000;
 const POLL_MS: Millis = 20;
@@ -85,8 +86,11 @@ export class RunningCluster<Node extends ClusterNode> {
     program: Program,
     args: readonly string[],
   ): Promise<{ node: Node; result: CommandResult }> {
-    for (const node of this.nodes) {
-      if (await node.state()) return { node, result: await node.command(program, ...args) };
+    // A stall can silence all daemons at once.
+    for (const deadline = monotonicMs() + LONG_TOKEN_MS; monotonicMs() < deadline; await delay(POLL_MS)) {
+      for (const node of this.nodes) {
+        if (await node.state()) return { node, result: await node.command(program, ...args) };
+      }
     }
     throw new LabError(`${program} ${args.join(" ")}: no daemon is responding`);
   }

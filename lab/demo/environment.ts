@@ -5,6 +5,7 @@
 import { stringify } from "yaml";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
+import { TIMING_PROFILES } from "../../src/core/model/timing.js";
 import { activeNode, Cluster } from "../cluster/cluster.js";
 import { LabError } from "../common/command.js";
 import { Lab } from "../lab.js";
@@ -32,7 +33,7 @@ export class DemoEnvironment {
   static async build(directory: string, fenceDelayMs: Millis = 0): Promise<DemoEnvironment> {
     const lab = await Lab.open({ directory, fenceDelayMs });
     const [cluster, client, ...servers] = await Promise.all([
-      Cluster.start(lab, { size: CLUSTER_SIZE }),
+      Cluster.start(lab, { size: CLUSTER_SIZE, tokenMs: TIMING_PROFILES.default }),
       lab.startClient("client"),
       lab.startWebServer("web1"),
       lab.startWebServer("web2"),

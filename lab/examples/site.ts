@@ -7,6 +7,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type NodeName, sortedKeys } from "../../src/core/model/names.js";
+import { TIMING_PROFILES } from "../../src/core/model/timing.js";
 import type { StatusModel } from "../../src/status/model.js";
 import { activeNode, Cluster, isMember } from "../cluster/cluster.js";
 import { LabError } from "../common/command.js";
@@ -72,6 +73,7 @@ export class Site {
     const [cluster, client, ...servers] = await Promise.all([
       Cluster.start(lab, {
         size,
+        tokenMs: TIMING_PROFILES.default,
         twoNode: size === 2,
         links: setup.links ?? 1,
         ...(setup.routed && { subnets: NODE_SUBNETS }),

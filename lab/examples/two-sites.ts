@@ -1,5 +1,6 @@
 /** Two clusters share a ticket through etcd. The service moves between them, and is never active at both. */
 import type { Millis } from "../../src/core/model/duration.js";
+import { TIMING_PROFILES } from "../../src/core/model/timing.js";
 import { etcdLeaderLoss, partition, runFault, siteLoss, switchover } from "../sites/faults.js";
 import { TwoSites } from "../sites/two-sites.js";
 import type { Example } from "./example.js";
@@ -9,7 +10,7 @@ export const twoSites: Example = {
   title: "Two sites and etcd: a service survives the loss of a site, and never runs at both",
   async run(lab, log) {
     log("  starting two clusters and three etcd members; the first grant takes the full waiting time");
-    const sites = await TwoSites.start(lab);
+    const sites = await TwoSites.start(lab, TIMING_PROFILES.default);
     log(`  ${sites.active.name} serves; the recovery bound is ${seconds(await sites.recoveryBoundMs())}`);
     for (const fault of [switchover, etcdLeaderLoss, partition, siteLoss]) {
       const before = sites.active;

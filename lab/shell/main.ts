@@ -14,6 +14,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { TIMING_PROFILES } from "../../src/core/model/timing.js";
 import { PROGRAMS, PROJECT, programArgv } from "../common/project.js";
 import { labToolsMissing } from "../common/tools.js";
 import { Lab } from "../lab.js";
@@ -96,7 +97,7 @@ async function startIdleNodes(lab: Lab): Promise<Machine[]> {
 
 async function startSystemdNodes(lab: Lab): Promise<Machine[]> {
   const cluster = await SystemdCluster.boot(lab, NODES.length);
-  if (!bare) await cluster.setUp();
+  if (!bare) await cluster.setUp(TIMING_PROFILES.default);
   return cluster.nodes.map((node) => node.machine);
 }
 

@@ -13,6 +13,7 @@ import { formatDuration, type Millis } from "../../src/core/model/duration.js";
 import { recoveryBoundMs } from "../../src/core/tickets/timing.js";
 import type { StatusModel } from "../../src/status/model.js";
 import { Cluster } from "../cluster/cluster.js";
+import { LONG_TOKEN_MS } from "../cluster/token.js";
 import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
 import { exampleDirectory, installFiles } from "../examples/site.js";
@@ -62,7 +63,7 @@ export class TwoSites {
   }
 
   /** Resolves when east serves and west is on standby. */
-  static async start(lab: Lab): Promise<TwoSites> {
+  static async start(lab: Lab, tokenMs = LONG_TOKEN_MS): Promise<TwoSites> {
     const router = await lab.startRouter("router", Object.values(SUBNETS));
     const client = await lab.startClient("client", { subnet: SUBNETS.client });
     const addMember = (place: SiteName | "third") => lab.addMachine(`etcd-${place}`, "web", { subnet: SUBNETS[place] });
@@ -70,8 +71,8 @@ export class TwoSites {
     await Promise.all(members.map((machine) => machine.powerOn()));
     const [etcd, east, west] = await Promise.all([
       Etcd.start({ directory: join(lab.settings.directory, "etcd"), members }),
-      startSite(lab, "east", members[0], client),
-      startSite(lab, "west", members[1], client),
+      startSite(lab, "east", members[0], client, tokenMs),
+      startSite(lab, "west", members[1], client, tokenMs),
     ]);
     const sites = new TwoSites(lab, router, etcd, east, west);
     for (const site of [east, west]) await sites.configure(site);
@@ -171,9 +172,15 @@ export class TwoSites {
   }
 }
 
-async function startSite(lab: Lab, name: SiteName, etcdMachine: Machine, client: Machine): Promise<LabSite> {
+async function startSite(
+  lab: Lab,
+  name: SiteName,
+  etcdMachine: Machine,
+  client: Machine,
+  tokenMs: Millis,
+): Promise<LabSite> {
   const subnet = SUBNETS[name];
-  const cluster = await Cluster.start(lab, { name, prefix: name, subnets: [subnet, subnet, subnet] });
+  const cluster = await Cluster.start(lab, { name, prefix: name, tokenMs, subnets: [subnet, subnet, subnet] });
   const nodes = cluster.nodes.map(({ machine }) => machine);
   await Promise.all(nodes.map((machine) => installFiles(lab, machine, EXAMPLE)));
   await cluster.waitUntilSettled();

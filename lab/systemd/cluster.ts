@@ -4,7 +4,9 @@
  */
 import { copyFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { TIMING_PROFILES } from "../../src/core/model/timing.js";
 import { RunningCluster } from "../cluster/running-cluster.js";
+import { LONG_TOKEN_MS, requireSuitableToken } from "../cluster/token.js";
 import { LabError } from "../common/command.js";
 import type { Lab } from "../lab.js";
 import { systemdHost } from "./host.js";
@@ -33,11 +35,14 @@ export class SystemdCluster extends RunningCluster<SystemdNode> {
   }
 
   /** Installs the package and forms the cluster. */
-  async form(): Promise<void> {
+  async form(tokenMs = LONG_TOKEN_MS): Promise<void> {
+    requireSuitableToken(tokenMs);
     await Promise.all(this.nodes.map((node) => node.installPackage()));
     const [first, ...others] = this.nodes;
     if (!first) throw new LabError("a cluster needs at least one node");
-    await first.sh("crm cluster init --yes --name lab --interface eth0");
+    // A user who wants the default sets no property.
+    const timing = tokenMs === TIMING_PROFILES.default ? "" : `--timing ${tokenMs}ms`;
+    await first.sh(`crm cluster init --yes --name lab --interface eth0 ${timing}`);
     for (const node of others) {
       const output = await first.sh("crm cluster token");
       await node.sh(/crm cluster join .*/.exec(output)?.[0] ?? "false");
@@ -45,8 +50,8 @@ export class SystemdCluster extends RunningCluster<SystemdNode> {
   }
 
   /** Forms the cluster, and adds the fence device `power`. */
-  async setUp(): Promise<void> {
-    await this.form();
+  async setUp(tokenMs = LONG_TOKEN_MS): Promise<void> {
+    await this.form(tokenMs);
     const hosts = this.nodes.map((node) => node.name).join(" ");
     await this.configure(`
       primitive power stonith:fence_lab params switch=${POWER_DIRECTORY} pcmk_host_list="${hosts}"

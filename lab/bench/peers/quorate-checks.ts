@@ -1,4 +1,6 @@
 /** Quorate with `crm setup address`. As under keepalived, HAProxy runs outside the cluster. */
+
+import { TIMING_PROFILES } from "../../../src/core/model/timing.js";
 import { checkId } from "../../../src/formats/setups/objects.js";
 import { Cluster } from "../../cluster/cluster.js";
 import { LabError } from "../../common/command.js";
@@ -27,7 +29,7 @@ export class QuorateWithChecks implements Stack {
   }
 
   async start(): Promise<void> {
-    this.cluster = await Cluster.start(this.settings.lab);
+    this.cluster = await Cluster.start(this.settings.lab, { tokenMs: TIMING_PROFILES.default });
     await this.cluster.waitUntilSettled();
     await this.startProxies();
     const checks = this.checks.flatMap((kind, index) => ["--check", checkOption(kind, index)]);

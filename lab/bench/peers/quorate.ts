@@ -1,6 +1,7 @@
 /** The Quorate stack, set up with `crm setup load-balancer` and without a fence device. */
 import { readFileSync } from "node:fs";
 import { unlessThrown } from "../../../src/core/model/invariant.js";
+import { TIMING_PROFILES } from "../../../src/core/model/timing.js";
 import { Cluster } from "../../cluster/cluster.js";
 import { LabError } from "../../common/command.js";
 import type { Machine } from "../../namespaces/machine.js";
@@ -45,7 +46,7 @@ export class Quorate implements Stack {
     const { isPair, size = 3, logsPhases } = this.contender;
     const settings = { size, ...(isPair && PAIR), ...(logsPhases && ({ log: "debug" } as const)) };
     // Memory is compared only for three nodes, and each copy takes 100 MB of disk.
-    this.cluster = await Cluster.start(lab, { ...settings, ownNodejs: size === 3 });
+    this.cluster = await Cluster.start(lab, { ...settings, tokenMs: TIMING_PROFILES.default, ownNodejs: size === 3 });
     // A pair pings its gateway, and most networks have one.
     const route = ["ip", "route", "replace", "default", "via", client.address];
     if (this.contender.isPair) await Promise.all(this.machines.map((machine) => runAtEveryBoot(machine, route)));

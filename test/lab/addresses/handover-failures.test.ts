@@ -81,7 +81,7 @@ await inLab(import.meta.url, () => {
   }
 
   test("set-up: three nodes with a proxy each", { skip }, async () => {
-    cluster = await Cluster.start(lab(), { size: 3, tokenMs: 3000, restartMs: 200 });
+    cluster = await Cluster.start(lab(), { size: 3, restartMs: 200 });
     client = await lab().startClient("client");
     const machines = cluster.nodes.map((node) => node.machine);
     const names = machines.map((machine) => machine.name);

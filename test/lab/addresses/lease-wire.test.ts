@@ -1,4 +1,4 @@
-// Tags: nightly
+// Tags: nightly, timed
 /** Tests a cluster whose address is behind the lease gate. Conflicts are judged by who answers ARP on the wire. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
@@ -11,6 +11,7 @@ import { HeldConnections } from "../../../lab/measure/held-connections.js";
 import { WireWatch } from "../../../lab/measure/wire-watch.js";
 import { signalProcess } from "../../../lab/namespaces/processes.js";
 import { SITE_ADDRESS, SITE_PORT } from "../../../lab/services/site.js";
+import { TIMING_PROFILES } from "../../../src/core/model/timing.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
@@ -54,7 +55,7 @@ await inLab(import.meta.url, () => {
       cluster.waitFor("all are members", (model) => cluster.nodes.every(({ name }) => isMember(model, name)));
 
     before(async () => {
-      cluster = await Cluster.start(lab(), { size: 3 });
+      cluster = await Cluster.start(lab(), { size: 3, tokenMs: TIMING_PROFILES.default });
       const machines = cluster.nodes.map(({ machine }) => machine);
       for (const machine of machines)
         machine.spawn([process.execPath, WEB_SERVER, machine.name, `${SITE_PORT}`], "ignore");

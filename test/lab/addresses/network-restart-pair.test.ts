@@ -1,4 +1,4 @@
-// Tags: nightly
+// Tags: nightly, timed
 /** A pair in availability mode with an IPv4 and an IPv6 address, on hosts whose network ifupdown manages. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -7,6 +7,7 @@ import { activeNode } from "../../../lab/cluster/running-cluster.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { SITE_ADDRESS } from "../../../lab/services/site.js";
 import { SystemdCluster } from "../../../lab/systemd/cluster.js";
+import { TIMING_PROFILES } from "../../../src/core/model/timing.js";
 import { eventually } from "../support/eventually.js";
 import { openLabForFile } from "../support/in-lab.js";
 import { inSystemdLab } from "../support/in-systemd-lab.js";
@@ -43,7 +44,7 @@ await inSystemdLab(import.meta.url, () => {
       await node.sh(`
         printf 'iface eth0 inet6 static\\n  address 2001:2::1${index + 1}/64\\n' >>/etc/network/interfaces
         systemctl restart networking`);
-    await cluster.form();
+    await cluster.form(TIMING_PROFILES.default);
     await cluster.configure(`
       property two-node-mode=availability
       primitive vip4 ocf:quorate:vip params ip=${SITE_ADDRESS} meta requires=lease op monitor interval=10s

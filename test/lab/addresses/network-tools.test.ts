@@ -1,4 +1,4 @@
-// Tags: nightly
+// Tags: nightly, timed
 /** Reloads and restarts the host's network manager and firewall under a leased address. */
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
@@ -10,6 +10,7 @@ import type { Machine } from "../../../lab/namespaces/machine.js";
 import { SITE_ADDRESS } from "../../../lab/services/site.js";
 import { SystemdCluster } from "../../../lab/systemd/cluster.js";
 import type { SystemdNode } from "../../../lab/systemd/node.js";
+import { TIMING_PROFILES } from "../../../src/core/model/timing.js";
 import { eventually } from "../support/eventually.js";
 import { openLabForFile } from "../support/in-lab.js";
 import { inSystemdLab } from "../support/in-systemd-lab.js";
@@ -102,7 +103,7 @@ function defineTests(): void {
       cluster.nodes.map(({ machine }) => machine),
       ARP_PERIOD_MS,
     );
-    await cluster.form();
+    await cluster.form(TIMING_PROFILES.default);
     await cluster.configure(CONFIGURATION);
   });
   after(() => wire.stop());

@@ -1,3 +1,4 @@
+// Tags: timed
 /**
  * Tests routed addresses as a primitive and as a clone, with the cluster of examples/bgp-anycast and a real BIRD router.
  * The example itself covers a power cut.

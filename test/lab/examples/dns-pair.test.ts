@@ -1,3 +1,4 @@
+// Tags: timed
 import { testExamples } from "./test-examples.js";
 
 testExamples((name) => name === "dns-pair");

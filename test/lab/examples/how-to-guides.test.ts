@@ -1,4 +1,4 @@
-// Tags: nightly
+// Tags: nightly, timed
 /**
  * Runs the `sh` code blocks of the how-to guides on the README's cluster: three nodes, `crm setup load-balancer`, and no
  * fence device. After each section the service must answer, and no resource may be stopped or waiting for a device.

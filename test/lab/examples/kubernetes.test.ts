@@ -1,4 +1,4 @@
-// Tags: nightly
+// Tags: nightly, timed
 import { testExamples } from "./test-examples.js";
 
 testExamples((name) => name === "kubernetes");

@@ -1,4 +1,4 @@
-// Tags: nightly, long
+// Tags: nightly, timed
 import { testExamples } from "./test-examples.js";
 
 testExamples((name) => name !== "dns-pair" && name !== "kubernetes");

@@ -1,4 +1,4 @@
-// Tags: nightly, long
+// Tags: nightly, timed
 /**
  * Runs each tutorial in docs/tutorials as written, in the shell of `npm run lab`.
  *

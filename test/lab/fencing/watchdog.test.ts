@@ -1,9 +1,11 @@
+// Tags: timed
 /** Watchdog self-fencing with real daemons. The mock device (lab/devices/watchdog.ts) resets the whole machine. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster, isMember } from "../../../lab/cluster/cluster.js";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
+import { TIMING_PROFILES } from "../../../src/core/model/timing.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
@@ -34,7 +36,7 @@ await inLab(import.meta.url, () => {
   }
 
   test("every node arms its watchdog once stonith-watchdog-timeout is set", async () => {
-    cluster = await Cluster.start(lab(), { watchdogMs: DEVICE_TIMEOUT_MS });
+    cluster = await Cluster.start(lab(), { tokenMs: TIMING_PROFILES.default, watchdogMs: DEVICE_TIMEOUT_MS });
     await cluster.waitFor("a DC", (model) => NAMES.every((name) => isMember(model, name)));
     assert.ok(NAMES.every((name) => !cluster.watchdog(name).running));
     await cluster.load(

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { copyFileSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { LONG_TOKEN } from "../../../lab/cluster/token.js";
 import { PROJECT, programArgv } from "../../../lab/common/project.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { mountPrivateDirectories } from "../../../lab/namespaces/private-mounts.js";
@@ -48,7 +49,9 @@ await inLab(import.meta.url, () => {
       steps += 1;
       return crm(machine, ...args);
     };
-    const [, , , token = ""] = (await step(lb1, "cluster", "init", "-y", "-n", "web")).trim().split(" ");
+    const [, , , token = ""] = (await step(lb1, "cluster", "init", "-y", "-n", "web", "--timing", LONG_TOKEN))
+      .trim()
+      .split(" ");
     await step(lb2, "cluster", "join", token);
     await step(lb3, "cluster", "join", token);
     const formedMs = performance.now() - began;

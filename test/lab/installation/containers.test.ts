@@ -5,6 +5,7 @@ import { randomBytes } from "node:crypto";
 import { after, before, describe, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { stringify } from "yaml";
+import { LONG_TOKEN } from "../../../lab/cluster/token.js";
 import { documentedCommands } from "../../../lab/common/guides.js";
 import { HeldConnections } from "../../../lab/measure/held-connections.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
@@ -79,7 +80,7 @@ function defineTests(): void {
 
   async function writeNewCluster(vip: string, check: string): Promise<void> {
     const nodes = cluster.nodes.map(({ name, machine }, index) => ({ name, id: index + 1, address: machine.address }));
-    const config = { cluster: "lab", token: "3s", nodes, setup: [{ address: { vip, check, prefer: "lb1" } }] };
+    const config = { cluster: "lab", token: LONG_TOKEN, nodes, setup: [{ address: { vip, check, prefer: "lb1" } }] };
     await onBoth("rm -rf /etc/quorate /var/lib/quorate; mkdir /etc/quorate");
     await onBoth("cat >/etc/quorate/quorate.yaml", stringify(config));
     await onBoth("umask 077; cat >/etc/quorate/key", randomBytes(32).toString("hex"));

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { LONG_TOKEN } from "../../../lab/cluster/token.js";
 import { programArgv } from "../../../lab/common/project.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { mountPrivateDirectories } from "../../../lab/namespaces/private-mounts.js";
@@ -23,6 +24,7 @@ nodes:
   - { name: ns2, id: 2, address: ${ns2.address} }
 setup:
   - address: { vip: 198.18.0.100, check: "interface:eth0", prefer: ns1 }
+token: ${LONG_TOKEN}
 `;
     const write = (node: Machine, content: string) => writeFileSync(join(node.disk, FILE), content);
     const crm = (node: Machine, ...args: string[]) => node.runOrFail(programArgv("crm", ...args));

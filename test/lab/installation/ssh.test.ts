@@ -6,6 +6,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
+import { LONG_TOKEN } from "../../../lab/cluster/token.js";
 import { PROJECT } from "../../../lab/common/project.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { mountPrivateRoot } from "../../../lab/namespaces/root-overlay.js";
@@ -32,7 +33,11 @@ await inLab(import.meta.url, () => {
     for (const node of nodes) node.boot = () => mountPrivateRoot(node);
     await Promise.all(nodes.map((node) => node.powerOn()));
     await Promise.all(nodes.map((node) => node.runOrFail(["sh", "-ec", LINK_PROGRAMS, PROJECT])));
-    const [, , , token = ""] = (await getMachine("lb1").runOrFail(["crm", "cluster", "init", "-y"])).trim().split(" ");
+    const [, , , token = ""] = (
+      await getMachine("lb1").runOrFail(["crm", "cluster", "init", "-y", "--timing", LONG_TOKEN])
+    )
+      .trim()
+      .split(" ");
     for (const name of ["lb2", "lb3"]) await getMachine(name).runOrFail(["crm", "cluster", "join", token]);
     const key = await makeKey(getMachine("lb1"));
     for (const name of ["lb2", "lb3"]) await acceptKey(getMachine(name), key);

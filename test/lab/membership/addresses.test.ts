@@ -144,9 +144,9 @@ await inLab(import.meta.url, () => {
     assert.doesNotMatch(stdout, /crm cluster remove/);
     await lb3.stopDaemon();
     writeFileSync(keyFile, key);
-    editConfig(lb3, (yaml) => yaml.replace(/token: .*/, "token: 1200ms"));
+    editConfig(lb3, (yaml) => yaml.replace(/token: .*/, "token: 6s"));
     lb3.startDaemon();
-    await waitForMismatch(lb1, /lb3 has token timeout 1.* but lb1 has 1s/);
+    await waitForMismatch(lb1, /lb3 has token timeout 6s.* but lb1 has 5s/);
     await assertNobodyFenced();
   });
 });

@@ -4,14 +4,13 @@ import { type TestContext, test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster, isMember } from "../../../lab/cluster/cluster.js";
 import type { LabNode } from "../../../lab/cluster/node.js";
+import { LONG_TOKEN_MS } from "../../../lab/cluster/token.js";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
 import type { Lab } from "../../../lab/lab.js";
 import { fenceCount } from "../../../lab/services/site.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
-
-const TOKEN_MS = 1000;
 
 /** Uses no resource that depends on an interface, so that only the cluster links are tested. */
 function configuration(lab: Lab, names: readonly string[]): string {
@@ -73,7 +72,7 @@ await inLab(import.meta.url, () => {
     await injectFault();
     await waitForDetection();
     done = true;
-    context.diagnostic(`the longest write took ${Math.round(await writes)} ms (token ${TOKEN_MS} ms)`);
+    context.diagnostic(`the longest write took ${Math.round(await writes)} ms (token ${LONG_TOKEN_MS} ms)`);
     const after = await cluster.waitUntilSettled();
     assert.deepEqual(after.state.view, before.state.view);
     assert.equal(activeNode(after, "web"), activeNode(before, "web"));
@@ -82,7 +81,7 @@ await inLab(import.meta.url, () => {
   }
 
   test("set-up: a cluster with two links per node", async () => {
-    cluster = await Cluster.start(lab(), { links: 2, tokenMs: TOKEN_MS });
+    cluster = await Cluster.start(lab(), { links: 2 });
     const names = cluster.nodes.map((node) => node.name);
     await cluster.waitFor("all are members", (model) => names.every((name) => isMember(model, name)));
     await cluster.load(configuration(lab(), names));

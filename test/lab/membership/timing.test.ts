@@ -16,17 +16,17 @@ await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
 
   test("the token changes in both directions without a view change, and overrides quorate.yaml", async () => {
-    const cluster = await Cluster.start(lab(), { size: 3, tokenMs: 2000 });
+    const cluster = await Cluster.start(lab(), { size: 3, tokenMs: 7000 });
     await cluster.waitFor("all are members", (model) => cluster.nodes.every(({ name }) => isMember(model, name)));
     await cluster.load(stringify({ resources: { vip: VIP } }));
     const before = await cluster.waitUntilSettled();
     const holder = cluster.node(activeNode(before, "vip") ?? "");
     const crm = (...args: string[]) => cluster.crm(...args);
 
-    assert.match(await crm("cluster", "timing"), /Timing: +2s \(from quorate.yaml\)/);
-    assert.match(await crm("cluster", "timing", "default"), /lost after 1s /);
-    await crm("corosync", "set", "totem.token", "1500");
-    assert.equal((await crm("corosync", "get", "totem.token")).trim(), "1500");
+    assert.match(await crm("cluster", "timing"), /Timing: +7s \(from quorate.yaml\)/);
+    assert.match(await crm("cluster", "timing", "5s"), /lost after 5s /);
+    await crm("corosync", "set", "totem.token", "6000");
+    assert.equal((await crm("corosync", "get", "totem.token")).trim(), "6000");
 
     const after = await cluster.waitUntilSettled();
     assert.deepEqual(after.state.view, before.state.view);

@@ -1,3 +1,4 @@
+// Tags: timed
 /** Tests a two-node cluster with a real quorate-witness under partitions and power cuts. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -8,6 +9,7 @@ import { LabWitness } from "../../../lab/cluster/witness.js";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
 import { assertSafety } from "../../../lab/common/safety.js";
 import { fenceCount, siteConfiguration } from "../../../lab/services/site.js";
+import { TIMING_PROFILES } from "../../../src/core/model/timing.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
@@ -39,6 +41,7 @@ await inLab(import.meta.url, () => {
     witness = new LabWitness(lab().addMachine("witness", "web"));
     cluster = await Cluster.start(lab(), {
       size: 2,
+      tokenMs: TIMING_PROFILES.default,
       witness: { address: witness.machine.address, algorithm: "ffsplit" },
     });
     await witness.start(cluster.node("lb1"));

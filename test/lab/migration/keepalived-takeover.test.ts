@@ -8,6 +8,7 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { before, describe, type TestContext, test } from "node:test";
+import { LONG_TOKEN } from "../../../lab/cluster/token.js";
 import { startLoad } from "../../../lab/measure/load.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { SystemdCluster } from "../../../lab/systemd/cluster.js";
@@ -130,7 +131,7 @@ await inSystemdLab(import.meta.url, () => {
       const refused = await first.command("crm", "cluster", "init", "--yes", "--interface", ADDRESS);
       assert.match(refused.stderr, /is a virtual address of keepalived/);
       await first.sh("ip address add 198.18.0.77/32 dev eth0");
-      const output = await first.sh("crm cluster init --yes --timing relaxed");
+      const output = await first.sh(`crm cluster init --yes --timing ${LONG_TOKEN}`);
       await second.sh(/^crm cluster join .*/m.exec(output)?.[0] ?? "false");
       const { state } = await cluster.waitUntilSettled();
       assert.deepEqual(state.membership.nodes.lb1?.addresses, first.machine.addresses);

@@ -155,7 +155,7 @@ await inLab(import.meta.url, () => {
       writeScript("slow.sh", "[ ! -e /run/failed ] || exec sleep 5");
       writeScript("notify.sh", 'echo "$(id -u) <$1> $2 $3 $4 $5" >>/run/notified');
       writeFileSync(file("keepalived.conf"), keepalivedConf(lab().settings.directory));
-      cluster = await Cluster.start(lab(), { size: 2, twoNode: true, tokenMs: 3000 });
+      cluster = await Cluster.start(lab(), { size: 2, twoNode: true });
       await cluster.waitFor("both are members", (model) => NODES.every((node) => isMember(model, node)));
       for (const [node, nic] of Object.entries({ lb1: "left0", lb2: "right0" }))
         await machine(node).runOrFail(["ip", "link", "add", nic, "up", "link", "eth0", "type", "macvlan"]);

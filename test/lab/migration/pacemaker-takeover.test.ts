@@ -4,6 +4,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { corosyncConf, MOUNT_SCRIPT, START_DAEMONS } from "../../../lab/bench/peers/pacemaker.js";
+import { LONG_TOKEN } from "../../../lab/cluster/token.js";
 import { programArgv } from "../../../lab/common/project.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { overlaySystemDirectories } from "../../../lab/namespaces/system-overlay.js";
@@ -93,7 +94,7 @@ await inLab(import.meta.url, () => {
     const before = await fingerprint(machines);
     assert.match(before, /--\n\d+\n198.18.0.100\nStateful/);
 
-    const joinCommand = await crm(pm1, ..."cluster init --yes --quiet --name new --timing relaxed".split(" "));
+    const joinCommand = await crm(pm1, ..."cluster init --yes --quiet --name new --timing".split(" "), LONG_TOKEN);
     await crm(pm2, ...joinCommand.trim().split(" ").slice(1));
     assert.match(await crm(pm1, "setup", "from-pacemaker", "--dry-run"), /Stop and disable Pacemaker/);
     assert.doesNotMatch(await crm(pm1, "configure", "show"), /vip/);

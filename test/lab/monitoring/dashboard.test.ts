@@ -1,4 +1,4 @@
-// Tags: nightly
+// Tags: nightly, timed
 /** The dashboard in Chromium, through a real failover and the loss of its server and its daemon. */
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// Tags: nightly
+// Tags: nightly, timed
 /** The live screen in an 80x24 terminal, through real power cuts: first with a lease, then with a fence device. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";

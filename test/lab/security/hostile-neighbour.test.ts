@@ -60,7 +60,7 @@ await inLab(import.meta.url, () => {
   const skip = missing("haproxy", "nginx") || (!hasOtherUsers && "needs root");
 
   test("another user's processes and sockets make no operation fail", { skip }, async (context) => {
-    const cluster = await Cluster.start(lab(), { tokenMs: 3000 });
+    const cluster = await Cluster.start(lab());
     await cluster.load(configuration(lab()));
     await cluster.waitFor("everything runs", (model) => ["vip", "app", "web"].every((id) => activeNode(model, id)));
     await cluster.waitUntilSettled();

@@ -33,7 +33,7 @@ await inLab(import.meta.url, () => {
   }
 
   test("set-up: an address follows a check", { skip }, async () => {
-    cluster = await Cluster.start(lab(), { size: 3, tokenMs: 3000 });
+    cluster = await Cluster.start(lab(), { size: 3 });
     client = await lab().startClient("client");
     const names = cluster.nodes.map(({ name }) => name);
     await cluster.load(proxiedSite(lab(), names, SITE_ADDRESS));

@@ -34,7 +34,7 @@ await inLab(import.meta.url, () => {
   test("certificates and configurations are rolled out without failing a request", {
     skip: missing("haproxy"),
   }, async (context) => {
-    const cluster = await Cluster.start(lab(), { size: 3, tokenMs: 5000 });
+    const cluster = await Cluster.start(lab(), { size: 3 });
     const [active, standby, absent] = cluster.nodes;
     assert.ok(active && standby && absent);
     const client = await lab().startClient("client");

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { LONG_TOKEN } from "../../../lab/cluster/token.js";
 import { PROJECT, programArgv } from "../../../lab/common/project.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { mountPrivateDirectories } from "../../../lab/namespaces/private-mounts.js";
@@ -36,7 +37,7 @@ await inLab(import.meta.url, () => {
     const fetchPage = async (limitSeconds: number) =>
       (await client.run(["curl", `-sfm${limitSeconds}`, "http://198.18.0.100/"])).stdout;
 
-    await runJoin(lb2, await crm(lb1, "cluster init -y -n web"));
+    await runJoin(lb2, await crm(lb1, `cluster init -y -n web --timing ${LONG_TOKEN}`));
     for (const node of [lb1, lb2]) await node.runOrFail(["cp", join(EXAMPLE, "haproxy.cfg"), PROXY_CONFIG]);
     await crm(lb1, `--wait configure load update ${join(EXAMPLE, "web.yaml")}`);
     await crm(lb1, `file add ${PROXY_CONFIG} --resource haproxy`);

@@ -7,11 +7,10 @@ import { setTimeout as delay } from "node:timers/promises";
 import { stringify } from "yaml";
 import { activeNode, Cluster } from "../../../lab/cluster/cluster.js";
 import type { LabNode } from "../../../lab/cluster/node.js";
+import { LONG_TOKEN_MS } from "../../../lab/cluster/token.js";
 import { fenceCount, siteConfiguration } from "../../../lab/services/site.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
-
-const TOKEN_MS = 1000;
 
 interface Entry {
   readonly id: string;
@@ -50,13 +49,13 @@ await inLab(import.meta.url, () => {
   }
 
   test("a stall of 1.5 token timeouts is reported on all nodes, with its length and a suggested token", async () => {
-    cluster = await Cluster.start(lab(), { tokenMs: TOKEN_MS });
+    cluster = await Cluster.start(lab());
     await cluster.load(stringify({ properties: { "stonith-enabled": false } }));
     const { state } = await cluster.waitUntilSettled();
     const victim = cluster.nodes.find((node) => node.name !== state.dc);
     assert.ok(victim);
     victim.signalDaemon("SIGSTOP");
-    await delay(1.5 * TOKEN_MS);
+    await delay(1.5 * LONG_TOKEN_MS);
     victim.signalDaemon("SIGCONT");
     await cluster.waitUntilSettled();
 
@@ -67,10 +66,10 @@ await inLab(import.meta.url, () => {
       .sort((a, b) => Number(b.lateMs) - Number(a.lateMs));
     assert.ok(stall);
     const { lateMs, suggestedTokenMs } = stall;
-    assert.ok(typeof lateMs === "number" && lateMs >= TOKEN_MS, JSON.stringify(stall));
+    assert.ok(typeof lateMs === "number" && lateMs >= LONG_TOKEN_MS, JSON.stringify(stall));
     assert.ok(typeof suggestedTokenMs === "number" && suggestedTokenMs >= 5 * lateMs);
     const warning = new RegExp(
-      `${victim.name} stalled for \\d+ ms .*: consider raising the token timeout from ${TOKEN_MS} ms`,
+      `${victim.name} stalled for \\d+ ms .*: consider raising the token timeout from ${LONG_TOKEN_MS} ms`,
     );
     for (const node of cluster.nodes) {
       const { stdout } = await node.command("crm_mon", "-1");

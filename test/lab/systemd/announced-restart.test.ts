@@ -1,8 +1,9 @@
-// Tags: nightly
+// Tags: nightly, timed
 /** Upgrades under real systemd, with daemons that start more slowly than the grace period after a crash allows. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SystemdCluster } from "../../../lab/systemd/cluster.js";
+import { TIMING_PROFILES } from "../../../src/core/model/timing.js";
 import { openLabForFile } from "../support/in-lab.js";
 import { inSystemdLab } from "../support/in-systemd-lab.js";
 
@@ -13,7 +14,7 @@ await inSystemdLab(import.meta.url, () => {
 
   test("upgrades disturb nothing, and a power failure during a restart is fenced", async () => {
     const cluster = await SystemdCluster.boot(lab(), 3);
-    await cluster.setUp();
+    await cluster.setUp(TIMING_PROFILES.default);
     const holder = cluster.node("lb1");
     const address = holder.machine.address.replace(/\d+$/, "200");
     await cluster.configure(`

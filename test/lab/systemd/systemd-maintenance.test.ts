@@ -1,4 +1,4 @@
-// Tags: nightly, long
+// Tags: nightly, timed
 /**
  * Planned maintenance under real systemd: upgrades and reboots of the active node cause no fencing and no failed
  * request, while one core is busy. Run it with `npm test -- test/lab/systemd/systemd-maintenance.test.ts`, as root.
@@ -12,6 +12,7 @@ import { startLoad } from "../../../lab/measure/load.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { SystemdCluster } from "../../../lab/systemd/cluster.js";
 import type { SystemdNode } from "../../../lab/systemd/node.js";
+import { TIMING_PROFILES } from "../../../src/core/model/timing.js";
 import { eventually } from "../support/eventually.js";
 import { openLabForFile } from "../support/in-lab.js";
 import { inSystemdLab } from "../support/in-systemd-lab.js";
@@ -54,7 +55,7 @@ await inSystemdLab(import.meta.url, () => {
     client = await lab().startClient("client");
     cluster = await SystemdCluster.boot(lab());
     for (const node of cluster.nodes) await node.writeFile("/etc/haproxy/haproxy.cfg", HAPROXY_CONFIG);
-    await cluster.setUp();
+    await cluster.setUp(TIMING_PROFILES.default);
     await cluster.configure(clusterConfig(address));
     assert.match(await client.runOrFail(["curl", "--silent", "--fail", `http://${address}/`]), /here/);
     client.spawn([process.execPath, join(PROJECT, "dist/lab/programs/busy-loop.js"), String(BUSY_SECONDS)], "ignore");

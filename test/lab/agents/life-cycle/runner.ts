@@ -19,7 +19,6 @@ import type { AgentScenario, NodeObservation, ScenarioEnvironment } from "./scen
 const TIMEOUT_MS = 90_000;
 /** Long enough that polling does not dominate the load on a two-core machine. */
 const POLL_MS = 250;
-const TOKEN_MS = 3000;
 
 export class ScenarioRunner {
   /** The next status query, shared by all concurrent waiters. */
@@ -35,7 +34,7 @@ export class ScenarioRunner {
   /** Starts the cluster and loads the resources, without waiting for them to start. */
   static async start(lab: Lab, scenarios: readonly AgentScenario[]): Promise<ScenarioRunner> {
     const neighbour = await lab.startClient("neighbour");
-    const cluster = await Cluster.start(lab, { size: 2, twoNode: true, tokenMs: TOKEN_MS });
+    const cluster = await Cluster.start(lab, { size: 2, twoNode: true });
     const runner = new ScenarioRunner(lab, cluster, createEnvironment(lab, cluster, neighbour), scenarios);
     await runner.prepare();
     await cluster.waitFor("all are members", (status) => cluster.nodes.every(({ name }) => isMember(status, name)));
