@@ -12,11 +12,6 @@ export function recordViolation(description: string): void {
   if (log !== undefined) appendFileSync(log, `${description}\n`);
 }
 
-/** For the test of an observer, before it causes a violation on purpose. */
-export function stopRecordingViolations(): void {
-  delete process.env[VIOLATION_LOG];
-}
-
 /** Runs synchronous assertions that no stall can excuse. A failure is recorded, and also ends an `eventually`. */
 export function assertSafety(promise: string, assertions: () => void): void {
   try {

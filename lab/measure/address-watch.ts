@@ -10,6 +10,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import type { Millis } from "../../src/core/model/duration.js";
 import { monotonicMs } from "../common/monotonic.js";
+import { recordViolation } from "../common/safety.js";
 import type { Machine } from "../namespaces/machine.js";
 
 export interface AddressConflict {
@@ -52,7 +53,10 @@ export class AddressWatch {
     const holders =
       candidates.length < 2 ? candidates : candidates.filter((machine) => isReachable(machine, this.address));
     const names = holders.map((machine) => machine.name);
-    if (names.length >= 2) this.conflicts.push({ atMs: monotonicMs(), holders: names });
+    if (names.length >= 2) {
+      this.conflicts.push({ atMs: monotonicMs(), holders: names });
+      recordViolation(`${names.join(" and ")} held ${this.address} at once`);
+    }
     if (this.holderChanges.at(-1)?.holder !== names[0])
       this.holderChanges.push({ atMs: monotonicMs(), holder: names[0] });
   }

@@ -6,6 +6,7 @@
  */
 import type { Millis } from "../../src/core/model/duration.js";
 import { monotonicMs } from "../common/monotonic.js";
+import { recordViolation } from "../common/safety.js";
 import type { Machine } from "../namespaces/machine.js";
 import { holdsAddress } from "./address-watch.js";
 
@@ -50,6 +51,7 @@ export class SiteWatch {
     const candidates = this.sites.filter(isActive);
     const active = (candidates.length < 2 ? candidates : candidates.filter(isActive)).map(({ name }) => name);
     if (active.join() !== this.active.join()) this.changes.push({ atMs: monotonicMs(), active });
+    if (active.length > 1) recordViolation(`the sites ${active.join(" and ")} were active at once`);
   }
 }
 

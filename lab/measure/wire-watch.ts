@@ -9,6 +9,7 @@ import { createInterface } from "node:readline";
 import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
 import { PROJECT } from "../common/project.js";
+import { recordViolation } from "../common/safety.js";
 import { type Machine, macAddress } from "../namespaces/machine.js";
 import { switchName } from "../namespaces/network.js";
 import type { AnswerChange } from "./answer-history.js";
@@ -24,7 +25,9 @@ export class WireWatch {
     const child = spawn("perl", args, { stdio: ["ignore", "pipe", "inherit"] });
     createInterface({ input: child.stdout }).on("line", (line) => {
       const macs = line === "" ? [] : line.split(" ");
-      this.changes.push({ atMs: monotonicMs(), machines: macs.map((mac) => names.get(mac) ?? mac) });
+      const answering = macs.map((mac) => names.get(mac) ?? mac);
+      this.changes.push({ atMs: monotonicMs(), machines: answering });
+      if (answering.length > 1) recordViolation(`${answering.join(" and ")} answered for ${address} at once`);
     });
     this.child = child;
   }

@@ -1,3 +1,4 @@
+// Tags: safety
 /** A user without any rights leaves sudo blocked, which then has root's user ids, and a name and arguments of her choice. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";

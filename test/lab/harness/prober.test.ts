@@ -7,6 +7,7 @@ import type { Prober } from "../../../lab/measure/prober.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { WEB_SERVER_PORT, type WebServer } from "../../../lab/services/web-server.js";
 import { eventually } from "../support/eventually.js";
+import { expectViolations } from "../support/expected-violations.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
 const VIP = "198.18.0.100";
@@ -54,9 +55,11 @@ await inLab(import.meta.url, () => {
 
   test("the address watch reports simultaneous holders, but not consecutive ones", async () => {
     assert.equal(watch.conflicts.length, 0);
+    const readViolations = expectViolations();
     await changeAddress("add", web[1].machine);
     await eventually("two holders are reported", () => assert.ok(watch.conflicts.length > 0));
     assert.deepEqual(watch.conflicts[0]?.holders, ["web1", "web2"]);
+    assert.match(readViolations(), /web1 and web2 held/);
     await changeAddress("del", web[0].machine);
     assert.equal(watch.holder(), "web2");
     await web[1].machine.cutPower();

@@ -6,6 +6,7 @@ import { whyEtcdUnavailable } from "../../../lab/services/etcd.js";
 import { etcdLoss, frozenPartition, runFault } from "../../../lab/sites/faults.js";
 import { TwoSites } from "../../../lab/sites/two-sites.js";
 import { eventually } from "../support/eventually.js";
+import { expectViolations } from "../support/expected-violations.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
 await inLab(import.meta.url, () => {
@@ -28,10 +29,12 @@ await inLab(import.meta.url, () => {
 
     await context.test("the observer reports an address that is added at the standby site", async () => {
       const { address, machines } = sites.other(sites.active);
+      const readViolations = expectViolations();
       await machines[0]?.runOrFail(["ip", "address", "add", `${address}/24`, "dev", "eth0"]);
       await eventually("a conflict", () =>
         assert.ok(sites.problems().some((each) => each.startsWith("both sites were active"))),
       );
+      assert.match(readViolations(), /east and west were active/);
     });
   });
 });

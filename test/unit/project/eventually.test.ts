@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { assertSafety, stopRecordingViolations } from "../../../lab/common/safety.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import { eventually } from "../../lab/support/eventually.js";
+import { expectViolations } from "../../lab/support/expected-violations.js";
 
 test("a block is repeated until its assertions pass, and returns what it saw", async () => {
   let attempts = 0;
@@ -21,16 +22,17 @@ test("a timeout shows the last failure", async () => {
   );
 });
 
-test("a violation of safety ends the wait", async () => {
-  stopRecordingViolations();
-  let holders = 2;
-  const waiting = eventually("a move", () => assertSafety("there is one holder", () => assert.equal(holders--, 1)));
-  await assert.rejects(waiting, /it is not true that there is one holder/);
-});
-
 test("a condition that is returned instead of asserted is refused", async () => {
   await assert.rejects(
     eventually("a move", () => false),
     /assert the condition/,
   );
+});
+
+test("a violation of safety ends the wait", async () => {
+  const readViolations = expectViolations();
+  let holders = 2;
+  const waiting = eventually("a move", () => assertSafety("there is one holder", () => assert.equal(holders--, 1)));
+  await assert.rejects(waiting, /it is not true that there is one holder/);
+  assert.match(readViolations(), /there is one holder/);
 });

@@ -1,4 +1,4 @@
-// Tags: nightly
+// Tags: nightly, safety
 /** The short form of `npm run fuzz`. */
 import { test } from "node:test";
 import { fuzz } from "../../../fuzz/run.js";

@@ -1,3 +1,4 @@
+// Tags: safety
 /** Damages each file of the state directory in each way, and checks the loaded state and the reported damage. */
 
 import assert from "node:assert/strict";

@@ -1,3 +1,4 @@
+// Tags: safety
 /**
  * With any file content, the store either opens or fails clearly, and never returns a revision that was not written.
  */
