@@ -47,6 +47,7 @@ export interface LaunchEvents {
   /** The program could not be started; no other event follows. `code` is an errno name such as ENOENT. */
   readonly failed: (code: string) => void;
   readonly output: (descriptor: number, chunk: Buffer) => void;
+  /** Follows all output of the process itself, unless the launcher has died. */
   readonly exited: (status: ExitStatus) => void;
   /** All output of the process and its descendants has been delivered. */
   readonly closed: () => void;

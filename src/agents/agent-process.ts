@@ -13,7 +13,7 @@ import { BoundedOutput } from "./bounded-output.js";
 import { sendSignal } from "./builtin/processes.js";
 
 const KILL_GRACE_MS = 1000;
-/** How long to wait for remaining output after the program exits. */
+/** How long to wait for the output of descendants after the program exits. Its own output precedes its exit. */
 const DRAIN_MS = 50;
 /** Bytes kept from each end of a shell trace. */
 const TRACE_BYTES = 128 * 1024;

@@ -16,8 +16,7 @@ test("tracing a Debian agent records its shell commands and preserves its exit r
   const plain = await run(IPADDR2, { params, trace: undefined as never });
   const traced = await run(IPADDR2, { params });
   assert.deepEqual([traced.rc, traced.exitReason], [plain.rc, plain.exitReason]);
-  const text = await waitForTrace(traces, "vip.start.");
-  assert.match(text, /^\+ exit \d+$/m);
+  const text = await waitForTrace(traces, "vip.start.", /^\+ exit \d+$/m);
   assert.doesNotMatch(text, /secret/);
 });
 

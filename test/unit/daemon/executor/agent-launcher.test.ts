@@ -5,6 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
+import { launch } from "../../../../src/agents/agent-launcher.js";
 import { runAgent } from "../../../../src/agents/agent-process.js";
 import { processStartTime } from "../../../../src/linux/process-start-time.js";
 import { eventually } from "../../../lab/support/eventually.js";
@@ -32,6 +33,28 @@ test("agents are killed when the launcher dies, and the next agent gets a new la
   await eventually("the agent is gone", () => assert.equal(processStartTime(agent), undefined));
   const next = assertSucceeded(await runAgent({ path: "/bin/sh", args: ["-c", "echo $PPID"], ...defaults }));
   assert.notEqual(next.stdout, parent);
+});
+
+test("a launcher that was delayed reports all output of an agent before its exit", async () => {
+  // The launcher resumes only when the agent has become a zombie.
+  const resume = 'until grep -q ") Z " /proc/$$/stat; do sleep 0.01; done; kill -CONT $PPID';
+  const script = `kill -STOP $PPID; echo output; echo reason >&2; echo trace >&3; (${resume}) &`;
+  const outputAtExit = await new Promise((resolve, reject) => {
+    const outputs: Record<number, string> = {};
+    launch(
+      { path: "/bin/sh", args: ["-c", script], descriptors: 3, ...defaults },
+      {
+        started: () => undefined,
+        failed: reject,
+        output: (descriptor, chunk) => {
+          outputs[descriptor] = chunk.toString();
+        },
+        exited: () => resolve({ ...outputs }),
+        closed: () => undefined,
+      },
+    );
+  });
+  assert.deepEqual(outputAtExit, { 1: "output\n", 2: "reason\n", 3: "trace\n" });
 });
 
 test("killing the daemon kills running agents, but not the servers that agents started", async (context) => {

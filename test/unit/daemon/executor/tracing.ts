@@ -23,12 +23,17 @@ export function setUpTracing(context: TestContext) {
   return { run, warnings, traces: join(directory, "state", "trace", "vip") };
 }
 
-/** Waits for a trace whose file name starts with `name`, and returns the newest one. */
-export async function waitForTrace(directory: string, name: string): Promise<string> {
-  const listTraces = () =>
-    (existsSync(directory) ? readdirSync(directory) : []).filter((file) => file.startsWith(name)).sort();
-  await eventually("a trace is written", () =>
-    assert.ok(listTraces().some((file) => readFileSync(join(directory, file), "utf8") !== "")),
-  );
-  return readFileSync(join(directory, listTraces().at(-1) ?? ""), "utf8");
+/**
+ * Returns the newest trace whose file name starts with `name`, once it matches `expected`. The file is written in the
+ * background, so a reader can see a part of it.
+ */
+export function waitForTrace(directory: string, name: string, expected = /\n$/): Promise<string> {
+  return eventually("a trace is written", () => {
+    const files = existsSync(directory) ? readdirSync(directory) : [];
+    const newest = files.sort().findLast((file) => file.startsWith(name));
+    assert.ok(newest, `${directory} has no trace of ${name}`);
+    const text = readFileSync(join(directory, newest), "utf8");
+    assert.match(text, expected);
+    return text;
+  });
 }
