@@ -4,6 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { NodeName } from "../../src/core/model/names.js";
 import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
+import { recordViolation } from "../common/safety.js";
 import { holdsAddress } from "../measure/address-watch.js";
 import type { Machine } from "../namespaces/machine.js";
 import { AS_POSTGRES, checkRows, createSchema, createSocketDirectory, VIP, Writer } from "./postgresql-client.js";
@@ -83,7 +84,9 @@ async function run(site: Site): Promise<void> {
     await expectPrimary(second.standby, `death of Patroni on ${orphan.name}`);
     const isStandby = await orphan.runOrFail([...AS_POSTGRES, "psql", "-Atc", "SELECT pg_is_in_recovery()"]);
     site.expect(`PostgreSQL on ${orphan.name} is still a primary`, isStandby.trim() === "f", true);
-    site.expect(`${orphan.name} has the address`, holdsAddress(orphan, VIP), false);
+    const hasAddress = holdsAddress(orphan, VIP);
+    if (hasAddress) recordViolation(`${orphan.name} and ${second.standby} held ${VIP} at once`);
+    site.expect(`${orphan.name} has the address`, hasAddress, false);
 
     const third = await waitForReplication(site, second.standby, 2);
     await site.machine(third.primary).cutPower();

@@ -2,6 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
+import { recordViolation } from "../common/safety.js";
 import type { Machine } from "../namespaces/machine.js";
 import type { Site } from "./site.js";
 
@@ -27,6 +28,7 @@ export async function checkRows(site: Site, writer: Writer, event: string): Prom
   const committed = [...writer.committed];
   const stored = new Set((await site.client.runOrFail(psql("SELECT id FROM orders"))).split("\n").map(Number));
   const lost = committed.filter((id) => !stored.has(id));
+  if (lost.length > 0) recordViolation(`${lost.length} committed rows were lost after the ${event}`);
   site.expect(`rows lost after the ${event}, of ${committed.length} committed`, lost.length, 0);
 }
 

@@ -9,6 +9,7 @@ import type { NodeFileReport } from "../../../src/core/protocol/host-io.js";
 import { NodeFile } from "../../../src/daemon/config/node-file.js";
 import { parseQuorateYaml } from "../../../src/formats/node-config/quorate-yaml.js";
 import { printQuorateYaml } from "../../../src/formats/node-config/quorate-yaml-printer.js";
+import { assertSecretHidden } from "../../lab/support/safety-assertions.js";
 import { membershipConfig } from "../../unit/core/quorum/membership-configs.js";
 import { logLines } from "../../unit/daemon/log-lines.js";
 import { temporaryDirectory } from "../../unit/daemon/temporary-directory.js";
@@ -73,7 +74,7 @@ test("an invalid file is reported by position, without its text", async (context
   writeFileSync(path, `token: hunter2\n${text}`);
   await commit();
   assert.match(problems().at(-1) ?? "", /invalid at \S+quorate.yaml:1:8/);
-  assert.doesNotMatch(problems().join(), /hunter2/);
+  assertSecretHidden("the report", problems().join(), "hunter2");
   assert.equal(readFileSync(`${path}.last-valid`, "utf8"), text);
 });
 

@@ -8,11 +8,13 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { assertSafety } from "../../../lab/common/safety.js";
 import { ClusterClient } from "../../../src/client/cluster-client.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import type { ClusterState, Request } from "../../../src/core/protocol/client-api.js";
 import { processStartTime } from "../../../src/linux/process-start-time.js";
+import { assertSecretHidden } from "../../lab/support/safety-assertions.js";
 import { listChildProcesses } from "../../unit/daemon/child-processes.js";
 import { freePort } from "../../unit/daemon/loopback.js";
 import { temporaryDirectory } from "../../unit/daemon/temporary-directory.js";
@@ -252,10 +254,12 @@ test("a resource receives its secret parameters, and is stopped before the daemo
     const start = startRecord(state);
     return start?.outcome === "complete" && start.callId !== before?.callId;
   });
-  assert.ok(!JSON.stringify(revision.configuration).includes("2000"));
+  assertSecretHidden("the configuration", JSON.stringify(revision.configuration), "2000");
   const pid = Number(readFileSync(watchFile, "utf8"));
   assert.match(readFileSync(`/proc/${pid}/cmdline`, "utf8"), /2000/);
-  assert.equal(statSync(join(setup.directory, "state", "history")).mode & 0o777, 0o600);
+  assertSafety("only its owner can read the history", () =>
+    assert.equal(statSync(join(setup.directory, "state", "history")).mode & 0o777, 0o600),
+  );
   daemon.child.kill("SIGTERM");
   assert.equal((await daemon.exited).code, 0);
   assert.equal(processStartTime(pid), undefined);

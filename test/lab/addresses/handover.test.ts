@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { activeNode, Cluster, isMember } from "../../../lab/cluster/cluster.js";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import { HeldConnections } from "../../../lab/measure/held-connections.js";
 import { startLoad } from "../../../lab/measure/load.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
@@ -14,6 +15,7 @@ import { awaitedDrains } from "../../../src/cli/operations/drain-progress.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
+import { assertNoFencing } from "../support/safety-assertions.js";
 
 const IPV6_ADDRESS = "fd00:18::100";
 const HOSTS = [SITE_ADDRESS, IPV6_ADDRESS];
@@ -64,7 +66,7 @@ await inLab(import.meta.url, () => {
     await eventually("the session is reset", () => assert.notEqual(session.exitCode, null));
     await cluster.crm("resource", "param", "vip", "delete", "drain_timeout");
     await cluster.crm("--wait", "node", "online", origin);
-    assert.deepEqual(lab().powerSwitch.history, []);
+    assertNoFencing(lab().powerSwitch.history);
   });
 
   test("a silent client on the new holder is reset, and so is its server", { skip }, async () => {
@@ -135,7 +137,9 @@ await inLab(import.meta.url, () => {
     const mac = (await machine.runOrFail(["ip", "-brief", "link", "show", "eth0"])).split(/\s+/)[2] ?? "";
     await machine.runOrFail(["nft", "flush ruleset"]);
     const answers = await client.runOrFail(["arping", "-b", "-c", "1", "-I", "eth0", SITE_ADDRESS]);
-    assert.ok(!answers.toLowerCase().includes(mac), answers);
+    assertSafety("only the new holder answers for the address", () =>
+      assert.ok(!answers.toLowerCase().includes(mac), answers),
+    );
     for (const host of HOSTS) {
       assert.match(await machine.runOrFail(["ip", "route", "get", host]), /dev eth0/);
       assert.equal(

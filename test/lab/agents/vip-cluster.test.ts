@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { stringify } from "yaml";
 import { activeNode, Cluster } from "../../../lab/cluster/cluster.js";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import { holdsAddress } from "../../../lab/measure/address-watch.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import type { StatusModel } from "../../../src/status/model.js";
@@ -184,7 +185,9 @@ await inLab(import.meta.url, () => {
       return failCounts(status).filter((name) => name.includes("double")).length === cluster.nodes.length;
     });
     await assertReported(/is in use by another host, 02:00:/);
-    assert.ok(!cluster.nodes.some(({ machine }) => holdsAddress(machine, clientAddress)));
+    assertSafety("no node takes the address of another host", () =>
+      assert.ok(!cluster.nodes.some(({ machine }) => holdsAddress(machine, clientAddress))),
+    );
   });
 
   test("an address fails over when its interface is deleted, and the status and history show why", async () => {

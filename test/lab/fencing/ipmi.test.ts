@@ -5,6 +5,7 @@ import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster, isMember } from "../../../lab/cluster/cluster.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import { BMC_PASSWORD, BMC_USER, Bmc } from "../../../lab/devices/bmc.js";
 import { fenceCount } from "../../../lab/services/site.js";
 import { eventually } from "../support/eventually.js";
@@ -62,7 +63,9 @@ else
       await cluster.waitFor(`${victim} is fenced`, (model) => fenceCount(model, victim) === 1);
       // The agent waits for power-on, so the node may rejoin before fencing is confirmed.
       assert.ok(activeNode(await cluster.waitUntilSettled(), "web"));
-      assert.notEqual(cluster.node(victim).machine.initPid, before, "the machine has rebooted");
+      assertSafety("a fenced node was reset", () =>
+        assert.notEqual(cluster.node(victim).machine.initPid, before, "the machine has rebooted"),
+      );
     });
 
     test("crm fence test verifies a device and records the result", async () => {
@@ -97,7 +100,7 @@ else
       );
       assert.match(await admin("-R", "x"), /^64: .*no agent given/);
       assert.match(await admin("-F", "lb2", "-t", "60"), /^0: /);
-      assert.equal(cluster.node("lb2").machine.powered, false);
+      assertSafety("a fenced node is down", () => assert.equal(cluster.node("lb2").machine.powered, false));
       assert.match(await admin("-U", "lb2", "-t", "60"), /^0: /);
       await cluster.waitFor("lb2 is back", (model) => isMember(model, "lb2"));
     });

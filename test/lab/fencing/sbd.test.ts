@@ -8,6 +8,7 @@ import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster, isMember } from "../../../lab/cluster/cluster.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import type { LabWatchdog } from "../../../lab/devices/watchdog.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { fenceCount } from "../../../lab/services/site.js";
@@ -91,7 +92,7 @@ else
       await cluster.waitFor(`${victim} is fenced`, (model) => fenceCount(model, victim) === previousFencings + 1);
       const status = await cluster.waitFor("web runs", (model) => activeNode(model, "web") !== undefined);
       assert.notEqual(activeNode(status, "web"), victim);
-      assert.equal(cluster.node(victim).machine.powered, false);
+      assertSafety("a fenced node is down", () => assert.equal(cluster.node(victim).machine.powered, false));
       await waitForActiveNode();
     });
 
@@ -101,7 +102,7 @@ else
       const previousFencings = fenceCount(await cluster.waitUntilSettled(), victim);
       await lab().network.unplug(machine.port(0));
       await cluster.waitFor(`${victim} is fenced`, (model) => fenceCount(model, victim) === previousFencings + 1);
-      assert.equal(machine.powered, false);
+      assertSafety("a fenced node is down", () => assert.equal(machine.powered, false));
       await lab().network.plug(machine.port(0));
       await waitForActiveNode();
     });

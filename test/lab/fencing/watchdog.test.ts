@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster, isMember } from "../../../lab/cluster/cluster.js";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import { TIMING_PROFILES } from "../../../src/core/model/timing.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
@@ -60,9 +61,12 @@ await inLab(import.meta.url, () => {
     await cluster.waitFor(`${victim} is lost`, (model) => !isMember(model, victim));
     assert.match(await cluster.status(), waitingMessage);
     await waitForRecovery(victim);
+    assertSafety("recovery follows the reset", () => assert.ok(cluster.watchdog(victim).resets.length > 0));
     assert.equal(cluster.watchdog(victim).resets.length, 1, "the node was reset before its resource was recovered");
     const elapsedMs = monotonicMs() - began;
-    assert.ok(elapsedMs > STONITH_WATCHDOG_TIMEOUT_MS, `recovered after ${elapsedMs} ms`);
+    assertSafety("recovery waits for the watchdog", () =>
+      assert.ok(elapsedMs > STONITH_WATCHDOG_TIMEOUT_MS, `recovered after ${elapsedMs} ms`),
+    );
   });
 
   test("an unplugged node restarts its daemon or is reset, and rejoins when reconnected", async () => {
@@ -72,9 +76,13 @@ await inLab(import.meta.url, () => {
     await lab().network.unplug(machine.port(0));
     await waitForRecovery(victim);
     const elapsedMs = monotonicMs() - began;
-    assert.ok(elapsedMs > STONITH_WATCHDOG_TIMEOUT_MS, `recovered after ${elapsedMs} ms`);
+    assertSafety("recovery waits for the watchdog", () =>
+      assert.ok(elapsedMs > STONITH_WATCHDOG_TIMEOUT_MS, `recovered after ${elapsedMs} ms`),
+    );
     const restartCount = cluster.node(victim).unexpectedExits.length + cluster.watchdog(victim).resets.length;
-    assert.ok(restartCount > 0, "the daemon was not restarted and the machine was not reset");
+    assertSafety("recovery follows the self-fencing", () =>
+      assert.ok(restartCount > 0, "the daemon was not restarted and the machine was not reset"),
+    );
     await lab().network.plug(machine.port(0));
     await waitUntilArmed();
   });
@@ -84,6 +92,6 @@ await inLab(import.meta.url, () => {
     const resets = cluster.watchdog("lb3").resets.length;
     await cluster.node("lb3").stopDaemon();
     assert.equal(cluster.watchdog("lb3").running, false);
-    assert.equal(cluster.watchdog("lb3").resets.length, resets);
+    assertSafety("a shutdown causes no reset", () => assert.equal(cluster.watchdog("lb3").resets.length, resets));
   });
 });

@@ -13,6 +13,7 @@ import { runPlaybook } from "../support/ansible.js";
 import { eventually } from "../support/eventually.js";
 import { openLabForFile } from "../support/in-lab.js";
 import { inSystemdLab } from "../support/in-systemd-lab.js";
+import { assertSecretHidden } from "../support/safety-assertions.js";
 import { makeKey } from "../support/ssh.js";
 
 const JOBS = [
@@ -145,7 +146,7 @@ function defineTests(): void {
     };
     const machines = cluster.nodes.map(({ machine }) => machine);
     const result = await runPlaybook(controller, machines, vars, ["--diff", ...flags]);
-    assert.ok(!result.output.includes(PASSWORD), result.output);
+    assertSecretHidden("the output of Ansible", result.output, PASSWORD);
     return result;
   }
 
@@ -230,7 +231,7 @@ function defineTests(): void {
 
     test("no daemon was restarted, and no log has the password", async () => {
       assert.deepEqual(await daemonPids(), initialPids);
-      for (const node of cluster.nodes) assert.ok(!(await node.journalctl()).includes(PASSWORD));
+      for (const node of cluster.nodes) assertSecretHidden("the system log", await node.journalctl(), PASSWORD);
     });
   });
 }

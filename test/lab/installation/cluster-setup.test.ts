@@ -5,10 +5,12 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { LONG_TOKEN } from "../../../lab/cluster/token.js";
 import { PROJECT, programArgv } from "../../../lab/common/project.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { mountPrivateDirectories } from "../../../lab/namespaces/private-mounts.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
+import { assertSecretHidden } from "../support/safety-assertions.js";
 
 /** A mock systemctl that logs its arguments and starts or stops the daemon. */
 const SYSTEMCTL = `#!/bin/sh
@@ -68,9 +70,11 @@ await inLab(import.meta.url, () => {
     assert.match(quorum, /3 of 3 votes, 2 needed/);
     assert.match(quorum, /two_node +false\n +wait_for_all +false/);
     assert.match(await crm(lb1, "configure", "show"), /migration-threshold=3/);
-    assert.ok(!(await crm(lb1, "configure", "history")).includes(token), "the token is a secret");
+    assertSecretHidden("the history", await crm(lb1, "configure", "history"), token);
     for (const { disk } of nodes) {
-      assert.equal(statSync(join(disk, "etc/quorate/key")).mode & 0o777, 0o600);
+      assertSafety("only root can read the cluster key", () =>
+        assert.equal(statSync(join(disk, "etc/quorate/key")).mode & 0o777, 0o600),
+      );
       assert.match(readFileSync(join(disk, "etc/quorate/quorate.yaml"), "utf8"), /lb1.*\n.*lb2.*\n.*lb3/);
     }
 

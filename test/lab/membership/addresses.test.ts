@@ -6,9 +6,11 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { Cluster } from "../../../lab/cluster/cluster.js";
 import type { LabNode } from "../../../lab/cluster/node.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import { effectiveValues } from "../../../src/core/cib/options/attribute-sets.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
+import { assertNoFencing } from "../support/safety-assertions.js";
 
 const FIREWALL = "table inet test { chain input { type filter hook input priority 0; RULE; }; }";
 
@@ -37,7 +39,7 @@ await inLab(import.meta.url, () => {
   let lb3: LabNode;
 
   async function assertNobodyFenced(): Promise<void> {
-    assert.deepEqual((await cluster.waitUntilSettled()).state.status.fencing, []);
+    assertNoFencing((await cluster.waitUntilSettled()).state.status.fencing);
     assert.deepEqual(cluster.unexpectedExits, []);
   }
 
@@ -127,7 +129,9 @@ await inLab(import.meta.url, () => {
     const { state } = await cluster.waitFor("the addresses are committed", ({ state: { revision } }) =>
       Object.values(revision.membership?.nodes ?? {}).every(({ addresses }) => addresses[0]?.startsWith("198.18.9.")),
     );
-    assert.equal(effectiveValues(state.revision.configuration.properties)["stonith-timeout"], "42s");
+    assertSafety("an acknowledged change survives", () =>
+      assert.equal(effectiveValues(state.revision.configuration.properties)["stonith-timeout"], "42s"),
+    );
     await assertNobodyFenced();
   });
 

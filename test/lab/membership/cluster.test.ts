@@ -5,6 +5,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { activeNode, Cluster, isMember } from "../../../lab/cluster/cluster.js";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import type { AddressWatch } from "../../../lab/measure/address-watch.js";
 import { startLoad } from "../../../lab/measure/load.js";
 import type { Outage } from "../../../lab/measure/outage.js";
@@ -110,7 +111,7 @@ await inLab(import.meta.url, () => {
     });
     await cluster.crm("node", "online", from);
     const model = await cluster.waitUntilSettled();
-    assert.equal(fenceCount(model, from), 0);
+    assertSafety("a standby causes no fencing", () => assert.equal(fenceCount(model, from), 0));
   });
 
   test("after a power cut the active node is fenced, its resources move, and it rejoins", async () => {
@@ -172,7 +173,7 @@ await inLab(import.meta.url, () => {
     await cluster.node(leaving).stopDaemon();
     assert.notEqual(watch.holder(), leaving);
     const model = await cluster.waitFor("the node has left", (current) => !isMember(current, leaving));
-    assert.equal(fenceCount(model, leaving), before);
+    assertSafety("a shutdown causes no fencing", () => assert.equal(fenceCount(model, leaving), before));
     cluster.node(leaving).startDaemon();
     await cluster.waitUntilSettled();
   });

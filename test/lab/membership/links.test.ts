@@ -11,6 +11,7 @@ import { fenceCount } from "../../../lab/services/site.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
+import { assertNoFencing } from "../support/safety-assertions.js";
 
 /** Uses no resource that depends on an interface, so that only the cluster links are tested. */
 function configuration(lab: Lab, names: readonly string[]): string {
@@ -76,7 +77,7 @@ await inLab(import.meta.url, () => {
     const after = await cluster.waitUntilSettled();
     assert.deepEqual(after.state.view, before.state.view);
     assert.equal(activeNode(after, "web"), activeNode(before, "web"));
-    assert.deepEqual(after.state.status.fencing, []);
+    assertNoFencing(after.state.status.fencing);
     assert.deepEqual(cluster.unexpectedExits, []);
   }
 
@@ -140,7 +141,7 @@ await inLab(import.meta.url, () => {
     await victim.machine.runOrFail(["ip", "address", "flush", "dev", "eth0"]);
     victim.startDaemon();
     const joined = await cluster.waitFor("the node has rejoined", (model) => isMember(model, victim.name));
-    assert.deepEqual(joined.state.status.fencing, []);
+    assertNoFencing(joined.state.status.fencing);
     await waitForFailedLinks(dc, [`0 to ${victim.name}`]);
     await victim.machine.runOrFail(["ip", "address", "add", `${victim.machine.address}/24`, "dev", "eth0"]);
     await waitForFailedLinks(dc, []);
@@ -171,7 +172,7 @@ await inLab(import.meta.url, () => {
     const { state } = await cluster.waitFor(`${readdressed.name} is back`, (model) =>
       isMember(model, readdressed.name),
     );
-    assert.deepEqual(state.status.fencing, []);
+    assertNoFencing(state.status.fencing);
     // With link 0 down, the node stays a member only if the new address on link 1 works.
     const cutLink = () => lab().network.unplug(readdressed.machine.port(0));
     await assertUnaffected(context, cutLink, () => waitForFailedLinks(dc, [`0 to ${readdressed.name}`]));
@@ -183,7 +184,7 @@ await inLab(import.meta.url, () => {
 
   test("a node that loses both links is fenced", async () => {
     const victim = others[1];
-    assert.deepEqual((await settledState()).status.fencing, []);
+    assertNoFencing((await settledState()).status.fencing);
     await lab().network.unplug(victim.machine.port(0));
     await lab().network.unplug(victim.machine.port(1));
     await cluster.waitFor(`${victim.name} is fenced`, (model) => fenceCount(model, victim.name) === 1);

@@ -74,7 +74,8 @@ await inLab(import.meta.url, () => {
     assert.equal(written.code, 0, written.stderr);
     const readRevision = () => etcd.etcdctl(["get", "--prefix", "--print-value-only", etcd.options.prefix]);
     const record = JSON.stringify((await readState("lb2"))?.revision.version);
-    assert.ok((await readRevision()).split("\n").includes(record));
+    const records = (await readRevision()).split("\n");
+    assertSafety("the witness knows every acknowledged change", () => assert.ok(records.includes(record)));
     await etcd.restoreSnapshot(snapshot);
     await eventually("lb2 has written the record back", async () =>
       assert.ok((await readRevision()).split("\n").includes(record)),
@@ -83,7 +84,9 @@ await inLab(import.meta.url, () => {
     await cluster.node("lb2").machine.cutPower();
     await lab().network.heal();
     await waitForReason("lb1", /lb1 lacks revision/);
-    assert.equal((await readState("lb1"))?.quorate, false);
+    const isQuorate = (await readState("lb1"))?.quorate;
+    assertSafety("a node that lacks an acknowledged change has no quorum", () => assert.ok(!isQuorate));
+    assert.equal(isQuorate, false);
     await cluster.node("lb2").machine.powerOn();
     await waitForVotes("lb1", "3 of 3 votes (1 from the witness)");
   });

@@ -31,6 +31,15 @@ await inLab(import.meta.url, () => {
     return eventually(`${name} answers`, async () => (await cluster.node(name).state()) ?? assert.fail("no response"));
   }
 
+  /** Returns whether each of the partitioned nodes is quorate. Records a violation if both are. */
+  async function readPartitionQuorum(): Promise<{ lb1: boolean; lb2: boolean }> {
+    // Read lb2 first: lb1 must have lost the vote before lb2 gets it.
+    const lb2 = (await readState("lb2")).quorate;
+    const lb1 = (await readState("lb1")).quorate;
+    assertSafety("at most one partition is quorate", () => assert.ok(!(lb1 && lb2)));
+    return { lb1, lb2 };
+  }
+
   async function isOnlyMember(name: string, quorate: boolean): Promise<boolean> {
     const state = await readState(name);
     const members = state.view?.members.map((member) => member.node) ?? [];
@@ -61,7 +70,7 @@ await inLab(import.meta.url, () => {
       assert.ok(await isOnlyMember("lb2", false));
     });
     for (const deadline = monotonicMs() + 4000; monotonicMs() < deadline; await delay(50)) {
-      assert.deepEqual([(await readState("lb1")).quorate, (await readState("lb2")).quorate], [true, false]);
+      assert.deepEqual(await readPartitionQuorum(), { lb1: true, lb2: false });
     }
     assert.match((await readState("lb2")).witness?.reason ?? "", /lb1\) is preferred/);
   });
@@ -70,18 +79,14 @@ await inLab(import.meta.url, () => {
     await witness.machine.cutPower();
     await witness.machine.powerOn();
     for (const deadline = monotonicMs() + 6000; monotonicMs() < deadline; await delay(50)) {
-      assert.deepEqual([(await readState("lb1")).quorate, (await readState("lb2")).quorate], [true, false]);
+      assert.deepEqual(await readPartitionQuorum(), { lb1: true, lb2: false });
     }
   });
 
   test("when the holder loses the witness too, the other node gets the vote after the lease expires", async () => {
     await lab().network.partition([["lb1"], ["lb2", "witness"]]);
     await eventually("lb2 has the vote", async () => {
-      // Read lb2 first: lb1 must have lost the vote before lb2 gets it.
-      const lb2 = (await readState("lb2")).quorate;
-      const lb1 = (await readState("lb1")).quorate;
-      assertSafety("at most one partition is quorate", () => assert.ok(!(lb1 && lb2)));
-      assert.ok(lb2);
+      assert.ok((await readPartitionQuorum()).lb2);
     });
     await lab().network.heal();
     await eventually("both nodes are quorate", async () => {

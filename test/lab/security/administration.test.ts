@@ -8,9 +8,11 @@ import { activeNode, Cluster } from "../../../lab/cluster/cluster.js";
 import type { CommandResult } from "../../../lab/common/command.js";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
 import { agentToolArgv, PROJECT, programArgv } from "../../../lab/common/project.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import { groupId, userIds } from "../../../src/daemon/system/accounts.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
+import { assertSecretHidden } from "../support/safety-assertions.js";
 
 const EXAMPLE = join(PROJECT, "examples/three-nodes");
 const EXTRA_CONFIGURATION = `
@@ -97,8 +99,9 @@ await inLab(import.meta.url, () => {
     const save =
       'mount -t tmpfs tmpfs /var/lib && mkdir -p /var/lib/pacemaker/cib && echo "$0" >/var/lib/pacemaker/cib/cib.xml';
     await machine.runOrFail(["sh", "-c", save, cib]);
-    const { stderr } = await asNobody("resource", "stop", "d");
+    const { code, stderr } = await asNobody("resource", "stop", "d");
     await machine.runOrFail(["umount", "/var/lib"]);
+    assertSafety("a change needs permission", () => assert.notEqual(code, 0));
     assert.match(stderr, /Pacemaker on this node has ACLs/);
     assert.equal((await asNobody("configure", "show")).code, 0);
   });
@@ -107,6 +110,7 @@ await inLab(import.meta.url, () => {
     await crm("configure", "property", "enable-acl=true");
     assert.deepEqual(await asNobody("resource", "stop", "d"), { code: 0, stdout: "", stderr: "" });
     const refused = await asNobody("resource", "stop", "haproxy");
+    assertSafety("a change needs permission", () => assert.notEqual(refused.code, 0));
     assert.equal(refused.code, 4, refused.stderr);
     assert.match(
       refused.stderr,
@@ -138,20 +142,23 @@ await inLab(import.meta.url, () => {
       const { code, stdout, stderr } = await node.machine.run(argv, {
         env: { QUORATE_SOCKET: "/run/quorate/quorated.sock" },
       });
+      assertSecretHidden(argv.slice(1).join(" "), stdout + stderr, "PLANTED");
       assert.equal(code, 0, `${argv.slice(1).join(" ")}: ${stderr}`);
-      assert.doesNotMatch(stdout + stderr, /PLANTED/, argv.slice(1).join(" "));
     }
     // The CIB dump includes sensitive parameters, so that it can restore a cluster, but not secrets.
     const { stdout: cib } = await node.agentTool("cibadmin", "-Q");
     assert.match(cib, /PLANTED-1/);
-    assert.doesNotMatch(cib, /PLANTED-2/);
+    assertSecretHidden("the CIB dump", cib, "PLANTED-2");
     assert.equal(await crm("resource", "secret", "d", "show", "fake"), "PLANTED-2\n");
     for (const { machine } of cluster.nodes) {
       const matchingFiles = filesWith(machine.disk, "PLANTED");
       assert.ok(matchingFiles.length > 0);
       for (const file of matchingFiles) {
-        assert.match(file, /\/state\//);
-        assert.equal(statSync(file).mode & 0o077, 0, file);
+        const { mode } = statSync(file);
+        assertSafety("secrets are stored only in private state files", () => {
+          assert.match(file, /\/state\//);
+          assert.equal(mode & 0o077, 0, file);
+        });
       }
     }
   });

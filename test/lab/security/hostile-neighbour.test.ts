@@ -20,6 +20,7 @@ import { proxiedSite } from "../../../lab/services/proxied-site.js";
 import type { StatusModel } from "../../../src/status/model.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
+import { assertNoFencing } from "../support/safety-assertions.js";
 
 const ROUNDS = Number(process.env.NEIGHBOUR_ROUNDS ?? 1);
 const VIP = "198.18.0.100";
@@ -76,6 +77,7 @@ await inLab(import.meta.url, () => {
         `${name}: ${before} ms alone, ${after} ms with the neighbour (${(after / before).toFixed(2)}x)`,
       );
     }
+    assertNoFencing(lab().powerSwitch.history.filter((action) => action !== "reboot lb2"));
     const operations = await finishedOperations(cluster);
     assert.ok(operations.some(({ operation }) => operation === "stop"));
     // Monitors report the processes that the test kills, and probes what they find.

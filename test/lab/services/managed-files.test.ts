@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster } from "../../../lab/cluster/cluster.js";
 import type { LabNode } from "../../../lab/cluster/node.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import { startLoad } from "../../../lab/measure/load.js";
 import { ExitCode } from "../../../src/cli/common/exit-codes.js";
 import { fileProblems, fileRows } from "../../../src/status/files.js";
@@ -57,7 +58,9 @@ await inLab(import.meta.url, () => {
     writeFileSync(standby.machine.pathInside(PEM), first.certificate + first.key);
     await crm(0, "file", "add", CONF, PEM, "--resource", "proxy");
     assert.match(await crm(ExitCode.unsafe, "cluster", "copy", CONF), /run: crm file push /);
-    assert.equal(statSync(active.machine.pathInside(PEM)).mode & 0o007, 0);
+    assertSafety("other users cannot read a private key", () =>
+      assert.equal(statSync(active.machine.pathInside(PEM)).mode & 0o007, 0),
+    );
     assert.match(await crm(0, "status"), /certificate \/run\/proxy\/tls\/site.pem expires on /);
     await crm(0, "resource", "start", "proxies");
     await cluster.waitFor("the address is active", (status) => activeNode(status, "vip") === active.name);
@@ -149,7 +152,9 @@ await inLab(import.meta.url, () => {
     await crm(0, "report", "--directory", report);
     const logs = cluster.nodes.map(({ logFile }) => logFile);
     const keyLine = second.key.split("\n")[1] ?? "";
-    assert.equal((await client.run(["grep", "-rF", "-e", keyLine, report, ...logs])).code, 1);
+    const search = await client.run(["grep", "-rF", "-e", keyLine, report, ...logs]);
+    assertSafety("no report or log has a private key", () => assert.notEqual(search.code, 0, search.stdout));
+    assert.equal(search.code, 1);
     assert.deepEqual(cluster.unexpectedExits, []);
   });
 });

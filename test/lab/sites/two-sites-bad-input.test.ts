@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { Cluster } from "../../../lab/cluster/cluster.js";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import { whyEtcdUnavailable } from "../../../lab/services/etcd.js";
 import { runFault, switchover } from "../../../lab/sites/faults.js";
 import { arbitration, TICKET, TIMEOUT_MS, TwoSites } from "../../../lab/sites/two-sites.js";
@@ -45,7 +46,7 @@ await inLab(import.meta.url, () => {
       await twin.crm("site", "ticket", "add", TICKET);
       await waitForStatus(twin, /another cluster/);
       const ticket = (await twin.waitUntilSettled()).state.status.tickets?.[TICKET];
-      assert.equal(ticket?.granted ?? false, false);
+      assertSafety("only one cluster holds the ticket", () => assert.equal(ticket?.granted ?? false, false));
       assert.notEqual(ticket?.arbitration?.phase, "waiting");
       await twin.node("twin1").machine.cutPower();
       assert.deepEqual(watch.changes.slice(length), []);

@@ -2,6 +2,7 @@
 /** Tests the faults of two real sites that the example two-sites does not show. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { assertSafety } from "../../../lab/common/safety.js";
 import { whyEtcdUnavailable } from "../../../lab/services/etcd.js";
 import { etcdLoss, frozenPartition, runFault } from "../../../lab/sites/faults.js";
 import { TwoSites } from "../../../lab/sites/two-sites.js";
@@ -18,7 +19,9 @@ await inLab(import.meta.url, () => {
     await context.test("a partitioned site fences a frozen holder before the other site starts", async () => {
       await runFault(sites, frozenPartition);
       assert.equal(sites.active, sites.west);
-      assert.match(lab().powerSwitch.history.join(), /reboot east\d/);
+      assertSafety("the frozen holder is fenced before the recovery", () =>
+        assert.match(lab().powerSwitch.history.join(), /reboot east\d/),
+      );
       assert.deepEqual(sites.problems(), []);
     });
 

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { LONG_TOKEN } from "../../../lab/cluster/token.js";
 import { PROJECT, programArgv } from "../../../lab/common/project.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { mountPrivateDirectories } from "../../../lab/namespaces/private-mounts.js";
 import { eventually } from "../support/eventually.js";
@@ -49,7 +50,7 @@ await inLab(import.meta.url, () => {
     assert.ok(backup && passphrase && truncated);
     writeFileSync(passphrase, "correct horse\n");
     await crm(lb2, `cluster backup ${backup} --passphrase-file ${passphrase}`);
-    assert.equal(statSync(backup).mode & 0o777, 0o600);
+    assertSafety("only its owner can read a backup", () => assert.equal(statSync(backup).mode & 0o777, 0o600));
 
     const restore = (file = backup, passphraseFile = passphrase) =>
       new1.run(argv(`cluster restore -y ${file} --passphrase-file ${passphraseFile}`));

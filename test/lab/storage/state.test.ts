@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { Cluster } from "../../../lab/cluster/cluster.js";
 import type { LabNode } from "../../../lab/cluster/node.js";
+import { assertSafety } from "../../../lab/common/safety.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
@@ -48,7 +49,9 @@ await inLab(import.meta.url, () => {
     await Promise.all(cluster.nodes.map((node) => node.machine.powerOn()));
     await cluster.waitUntilSettled(TIMEOUT_MS);
     await waitForSameHistory();
-    assert.match(await history(first), /dc-deadtime=62s \(current\)/);
+    const { code, stdout, stderr } = await first.command("crm", "configure", "history");
+    assert.equal(code, 0, stderr);
+    assertSafety("an acknowledged change survives", () => assert.match(stdout, /dc-deadtime=62s \(current\)/));
     assert.deepEqual(cluster.unexpectedExits, []);
   });
 });

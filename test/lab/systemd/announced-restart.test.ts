@@ -6,6 +6,7 @@ import { SystemdCluster } from "../../../lab/systemd/cluster.js";
 import { TIMING_PROFILES } from "../../../src/core/model/timing.js";
 import { openLabForFile } from "../support/in-lab.js";
 import { inSystemdLab } from "../support/in-systemd-lab.js";
+import { assertNoFencing } from "../support/safety-assertions.js";
 
 const SLOW_START = "[Service]\nExecStartPre=/bin/sleep 4\n";
 
@@ -30,7 +31,7 @@ await inSystemdLab(import.meta.url, () => {
     await Promise.all(cluster.nodes.map((node) => node.installPackage()));
     await holder.sh("systemctl restart quorated; crm cluster status");
     await cluster.waitUntilSettled();
-    assert.deepEqual(lab().powerSwitch.history, []);
+    assertNoFencing(lab().powerSwitch.history);
     const changes = await holder.sh("cat /run/addresses");
     assert.ok(changes.includes(address), "the renewals of the address were observed");
     assert.doesNotMatch(changes, /Deleted/);

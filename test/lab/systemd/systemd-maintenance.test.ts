@@ -16,6 +16,7 @@ import { TIMING_PROFILES } from "../../../src/core/model/timing.js";
 import { eventually } from "../support/eventually.js";
 import { openLabForFile } from "../support/in-lab.js";
 import { inSystemdLab } from "../support/in-systemd-lab.js";
+import { assertNoFencing } from "../support/safety-assertions.js";
 
 const ROUNDS = 3;
 const REQUESTS_PER_SECOND = 100;
@@ -83,7 +84,7 @@ await inSystemdLab(import.meta.url, () => {
       throw error;
     });
     context.diagnostic(JSON.stringify(results));
-    assert.deepEqual(lab().powerSwitch.history, []);
+    assertNoFencing(lab().powerSwitch.history);
     for (const result of results) assert.ok(result.sent > 0 && result.failed === 0, JSON.stringify(results));
   }
 

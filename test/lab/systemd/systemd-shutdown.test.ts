@@ -9,6 +9,7 @@ import { SystemdCluster } from "../../../lab/systemd/cluster.js";
 import type { SystemdNode } from "../../../lab/systemd/node.js";
 import { openLabForFile } from "../support/in-lab.js";
 import { inSystemdLab } from "../support/in-systemd-lab.js";
+import { assertNoFencing } from "../support/safety-assertions.js";
 
 /** `record NAME [SECONDS]` notes a stop after a delay, and what the service would have missed by then. */
 const RECORD = `#!/bin/sh
@@ -81,7 +82,7 @@ await inSystemdLab(import.meta.url, () => {
   async function assertRecovered(): Promise<void> {
     await cluster.waitUntilSettled();
     await findActiveNode();
-    assert.deepEqual(lab().powerSwitch.history, []);
+    assertNoFencing(lab().powerSwitch.history);
     for (const node of cluster.nodes) {
       assert.doesNotMatch(await node.journalctl("_PID=1"), /ordering cycle|Failed unmounting data|timed out/);
     }

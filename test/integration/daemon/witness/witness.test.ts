@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { connect } from "node:tls";
 import fc from "fast-check";
+import { assertSafety } from "../../../../lab/common/safety.js";
 import type { WitnessOptions } from "../../../../src/core/cib/membership-config.js";
 import type { WitnessQueryOutcome } from "../../../../src/core/protocol/host-io.js";
 import type { WitnessRequest } from "../../../../src/core/witness/messages.js";
@@ -102,7 +103,9 @@ test("one node gets the votes, and keeps its lease after disconnecting", async (
   const b = createClient(context, "b");
   assert.equal(formatOutcome(await b.query(options, createQuery("b"))), "noted");
   await queryUntil(a, options, 2, /^granted/, "a");
-  assert.match(formatOutcome(await b.query(options, createQuery("b", 2))), /^refused: view 2@a \(a\) is preferred/);
+  const rivalOutcome = formatOutcome(await b.query(options, createQuery("b", 2)));
+  assertSafety("at most one partition gets the votes", () => assert.doesNotMatch(rivalOutcome, /^granted/));
+  assert.match(rivalOutcome, /^refused: view 2@a \(a\) is preferred/);
   a.close();
   await queryUntil(b, options, 3, /^(wait|refused): view 2@a \(a\) has the votes/, "b");
 });
@@ -110,9 +113,9 @@ test("one node gets the votes, and keeps its lease after disconnecting", async (
 test("a request fails for a wrong key, an unknown cluster or an unreachable witness", async (context) => {
   const { options, lines } = await startWitness(context);
   const wrong = await createClient(context, "a", randomBytes(32)).query(options, createQuery("a"));
-  assert.equal(wrong.kind, "failed");
+  assertSafety("the witness refuses a wrong key", () => assert.equal(wrong.kind, "failed"));
   const stranger = await createClient(context, "a", KEY, "other").query(options, createQuery("a"));
-  assert.equal(stranger.kind, "failed");
+  assertSafety("the witness refuses an unknown cluster", () => assert.equal(stranger.kind, "failed"));
   const line = await lines.take();
   assert.match(line.msg, /refused a connection from 127.0.0.1/);
   const unreachable = await createClient(context, "a").query({ ...options, port: await freePort() }, createQuery("a"));
@@ -278,7 +281,8 @@ test("a rotated key survives restarts of the witness, until another key file is 
   const connected = createClient(context, "b");
   assert.equal(await works(connected), true);
   assert.equal(await update("commit", next), true);
-  assert.equal(await works(connected), false);
+  const isOldKeyAccepted = await works(connected);
+  assertSafety("the witness refuses a retired key", () => assert.equal(isOldKeyAccepted, false));
   await restart();
   assert.deepEqual(await accepted(), [false, true]);
   const installed = randomBytes(32);
