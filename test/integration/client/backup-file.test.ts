@@ -1,3 +1,4 @@
+// Tags: safety
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";

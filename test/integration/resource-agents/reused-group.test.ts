@@ -1,3 +1,4 @@
+// Tags: safety
 /** All processes of a resource have died unobserved, and an unrelated process group has got the number of theirs. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";

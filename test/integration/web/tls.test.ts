@@ -1,3 +1,4 @@
+// Tags: safety
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { once } from "node:events";

@@ -1,3 +1,4 @@
+// Tags: safety
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";

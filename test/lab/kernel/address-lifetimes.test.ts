@@ -1,3 +1,4 @@
+// Tags: safety
 /** Tests the renewal of address lifetimes against the real kernel, with `ip` as the oracle. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Tags: safety
 /**
  * Tests the lease gate against the real kernel, as a client sees it. The test process is the holder: its addresses are
  * permanent and on the lab's switch, so only the gate can silence them.

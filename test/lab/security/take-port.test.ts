@@ -1,3 +1,4 @@
+// Tags: safety
 /** Another user holds the daemon's port. */
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
