@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { LONG_TOKEN } from "../../../lab/cluster/token.js";
 import { assertSafety } from "../../../lab/common/safety.js";
 import { ClusterClient } from "../../../src/client/cluster-client.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
@@ -276,7 +277,7 @@ test("three daemons form a cluster; one crashes and rejoins, and one leaves clea
         yaml
           .replace("node: lb1", `node: lb${id}`)
           .replace(/port: .*/, `port: ${port}`)
-          .replace("token: 1s", "token: 2s")
+          .replace("token: 1s", `token: ${LONG_TOKEN}`)
           .replace(/ {2}- .*/, nodes);
       const setup = await setUpNode(context, adapt);
       writeFileSync(join(setup.directory, "key"), key);

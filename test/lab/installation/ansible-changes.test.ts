@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
+import { LONG_TOKEN } from "../../../lab/cluster/token.js";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
 import { Prober } from "../../../lab/measure/prober.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
@@ -142,6 +143,7 @@ function defineTests(): void {
   async function play(options: Options, flags: readonly string[]) {
     const vars = {
       quorate_package: systemdHost().packageFile,
+      quorate_options: { token: LONG_TOKEN },
       quorate_setup: JOBS.map(({ kind, name, host }) => ({ [kind]: { name, vip: host, ...options[name] } })),
     };
     const machines = cluster.nodes.map(({ machine }) => machine);

@@ -5,6 +5,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { parse } from "yaml";
+import { LONG_TOKEN, LONG_TOKEN_MS } from "../../../lab/cluster/token.js";
 import { run } from "../../../lab/common/command.js";
 import { makePackage, whyPackageUnavailable } from "../../../lab/common/debian-package.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
@@ -48,8 +49,9 @@ await inLab(import.meta.url, () => {
     const sample = readFileSync(join(ANSIBLE_DIRECTORY, "inventory.yml"), "utf8").replace("192.0.2.53", "198.18.0.100");
 
     const [ns1, , ns3] = nodes as [Machine, Machine, Machine];
+    const defaults = { ...parse(sample).cluster.vars, quorate_package, quorate_options: { token: LONG_TOKEN } };
     const play = (vars: object, flags: readonly string[] = []) =>
-      runPlaybook(controller, nodes, { ...parse(sample).cluster.vars, quorate_package, ...vars }, flags);
+      runPlaybook(controller, nodes, { ...defaults, ...vars }, flags);
     async function playOrFail(vars: object, flags: readonly string[] = []) {
       const result = await play(vars, flags);
       assert.ok(!result.hasFailed, result.output);
@@ -66,9 +68,10 @@ await inLab(import.meta.url, () => {
     assert.match(await ns3.runOrFail(["quorate", "status"]), serving);
     assert.equal((await playOrFail({})).changed, 0);
 
-    const slower = { quorate_options: { token: "2s" } };
+    const longerToken = `${LONG_TOKEN_MS / 1000 + 1}s`;
+    const slower = { quorate_options: { token: longerToken } };
     const preview = await playOrFail(slower, [...QUICK, "--check", "--diff", "--limit", "ns1"]);
-    assert.match(preview.output, /"token": "2s".*Schedule a restart/s);
+    assert.match(preview.output, new RegExp(`"token": "${longerToken}".*Schedule a restart`, "s"));
     assert.deepEqual(await daemonPids(), initialPids);
 
     // The first run writes the file of ns1, so only the role's own note tells the last one to restart it.

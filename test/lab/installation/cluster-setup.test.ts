@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { copyFileSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { LONG_TOKEN } from "../../../lab/cluster/token.js";
+import { LONG_TOKEN, LONG_TOKEN_MS } from "../../../lab/cluster/token.js";
 import { PROJECT, programArgv } from "../../../lab/common/project.js";
 import { assertSafety } from "../../../lab/common/safety.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
@@ -96,7 +96,7 @@ await inLab(import.meta.url, () => {
     const nodes = [cs1, cs2].map(({ name, address }, index) => {
       return `node {\n name: ${name}\n nodeid: ${index + 1}\n ring0_addr: ${address}\n }\n`;
     });
-    const text = `totem {\n cluster_name: web\n}\nnodelist {\n ${nodes.join(" ")}}\nquorum {\n provider: corosync_votequorum\n two_node: 1\n}\n`;
+    const text = `totem {\n cluster_name: web\n token: ${LONG_TOKEN_MS}\n}\nnodelist {\n ${nodes.join(" ")}}\nquorum {\n provider: corosync_votequorum\n two_node: 1\n}\n`;
     writeFileSync(join(cs1.disk, "corosync.conf"), `${text}nozzle {\n}\n`);
     const unconfirmed = await cs1.run(
       programArgv("crm", "configure", "import", join(cs1.disk, "corosync.conf"), "--apply"),

@@ -7,6 +7,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
+import { LONG_TOKEN } from "../../../lab/cluster/token.js";
 import { makePackage, whyPackageUnavailable } from "../../../lab/common/debian-package.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { mountPrivateRoot } from "../../../lab/namespaces/root-overlay.js";
@@ -105,7 +106,7 @@ async function installCluster(nodes: readonly Machine[]): Promise<void> {
   const main = await makePackage();
   const compat = await makePackage("compat");
   const members = nodes.map(({ name, address }, index) => ({ name, id: index + 1, address }));
-  const settings = JSON.stringify({ cluster: "web", token: "5s", nodes: members, quorum: { two_node: true } });
+  const settings = JSON.stringify({ cluster: "web", token: LONG_TOKEN, nodes: members, quorum: { two_node: true } });
   const key = randomBytes(32).toString("hex");
   await Promise.all(
     nodes.map(async (node) => {
