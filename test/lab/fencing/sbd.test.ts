@@ -8,6 +8,7 @@ import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster, isMember } from "../../../lab/cluster/cluster.js";
+import { LONG_TOKEN_MS } from "../../../lab/cluster/token.js";
 import { assertSafety } from "../../../lab/common/safety.js";
 import type { LabWatchdog } from "../../../lab/devices/watchdog.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
@@ -27,8 +28,8 @@ else if (process.getuid?.() !== 0 || !existsSync("/dev/loop-control"))
   test("fencing by shared disk", { skip: "loop devices need root, and a kernel that has them" }, () => undefined);
 else
   await inLab(import.meta.url, () => {
-    // Boot takes longer than msgwait, or the node would rejoin before fencing is confirmed.
-    const lab = openLabForFile({ bootDelayMs: MSGWAIT_S * 1000 + 4000 });
+    // Boot takes longer than failure detection and msgwait, or the node would rejoin before fencing is confirmed.
+    const lab = openLabForFile({ bootDelayMs: LONG_TOKEN_MS + MSGWAIT_S * 1000 + 4000 });
     const watchdogs = new Map<string, LabWatchdog>();
     let cluster: Cluster;
     let device = "";

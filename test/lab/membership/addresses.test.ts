@@ -4,14 +4,18 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
 import { Cluster } from "../../../lab/cluster/cluster.js";
 import type { LabNode } from "../../../lab/cluster/node.js";
+import { LONG_TOKEN_MS } from "../../../lab/cluster/token.js";
 import { assertSafety } from "../../../lab/common/safety.js";
 import { effectiveValues } from "../../../src/core/cib/options/attribute-sets.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 import { assertNoFencing } from "../support/safety-assertions.js";
 
+/** A node whose heartbeats no longer arrive would leave the view within this time. */
+const DETECTION_MS = 2 * LONG_TOKEN_MS;
 const FIREWALL = "table inet test { chain input { type filter hook input priority 0; RULE; }; }";
 
 function editConfig(node: LabNode, change: (yaml: string) => string): void {
@@ -80,6 +84,7 @@ await inLab(import.meta.url, () => {
       await changeAddress(node, "delete", node.machine.address);
     }
     await cluster.crm("configure", "property", "stonith-timeout=42s");
+    await delay(DETECTION_MS);
     assert.deepEqual((await cluster.waitUntilSettled()).state.view, view);
     await assertNobodyFenced();
   });
@@ -94,6 +99,7 @@ await inLab(import.meta.url, () => {
     await lb3.machine.runOrFail(["nft", "delete table inet test"]);
     await cluster.crm("corosync", "link", "remove", "1");
     await cluster.crm("configure", "property", "stonith-max-attempts=5");
+    await delay(DETECTION_MS);
     await assertNobodyFenced();
   });
 

@@ -4,8 +4,10 @@ import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
 import { activeNode, Cluster } from "../../../lab/cluster/cluster.js";
 import type { LabNode } from "../../../lab/cluster/node.js";
+import { LONG_TOKEN_MS } from "../../../lab/cluster/token.js";
 import { PROJECT, programArgv } from "../../../lab/common/project.js";
 import { MAX_CONNECTIONS } from "../../../src/web/connections.js";
 import { eventually } from "../support/eventually.js";
@@ -38,6 +40,8 @@ await inLab(import.meta.url, () => {
     const flood = node.machine.spawn(argv, ["pipe", "pipe", "inherit"]);
     await once(flood.stdout ?? flood, "data");
     for (let count = 0; count < 20; count++) await expectStatus(200);
+    // A starved daemon would leave the view only after the token timeout.
+    await delay(2 * LONG_TOKEN_MS);
     const [web, ...others] = node.machine.processes().filter(({ command }) => String(command).includes("quorate-web"));
     assert.ok(web && others.length === 0);
     assert.ok(readdirSync(`/proc/${web.pid}/fd`).length < MAX_CONNECTIONS + 64);
