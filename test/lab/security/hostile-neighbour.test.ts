@@ -19,6 +19,7 @@ import type { Machine } from "../../../lab/namespaces/machine.js";
 import { proxiedSite } from "../../../lab/services/proxied-site.js";
 import type { StatusModel } from "../../../src/status/model.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
+import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 import { assertNoFencing } from "../support/safety-assertions.js";
 
@@ -193,7 +194,9 @@ async function runRounds(cluster: Cluster): Promise<Map<string, number[]>> {
 }
 
 async function finishedOperations(cluster: Cluster) {
-  const journal = (await cluster.node("lb1").journal()) ?? [];
+  const journal = await eventually("lb1 returns its journal", async () => {
+    return (await cluster.node("lb1").journal()) ?? assert.fail("no response");
+  });
   return journal.flatMap(({ event }) => (event.kind === "operation" ? [event] : []));
 }
 
