@@ -1,12 +1,19 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { RequestError } from "../../../../src/cli/common/command-error.js";
+import { ExitCode } from "../../../../src/cli/common/exit-codes.js";
 import { Watcher } from "../../../../src/cli/operations/changes/watcher.js";
+import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../../../../src/core/handover/settings.js";
+import { planWatch } from "../../../../src/core/impact/watch.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
+import { useVirtualTime } from "../../../virtual-time.js";
+import { ban, stateOf } from "../../core/impact/watch-states.js";
+import { clusterState, member, NOW, primitive, record, VIP } from "../../status/cluster-states.js";
 
-test("a watch outlasts a restart of the daemon, and judges nothing until that has rejoined", async () => {
+test("a watch outlasts a restart of the daemon, and judges nothing until that has rejoined", async (context) => {
+  useVirtualTime(context);
   const rejoined = { quorate: true, dc: "lb2" };
-  const replies = [undefined, { quorate: false, dc: "lb1" }, rejoined];
+  const replies = [undefined, { quorate: false, dc: "lb1" }, { quorate: true }, rejoined];
   const liveState = async () => {
     const reply = replies.shift();
     if (!reply) throw new RequestError("not-connected", "connection refused");
@@ -17,3 +24,84 @@ test("a watch outlasts a restart of the daemon, and judges nothing until that ha
   await watcher.waitFor((state) => void judged.push(state));
   assert.deepEqual(judged, [rejoined]);
 });
+
+const TEXT = "primitive app systemd:shop op monitor interval=10s";
+const APP = primitive("app", "systemd:shop");
+const UP = stateOf(TEXT, { lb1: { runs: ["app"] } });
+const DOWN = stateOf(TEXT + ban("app"));
+const FAILED = stateOf(TEXT, { lb1: { records: [record(APP, "start", { rc: 1 })] } });
+const PENDING = { ...UP, dc: undefined };
+/** Ends a test whose watcher would never give up. */
+const LONGEST_WATCH_MS = 3_600_000;
+
+/** `stateAt` returns the state at a number of seconds after the start. */
+function watcherOf(context: TestContext, stateAt: (seconds: number) => ClusterState) {
+  const clock = useVirtualTime(context, () => assert.ok(clock.elapsedMs < LONGEST_WATCH_MS));
+  const seconds = () => Math.floor(clock.elapsedMs / 1000);
+  const notices: string[] = [];
+  const session = { liveState: async () => stateAt(seconds()), info: (text: string) => void notices.push(text) };
+  return { watcher: new Watcher(session, new AbortController().signal), seconds, notices };
+}
+
+/** The hold is 2 s. Each state lasts for a second, and the last one stays. */
+const OUTAGES: readonly (readonly [title: string, readonly ClusterState[], isOutage: boolean, seconds: number])[] = [
+  ["services must stay up for the hold", [UP], false, 2],
+  ["the hold starts again after an interruption of the service", [UP, DOWN, UP], false, 4],
+  ["a failure during the hold is an outage at once", [UP, FAILED, UP], true, 1],
+  ["a service that stays down for 5 s is an outage", [UP, DOWN], true, 6],
+  ["work in progress is no outage", [...Array(100).fill(PENDING), UP], false, 102],
+];
+
+for (const [title, states, isOutage, expectedSeconds] of OUTAGES) {
+  test(title, async (context) => {
+    const { watcher, seconds } = watcherOf(context, (second) => states[second] ?? states.at(-1) ?? UP);
+    const outage = await watcher.findOutage({ ...planWatch(UP, UP, [], [], NOW), holdMs: 2000 });
+    assert.deepEqual([outage !== undefined, seconds()], [isOutage, expectedSeconds]);
+  });
+}
+
+/** Returns after how many seconds a wait for endless work times out. */
+async function secondsUntilTimeout(context: TestContext, stateAt: (seconds: number) => ClusterState) {
+  const { watcher, seconds, notices } = watcherOf(context, stateAt);
+  await assert.rejects(
+    watcher.waitFor(() => "busy"),
+    { exitCode: ExitCode.timeout, message: "timed out: busy" },
+  );
+  assert.deepEqual(notices, ["waiting: busy"]);
+  return seconds();
+}
+
+test("a wait for an agent times out after five minutes", async (context) => {
+  const starting = stateOf(TEXT, { lb1: { records: [record(VIP, "start", { outcome: "pending" })] } });
+  assert.equal(await secondsUntilTimeout(context, () => starting), 300);
+});
+
+test("the time that a unit takes does not count", async (context) => {
+  const starting = stateOf(TEXT, { lb1: { records: [record(APP, "start", { outcome: "pending" })] } });
+  assert.equal(await secondsUntilTimeout(context, (seconds) => (seconds < 400 ? starting : UP)), 700);
+});
+
+test("the time until the deadline of a drain does not count", async (context) => {
+  const drainingAt = (seconds: number) => {
+    const deadline = Date.now() / 1000 + (seconds < 100 ? 1 : -1);
+    const attributes = {
+      [`${HELD_CONNECTIONS_ATTRIBUTE}vip`]: "1",
+      [`${DRAIN_DEADLINE_ATTRIBUTE}vip`]: String(deadline),
+    };
+    return clusterState({ nodes: { lb1: member([record(VIP, "stop", { outcome: "pending" })], { attributes }) } });
+  };
+  assert.equal(await secondsUntilTimeout(context, drainingAt), 400);
+});
+
+for (const [code, expectedSeconds] of [
+  ["not-connected", 30],
+  ["unsafe", 0],
+] as const) {
+  test(`a read that fails with ${code} is retried for ${expectedSeconds} s`, async (context) => {
+    const { watcher, seconds } = watcherOf(context, () => {
+      throw new RequestError(code, "refused");
+    });
+    await assert.rejects(watcher.readState(), /refused/);
+    assert.equal(seconds(), expectedSeconds);
+  });
+}
