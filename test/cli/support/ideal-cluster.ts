@@ -1,0 +1,128 @@
+/**
+ * A stand-in for the daemon, for commands that run in the test's process and in virtual time. It costs a fraction of a
+ * simulated cluster. Whenever a command waits, lb1 starts every resource, and the other nodes start the clones.
+ * Requests that it does not model, such as moves, succeed without an effect.
+ */
+import assert from "node:assert/strict";
+import type { TestContext } from "node:test";
+import { ExitCode } from "../../../src/cli/common/exit-codes.js";
+import { formatOutput, type Output } from "../../../src/cli/common/output.js";
+import { runCrmLine } from "../../../src/cli/crm/main.js";
+import { Session } from "../../../src/cli/operations/session.js";
+import { ClusterClient } from "../../../src/client/cluster-client.js";
+import { listChecks } from "../../../src/core/cib/checks.js";
+import { type Primitive, primitivesOf } from "../../../src/core/cib/configuration.js";
+import type { Revision } from "../../../src/core/cib/revision.js";
+import type { OperationRecord } from "../../../src/core/cib/status.js";
+import { withCheckResults } from "../../../src/core/impact/health-checks.js";
+import { initialConfiguration } from "../../../src/core/joining/initial-configuration.js";
+import { OcfRc } from "../../../src/core/model/ocf.js";
+import { mapValues, pick } from "../../../src/core/model/records.js";
+import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";
+import { clusterState, member, record, stopped } from "../../unit/status/cluster-states.js";
+import { useVirtualTime, type VirtualClock } from "../../virtual-time.js";
+
+/** The longest time for which a command waits for another state. */
+const LONGEST_WAIT_MS = 300_000;
+const DONE: Response = { kind: "done", message: "" };
+
+export class IdealCluster {
+  state = clusterState({ configuration: initialConfiguration(undefined) });
+  /** Oldest first, without those that only ask for validation. */
+  readonly requests: Request[] = [];
+  /** The types of the agents that cannot start. A failure lasts until its cleanup. */
+  readonly brokenAgents = new Set<string>();
+  /** Whether the health checks fail once they run. Their trials always pass. */
+  checksFail = false;
+  /** Each runs once, when a command next waits for the cluster. */
+  readonly duringWait: (() => unknown)[] = [];
+  /** Each runs once, when the next configuration arrives. */
+  readonly beforeWrite: (() => unknown)[] = [];
+  private readonly failedResources = new Set<string>();
+  private readonly clock: VirtualClock;
+
+  constructor(context: TestContext) {
+    this.clock = useVirtualTime(context, async () => {
+      await this.duringWait.shift()?.();
+      this.converge();
+    });
+    context.mock.method(ClusterClient, "open", async () => ({
+      request: async (request: Request) => this.respond(request),
+      watch: () => this.watch(),
+      close: () => undefined,
+    }));
+    this.converge();
+  }
+
+  /** Returns both output streams of `crm --yes LINE`, and asserts its exit code. */
+  async crm(line: string, expectedCode: number = ExitCode.ok): Promise<string> {
+    let output = "";
+    const print = (text: Output) => {
+      output += formatOutput(text);
+    };
+    const terminal = { isTty: false, print, printError: print, prompt: async () => undefined };
+    const session = new Session(terminal, { yes: true, force: false, no: false, wait: false, colour: false });
+    const exitCode = await runCrmLine(line.split(" "), session);
+    assert.equal(exitCode, expectedCode, output);
+    return output;
+  }
+
+  /** Adds a revision that differs from the newest by `changes`. */
+  commit(changes: Partial<Revision>): void {
+    const { revision } = this.state;
+    const version = { ...revision.version, number: revision.version.number + 1 };
+    this.state = { ...this.state, revision: { ...revision, ...changes, version } };
+  }
+
+  private respond(request: Request): Response {
+    if (request.validateOnly) return DONE;
+    this.requests.push(request);
+    switch (request.kind) {
+      case "get-state":
+        return { kind: "state", state: this.state };
+      case "check-resource":
+        return { kind: "operation", timedOut: false, rc: OcfRc.ok, reason: "" };
+      case "cleanup":
+        this.failedResources.delete(request.resource ?? "");
+        this.converge();
+        return DONE;
+      case "replace-configuration":
+        this.beforeWrite.shift()?.();
+        if (request.base && request.base.number !== this.state.revision.version.number)
+          return { kind: "refused", code: "conflict", message: "the configuration has changed" };
+        this.commit(pick(request, "configuration", "comment", "secrets"));
+        return DONE;
+      default:
+        return DONE;
+    }
+  }
+
+  /** Yields one state. The clock then jumps, so that the command sets its real timer to zero. */
+  private async *watch(): AsyncIterable<ClusterState> {
+    this.converge();
+    yield this.state;
+    this.clock.elapsedMs += LONGEST_WAIT_MS;
+    await new Promise(() => undefined);
+  }
+
+  private converge(): void {
+    const { status, revision } = this.state;
+    const nodes = mapValues(status.nodes, (_, node) => {
+      const records = revision.configuration.resources.flatMap((resource) => {
+        const isPlaced = node === "lb1" || resource.kind === "clone";
+        return primitivesOf(resource).flatMap((each) => (isPlaced ? this.start(each) : stopped(each)));
+      });
+      return member(records);
+    });
+    const checks = listChecks(revision.configuration);
+    const failures = checks.flatMap(({ id }) => Object.keys(nodes).map((node) => ({ resource: id, node })));
+    const started = { ...this.state, status: { ...status, nodes } };
+    this.state = withCheckResults(started, checks, this.checksFail ? failures : []);
+  }
+
+  private start(primitive: Primitive): OperationRecord[] {
+    if (this.brokenAgents.has(primitive.agent.type)) this.failedResources.add(primitive.id);
+    if (!this.failedResources.has(primitive.id)) return [record(primitive, "start")];
+    return [record(primitive, "start", { rc: OcfRc.notConfigured }), record(primitive, "stop")];
+  }
+}
