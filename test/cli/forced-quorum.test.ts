@@ -1,6 +1,7 @@
 /** `crm cluster quorum force`, from the advice in the status to the return of the missing nodes. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { ClusterClient } from "../../src/client/cluster-client.js";
 import { CommandRunner } from "./support/command-runner.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 
@@ -20,15 +21,34 @@ const crm = (line: string) => runner.run("crm", line.split(" "));
 
 test("is refused with quorum, and while a missing node is heard", async () => {
   assert.match((await crm("cluster quorum force")).stderr, /this partition has quorum/);
-  for (const step of ["crash lb3", "cut lb1->lb2", "run for=5s"]) cluster.step(step);
-  assert.match((await crm("--yes cluster quorum force")).stderr, /lb2 is running, because lb1 hears it/);
+  for (const step of ["crash lb2", "cut lb1->lb3", "run for=5s"]) cluster.step(step);
+  assert.match((await crm("--yes cluster quorum force")).stderr, /lb3 is running, because lb1 hears it/);
 });
 
 test("is named by the status, and needs a confirmation", async () => {
-  for (const step of ["crash lb2", "heal", "run for=2s"]) cluster.step(step);
+  for (const step of ["crash lb3", "heal", "run for=2s"]) cluster.step(step);
   assert.match((await crm("status")).stdout, /`crm cluster quorum force` .* run twice/);
-  assert.notEqual((await crm("cluster quorum force")).exitCode, 0);
+  const { exitCode, stderr } = await crm("cluster quorum force");
+  assert.notEqual(exitCode, 0);
+  assert.match(stderr, /these nodes are powered off: lb2, lb3\?/);
   assert.match((await crm("--dry-run cluster quorum force")).stdout, /vip/);
+  assert.equal(cluster.state.quorate, false);
+});
+
+test("is refused unless the request confirms every missing node", async (context) => {
+  const client = await ClusterClient.open({ socket: cluster.socket });
+  context.after(() => client.close());
+  const cases = [
+    { nodes: [], unconfirmed: "lb2" },
+    { nodes: ["lb2"], unconfirmed: "lb3" },
+    { nodes: ["lb3"], unconfirmed: "lb2" },
+    { nodes: ["lb1", "lb2"], unconfirmed: "lb3" },
+  ];
+  for (const { nodes, unconfirmed } of cases) {
+    const response = await client.request({ kind: "force-quorum", nodes, comment: "" });
+    assert.ok(response.kind === "refused", `quorum was forced without confirming ${unconfirmed}`);
+    assert.match(response.message, new RegExp(`${unconfirmed} is missing too`));
+  }
   assert.equal(cluster.state.quorate, false);
 });
 
