@@ -21,6 +21,11 @@ test("an invalid description names its option", () => {
     ["address", { vip: ["::1"] }, "vip", /reserved/],
     ["address", { check: ["tcp://127.0.0.1:53 verify=false"] }, "check", /verify does not apply/],
     ["address", { check: ["tcp://127.0.0.1:53 start_period=1s"] }, "check", /after its target/],
+    ["address", { vip: ["198.18.0.0/24"] }, "vip", /reserved/],
+    ["address", { vip: ["2001:2::1/129"] }, "vip", /not an IP address/],
+    ["address", { nic: ["eth0:1"] }, "nic", /not an interface name/],
+    ["address", { name: ["a:b"] }, "name", /is invalid/],
+    ["service", { unit: ["web"], "may-run-twice": ["no"] }, "may-run-twice", /true or false/],
     ["service", {}, "unit", /is required/],
     ["service", { unit: ["../web"] }, "unit", /not a unit name/],
     ["service", { unit: ["web"], check: ["tcp://[::1]:80", "tcp://[::1]:81"] }, "check", /only one way/],
@@ -87,4 +92,35 @@ test("what an administrator has made or moved is left alone", () => {
   assert.throws(() => apply(read(own, other, "group all address-vip app"), "address", {}), /has been moved/);
   assert.throws(() => apply(read(other, "location address-prefer app 1: lb1"), "address", {}), /constraint address-p/);
   assert.throws(() => apply(read(other), "service", { unit: ["app"] }), /resource app was not created/);
+});
+
+test("a new preference keeps the administrator's score", () => {
+  const own = "primitive address-vip ocf:quorate:vip meta crm-setup=address:address params ip=198.18.0.100";
+  const preferring = (node: string) => read(own, `location address-prefer address-vip 50: ${node}`);
+  assert.deepEqual(apply(preferring("lb1"), "address", { prefer: ["lb2"] }).constraints, preferring("lb2").constraints);
+});
+
+test("another proxy does not inherit the parameters of the old one", () => {
+  const current = read(
+    "primitive lb-proxy ocf:quorate:haproxy meta crm-setup=load-balancer:lb params binary=/opt/haproxy",
+    "clone lb-proxies lb-proxy meta crm-setup=load-balancer:lb",
+  );
+  const { server } = applySetup(current, parseSetup("load-balancer", { vip, proxy: ["nginx"] }));
+  assert.deepEqual([server?.agent.type, effectiveValues(server?.params)], ["nginx", {}]);
+});
+
+test("another resource's address or unit is recognized in any spelling", () => {
+  const current = read(
+    "primitive old ocf:heartbeat:IPv6addr params ipv6addr=2001:2:0::A",
+    "primitive app service:web.service",
+  );
+  assert.throws(() => apply(current, "address", { vip: ["2001:2::a"] }), /belongs to the resource old/);
+  assert.throws(() => apply(current, "service", { unit: ["web"] }), /belongs to the resource app/);
+});
+
+test("may-run-twice: false leaves a unit in need of fencing", () => {
+  assert.deepEqual(
+    apply(EMPTY_CONFIGURATION, "service", { unit: ["web"], "may-run-twice": ["false"] }),
+    apply(EMPTY_CONFIGURATION, "service", { unit: ["web"] }),
+  );
 });
