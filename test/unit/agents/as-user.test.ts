@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { SEARCH_PATH } from "../../../src/agents/agent-files.js";
 import { asUser } from "../../../src/agents/as-user.js";
-import { runProgram } from "../../../src/agents/builtin/programs.js";
+import { findUser, runProgram } from "../../../src/agents/builtin/programs.js";
 import { temporaryDirectory } from "../daemon/temporary-directory.js";
 
 const USER = { name: "nobody", uid: 65534, group: "65534", home: "/nowhere" };
@@ -36,4 +36,16 @@ test("no parameter of the resource is passed towards another user's program", as
   const { stdout } = await runProgram({ environment, remainingMs: 60_000 }, ["true"], options);
   assert.match(stdout, /OCF_RESOURCE_INSTANCE=shop/);
   assert.doesNotMatch(stdout, /hunter2/);
+});
+
+// user-groups.test.ts checks the effect, but only as root.
+test("the change of user also sets the primary and supplementary groups", async () => {
+  const primaryGroup = execFileSync("id", ["-g", "nobody"], { encoding: "utf8" }).trim();
+  for (const [specification, group] of Object.entries({ nobody: primaryGroup, "nobody:mail": "mail" })) {
+    const user = await findUser({ environment: {}, remainingMs: 60_000 }, specification);
+    assert.ok(user);
+    const { command } = asUser(user, { command: ["true"], environment: {} });
+    const changeOfUser = command.slice(0, command.indexOf("/usr/bin/env"));
+    assert.deepEqual(changeOfUser, ["setpriv", "--reuid", String(user.uid), "--regid", group, "--init-groups"]);
+  }
 });
