@@ -123,12 +123,17 @@ export class SystemdExecutor {
   /** Reads the unit's state and main pid. Reads again if that process has exited, possibly between the two calls. */
   private async readState(unit: string, limit: TimeLimit): Promise<JobOutcome & Pick<UnitResult, "pids">> {
     const rereadDeadline = Math.min(limit.deadline, performance.now() + EXIT_NOTICE_MS);
-    for (let attempt = 1; ; attempt++) {
+    let previousPid: number | undefined;
+    for (;;) {
+      const isLate = performance.now() >= rereadDeadline;
       const outcome = await this.units.settle(unit, limit);
       if (!RUNNING.includes(outcome.state.active)) return { ...outcome, pids: [] };
       const { mainPid } = await this.units.service(outcome.state, limit.deadline);
       if (mainPid > 0 && processStartTime(mainPid) !== undefined) return { ...outcome, pids: [mainPid] };
-      if ((mainPid === 0 && attempt > 1) || performance.now() >= rereadDeadline) return { ...outcome, pids: [] };
+      // A unit runs without a main process only if it had none both before and after its state was read.
+      const isConclusive = mainPid === 0 ? previousPid === 0 : isLate;
+      if (isConclusive) return { ...outcome, pids: [] };
+      previousPid = mainPid;
       if (mainPid > 0) await delay(RETRY_INTERVAL_MS);
     }
   }
