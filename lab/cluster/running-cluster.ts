@@ -13,10 +13,11 @@ import { type CommandResult, LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
 import type { Program } from "../common/project.js";
 import type { ClusterNode } from "./cluster-node.js";
-import { LONG_TOKEN_MS } from "./token.js";
+import { isBusyMachine, LONG_TOKEN_MS } from "./token.js";
 
 const TIMEOUT_MS: Millis = 60_000;
-const POLL_MS: Millis = 20;
+/** Quick polls take half a core, and only a measurement needs them. */
+const POLL_MS: Millis = isBusyMachine() ? 100 : 20;
 const REPORTED_EVENTS = 25;
 
 export class RunningCluster<Node extends ClusterNode> {

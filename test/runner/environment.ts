@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { constants, getPriority, setPriority, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { forbidShortTokens } from "../../lab/cluster/token.js";
+import { declareBusyMachine } from "../../lab/cluster/token.js";
 import { VIOLATION_LOG } from "../../lab/common/safety.js";
 import { RUN_DIRECTORY, violationLogPath } from "./run-directory.js";
 import { joinStalledProcesses } from "./stalls.js";
@@ -25,7 +25,7 @@ export async function prepareTestFile(path: string): Promise<void> {
   else if (kind === "computation") await giveWayToLabs();
   else if (kind === "unit" || kind === "integration") setPriority(Math.max(getPriority(), NICENESS_BESIDE_LABS));
   if (/^test\/(unit|cli)\//.test(path)) hideHost();
-  if (kind !== "timed") forbidShortTokens();
+  if (kind !== "timed") declareBusyMachine();
   const runDirectory = process.env[RUN_DIRECTORY];
   if (runDirectory !== undefined) process.env[VIOLATION_LOG] = violationLogPath(runDirectory, path);
   joinStalledProcesses();
