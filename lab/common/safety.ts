@@ -15,7 +15,8 @@ export function recordViolation(description: string): void {
 /** Runs synchronous assertions that no stall can excuse. A failure is recorded, and also ends an `eventually`. */
 export function assertSafety(promise: string, assertions: () => void): void {
   try {
-    assertions();
+    const result: unknown = assertions();
+    if (result !== undefined) throw new TypeError("the block must assert synchronously, and return nothing");
   } catch (cause) {
     const description = `it is not true that ${promise}`;
     recordViolation(description);

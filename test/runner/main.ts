@@ -160,7 +160,7 @@ async function prepareSuites(): Promise<void> {
 console.log(`Running ${files.length} test files on ${CORES} cores`);
 const progress = setInterval(
   () => report.printProgress(readUsage(usageLog).length, files.length * rounds + pendingReruns.size, performance.now()),
-  suite === "fast" ? 10_000 : 60_000,
+  suite === "fast" && isWholeSuite ? 10_000 : 60_000,
 ).unref();
 await prepareSuites();
 for (let round = 1; round <= rounds && !interruption.signal.aborted; round++) await runRound(round);

@@ -43,6 +43,7 @@ export function parseOptions(args: readonly string[]): RunOptions {
   const isWholeSuite = paths.length === 0;
   try {
     const files = filesOfShard(isWholeSuite ? suiteFiles(suite) : namedFiles(paths), shard);
+    if (files.length === 0) command.error("this shard has no test files; use fewer shards");
     return { suite, isWholeSuite, files, repeat: stall ? (repeat ?? ROUNDS_WITH_STALLS) : repeat, stall };
   } catch (error) {
     if (error instanceof TestFileError) command.error(error.message);

@@ -31,7 +31,7 @@ export class Outcome {
   passed = 0;
   violatedSafety = false;
   readonly failures: Failure[] = [];
-  readonly skipReasons: string[] = [];
+  readonly skips: { readonly title: string; readonly reason: string }[] = [];
   /** The end of the output, which is the only explanation when the process crashes. */
   private output = "";
 
@@ -62,7 +62,8 @@ export class Outcome {
 
   private addSkip(result: Result): void {
     const reason = typeof result.skip === "string" ? result.skip : "no reason given";
-    if (!this.failOnUnexpectedSkip || EXPECTED_SKIPS.some((each) => each.test(reason))) this.skipReasons.push(reason);
+    if (!this.failOnUnexpectedSkip || EXPECTED_SKIPS.some((each) => each.test(reason)))
+      this.skips.push({ title: titleOf(result), reason });
     else this.addFailure(titleOf(result), `unexpected skip under CI: ${reason}`);
   }
 

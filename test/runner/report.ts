@@ -24,17 +24,18 @@ export class Report {
     return this.failures.length === 0 && this.passed + this.skipReasons.length > 0;
   }
 
-  add({ passed, failures, skipReasons }: Outcome): void {
+  add({ passed, failures, skips }: Outcome): void {
     this.passed += passed;
     this.failures.push(...failures.map(({ title }) => title));
-    this.skipReasons.push(...skipReasons);
+    this.skipReasons.push(...skips.map(({ reason }) => reason));
   }
 
   /** Counts a file that failed, and then ran once more. */
   addRerun(path: string, first: Outcome, second: Outcome): void {
+    const hasNewSkip = second.skips.some((skip) => !first.skips.some(({ title }) => title === skip.title));
     if (second.failures.length > 0) {
       this.add(second);
-    } else if (second.passed === 0 || second.skipReasons.length > first.skipReasons.length) {
+    } else if (second.passed === 0 || hasNewSkip) {
       // The rerun may have skipped the test that failed.
       this.add(first);
     } else {

@@ -8,7 +8,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { prepareTestFile } from "./environment.js";
-import { requireExit } from "./exit-deadline.js";
+import { refuseEarlyExit, requireExit } from "./exit-deadline.js";
 import { END_OF_FILE } from "./outcome.js";
 import { QUEUE_LIST, queuePath, RUN_DIRECTORY } from "./run-directory.js";
 import { compiledPath } from "./suites.js";
@@ -27,6 +27,7 @@ function claim(index: number): boolean {
   }
 }
 
+refuseEarlyExit();
 // The files are all of one kind.
 await prepareTestFile(files[0] ?? "");
 for (const [index, file] of files.entries()) {

@@ -49,15 +49,16 @@ const FOLDERS: readonly (readonly [folder: string, suite: Suite, kind: Kind])[] 
   ["test/release/", "release", "timed"],
 ];
 
+const TAGS: readonly string[] = [...SUITES, ...KINDS, ...FLAGS];
 const TAGS_PREFIX = "// Tags: ";
+/** Any comment that looks like a line of tags, so that a misplaced or misspelt one is refused instead of ignored. */
+const LOOKS_LIKE_TAGS = new RegExp(`^\\s*[/*]+\\s*tags?\\s*(:|${TAGS.join("|")})`, "i");
 
 export class TestFileError extends Error {}
 
 /** Returns how the file with this source text runs. Throws TestFileError for a wrong tag or an unknown folder. */
 export function parseTestFile(path: string, text: string): TestFile {
-  const defaults = FOLDERS.find(([folder]) => path.startsWith(folder));
-  if (!defaults) throw new TestFileError(`${path}: its folder belongs to no suite; see "Suites" in CONTRIBUTING.md`);
-  const [, suite, kind] = defaults;
+  const { suite, kind } = folderDefaults(path);
   const tags = parseTags(path, text);
   const chooseOne = <Tag extends string>(choices: readonly Tag[]): Tag | undefined => {
     const chosen = choices.filter((each) => tags.includes(each));
@@ -68,10 +69,16 @@ export function parseTestFile(path: string, text: string): TestFile {
   return { path, suite: chooseOne(SUITES) ?? suite, kind: chooseOne(KINDS) ?? kind, flags };
 }
 
+function folderDefaults(path: string): Pick<TestFile, "suite" | "kind"> {
+  const defaults = FOLDERS.find(([folder]) => path.startsWith(folder));
+  if (!defaults) throw new TestFileError(`${path}: its folder belongs to no suite; see "Suites" in CONTRIBUTING.md`);
+  const [, suite, kind] = defaults;
+  return { suite, kind };
+}
+
 function parseTags(path: string, text: string): string[] {
   const lines = text.split("\n");
-  // The search is lenient, so that a misplaced or misspelt line is refused instead of ignored.
-  const index = lines.findLastIndex((each) => /^\/[/*]+\s*tags?\s*:/i.test(each));
+  const index = lines.findLastIndex((each) => LOOKS_LIKE_TAGS.test(each));
   const line = lines[index];
   if (line === undefined) return [];
   if (index > 0 || !line.startsWith(TAGS_PREFIX))
@@ -80,11 +87,10 @@ function parseTags(path: string, text: string): string[] {
     .slice(TAGS_PREFIX.length)
     .split(",")
     .map((tag) => tag.trim());
-  const known: readonly string[] = [...SUITES, ...KINDS, ...FLAGS];
-  const unknown = tags.find((tag) => !known.includes(tag));
+  const unknown = tags.find((tag) => !TAGS.includes(tag));
   if (unknown === undefined) return tags;
   const column = line.lastIndexOf(unknown) + 1;
-  throw new TestFileError(`${path}:1:${column}: unknown tag "${unknown}"; the tags are ${known.join(", ")}`);
+  throw new TestFileError(`${path}:1:${column}: unknown tag "${unknown}"; the tags are ${TAGS.join(", ")}`);
 }
 
 export function readTestFile(path: string): TestFile {
@@ -130,7 +136,7 @@ export function sharesProcess({ path, kind }: TestFile): boolean {
 /** Whether a stall can explain a failure of the file, which may then run once more. */
 export function allowsRerun({ path, kind, flags }: TestFile): boolean {
   if (kind === "computation" || kind === "unit" || flags.includes("safety")) return false;
-  return isLabTest(path) || path.startsWith("test/integration/");
+  return ["lab", "integration"].includes(folderDefaults(path).kind);
 }
 
 /** The absolute path of a source's compiled file. */

@@ -7,6 +7,9 @@ import { monotonicMs } from "../../../lab/common/monotonic.js";
 const FIRST_PAUSE_MS = 5;
 const LONGEST_PAUSE_MS = 100;
 
+/** A test may replace the global timers. */
+const { setTimeout, clearTimeout } = globalThis;
+
 /**
  * Returns the result of the block, which is repeated until its assertions pass. Any other error ends the wait at once.
  * On timeout, rejects with the last failure. The timeout only detects a hang; do not shorten it to check speed.
@@ -17,7 +20,7 @@ export async function eventually<T>(description: string, block: () => T | Promis
     // The last attempt starts after the deadline, because this process may have been stalled until then.
     const isLastAttempt = monotonicMs() >= deadline;
     try {
-      const result = await block();
+      const result = await failIfHung(description, block(), 2 * timeoutMs);
       if (typeof result === "boolean") throw new TypeError(`${description}: assert the condition; do not return it`);
       return result;
     } catch (error) {
@@ -26,6 +29,17 @@ export async function eventually<T>(description: string, block: () => T | Promis
     }
     await delay(pauseMs);
   }
+}
+
+function failIfHung<T>(description: string, attempt: T | Promise<T>, limitMs: number): Promise<T> {
+  let timer: NodeJS.Timeout;
+  const hung = new Promise<never>((_, reject) => {
+    timer = setTimeout(
+      () => reject(new Error(`an attempt hung for ${limitMs} ms waiting for: ${description}`)),
+      limitMs,
+    );
+  });
+  return Promise.race([attempt, hung]).finally(() => clearTimeout(timer));
 }
 
 /** Waits until another process has written a complete line to the file. */

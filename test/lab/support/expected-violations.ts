@@ -5,7 +5,7 @@ import { VIOLATION_LOG } from "../../../lab/common/safety.js";
 
 /**
  * Returns a function that reads the violations of safety from now on. The runner no longer sees those of this process,
- * so call it only in the last test of a file, before causing one on purpose.
+ * so call it only in the last tests of a file, before causing one on purpose.
  */
 export function expectViolations(): () => string {
   const directory = mkdtempSync(join(tmpdir(), "quorate-violations-"));

@@ -29,6 +29,18 @@ test("a condition that is returned instead of asserted is refused", async () => 
   );
 });
 
+test("a block that hangs times out", async () => {
+  await assert.rejects(
+    eventually("a reply", () => new Promise(() => undefined), 10),
+    /hung .* a reply/,
+  );
+});
+
+test("assertSafety refuses a block whose failure it would miss", () => {
+  expectViolations();
+  for (const block of [() => false, async () => undefined]) assert.throws(() => assertSafety("it holds", block));
+});
+
 test("a violation of safety ends the wait", async () => {
   const readViolations = expectViolations();
   let holders = 2;

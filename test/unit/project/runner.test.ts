@@ -13,6 +13,12 @@ const CASES = [
   { name: "a pass", code: 'describe("s", () => { test("a") })', counts: [1, 0, 0] },
   { name: "a failure", code: 'describe("s", () => { test("a", () => boom) })', counts: [0, 1, 0], shows: /boom/ },
   { name: "a crash while loading", code: "boom", counts: [0, 1, 0], shows: /boom is not defined/ },
+  {
+    name: "an early exit",
+    code: 'test("a", () => process.exit(0))',
+    counts: [0, 1, 0],
+    shows: /ended the tests early/,
+  },
   { name: "a bad exit code", code: 'test("a"); process.exitCode = 3', counts: [1, 1, 0] },
   { name: "a warning in a child process", code: WARN, counts: [1, 1, 0], shows: /process warning: Warning: careful/ },
   { name: "a hang after the last test", code: HANG, counts: [1, 1, 0], shows: /still running .*Timeout/ },

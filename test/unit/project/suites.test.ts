@@ -1,7 +1,14 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { allowsRerun, filesOfShard, listTestFiles, parseTestFile, sharesProcess, suiteFiles } from "../../runner/suites.js";
+import {
+  allowsRerun,
+  filesOfShard,
+  listTestFiles,
+  parseTestFile,
+  sharesProcess,
+  suiteFiles,
+} from "../../runner/suites.js";
 
 const FILES = [
   { folder: "unit/core", line: "", suite: "fast", kind: "computation", rerun: false },
@@ -9,6 +16,7 @@ const FILES = [
   { folder: "unit/daemon", line: "// Tags: timed", suite: "fast", kind: "timed", rerun: false },
   { folder: "cli", line: "", suite: "fast", kind: "unit", rerun: false },
   { folder: "integration/sim", line: "", suite: "full", kind: "computation", rerun: false },
+  { folder: "integration/sim", line: "// Tags: timed", suite: "full", kind: "timed", rerun: false },
   { folder: "integration/daemon", line: "", suite: "full", kind: "integration", rerun: true },
   { folder: "integration/daemon", line: "// Tags: safety", suite: "full", kind: "integration", rerun: false },
   { folder: "integration/status", line: "// Tags: unit", suite: "full", kind: "unit", rerun: false },
@@ -29,7 +37,8 @@ test("wrong tags and unknown folders are refused", () => {
   assert.throws(parse("// Tags: timed, nigthly"), /a.test.ts:1:17: unknown tag "nigthly"/);
   assert.throws(parse("// Tags: fast, full"), /fast and full conflict/);
   assert.throws(parse("/** A test. */\n// Tags: fast"), /a.test.ts:2:1: .* first line/);
-  assert.throws(parse("//tag: fast"), /a.test.ts:1:1: /);
+  for (const line of ["//tag: fast", " // Tags: fast", "// Tags fast", " * Tags: fast"])
+    assert.throws(parse(line), /a.test.ts:1:1: /);
   assert.throws(() => parseTestFile("test/other/a.test.ts", ""), /belongs to no suite/);
 });
 
@@ -50,6 +59,12 @@ test("files that share a process have no top-level hooks, and do not change the 
 test("the shards together run each file once", () => {
   const files = suiteFiles("full");
   const shards = [1, 2, 3].map((index) => filesOfShard(files, { index, count: 3 }));
-  assert.deepEqual(shards.flat().map(({ path }) => path).sort(), files.map(({ path }) => path).sort());
+  assert.deepEqual(
+    shards
+      .flat()
+      .map(({ path }) => path)
+      .sort(),
+    files.map(({ path }) => path).sort(),
+  );
   for (const shard of shards) assert.ok(shard.length >= Math.floor(files.length / 3));
 });
