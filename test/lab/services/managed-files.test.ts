@@ -13,6 +13,7 @@ import { ExitCode } from "../../../src/cli/common/exit-codes.js";
 import { fileProblems, fileRows } from "../../../src/status/files.js";
 import { makeCertificate } from "../../unit/daemon/files/certificate.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
+import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
 const VIP = "198.18.0.100";
@@ -45,13 +46,15 @@ await inLab(import.meta.url, () => {
     };
     const crm = async (expectedCode: number, ...args: string[]) => {
       const { code, stdout, stderr } = await standby.command("crm", ...args);
-      assert.equal(code, expectedCode, `crm ${args.join(" ")}: ${stdout}${stderr}`);
+      // Not an assertion, which `eventually` would repeat.
+      if (code !== expectedCode) throw new Error(`crm ${args.join(" ")}: exit code ${code}: ${stdout}${stderr}`);
       return stdout + stderr;
     };
     const read = (node: LabNode, path: string) => readFileSync(node.machine.pathInside(path), "utf8");
 
     // Only one node has the files. The configuration is valid only together with the certificate.
     await cluster.load(resources());
+    await cluster.waitUntilSettled();
     const first = makeCertificate("first", 5);
     mkdirSync(standby.machine.pathInside("/run/proxy/tls"), { recursive: true, mode: 0o755 });
     writeFileSync(standby.machine.pathInside(CONF), CONFIGURATION);
@@ -88,10 +91,10 @@ await inLab(import.meta.url, () => {
     const renewal = await crm(0, "file", "push", PEM, ...sources);
     assert.match(renewal, /lb3 is offline/);
     assert.equal(await servedName(VIP), "second");
-    assert.deepEqual((await crm(0, "history", "log", "--detail")).match(/(?<=installing on )lb\d/g)?.slice(-2), [
-      "lb2",
-      "lb1",
-    ]);
+    await eventually("the journal shows that the standby came first", async () => {
+      const journal = await crm(0, "history", "log", "--detail");
+      assert.deepEqual(journal.match(/(?<=installing on )lb\d/g)?.slice(-2), ["lb2", "lb1"]);
+    });
 
     writeFileSync(standby.machine.pathInside(CONF), `${CONFIGURATION}  no-such-keyword\n`);
     assert.match(await crm(1, "file", "diff"), /^\+ {2}no-such-keyword$/m);
@@ -143,10 +146,15 @@ await inLab(import.meta.url, () => {
     assert.match(refusal, /on lb1.*\/run\/proxy\/maps is a symbolic link/);
     assert.ok(!existsSync(standby.machine.pathInside("/run/proxy/maps")));
 
-    const simultaneous = ["a", "b"].map((name) =>
-      crm(0, "file", "add", `/run/proxy/${name}.map`, "--from", CONF, "--resource", "proxy"),
-    );
-    assert.match((await Promise.all(simultaneous)).join(""), /waiting for the rollout of \/run\/proxy\/[ab]\.map/);
+    // A stall can delay one command until the other has ended.
+    let attempt = 0;
+    await eventually("one of two simultaneous rollouts waits", async () => {
+      attempt++;
+      const simultaneous = ["a", "b"].map((name) =>
+        crm(0, "file", "add", `/run/proxy/${name}${attempt}.map`, "--from", CONF, "--resource", "proxy"),
+      );
+      assert.match((await Promise.all(simultaneous)).join(""), /waiting for the rollout of \/run\/proxy\/[ab]\d+\.map/);
+    });
 
     const report = join(lab().settings.directory, "report");
     await crm(0, "report", "--directory", report);

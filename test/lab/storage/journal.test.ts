@@ -36,7 +36,8 @@ await inLab(import.meta.url, () => {
     return [...new Set(content.trimEnd().split("\n"))].map((line) => line.slice(line.indexOf(" ") + 1)).sort();
   }
 
-  function waitForIdenticalJournals(): Promise<readonly Entry[]> {
+  /** Returns the entries once all nodes have the same, and they pass `assertComplete`. */
+  function waitForIdenticalJournals(assertComplete?: (entries: readonly Entry[]) => void): Promise<readonly Entry[]> {
     // One block covers both, because a stall can add an entry at any time.
     return eventually("all nodes have the same journal, also on disk", async () => {
       const [entries = [], ...otherJournals] = await Promise.all(cluster.nodes.map(readOverSocket));
@@ -44,6 +45,7 @@ await inLab(import.meta.url, () => {
       const [lines = [], ...otherFiles] = cluster.nodes.map(readFromDisk);
       assert.equal(lines.length, entries.length);
       for (const file of otherFiles) assert.deepEqual(file, lines);
+      assertComplete?.(entries);
       return entries;
     });
   }
@@ -59,21 +61,23 @@ await inLab(import.meta.url, () => {
     victim.signalDaemon("SIGCONT");
     await cluster.waitUntilSettled();
 
-    const entries = await waitForIdenticalJournals();
-    // A busy machine adds shorter stalls.
-    const [stall] = entries
-      .filter(({ kind, where }) => kind === "stall" && where === victim.name)
-      .sort((a, b) => Number(b.lateMs) - Number(a.lateMs));
-    assert.ok(stall);
-    const { lateMs, suggestedTokenMs } = stall;
-    assert.ok(typeof lateMs === "number" && lateMs >= LONG_TOKEN_MS, JSON.stringify(stall));
-    assert.ok(typeof suggestedTokenMs === "number" && suggestedTokenMs >= 5 * lateMs);
+    await waitForIdenticalJournals((entries) => {
+      // A busy machine adds shorter stalls.
+      const [stall] = entries
+        .filter(({ kind, where }) => kind === "stall" && where === victim.name)
+        .sort((a, b) => Number(b.lateMs) - Number(a.lateMs));
+      assert.ok(stall);
+      const { lateMs, suggestedTokenMs } = stall;
+      assert.ok(typeof lateMs === "number" && lateMs >= LONG_TOKEN_MS, JSON.stringify(stall));
+      assert.ok(typeof suggestedTokenMs === "number" && suggestedTokenMs >= 5 * lateMs);
+    });
     const warning = new RegExp(
       `${victim.name} stalled for \\d+ ms .*: consider raising the token timeout from ${LONG_TOKEN_MS} ms`,
     );
     for (const node of cluster.nodes) {
-      const { stdout } = await node.command("crm_mon", "-1");
-      assert.match(stdout, warning, node.name);
+      await eventually(`${node.name} warns`, async () =>
+        assert.match((await node.command("crm_mon", "-1")).stdout, warning),
+      );
     }
   });
 
@@ -87,15 +91,16 @@ await inLab(import.meta.url, () => {
     });
     await cluster.waitUntilSettled();
 
-    const entries = await waitForIdenticalJournals();
-    const lossEntry = entries.findLast(
-      ({ kind, lost: nodes }) => kind === "view" && (nodes as string[]).includes(victim),
-    );
-    const transitionEntry = entries.find(({ kind, cause }) => kind === "decided" && cause === lossEntry?.id);
-    assert.ok(transitionEntry, "the transition names the view that caused it");
-    const causedKinds = entries.filter(({ cause }) => cause === transitionEntry.id).map(({ kind }) => kind);
-    for (const kind of ["ordered", "fencing", "operation", "transition-ended"])
-      assert.ok(causedKinds.includes(kind), kind);
+    await waitForIdenticalJournals((entries) => {
+      const lossEntry = entries.findLast(
+        ({ kind, lost: nodes }) => kind === "view" && (nodes as string[]).includes(victim),
+      );
+      const transitionEntry = entries.find(({ kind, cause }) => kind === "decided" && cause === lossEntry?.id);
+      assert.ok(transitionEntry, "the transition names the view that caused it");
+      const causedKinds = entries.filter(({ cause }) => cause === transitionEntry.id).map(({ kind }) => kind);
+      for (const kind of ["ordered", "fencing", "operation", "transition-ended"])
+        assert.ok(causedKinds.includes(kind), kind);
+    });
     for (const node of cluster.nodes) {
       const { stdout } = await node.command("crm", "history", "resource", "web", "--detail");
       assert.match(stdout, new RegExp(`move web from ${victim} to .*because`), node.name);
@@ -107,12 +112,11 @@ await inLab(import.meta.url, () => {
     for (const { machine } of cluster.nodes) await machine.cutPower();
     for (const { machine } of cluster.nodes) await machine.powerOn();
     await cluster.waitUntilSettled();
-    const after = await waitForIdenticalJournals();
-    assert.deepEqual(
-      after.slice(0, before.length).map(({ id }) => id),
-      before.map(({ id }) => id),
-    );
-    assert.ok(after.length > before.length);
+    const after = await waitForIdenticalJournals((entries) => assert.ok(entries.length > before.length));
+    // The entry of a stall can arrive after the first read, and still precede others.
+    const oldIds = before.map(({ id }) => id);
+    const keptIds = after.map(({ id }) => id).filter((id) => oldIds.includes(id));
+    assert.deepEqual(keptIds, oldIds);
   });
 
   test("no daemon exited unexpectedly", () => {
