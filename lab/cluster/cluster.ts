@@ -25,6 +25,8 @@ export interface ClusterSettings {
   readonly tokenMs?: Millis;
   /** Links per node, 1 to 4; default 1. */
   readonly links?: number;
+  /** The only link that the cluster uses, from 0; by default it uses all. */
+  readonly heartbeatLink?: number;
   /** Puts node `i` in `subnets[i]`, behind the lab's router, instead of using `links`. */
   readonly subnets?: readonly number[];
   readonly linkMode?: "passive" | "active";
@@ -58,7 +60,11 @@ export class Cluster extends RunningCluster<LabNode> {
       const subnet = settings.subnets?.[index];
       return lab.addMachine(name, "node", subnet === undefined ? settings.links : { subnet });
     });
-    const members = machines.map(({ name, addresses }, index) => ({ name, id: index + 1, addresses }));
+    const members = machines.map(({ name, addresses }, index) => ({
+      name,
+      id: index + 1,
+      addresses: addresses.filter((_, link) => settings.heartbeatLink === undefined || link === settings.heartbeatLink),
+    }));
     const key = randomBytes(32).toString("hex");
     const { watchdogMs } = settings;
     const watchdogs = new Map(

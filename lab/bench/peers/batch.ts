@@ -43,14 +43,14 @@ const isIdleOnly = scenarios.every((scenario) => scenario === "idle");
 
 function makeStack(settings: StackSettings): Stack {
   if (contender.stack === "quorate") return new Quorate(settings, contender);
-  if (contender.stack === "quorate-checks") return new QuorateWithChecks(settings, contender.checks);
+  if (contender.stack === "quorate-checks") return new QuorateWithChecks(settings, contender);
   return contender.stack === "keepalived" ? new Keepalived(settings, contender) : new Pacemaker(settings);
 }
 
 async function prepare(): Promise<Testbed> {
   // Several labs soak at once, and their clients must not overload the machine.
   const requestsPerSecond = scenarios.includes("soak") ? 25 : 200;
-  const testbed = await Testbed.build(await Lab.open({ directory }), makeStack, requestsPerSecond);
+  const testbed = await Testbed.build(await Lab.open({ directory }), contender, makeStack, requestsPerSecond);
   if (isIdleOnly) await testbed.stopTraffic();
   writeFileSync(join(directory, "ready"), "");
   while (!existsSync(join(directory, "go"))) await delay(100);

@@ -3,20 +3,28 @@ import type { Millis } from "../../../src/core/model/duration.js";
 
 export type CheckKind = "http" | "process";
 
-export type Contender = { readonly name: string; readonly isPair?: true } & (
-  | {
-      readonly stack: "quorate";
-      readonly timing: string;
-      readonly hasManyAddresses?: true;
-      /** Default 3. */
-      readonly size?: number;
-      /** Logs at the debug level, from which the phases of a failover are read. */
-      readonly logsPhases?: true;
-    }
-  | { readonly stack: "quorate-checks"; readonly checks: readonly CheckKind[] }
-  | { readonly stack: "keepalived"; readonly advertSeconds: number; readonly hasHttpCheck?: true }
-  | { readonly stack: "pacemaker" }
-);
+/** The machines and networks of a contender. The default is three nodes on one network. */
+export interface Layout {
+  readonly isPair?: true;
+  /** The backends and Quorate's heartbeats are on an inner network, and the clients on an outer one. */
+  readonly hasInnerNetwork?: true;
+}
+
+export type Contender = { readonly name: string } & Layout &
+  (
+    | {
+        readonly stack: "quorate";
+        readonly timing: string;
+        readonly hasManyAddresses?: true;
+        /** Default 3. */
+        readonly size?: number;
+        /** Logs at the debug level, from which the phases of a failover are read. */
+        readonly logsPhases?: true;
+      }
+    | { readonly stack: "quorate-checks"; readonly checks: readonly CheckKind[] }
+    | { readonly stack: "keepalived"; readonly advertSeconds: number; readonly hasHttpCheck?: true }
+    | { readonly stack: "pacemaker" }
+  );
 
 export const QUORATE: Contender = { name: "Quorate", stack: "quorate", timing: "default" };
 export const QUORATE_FAST: Contender = { name: "Quorate, fast profile", stack: "quorate", timing: "fast" };
@@ -45,6 +53,13 @@ export const KEEPALIVED_TUNED_HTTP: Contender = {
   name: "keepalived, curl, 0.1 s adverts",
   hasHttpCheck: true,
 };
+export const QUORATE_TWO_NETWORKS = onTwoNetworks(QUORATE);
+export const QUORATE_HTTP_TWO_NETWORKS = onTwoNetworks(QUORATE_HTTP);
+export const KEEPALIVED_TWO_NETWORKS = onTwoNetworks(KEEPALIVED_HTTP);
+
+function onTwoNetworks(contender: Contender): Contender {
+  return { ...contender, name: `${contender.name}, two networks`, isPair: true, hasInnerNetwork: true };
+}
 
 export function quorateWithToken(tokenMs: Millis): Contender {
   return { name: `Quorate, ${tokenMs} ms token`, stack: "quorate", timing: `${tokenMs}ms` };

@@ -14,7 +14,7 @@ import { holdsAddress } from "../../measure/address-watch.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { SITE_ADDRESS } from "../../services/site.js";
 import type { Contender } from "./contenders.js";
-import { isRunning, MACHINE_NAMES, type Stack, type StackSettings, startMissingProxy } from "./stack.js";
+import { countLinks, isRunning, MACHINE_NAMES, type Stack, type StackSettings, startMissingProxy } from "./stack.js";
 
 const TIMEOUT_MS = 40_000;
 const POLL_MS = 50;
@@ -32,7 +32,9 @@ export class Keepalived implements Stack {
   ) {
     const { isPair } = contender;
     this.checkPeriodMs = hasFastCheck(contender) ? 1000 : 2000;
-    this.machines = MACHINE_NAMES.slice(0, isPair ? 2 : undefined).map((name) => settings.lab.addMachine(name, "node"));
+    this.machines = MACHINE_NAMES.slice(0, isPair ? 2 : undefined).map((name) =>
+      settings.lab.addMachine(name, "node", countLinks(contender)),
+    );
     for (const [index, machine] of this.machines.entries()) {
       writeFileSync(configFile(machine), keepalivedConf(contender, index));
       machine.boot = () => this.startMissingDaemons(machine);

@@ -24,22 +24,32 @@ import {
   KEEPALIVED_PAIR,
   KEEPALIVED_TUNED,
   KEEPALIVED_TUNED_HTTP,
+  KEEPALIVED_TWO_NETWORKS,
   PACEMAKER,
   QUORATE,
   QUORATE_EQUAL_TOKEN,
   QUORATE_FAST,
   QUORATE_HTTP,
+  QUORATE_HTTP_TWO_NETWORKS,
   QUORATE_MANY,
   QUORATE_NO_CHECK,
   QUORATE_PAIR,
   QUORATE_PHASES,
   QUORATE_PROCESS,
   QUORATE_TEN_CHECKS,
+  QUORATE_TWO_NETWORKS,
   quorateWithNodes,
   quorateWithToken,
 } from "./contenders.js";
 import { parseOptions } from "./options.js";
-import { type Outcome, PAIR_FAULTS, type PairFault, type ScenarioName } from "./outcome.js";
+import {
+  CABLE_FAULTS,
+  type CableFault,
+  type Outcome,
+  PAIR_FAULTS,
+  type PairFault,
+  type ScenarioName,
+} from "./outcome.js";
 import {
   formatCheckComparison,
   formatComparison,
@@ -78,6 +88,12 @@ async function compare(): Promise<void> {
   const idlers = [PACEMAKER, QUORATE, QUORATE_EQUAL_TOKEN, QUORATE_FAST, KEEPALIVED, KEEPALIVED_TUNED];
   await runStage(idlers, repeat(["idle"]));
   await runStage([PACEMAKER, KEEPALIVED], repeat(FAULTS));
+}
+
+async function comparePairs(): Promise<void> {
+  await runStage([QUORATE_PAIR, KEEPALIVED_PAIR], repeat(Object.keys(PAIR_FAULTS) as PairFault[]));
+  const onTwoNetworks = [QUORATE_HTTP_TWO_NETWORKS, QUORATE_TWO_NETWORKS, KEEPALIVED_TWO_NETWORKS];
+  await runStage(onTwoNetworks, repeat(Object.keys(CABLE_FAULTS) as CableFault[]));
 }
 
 /** One idle run takes as long as all the faults, and varies little. */
@@ -161,7 +177,7 @@ async function measure(): Promise<{ section: string; tables: string }> {
     return { section: "tokens", tables: formatTokenSearch(outcomes, options.soakSeconds) };
   }
   if (options.pair) {
-    await runStage([QUORATE_PAIR, KEEPALIVED_PAIR], repeat(Object.keys(PAIR_FAULTS) as PairFault[]));
+    await comparePairs();
     return { section: "pair", tables: formatPairComparison(outcomes) };
   }
   if (options.checks) {

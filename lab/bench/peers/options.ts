@@ -23,7 +23,9 @@ export function parseOptions(args: readonly string[]): PeersOptions {
   return createCommand("npm run bench -- peers", "Compare Quorate, Pacemaker and keepalived, in at most 12 minutes.")
     .option("--runs <count>", "runs per scenario and contender", parsePositiveInteger, 5)
     .option("--only <pattern>", "run only the contenders whose names match", (text) => new RegExp(text, "i"))
-    .addOption(new Option("--pair", "instead, compare two nodes with keepalived in eight faults").conflicts("tokens"))
+    .addOption(
+      new Option("--pair", "instead, compare two nodes with keepalived on one network and on two").conflicts("tokens"),
+    )
     .addOption(
       new Option("--checks", "instead, measure the death of a checked service, and the cost of checks").conflicts([
         "pair",

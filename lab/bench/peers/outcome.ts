@@ -12,8 +12,17 @@ export const PAIR_FAULTS = {
   "one-returns": "Both lose power, and only the standby returns",
 } as const;
 
+/** The faults of a pair with an inner network, with their titles. */
+export const CABLE_FAULTS = {
+  "holder-inner-cable": "The holder's inner cable",
+  "holder-outer-cable": "The holder's outer cable",
+  "standby-inner-cable": "The standby's inner cable",
+  "standby-outer-cable": "The standby's outer cable",
+} as const;
+
+export type CableFault = keyof typeof CABLE_FAULTS;
 export type PairFault = keyof typeof PAIR_FAULTS;
-export type ScenarioName = PairFault | "planned-move" | "crash-between-checks" | "idle" | "soak";
+export type ScenarioName = PairFault | CableFault | "planned-move" | "crash-between-checks" | "idle" | "soak";
 
 /** Each scenario reports a subset. */
 export interface Metrics {

@@ -1,12 +1,12 @@
 /** Quorate with `crm setup address`. As under keepalived, HAProxy runs outside the cluster. */
 
-import { TIMING_PROFILES } from "../../../src/core/model/timing.js";
 import { checkId } from "../../../src/formats/setups/objects.js";
-import { Cluster } from "../../cluster/cluster.js";
+import type { Cluster } from "../../cluster/cluster.js";
 import { LabError } from "../../common/command.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { SITE_ADDRESS } from "../../services/site.js";
-import type { CheckKind } from "./contenders.js";
+import type { CheckKind, Contender } from "./contenders.js";
+import { startCluster } from "./quorate.js";
 import { type Stack, type StackSettings, startMissingProxy } from "./stack.js";
 
 /** The value of `--check`. An HTTP check has the default settings. */
@@ -21,7 +21,7 @@ export class QuorateWithChecks implements Stack {
 
   constructor(
     private readonly settings: StackSettings,
-    private readonly checks: readonly CheckKind[],
+    private readonly contender: Extract<Contender, { stack: "quorate-checks" }>,
   ) {}
 
   get machines(): readonly Machine[] {
@@ -29,10 +29,10 @@ export class QuorateWithChecks implements Stack {
   }
 
   async start(): Promise<void> {
-    this.cluster = await Cluster.start(this.settings.lab, { tokenMs: TIMING_PROFILES.default });
+    this.cluster = await startCluster(this.settings, this.contender);
     await this.cluster.waitUntilSettled();
     await this.startProxies();
-    const checks = this.checks.flatMap((kind, index) => ["--check", checkOption(kind, index)]);
+    const checks = this.contender.checks.flatMap((kind, index) => ["--check", checkOption(kind, index)]);
     await this.cluster.crm("setup", "address", "--yes", "--vip", SITE_ADDRESS, ...checks);
   }
 
@@ -40,7 +40,7 @@ export class QuorateWithChecks implements Stack {
     await this.startProxies();
     await this.cluster?.waitFor("every check passes on every node", ({ state }) =>
       Object.values(state.status.nodes).every(({ attributes }) =>
-        this.checks.every((_, index) => attributes[checkId("address", index)] === "1"),
+        this.contender.checks.every((_, index) => attributes[checkId("address", index)] === "1"),
       ),
     );
     await this.cluster?.waitUntilSettled();

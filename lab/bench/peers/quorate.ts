@@ -2,14 +2,14 @@
 import { readFileSync } from "node:fs";
 import { unlessThrown } from "../../../src/core/model/invariant.js";
 import { TIMING_PROFILES } from "../../../src/core/model/timing.js";
-import { Cluster } from "../../cluster/cluster.js";
+import { Cluster, type ClusterSettings } from "../../cluster/cluster.js";
 import { LabError } from "../../common/command.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { SITE_ADDRESS } from "../../services/site.js";
-import type { Contender } from "./contenders.js";
+import type { Contender, Layout } from "./contenders.js";
 import type { Metrics } from "./outcome.js";
 import { findPhases, type LogRecord } from "./phases.js";
-import { isRunning, type Stack, type StackSettings } from "./stack.js";
+import { countLinks, INNER_LINK, isRunning, type Stack, type StackSettings } from "./stack.js";
 
 /** Sixteen daemons take most of this to start on two cores. */
 const TIMEOUT_MS = 120_000;
@@ -42,14 +42,11 @@ export class Quorate implements Stack {
   }
 
   async start(): Promise<void> {
-    const { lab, client, haproxyFile } = this.settings;
-    const { isPair, size = 3, logsPhases } = this.contender;
-    const settings = { size, ...(isPair && PAIR), ...(logsPhases && ({ log: "debug" } as const)) };
+    const { client, haproxyFile } = this.settings;
+    const { size = 3, logsPhases } = this.contender;
+    const settings = { size, ...(logsPhases && ({ log: "debug" } as const)) };
     // Memory is compared only for three nodes, and each copy takes 100 MB of disk.
-    this.cluster = await Cluster.start(lab, { ...settings, tokenMs: TIMING_PROFILES.default, ownNodejs: size === 3 });
-    // A pair pings its gateway, and most networks have one.
-    const route = ["ip", "route", "replace", "default", "via", client.address];
-    if (this.contender.isPair) await Promise.all(this.machines.map((machine) => runAtEveryBoot(machine, route)));
+    this.cluster = await startCluster(this.settings, this.contender, { ...settings, ownNodejs: size === 3 });
     if (this.contender.hasManyAddresses) await Promise.all([client, ...this.machines].map(joinLargeSubnet));
     await this.cluster.waitUntilSettled(TIMEOUT_MS);
     const options = ["--proxy", "haproxy", "--config", haproxyFile, "--timing", this.contender.timing, "--yes"];
@@ -92,6 +89,25 @@ export class Quorate implements Stack {
     if (!this.cluster) throw new LabError("the cluster was not started");
     return this.cluster;
   }
+}
+
+/** Returns a cluster with the product's default token timeout. Does not wait for it to form. */
+export async function startCluster(
+  { lab, client }: StackSettings,
+  layout: Layout,
+  settings: ClusterSettings = {},
+): Promise<Cluster> {
+  const cluster = await Cluster.start(lab, {
+    ...settings,
+    ...(layout.isPair && PAIR),
+    links: countLinks(layout),
+    heartbeatLink: layout.hasInnerNetwork && INNER_LINK,
+    tokenMs: TIMING_PROFILES.default,
+  });
+  // A pair pings its gateway, and most networks have one.
+  const route = ["ip", "route", "replace", "default", "via", client.address];
+  if (layout.isPair) await Promise.all(cluster.nodes.map(({ machine }) => runAtEveryBoot(machine, route)));
+  return cluster;
 }
 
 /** A power cut may leave a partial line. */

@@ -9,16 +9,27 @@ import {
   KEEPALIVED_PAIR,
   KEEPALIVED_TUNED,
   KEEPALIVED_TUNED_HTTP,
+  KEEPALIVED_TWO_NETWORKS,
   PACEMAKER,
   QUORATE,
   QUORATE_EQUAL_TOKEN,
   QUORATE_FAST,
   QUORATE_HTTP,
+  QUORATE_HTTP_TWO_NETWORKS,
   QUORATE_MANY,
   QUORATE_PAIR,
   QUORATE_PROCESS,
+  QUORATE_TWO_NETWORKS,
 } from "./contenders.js";
-import { type Metrics, type Outcome, PAIR_FAULTS, type PairFault, type ScenarioName } from "./outcome.js";
+import {
+  CABLE_FAULTS,
+  type CableFault,
+  type Metrics,
+  type Outcome,
+  PAIR_FAULTS,
+  type PairFault,
+  type ScenarioName,
+} from "./outcome.js";
 import type { SimulatedFailover } from "./simulated.js";
 
 type Outcomes = readonly Outcome[];
@@ -206,7 +217,21 @@ export function formatPairComparison(outcomes: Outcomes): string {
     return [PAIR_FAULTS[fault], ...[ours, theirs, ...failed].map(formatRange), result];
   });
   const header = ["Quorate's outage, ms", "keepalived's, ms", "Quorate's failed requests", "keepalived's"];
-  return [formatMarkdownTable(["Fault", ...header, "Never longer"], rows), ...formatErrors(outcomes)].join("\n\n");
+  const oneNetwork = formatMarkdownTable(["Fault", ...header, "Never longer"], rows);
+  return [oneNetwork, formatPulledCables(outcomes), ...formatErrors(outcomes)].join("\n\n");
+}
+
+function formatPulledCables(outcomes: Outcomes): string {
+  const ours = [QUORATE_HTTP_TWO_NETWORKS, QUORATE_TWO_NETWORKS];
+  const rows = (Object.keys(CABLE_FAULTS) as CableFault[]).map((fault) => {
+    const outages = [...ours, KEEPALIVED_TWO_NETWORKS].map((each) => summarizeFigure(outcomes, outage(each, fault)));
+    const failedRuns = outcomes.filter(({ scenario, error }) => scenario === fault && error !== undefined);
+    const hasFailed = failedRuns.some(({ contender }) => ours.some(({ name }) => name === contender));
+    const result = hasFailed || !outages.includes(undefined) ? verdict(!hasFailed) : "not measured";
+    return [CABLE_FAULTS[fault], ...outages.map(formatRange), result];
+  });
+  const header = ["Outage of `setup address --check`, ms", "`setup load-balancer`, ms", "keepalived with curl, ms"];
+  return formatMarkdownTable(["Pulled on two networks", ...header, "Quorate serves"], rows);
 }
 
 export function formatTokenSearch(outcomes: Outcomes, soakSeconds: number): string {

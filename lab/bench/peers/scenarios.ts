@@ -8,12 +8,15 @@ import { HeldConnections } from "../../measure/held-connections.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { measureIdleCost } from "./idle-cost.js";
 import type { Metrics, ScenarioName } from "./outcome.js";
+import { INNER_LINK, OUTER_LINK } from "./stack.js";
 import type { Testbed } from "./testbed.js";
 
 const HELD_CONNECTIONS = 10;
 const HELD_TIMEOUT_MS: Millis = 1500;
 /** Both stacks have reacted to a fault by then, and the address of a dead Quorate daemon has expired. */
 const REACTION_MS: Millis = 7000;
+/** By then the checks of HAProxy have failed too, and a stack that moves the address by mistake has done so. */
+const CABLE_REACTION_MS: Millis = 12_000;
 /** Both stacks have a single holder again by then. */
 const HEAL_MS: Millis = 3000;
 
@@ -38,6 +41,10 @@ export const SCENARIOS: Record<ScenarioName, (testbed: Testbed, settings: RunSet
   "daemon-crash": crashDaemon,
   "both-reboot": (testbed) => testbed.measureFault(() => cutAllPower(testbed, testbed.stack.machines)),
   "one-returns": (testbed) => testbed.measureFault(() => cutAllPower(testbed, testbed.standbys())),
+  "holder-inner-cable": (testbed) => pullCable(testbed, "holder", INNER_LINK),
+  "holder-outer-cable": (testbed) => pullCable(testbed, "holder", OUTER_LINK),
+  "standby-inner-cable": (testbed) => pullCable(testbed, "standby", INNER_LINK),
+  "standby-outer-cable": (testbed) => pullCable(testbed, "standby", OUTER_LINK),
   "planned-move": plannedMove,
   idle: (testbed) => measureIdleCost(testbed.holder(), testbed.standbys()),
   soak,
@@ -62,6 +69,15 @@ async function waitForLoopbackTraffic({ initPid, name }: Machine): Promise<void>
   for (const deadline = monotonicMs() + REACTION_MS; readBytes() === before; await delay(2)) {
     if (monotonicMs() > deadline) throw new LabError(`no HTTP check runs on ${name}`);
   }
+}
+
+/** The cable stays out until the run has ended, so the run fails unless clients are served during the fault. */
+function pullCable(testbed: Testbed, role: "holder" | "standby", link: number): Promise<Metrics> {
+  return testbed.measureFault(async (holder) => {
+    const machines = role === "holder" ? [holder] : testbed.standbys();
+    for (const machine of machines) await testbed.lab.network.unplug(machine.port(link));
+    await delay(CABLE_REACTION_MS);
+  });
 }
 
 async function healLater({ lab }: Testbed): Promise<void> {

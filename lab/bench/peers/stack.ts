@@ -6,9 +6,13 @@
  */
 import type { Lab } from "../../lab.js";
 import type { Machine } from "../../namespaces/machine.js";
+import type { Layout } from "./contenders.js";
 import type { Metrics } from "./outcome.js";
 
 export const MACHINE_NAMES = ["lb1", "lb2", "lb3"];
+/** The links of a machine in a layout with an inner network. */
+export const OUTER_LINK = 0;
+export const INNER_LINK = 1;
 
 export interface Stack {
   readonly machines: readonly Machine[];
@@ -38,6 +42,11 @@ export interface StackSettings {
   readonly client: Machine;
   /** The path of the HAProxy configuration, which all stacks share. */
   readonly haproxyFile: string;
+}
+
+/** Returns the number of links of each node and backend. */
+export function countLinks({ hasInnerNetwork }: Layout): number {
+  return hasInnerNetwork ? 2 : 1;
 }
 
 export function isRunning(machine: Machine, program: string): boolean {

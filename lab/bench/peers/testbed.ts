@@ -15,8 +15,9 @@ import type { Prober } from "../../measure/prober.js";
 import { WireWatch } from "../../measure/wire-watch.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { WEB_SERVER_PORT } from "../../services/web-server.js";
+import type { Layout } from "./contenders.js";
 import type { Metrics } from "./outcome.js";
-import type { Stack, StackSettings } from "./stack.js";
+import { countLinks, type Stack, type StackSettings } from "./stack.js";
 
 /** The service is up after this long with a steady flow of responses. Longer than the request timeout. */
 const STEADY_MS: Millis = 1200;
@@ -44,8 +45,13 @@ export class Testbed {
   }
 
   /** Starts the stack and waits for the service. */
-  static async build(lab: Lab, makeStack: (settings: StackSettings) => Stack, requestsPerSecond: number) {
-    const servers = await Promise.all(["web1", "web2"].map((name) => startBackend(lab, name)));
+  static async build(
+    lab: Lab,
+    layout: Layout,
+    makeStack: (settings: StackSettings) => Stack,
+    requestsPerSecond: number,
+  ) {
+    const servers = await Promise.all(["web1", "web2"].map((name) => startBackend(lab, name, layout)));
     const client = await lab.startClient("client");
     const haproxyFile = join(lab.settings.directory, "haproxy.cfg");
     writeFileSync(haproxyFile, haproxyConf(servers));
@@ -141,8 +147,8 @@ export class Testbed {
 }
 
 /** HAProxy serves the page, because the lab's own web server takes several times as much CPU from the stacks. */
-async function startBackend(lab: Lab, name: string): Promise<Machine> {
-  const machine = lab.addMachine(name, "web");
+async function startBackend(lab: Lab, name: string, layout: Layout): Promise<Machine> {
+  const machine = lab.addMachine(name, "web", countLinks(layout));
   const file = join(machine.disk, "backend.cfg");
   writeFileSync(
     file,
@@ -160,7 +166,10 @@ frontend page
   return machine;
 }
 
-/** Keeps idle connections open for ten minutes, so that only the stack can break them. */
+/**
+ * Returns a configuration that reaches the servers over their innermost network. It keeps idle connections open for ten
+ * minutes, so that only the stack can break them.
+ */
 function haproxyConf(servers: readonly Machine[]): string {
   return `defaults
   mode http
@@ -176,6 +185,6 @@ frontend site
 backend servers
   balance roundrobin
   option httpchk GET /health
-${servers.map(({ name, address }) => `  server ${name} ${address}:${WEB_SERVER_PORT} check inter 1s`).join("\n")}
+${servers.map(({ name, addresses }) => `  server ${name} ${addresses.at(-1)}:${WEB_SERVER_PORT} check inter 1s`).join("\n")}
 `;
 }

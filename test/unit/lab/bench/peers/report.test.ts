@@ -5,11 +5,14 @@ import {
   KEEPALIVED_HTTP,
   KEEPALIVED_PAIR,
   KEEPALIVED_TUNED,
+  KEEPALIVED_TWO_NETWORKS,
   QUORATE_FAST,
   QUORATE_HTTP,
+  QUORATE_HTTP_TWO_NETWORKS,
   QUORATE_NO_CHECK,
   QUORATE_PAIR,
   QUORATE_TEN_CHECKS,
+  QUORATE_TWO_NETWORKS,
 } from "../../../../../lab/bench/peers/contenders.js";
 import type { Metrics, Outcome } from "../../../../../lab/bench/peers/outcome.js";
 import {
@@ -51,6 +54,17 @@ test("a pair misses its goal with a longer outage, unless no request failed", ()
   assert.equal(result({ outageMs: 90, failedRequests: 18 }), "met");
   assert.equal(result({ outageMs: 110, failedRequests: 22 }), "**missed**");
   assert.equal(result({ outageMs: 110, failedRequests: 0 }), "met");
+});
+
+test("one run without service misses the goal for a pulled cable", () => {
+  const scenario = "holder-inner-cable";
+  const served = [QUORATE_HTTP_TWO_NETWORKS, QUORATE_TWO_NETWORKS, KEEPALIVED_TWO_NETWORKS].map(
+    ({ name }): Outcome => ({ contender: name, scenario, metrics: { outageMs: 3000 } }),
+  );
+  const down: Outcome = { contender: QUORATE_TWO_NETWORKS.name, scenario, metrics: {}, error: "timed out" };
+  assert.match(formatPairComparison(served), /holder's inner cable .* met \|/);
+  assert.match(formatPairComparison([...served, down]), /holder's inner cable .* \*\*missed\*\* \|/);
+  assert.match(formatPairComparison(served.slice(1)), /holder's inner cable .* not measured \|/);
 });
 
 test("the cost of checks is shown beside that of a cluster without any", () => {
