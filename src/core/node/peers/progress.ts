@@ -15,7 +15,7 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
-import { newestRevision } from "../context/queries.js";
+import { isInMaintenance, newestRevision } from "../context/queries.js";
 import {
   delayedPeers,
   hasMissedKeepalive,
@@ -110,11 +110,14 @@ function excludeUnresponsive(context: StepContext, expired: readonly NodeFault[]
  * A stuck node stays if the healthy nodes would have no quorum: when shared storage hangs for all of them, leaving
  * would only stop the services. Otherwise it forms a view of its own, to apply `no-quorum-policy`, unless that view
  * could fence the healthy nodes. In that case it forms none and relies on being fenced.
+ *
+ * A node in maintenance stays too. No other node would take its services over, and its watchdog would reset it.
  */
-function chooseWithdrawal({ state, now }: StepContext): Exclusions["withdrawal"] {
+function chooseWithdrawal({ state, self, now }: StepContext): Exclusions["withdrawal"] {
   const { membershipConfig, membership } = state;
   const { progress } = state.peers;
   if (membership.exclusions.withdrawal !== "none") return membership.exclusions.withdrawal;
+  if (isInMaintenance(state, self)) return "none";
   if (now.mono - progress.recoveredAt < DISK_TIMEOUT_MS / 2) return "none";
   const votes = (nodes: readonly NodeName[]) =>
     nodes.reduce((sum, node) => sum + (membershipConfig.nodes[node]?.votes ?? 0), 0);
