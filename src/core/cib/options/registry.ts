@@ -397,7 +397,7 @@ export const RESOURCE_META = [
     "multiple-active",
     oneOf("stop_start", "stop_only", "block", "stop_unexpected"),
     "stop_start",
-    "What to do if the resource is active on several nodes: stop it everywhere and start it once, only stop it, block, or stop only the unexpected instances.",
+    "What to do if the resource is active on several nodes: stop it everywhere and start it once, only stop it, block, or stop only the unexpected instances. An address or proxy that is recovered without fencing defaults to stop_unexpected.",
   ),
   option(
     "requires",

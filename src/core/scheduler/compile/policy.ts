@@ -80,11 +80,12 @@ export function multipleActivePolicy(
   return counted.length > 1 ? effectiveMultipleActive(settings, resource) : undefined;
 }
 
+/** Returns the configured `multiple-active`, or else the default for this kind of resource. */
 export function effectiveMultipleActive(
   settings: Settings,
   resource: PrimitiveSettings,
 ): PrimitiveSettings["multipleActive"] {
-  return survivesDuplicate(settings, resource) && resource.multipleActive === "stop_start"
+  return survivesDuplicate(settings, resource) && resource.meta["multiple-active"] === undefined
     ? "stop_unexpected"
     : resource.multipleActive;
 }

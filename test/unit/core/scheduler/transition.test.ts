@@ -90,6 +90,18 @@ describe("probes", () => {
     ]);
   });
 
+  test("a leased address that is found twice is restarted only if multiple-active asks for that", () => {
+    const startsWhenFoundTwice = (meta: Record<string, string>) => {
+      const agent = { class: "ocf", provider: "quorate", type: "vip" } as const;
+      const resources = [fenceDevice(), primitive("vip", { agent, meta: optionsOf(meta) })];
+      const start = converged(cluster(NODES, { resources, constraints: [location("vip", "lb2", 100)] }));
+      const foundTwice = toSnapshot(withOperation(start, "lb3", "vip", "monitor", { expectedRc: 7 }));
+      return actionNames(schedule({ ...foundTwice, leases: "none" })).filter((name) => name.startsWith("start"));
+    };
+    assert.deepEqual(startsWhenFoundTwice({}), []);
+    assert.deepEqual(startsWhenFoundTwice({ "multiple-active": "stop_start" }), ["start vip on lb2"]);
+  });
+
   test("a resource found on two nodes is stopped on both and started once", () => {
     const actual = new Set(["vip@lb1", "vip@lb3"]);
     const finalState = converged(cluster(NODES, { resources: [fenceDevice(), vip] }), actual);
