@@ -64,11 +64,7 @@ test("a check that fails on another node changes nothing", async () => {
 });
 
 test("the plan is applied only when it is confirmed", async () => {
-  await expectNoChange(
-    `${SETUP} --dry-run --yes --show-resources`,
-    0,
-    /Mode: leases.*property two-node-mode.*auto.*\+ primitive lb-vip/s,
-  );
+  await expectNoChange(`${SETUP} --dry-run --yes --show-resources`, 0, /Mode: leases.*\+ primitive lb-vip/s);
   await expectNoChange(SETUP, 107, /confirmation required/);
   await expectNoChange(`${SETUP} --no`, 1, /cancelled/);
 });
@@ -76,7 +72,7 @@ test("the plan is applied only when it is confirmed", async () => {
 test("the plan uses the words of the options", async () => {
   const { stdout } = await crm(`${SETUP} --dry-run`);
   assert.match(stdout, /Plan: create lb .*\n {2}\+ serve 198.18.0.100 .*\n {2}\+ run haproxy on every node/);
-  assert.match(stdout, /set two-node-mode to auto/);
+  assert.doesNotMatch(stdout, /set two-node-mode/);
   assert.doesNotMatch(stdout, /clone|constraint|primitive/);
 });
 
@@ -175,6 +171,7 @@ test("the mode is the safest that the cluster allows", () => {
   assert.equal(modeOf(2, [device("lb1")]), "availability");
   assert.equal(modeOf(2, [device("lb1 lb2"), "property stonith-enabled=false"]), "availability");
   assert.equal(modeOf(2, [device("lb1 lb2")]), "fencing");
+  assert.equal(modeOf(2, [device("lb1 lb2"), "property two-node-mode=availability"]), "availability");
   assert.equal(modeOf(2, [device("lb1 lb2")], true), "leases");
   assert.throws(() => modeOf(2, [], false, false), /quorum set two_node=true/);
   assert.throws(() => modeOf(2, ["property two-node-mode=consistency"]), /only with fence devices or a witness/);

@@ -27,7 +27,7 @@ export interface SetupPlan extends Pick<SetupObjects, "vips" | "checks" | "serve
 export class SetupConflict extends Error {}
 
 /**
- * Idempotent. A pair accepts availability mode, unless `two-node-mode` is `consistency`. Throws SetupConflict, or
+ * Idempotent. Sets `two-node-mode` to `auto` unless it has a value. Throws SetupConflict, or
  * OverriddenOptionError if an administrator's rule overrides an option.
  */
 export function applySetup(current: Configuration, setup: Setup): SetupPlan {
@@ -47,10 +47,10 @@ export function applySetup(current: Configuration, setup: Setup): SetupPlan {
       ? { ...constraint, ...old, node: constraint.node }
       : (old ?? constraint);
   };
-  const isConsistent = effectiveValues(base.properties)["two-node-mode"] === "consistency";
+  const hasMode = "two-node-mode" in effectiveValues(base.properties);
   const configuration = {
     ...base,
-    properties: changeOptions(base.properties, { set: isConsistent ? {} : { "two-node-mode": "auto" }, remove: [] }),
+    properties: changeOptions(base.properties, { set: hasMode ? {} : { "two-node-mode": "auto" }, remove: [] }),
     resources: replaceById(base.resources, resources),
     constraints: replaceById(base.constraints, constraints.filter((each) => !isReplaced(each, base)).map(keepChanges)),
   };

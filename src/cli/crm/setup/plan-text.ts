@@ -78,8 +78,8 @@ function describeProperties(before: Configuration, after: Configuration): string
       ...describeProperties(initialConfiguration(undefined), after),
     ];
   const earlier = effectiveValues(before.properties);
-  // The section on the mode explains `two-node-mode`, so only the replacement of the user's choice is news.
+  // The section on the mode explains `two-node-mode`.
   return Object.entries(effectiveValues(after.properties))
-    .filter(([name, value]) => earlier[name] !== value && (name !== "two-node-mode" || name in earlier))
+    .filter(([name, value]) => earlier[name] !== value && name !== "two-node-mode")
     .map(([name, value]) => `+ set ${name} to ${value} for the whole cluster`);
 }
