@@ -335,6 +335,14 @@ await inLab(import.meta.url, () => {
     await node.runOrFail(["sh", "-c", "echo 0 > /proc/sys/net/ipv4/conf/eth0/arp_announce"]);
   });
 
+  test("IPv4: the administrator's arp_announce stays", async () => {
+    const setting = "/proc/sys/net/ipv4/conf/eth0/arp_announce";
+    await node.runOrFail(["sh", "-c", `echo 1 > ${setting}`]);
+    await vip("start", { ip: "198.18.0.100", conflict_wait: "0", CRM_meta_availability: "true" });
+    assert.equal((await node.runOrFail(["cat", setting])).trim(), "1");
+    await node.runOrFail(["sh", "-c", `echo 0 > ${setting}`]);
+  });
+
   test("IPv4: a proposed network or broadcast address is refused", async () => {
     const propose = (ip: string, params: Params = {}) =>
       vip("ready", { ip, CRM_meta_proposed: "true", CRM_meta_new_addresses: ip, ...params });

@@ -10,7 +10,7 @@ import { removeAddress, setAddress } from "../../../linux/netlink/addresses.js";
 import { LOOPBACK_INDEX } from "../../../linux/netlink/links.js";
 import { routes } from "../../../linux/netlink/routes.js";
 import { NETLINK_ROUTE, sharedSocket } from "../../../linux/netlink/socket.js";
-import { ensureSetting } from "../../../linux/sysctl.js";
+import { ensureSetting, readSetting } from "../../../linux/sysctl.js";
 import { AgentFailure, notConfigured } from "../agent.js";
 import type { Assignment, Network, PresentAddress } from "./network.js";
 import type { VipSettings } from "./settings.js";
@@ -131,8 +131,10 @@ export function keepSecondaries({ address, isSecondary, link }: PresentAddress):
  */
 export function keepOutOfArpRequests({ addresses }: Network, { address, index, link }: Assignment): void {
   const others = addresses.filter((each) => each.index === index && each.address !== address);
-  if (familyOf(address) === AF_INET && others.some((each) => isInNetwork(address, each.address, each.prefix)))
-    ensureSetting(`net/ipv4/conf/${link.name}/arp_announce`, 2);
+  if (familyOf(address) !== AF_INET || !others.some((each) => isInNetwork(address, each.address, each.prefix))) return;
+  const setting = `net/ipv4/conf/${link.name}/arp_announce`;
+  // Any value but the kernel's default is the administrator's choice.
+  if (readSetting(setting) === 0) ensureSetting(setting, 2);
 }
 
 /** Succeeds only if the kernel confirms that each address is gone. */
