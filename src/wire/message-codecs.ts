@@ -18,6 +18,8 @@ protobuf.Reader.discardUnknown = false;
 
 /** Two bytes can encode a message that takes hundreds in memory, so the size of a frame is no sufficient limit. */
 const MAX_CLIENT_FIELDS = 1_000_000;
+/** Enough for 32 nodes with eight links each. */
+const MAX_RETIRED_ANNOUNCEMENT_FIELDS = 512;
 
 export type Decoded<T> =
   | { readonly ok: true; readonly value: T }
@@ -30,6 +32,12 @@ export interface MessageCodec<T> {
 
 export const heartbeatCodec = messageCodec(quorate.Heartbeat, heartbeat);
 export const announcementCodec = messageCodec(quorate.Announcement, announcement);
+/** For announcements under a retired key, whose senders are not trusted. */
+export const retiredAnnouncementCodec = messageCodec(
+  quorate.Announcement,
+  announcement,
+  MAX_RETIRED_ANNOUNCEMENT_FIELDS,
+);
 export const peerMessageCodec = messageCodec(quorate.PeerMessage, peerMessage);
 export const peerFrameCodec = messageCodec(quorate.PeerFrame, peerFrame);
 export const clientFrameCodec = messageCodec(quorate.ClientFrame, clientFrame, MAX_CLIENT_FIELDS);

@@ -11,7 +11,7 @@ import { createCipheriv, randomBytes } from "node:crypto";
 import type { ClusterKey } from "../../core/cib/credentials.js";
 import { isNodeName } from "../../core/model/names.js";
 import type { SealedAnnouncement } from "../../core/protocol/announcement.js";
-import { announcementCodec } from "../../wire/message-codecs.js";
+import { announcementCodec, retiredAnnouncementCodec } from "../../wire/message-codecs.js";
 import { keyId } from "../../wire/psk.js";
 import { acceptedKeys, deriveKey, type LinkKeys } from "../config/cluster-key.js";
 import { decryptDatagram, NONCE_BYTES, TAG_BYTES } from "./heartbeat-seal.js";
@@ -19,6 +19,8 @@ import { decryptDatagram, NONCE_BYTES, TAG_BYTES } from "./heartbeat-seal.js";
 const MAGIC = Buffer.from("QA");
 const NONCE_OFFSET = 8;
 const HEADER_BYTES = NONCE_OFFSET + NONCE_BYTES;
+/** Enough for 32 nodes with eight IPv6 links each. */
+const MAX_RETIRED_BYTES = 16_384;
 
 export function isAnnouncement(datagram: Buffer): boolean {
   return datagram.length >= HEADER_BYTES + TAG_BYTES && MAGIC.compare(datagram, 0, MAGIC.length) === 0;
@@ -42,17 +44,28 @@ export class AnnouncementSeal {
     ]);
   }
 
-  /** Returns undefined unless the datagram is a valid announcement under an accepted or a retired key. */
+  /** Whether the datagram's header names one of `keys`. Anyone can forge the header. */
+  namesKey(datagram: Buffer, keys: readonly ClusterKey[]): boolean {
+    return this.findKey(datagram, keys) !== undefined;
+  }
+
+  /** Returns undefined unless the datagram is a valid announcement under an accepted key, or a short one under a retired key. */
   open(datagram: Buffer, keys: LinkKeys, retired: readonly ClusterKey[]): SealedAnnouncement | undefined {
     if (!isAnnouncement(datagram)) return undefined;
-    const id = datagram.toString("hex", MAGIC.length, NONCE_OFFSET);
     const accepted = acceptedKeys(keys).map((key) => key.toString("hex"));
-    const clusterKey = [...accepted, ...retired].find((each) => this.derive(each).id === id);
+    const clusterKey = this.findKey(datagram, [...accepted, ...retired]);
     if (clusterKey === undefined) return undefined;
+    const isRetired = !accepted.includes(clusterKey);
+    if (isRetired && datagram.length > MAX_RETIRED_BYTES) return undefined;
     const payload = decryptDatagram(this.derive(clusterKey).key, datagram, NONCE_OFFSET, HEADER_BYTES);
-    const decoded = payload && announcementCodec.decode(payload);
+    const decoded = payload && (isRetired ? retiredAnnouncementCodec : announcementCodec).decode(payload);
     if (!decoded?.ok || !isNodeName(decoded.value.from)) return undefined;
-    return { announcement: decoded.value, ...(!accepted.includes(clusterKey) && { retiredKey: clusterKey }) };
+    return { announcement: decoded.value, ...(isRetired && { retiredKey: clusterKey }) };
+  }
+
+  private findKey(datagram: Buffer, keys: readonly ClusterKey[]): ClusterKey | undefined {
+    const id = datagram.toString("hex", MAGIC.length, NONCE_OFFSET);
+    return keys.find((each) => this.derive(each).id === id);
   }
 
   private derive(clusterKey: ClusterKey) {

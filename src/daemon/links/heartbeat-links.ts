@@ -15,6 +15,7 @@ import { type DeliverHint, HeartbeatHints } from "./heartbeat-hints.js";
 import { HeartbeatLink, type LinkObserver } from "./heartbeat-link.js";
 import { HeartbeatReader } from "./heartbeat-reader.js";
 import { type NodeAddresses, nodeIdsByName } from "./node-addresses.js";
+import { SourceThrottle } from "./source-throttle.js";
 
 export interface HeartbeatLinksSettings extends LinkKeys {
   readonly cluster: string;
@@ -31,6 +32,9 @@ export interface HeartbeatLinksSettings extends LinkKeys {
 
 /** Bounds the work that replayed announcements cause in the core. */
 const MAX_ANNOUNCEMENTS_PER_SECOND = 500;
+/** Under retired keys, this many addresses may send one announcement per interval. A daemon announces less often. */
+const MAX_RETIRED_SOURCES = 8;
+const RETIRED_INTERVAL_MS = 100;
 
 export type DeliverHeartbeat = (from: NodeName, link: number, heartbeat: Heartbeat) => void;
 
@@ -43,6 +47,7 @@ export class HeartbeatLinks {
   private readonly hints: HeartbeatHints;
   private readonly announcementSeal: AnnouncementSeal;
   private readonly announcementBudget = new FailureBudget(MAX_ANNOUNCEMENTS_PER_SECOND, 1000);
+  private readonly retiredThrottle = new SourceThrottle(MAX_RETIRED_SOURCES, RETIRED_INTERVAL_MS);
   private nodes: NodeAddresses;
   private bindings: Bindings<Socket> | undefined;
 
@@ -93,7 +98,9 @@ export class HeartbeatLinks {
   private receiveAnnouncement(datagram: Buffer, link: number, address: string): void {
     const { announcements } = this.settings;
     if (!announcements || this.announcementBudget.isExhausted) return;
-    const sealed = this.announcementSeal.open(datagram, this.settings, announcements.retiredKeys());
+    const retired = announcements.retiredKeys();
+    if (this.announcementSeal.namesKey(datagram, retired) && !this.retiredThrottle.admit(address)) return;
+    const sealed = this.announcementSeal.open(datagram, this.settings, retired);
     if (!sealed) return;
     this.announcementBudget.recordFailure();
     announcements.deliver(sealed, link, address);

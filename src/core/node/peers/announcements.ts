@@ -11,6 +11,7 @@ import { compareVersions } from "../../cib/revision.js";
 import { silenceMs } from "../../membership/state.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
+import { canonicalAddress } from "../../model/ip-address.js";
 import type { NodeName } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import type { Announcement, Endpoint, RejectionReason, SealedAnnouncement } from "../../protocol/announcement.js";
@@ -83,7 +84,8 @@ function send(
 /** Records a rejection by either side, and answers a node list whose sender this node does not accept. */
 export function answerAnnouncement(context: StepContext, peer: Endpoint, sealed: SealedAnnouncement): void {
   const { content, revision } = sealed.announcement;
-  const sender = { peer, isConfigured: !isEmptyVersion(revision), hasKey: sealed.retiredKey === undefined };
+  const hasKey = sealed.retiredKey === undefined;
+  const sender = { peer, isConfigured: hasKey && !isEmptyVersion(revision), hasKey };
   if (content.kind === "rejection") {
     const rejection: Rejection = { ...sender, by: "peer", reason: content.reason };
     if (!sender.hasKey || content.node !== context.self || isRefuted(context, rejection)) return;
@@ -113,12 +115,20 @@ function recordRejection(context: StepContext, rejection: Rejection): void {
   const { node } = rejection.peer;
   const previous = getOwn(rejections, node);
   if (isRefuted(context, rejection)) return;
-  if (!rejection.hasKey && (previous ? previous.hasKey : Object.keys(rejections).length >= MAX_UNTRUSTED_REJECTIONS))
-    return;
+  if (!rejection.hasKey && !mayReportUntrusted(context.state, rejection.peer)) return;
   setPeersState(context, { rejectedAt: { ...rejectedAt, [node]: context.now.mono } });
   // The same announcement arrives on every link.
   if (previous && deepEqual({ ...rejection, peer: previous.peer }, previous)) return;
   setPeersState(context, { rejections: { ...rejections, [node]: rejection } });
+}
+
+/** Whether the status may show a sender that has only a retired key. It must not make a dead member look alive. */
+function mayReportUntrusted({ peers, membershipConfig }: NodeState, { node, address }: Endpoint): boolean {
+  const previous = getOwn(peers.rejections, node);
+  if (previous?.hasKey) return false;
+  const listed = getOwn(membershipConfig.nodes, node);
+  if (listed) return listed.addresses.some((each) => canonicalAddress(each) === canonicalAddress(address));
+  return previous !== undefined || Object.keys(peers.rejections).length < MAX_UNTRUSTED_REJECTIONS;
 }
 
 export function expireRejections(context: StepContext): void {

@@ -68,9 +68,9 @@ export interface Rejection {
   readonly peer: Endpoint;
   readonly by: "self" | "peer";
   readonly reason: RejectionReason;
-  /** Whether the peer has a configuration. */
+  /** Whether the peer has a configuration. False without `hasKey`. */
   readonly isConfigured: boolean;
-  /** False if the peer has proved only a retired key. */
+  /** False if the peer has proved only a retired key. The rejection must then affect nothing but the display. */
   readonly hasKey: boolean;
 }
 

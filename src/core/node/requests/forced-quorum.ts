@@ -79,8 +79,9 @@ function findObstacle(
 /** A member, or the witness, that has a recent sign of life from the node. Unusable heartbeats count too. */
 function findObserver({ state, dc, self, now }: StepContext, node: NodeName): string | undefined {
   const { membership, peers, quorum, settings } = state;
-  if (silenceMs(membership, node, now.mono) < settings.tokenMs || peers.hints[node] || getOwn(peers.rejections, node))
-    return self;
+  // The holder of a retired key can announce itself under any name.
+  const hasAnnounced = getOwn(peers.rejections, node)?.hasKey;
+  if (silenceMs(membership, node, now.mono) < settings.tokenMs || peers.hints[node] || hasAnnounced) return self;
   if (quorum.witness.lastVerdict?.otherNodes?.includes(node)) return "the witness";
   return memberNames(dc.view).find((member) => membership.peers[member]?.reachable.some((peer) => peer.node === node));
 }

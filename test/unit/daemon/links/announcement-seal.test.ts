@@ -1,6 +1,7 @@
 /** Datagrams between nodes whose node lists or keys differ. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import type { Announcement } from "../../../../src/core/protocol/announcement.js";
 import { AnnouncementSeal } from "../../../../src/daemon/links/announcement-seal.js";
 import { HeartbeatOpener, HeartbeatSealer } from "../../../../src/daemon/links/heartbeat-seal.js";
@@ -39,4 +40,20 @@ test("a heartbeat with a former id is accepted from the node's address, and only
   assert.deepEqual(opener.open(datagram, "c"), { ok: false, reason: "unknown node" });
   assert.equal(opener.open(datagram, "b").ok, true);
   assert.equal(opener.open(datagram, "b").ok, false, "a replay");
+});
+
+test("under a retired key, the node list of a large cluster is read, but no more bytes or fields", () => {
+  const isOpened = (nodeCount: number, address: string) => {
+    const addresses = Array.from({ length: 8 }, () => address);
+    const nodes = Object.fromEntries(
+      Array.from({ length: nodeCount }, (_, index) => [`node${index}`, { id: index + 1, addresses, votes: 1 }]),
+    );
+    const content = { kind: "node-list", membership: { nodes, quorum: DEFAULT_QUORUM } } as const;
+    const datagram = seal.seal({ announcement: { ...announcement, content } }, OLD);
+    assert.ok(seal.open(datagram, OLD, []));
+    return seal.open(datagram, NEW, [OLD.clusterKey.toString("hex")]) !== undefined;
+  };
+  assert.equal(isOpened(32, "2001:0db8:1111:2222:3333:4444:5555:6666"), true);
+  assert.equal(isOpened(64, "::1"), false);
+  assert.equal(isOpened(16, "x".repeat(200)), false);
 });

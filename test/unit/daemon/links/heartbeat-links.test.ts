@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { type TestContext, test } from "node:test";
 import type { Heartbeat } from "../../../../src/core/membership/heartbeat.js";
+import { AnnouncementSeal } from "../../../../src/daemon/links/announcement-seal.js";
 import { HeartbeatLinks, type HeartbeatLinksSettings } from "../../../../src/daemon/links/heartbeat-links.js";
 import type { NodeAddresses } from "../../../../src/daemon/links/node-addresses.js";
 import { Inbox } from "../inbox.js";
@@ -145,4 +146,36 @@ test("startup fails if none of the node's addresses is local", async () => {
     HeartbeatLinks.open(options, logger, () => undefined),
     { code: "EADDRNOTAVAIL" },
   );
+});
+
+test("announcements under a retired key are limited for each address and in total", async (context) => {
+  let now = performance.now();
+  context.mock.method(performance, "now", () => now);
+  const port = await freePort();
+  const retired = randomBytes(32);
+  const delivered = new Inbox<string>();
+  await startNode(context, {
+    ...settings("lb1", port),
+    announcements: {
+      retiredKeys: () => [retired.toString("hex")],
+      deliver: (_sealed, _link, address) => delivered.put(address),
+    },
+  });
+  const content = { kind: "rejection", node: "lb1", reason: "not-listed" } as const;
+  const announcement = { from: "lb3", revision: { epoch: 1, number: 1 }, content };
+  const sendTwice = async (address: string, key: Buffer) => {
+    const socket = createSocket("udp4");
+    context.after(() => socket.close());
+    await new Promise<void>((resolve) => socket.bind(0, address, resolve));
+    const datagram = new AnnouncementSeal("web").seal({ announcement }, { clusterKey: key });
+    for (const each of [datagram, datagram])
+      await new Promise((resolve) => socket.send(each, port, "127.0.0.1", resolve));
+  };
+  const sources = Array.from({ length: 10 }, (_, index) => `127.0.2.${index + 1}`);
+  for (const address of sources) await sendTwice(address, retired);
+  await sendTwice("127.0.0.2", clusterKey);
+  assert.deepEqual(await delivered.takeMany(10), [...sources.slice(0, 8), "127.0.0.2", "127.0.0.2"]);
+  now += 140;
+  await sendTwice("127.0.2.1", retired);
+  assert.equal(await delivered.take(), "127.0.2.1");
 });

@@ -179,6 +179,27 @@ test("nothing but a rejection is sent under a retired key", () => {
   );
 });
 
+test("a retired key neither makes a dead member look alive nor prevents forced quorum", () => {
+  const { world, state, boot } = createCluster();
+  boot(...NODES);
+  world.crash("b");
+  world.crash("c");
+  world.runFor(3000);
+  const { revision, membership } = state("a");
+  const announceFrom = (address: string) => {
+    const announcement = { from: "b", revision: revision.version, content: { kind: "node-list", membership } } as const;
+    const input = { kind: "announcement", link: 0, address, announcement, retiredKey: "old" } as const;
+    const daemon = world.daemon("a");
+    daemon.state = stepNode(daemon.state, input, world.machine("a").clocks()).state;
+    return mismatchReports(daemon.state).map(({ node, setting }) => [node, setting]);
+  };
+  assert.deepEqual(announceFrom("198.18.0.4"), []);
+  assert.deepEqual(announceFrom("198.18.0.2"), [["b", "key"]]);
+  world.request("a", "force", { kind: "force-quorum", nodes: ["b", "c"], comment: "" });
+  world.runFor(1000);
+  assert.ok(state("a").quorate);
+});
+
 test("a node that may not rejoin names its key file and the fault", () => {
   const { world, boot } = createCluster();
   boot(...NODES);
