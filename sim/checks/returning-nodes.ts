@@ -33,6 +33,7 @@ const OBSERVATION_MS: Millis = 3000;
 export function checkReturningNodes<State>(world: World<State>, faults: FaultInjector<State>): void {
   const random = new Random(world.options.seed, "returning nodes");
   const administrator = new Administrator(world, faults, random);
+  world.clusterKey = "0".repeat(64);
   administrator.settle("the start");
   for (let round = 0; round < ROUNDS; round++) {
     const node = random.pick(world.options.nodes);
@@ -114,7 +115,22 @@ class Administrator<State> {
     this.#disturb(node);
     if (!world.machine(node).powered) world.boot(node);
     world.runFor(OBSERVATION_MS);
+    const peers = sortedKeys(file.nodes).filter((each) => each !== node);
+    if (peers.length > 0 && !peers.some((each) => this.listedNodes().includes(each))) this.#replaceFile(node);
     this.settle(`the reinstallation of ${node}`);
+  }
+
+  /** A node whose file lists only former peers cannot tell the members from removed nodes. It must wait, and say so. */
+  #replaceFile(node: NodeName): void {
+    const { world } = this;
+    this.#waitFor(`${node} does not ask for a current file`, () =>
+      (world.reportOf(node)?.mismatches ?? []).some((each) => each.node === node && each.setting === "node-list"),
+    );
+    if (world.machine(node).disk.revisions.length > 0)
+      throw new Violation("S9: a node has followed one that its file does not list", { node });
+    world.crash(node);
+    installNode(world, node, this.#files.at(-1) ?? world.membership);
+    world.boot(node);
   }
 
   /** Waits until all listed nodes are members, and updates their files as their daemons would. */

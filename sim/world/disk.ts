@@ -182,6 +182,9 @@ export class Disk {
       case "lease-extension":
         this.#setState({ ...this.#state, isLeaseExtensionPossible: record.isPossible });
         return;
+      case "retired-key":
+        this.#setState({ ...this.#state, retiredKeyDigest: record.digest });
+        return;
       case "unsynchronised":
         this.#setState({ ...this.#state, storageHealth: "empty" });
         return;

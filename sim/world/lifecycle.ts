@@ -153,6 +153,7 @@ export class Lifecycle<State> {
       incarnation: disk.nextIncarnation(machine.wall),
       tokenMs: this.world.options.tokenMs,
       bootId: machine.bootCount,
+      ...(this.world.clusterKey ? { clusterKey: this.world.clusterKey } : {}),
       ...(this.world.options.canReboot === false ? {} : { canReboot: true }),
       ...(watchdog ? { watchdog: { timeoutMs: watchdog.timeoutMs, emptyAtStart: machine.isKnownEmpty } } : {}),
     };

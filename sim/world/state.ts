@@ -37,6 +37,8 @@ export class WorldState<State> {
   readonly membership: MembershipConfig;
   /** The nodes whose quorate.yaml a scenario has replaced. A daemon reads it when it starts. */
   readonly nodeFiles = new Map<NodeName, { readonly membership: MembershipConfig; readonly content?: FileContent }>();
+  /** The content of every key file. With one, a node without a configuration waits before it accepts its peers. */
+  clusterKey: string | undefined;
   /** The number of running fence agents, and of scheduled boots and daemon restarts. */
   pendingTasks = 0;
   /** Whether a daemon has been asked to restart or to shut down, for which the nodes may extend their leases. */

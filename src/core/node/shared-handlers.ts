@@ -43,6 +43,7 @@ import { receiveOnLink } from "./peers/links.js";
 import { recordPeerStall } from "./peers/pause-detection.js";
 import { recordPeerInfo } from "./peers/peer-info.js";
 import { observePeer } from "./peers/progress.js";
+import { trustsKey } from "./peers/retired-key.js";
 import { isPermittedSender } from "./peers/senders.js";
 import { onQuorumStatusReceived } from "./quorum/quorum-status.js";
 import { acknowledge } from "./replication/broadcast.js";
@@ -107,6 +108,7 @@ export const SHARED_HANDLERS = {
 
 /** Ignores heartbeats from nodes that are not in the membership configuration. */
 function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
+  if (!trustsKey(context.state)) return;
   if (!Object.hasOwn(context.state.nodeIds, input.from) || !receiveOnLink(context, input)) return;
   // Even from a daemon that counts as fenced: the partition that fenced it may be the one that was overruled.
   recordGeneration(context, input.from, input.heartbeat);

@@ -39,6 +39,16 @@ export interface SealedAnnouncement {
   readonly announcement: Announcement;
   /** Present if the datagram is sealed with this former key of the cluster. Its holders are not trusted. */
   readonly retiredKey?: ClusterKey | undefined;
+  /** The datagram was received under the second key that this node accepts during a rotation. */
+  readonly isAlternateKey?: true;
+}
+
+/**
+ * Whether `self`, which has no configuration and lists `nodes`, may adopt the node list of `sender`. An unlisted sender may
+ * be a removed node. It is believed only if the list evidently dates from before `self` had any peers.
+ */
+export function mayAdoptFrom({ nodes }: MembershipConfig, self: NodeName, sender: NodeName): boolean {
+  return Object.hasOwn(nodes, sender) || !Object.hasOwn(nodes, self) || Object.keys(nodes).length === 1;
 }
 
 /** How long a node without a configuration listens for its cluster before it uses quorate.yaml. Covers an ARP retry. */

@@ -329,6 +329,8 @@ export type DiskRecord =
   | { readonly kind: "incarnation"; readonly incarnation: number }
   /** Whether this node may have acknowledged an extended claim that is still running (leases/extension.ts). */
   | { readonly kind: "lease-extension"; readonly isPossible: boolean }
+  /** The cluster has retired the key with this digest, which this node was using (peers/retired-key.ts). */
+  | { readonly kind: "retired-key"; readonly digest: string }
   /** This node has been resynchronised, so its storage health becomes `intact`. */
   | { readonly kind: "recovered" }
   /** This node was synchronised only with a view outside its cluster, so its storage health becomes `empty` again. */
@@ -345,6 +347,8 @@ export interface DiskState {
   readonly storageHealth?: StorageHealth;
   /** The latest `lease-extension` record. Defaults to false. */
   readonly isLeaseExtensionPossible?: boolean;
+  /** The latest `retired-key` record. */
+  readonly retiredKeyDigest?: string;
   /** Messages that describe the damaged or missing files found at this start. */
   readonly damage?: readonly string[];
   /** In any order. */

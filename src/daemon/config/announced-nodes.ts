@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { isEmptyVersion } from "../../core/cib/history.js";
 import { canonicalAddress } from "../../core/model/ip-address.js";
-import { LISTEN_MS } from "../../core/protocol/announcement.js";
+import { LISTEN_MS, mayAdoptFrom } from "../../core/protocol/announcement.js";
 import type { QuorateConfig } from "../../formats/node-config/quorate-config.js";
 import { AnnouncementSeal } from "../links/announcement-seal.js";
 import { findLocalNode, type Machine } from "./local-node.js";
@@ -21,6 +21,7 @@ export async function withAnnouncedNodes(
   machine: Machine,
 ): Promise<QuorateConfig> {
   if (fitsMachine(config, machine) || existsSync(join(config.stateDir, "epoch"))) return config;
+  const self = findLocalNode(config, machine);
   const seal = new AnnouncementSeal(config.cluster);
   const hasIpv6 = machine.addresses.some((address) => address.includes(":"));
   // An IPv6 socket also receives IPv4.
@@ -29,6 +30,7 @@ export async function withAnnouncedNodes(
     for await (const [datagram] of on(socket, "message", { signal: AbortSignal.timeout(LISTEN_MS) })) {
       const announcement = seal.open(datagram, { clusterKey }, [])?.announcement;
       if (announcement?.content.kind !== "node-list" || isEmptyVersion(announcement.revision)) continue;
+      if (self.ok && !mayAdoptFrom(config.membership, self.name, announcement.from)) continue;
       const announced = { ...config, membership: announcement.content.membership };
       if (fitsMachine(announced, machine)) return announced;
     }

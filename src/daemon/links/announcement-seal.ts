@@ -60,7 +60,9 @@ export class AnnouncementSeal {
     const payload = decryptDatagram(this.derive(clusterKey).key, datagram, NONCE_OFFSET, HEADER_BYTES);
     const decoded = payload && (isRetired ? retiredAnnouncementCodec : announcementCodec).decode(payload);
     if (!decoded?.ok || !isNodeName(decoded.value.from)) return undefined;
-    return { announcement: decoded.value, ...(isRetired && { retiredKey: clusterKey }) };
+    if (isRetired) return { announcement: decoded.value, retiredKey: clusterKey };
+    const isAlternateKey = clusterKey !== keys.clusterKey.toString("hex");
+    return { announcement: decoded.value, ...(isAlternateKey && { isAlternateKey }) };
   }
 
   private findKey(datagram: Buffer, keys: readonly ClusterKey[]): ClusterKey | undefined {

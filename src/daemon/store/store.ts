@@ -3,7 +3,7 @@
  *
  *     STATE/lock         the daemon that uses this directory
  *     STATE/epoch        the highest epoch promised or used, the storage health, the newest revision's version,
- *                        and whether leases may be extended
+ *                        whether leases may be extended, and whether the key is retired
  *     STATE/history      the revisions
  *     STATE/incarnation  the incarnation of the last start; the next one is greater even if the clock went back
  *     STATE/journal      the event journal (journal-file.ts), which has its own write queue
@@ -44,6 +44,7 @@ const epochRecordSchema = z.object({
   /** The newest revision in the history. A history that ends earlier has lost data. */
   newest: z.optional(revisionVersionSchema),
   isLeaseExtensionPossible: z.optional(z.boolean()),
+  retiredKeyDigest: z.optional(z.string()),
 });
 
 const incarnationRecordSchema = z.object({ incarnation: countSchema });
@@ -121,11 +122,12 @@ export class Store {
     const history = await loadedHistory.open();
     await incarnationFile.file.write({ incarnation, ...owner });
     const journal = await JournalFile.open(join(directory, "journal"), logger);
-    const { epoch, storageHealth, isLeaseExtensionPossible } = assessment.epochRecord;
+    const { epoch, storageHealth, isLeaseExtensionPossible, retiredKeyDigest } = assessment.epochRecord;
     const disk = {
       epoch,
       storageHealth,
       ...(isLeaseExtensionPossible && { isLeaseExtensionPossible }),
+      ...(retiredKeyDigest && { retiredKeyDigest }),
       damage: assessment.damage,
       revisions: loadedHistory.revisions,
       journal: journal.entries,
@@ -195,6 +197,8 @@ export class Store {
         return this.updateEpochRecord({
           isLeaseExtensionPossible: filterByKind(records, first.kind).at(-1)?.isPossible,
         });
+      case "retired-key":
+        return this.updateEpochRecord({ retiredKeyDigest: filterByKind(records, first.kind).at(-1)?.digest });
       case "recovered":
         return this.updateEpochRecord({ storageHealth: "intact" });
       case "unsynchronised":
@@ -280,6 +284,7 @@ function assessStorage(
           : (recorded?.storageHealth ?? "damaged"),
       newest,
       isLeaseExtensionPossible: recorded?.isLeaseExtensionPossible,
+      retiredKeyDigest: recorded?.retiredKeyDigest,
     },
     damage: [
       ...losses,

@@ -12,12 +12,13 @@ import { compareVersions } from "../../cib/revision.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
-import type { Announcement } from "../../protocol/announcement.js";
+import { type Announcement, mayAdoptFrom } from "../../protocol/announcement.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import { haveSameQuorums } from "../../quorum/quorum.js";
 import { hasConfiguration } from "../context/queries.js";
 import { answerAnnouncement } from "../peers/announcements.js";
-import { foundCluster, recordFoundCluster } from "../peers/discovery.js";
+import { foundCluster, isListening, recordFoundCluster } from "../peers/discovery.js";
+import { recordKeyRetirement, trustsKey } from "../peers/retired-key.js";
 import { markStorageEmpty } from "../replication/state-recovery.js";
 import { clearReplica } from "../replication/status-replica.js";
 import { useMembershipConfig } from "./reconfiguration.js";
@@ -26,8 +27,15 @@ import type { NodeState, StepContext } from "./state.js";
 export function handleAnnouncement(context: StepContext, input: Extract<NodeInput, { kind: "announcement" }>): void {
   const { announcement, link, address, retiredKey } = input;
   if (announcement.from === context.self) return;
+  recordKeyRetirement(context, input, context.state.config.keys.ring.current);
+  if (context.state.peers.retiredKeyDigest !== undefined && !isRejectionByPeer(context.state, announcement)) return;
   if (retiredKey === undefined && isNewsOfCluster(context.state, announcement)) recogniseCluster(context, announcement);
   answerAnnouncement(context, { node: announcement.from, link, address }, input);
+}
+
+/** A rejection can only take authority away, so it counts even under a key that is known to be retired. */
+function isRejectionByPeer({ nodeIds }: NodeState, { from, content }: Announcement): boolean {
+  return content.kind === "rejection" && Object.hasOwn(nodeIds, from);
 }
 
 /** The newest revision wins, because the sender may itself be out of date. */
@@ -35,14 +43,27 @@ function isNewsOfCluster(state: NodeState, { revision, content }: Announcement):
   if (hasConfiguration(state) || isEmptyVersion(revision)) return false;
   const known = foundCluster(state);
   if (content.kind === "rejection" && content.node !== state.settings.self) return !known;
-  return !known || compareVersions(revision, known.revision) > 0;
+  return !known || known.kind === "unconfirmed" || compareVersions(revision, known.revision) > 0;
 }
 
 function recogniseCluster(context: StepContext, { from, revision, content }: Announcement): void {
-  const acceptsNode = content.kind === "node-list" && Object.hasOwn(content.membership.nodes, context.self);
-  recordFoundCluster(context, { revision, acceptsNode });
-  if (acceptsNode && !deepEqual(content.membership, context.state.membershipConfig) && !isJoining(context.state))
-    adoptNodeList(context, from, content.membership);
+  if (content.kind === "rejection" || !Object.hasOwn(content.membership.nodes, context.self)) {
+    recordFoundCluster(context, { kind: "rejecting", revision });
+    return;
+  }
+  const isSameList = deepEqual(content.membership, context.state.membershipConfig);
+  if (!isSameList && !trustsSender(context.state, from)) {
+    if (!foundCluster(context.state)) recordFoundCluster(context, { kind: "unconfirmed", from });
+    return;
+  }
+  recordFoundCluster(context, { kind: "accepting", revision });
+  if (!isSameList && !isJoining(context.state)) adoptNodeList(context, from, content.membership);
+}
+
+function trustsSender(state: NodeState, from: NodeName): boolean {
+  if (!trustsKey(state) || !mayAdoptFrom(state.membershipConfig, state.settings.self, from)) return false;
+  // A node that lists no peer cannot ask one about its key, so an objection takes longer to arrive.
+  return Object.hasOwn(state.nodeIds, from) || !isListening(state);
 }
 
 /** A view with a configured node brings the whole revision. */

@@ -7,6 +7,7 @@ import type { Subsystem } from "../context/subsystem.js";
 import { hasJustStartedListening } from "../peers/discovery.js";
 import { recordKeyFile } from "../peers/mismatches.js";
 import { awaitsFirstConfiguration } from "../peers/node-file.js";
+import { forgetReplacedKey } from "../peers/retired-key.js";
 import { syncHistory } from "../replication/history-sync.js";
 import { restoreVotes } from "../replication/state-recovery.js";
 import { maintainAdmissions } from "./admissions.js";
@@ -85,6 +86,7 @@ export const CONFIG = {
     if (applyMembershipConfig(context)) context.driveMembership({ kind: "nodes", nodeIds: context.state.nodeIds });
     if (applyTiming(context)) context.driveMembership({ kind: "timing", timing: context.state.timing });
     updateKeyring(context);
+    forgetReplacedKey(context, context.state.config.keys.ring.current);
   },
   reconcile(context) {
     if (context.state.dc?.phase !== "ready") return;

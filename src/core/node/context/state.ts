@@ -111,6 +111,7 @@ export type WritePurpose =
   /** The mark that the state directory is intact again. `number` is the sequence number of the DC's broadcast. */
   | { readonly kind: "recovered"; readonly view: ViewId; readonly number: number }
   | { readonly kind: "unsynchronised" }
+  | { readonly kind: "retired-key" }
   /** A revision broadcast by the DC, which expects an acknowledgement. */
   | { readonly kind: "revision"; readonly view: ViewId; readonly number: number; readonly revision: Revision }
   /** A revision that this node, as DC, fetched from a member. */

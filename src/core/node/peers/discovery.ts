@@ -38,6 +38,13 @@ export function foundCluster(state: NodeState): FoundCluster | undefined {
   return hasConfiguration(state) ? undefined : state.peers.foundCluster;
 }
 
+/** Whether this node has no configuration, and knows of a cluster that it cannot join. It must not start another. */
+export function isOutsideCluster(state: NodeState): boolean {
+  if (hasConfiguration(state)) return false;
+  const { foundCluster: found, retiredKeyDigest } = state.peers;
+  return retiredKeyDigest !== undefined || (found !== undefined && found.kind !== "accepting");
+}
+
 export function recordFoundCluster(context: StepContext, cluster: FoundCluster): void {
   setPeersState(context, { foundCluster: cluster });
 }

@@ -9,7 +9,7 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import { joinPublic, type PublicText, publicText } from "../../model/public-text.js";
 import type { Mismatch } from "../../protocol/client-api.js";
 import { hasConfiguration } from "../context/queries.js";
-import { foundCluster } from "./discovery.js";
+import { foundCluster, isOutsideCluster } from "./discovery.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setPeersState } from "./writer.js";
 
@@ -33,8 +33,7 @@ type FileInfo = Pick<PeerInfo, "fileDigest" | "fileProblem">;
 export function localFileInfo(state: NodeState): FileInfo {
   const { problem, content } = state.peers.file;
   if (problem) return { fileProblem: problem };
-  const isRejected = foundCluster(state)?.acceptsNode === false;
-  return content && awaitsFirstConfiguration(state) && !isRejected ? { fileDigest: content.digest } : {};
+  return content && awaitsFirstConfiguration(state) && !isOutsideCluster(state) ? { fileDigest: content.digest } : {};
 }
 
 function fileInfoOf(state: NodeState, node: NodeName): FileInfo {

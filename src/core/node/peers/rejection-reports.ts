@@ -2,6 +2,7 @@
 
 import { compareNames, type Name, type NodeName } from "../../model/names.js";
 import { type PublicText, publicText } from "../../model/public-text.js";
+import { mayAdoptFrom } from "../../protocol/announcement.js";
 import type { Mismatch } from "../../protocol/client-api.js";
 import { hasConfiguration } from "../context/queries.js";
 import { foundCluster } from "./discovery.js";
@@ -12,7 +13,12 @@ export function rejectionReports(state: NodeState): readonly Mismatch[] {
   const { self, cluster } = state.settings;
   const reports = Object.values(state.peers.rejections).map((each) => describeRejection(state, each));
   const byNode = new Map(reports.map((report) => [report.node, report]));
-  if (foundCluster(state)?.acceptsNode === false && !byNode.has(self)) byNode.set(self, notListed(self, cluster));
+  const found = foundCluster(state);
+  if (found?.kind === "rejecting" && !byNode.has(self)) byNode.set(self, notListed(self, cluster));
+  if (found?.kind === "unconfirmed" && !mayAdoptFrom(state.membershipConfig, self, found.from))
+    byNode.set(self, unlistedSender(state, found.from));
+  if (state.peers.retiredKeyDigest !== undefined)
+    byNode.set(self, { node: self, setting: "key", message: describeRetiredKey(state) });
   return [...byNode.values()].sort((a, b) => compareNames(a.node, b.node));
 }
 
@@ -26,15 +32,23 @@ function describeRejection(state: NodeState, { peer, by, reason, isConfigured }:
       const message = publicText`quorate.yaml on ${rejecting} does not list ${rejected}, which is running; install the same file on all nodes, and run \`crm cluster restart\` on them`;
       return { node: rejecting, setting: "node-list", message };
     }
-    case "retired-key": {
-      const message = publicText`${rejected} is running with a former key of ${cluster}; copy the key file from a member and restart quorated on ${rejected}, or ${joinAgain(rejected)}`;
-      return { node: rejected, setting: "key", message };
-    }
+    case "retired-key":
+      return { node: rejected, setting: "key", message: describeRetiredKey(state, rejected) };
     case "outdated-list": {
       const message = publicText`${rejecting} is running apart from ${rejected}, with a node list that lacks it, and may be a second cluster; to replace its state, ${joinAgain(rejecting)}`;
       return { node: rejecting, setting: "node-list", message };
     }
   }
+}
+
+/** Returns the problem of a node whose key is retired, by default this one, and the remedy. */
+export function describeRetiredKey({ settings }: NodeState, node: NodeName = settings.self): PublicText {
+  return publicText`${node} is running with a former key of ${settings.cluster}; copy the key file from a member and restart quorated on ${node}, or ${joinAgain(node)}`;
+}
+
+function unlistedSender({ settings: { self, cluster } }: NodeState, sender: NodeName): Mismatch {
+  const message = publicText`${sender} claims to belong to ${cluster}, but quorate.yaml on ${self} does not list it; start a node that the file lists, or copy quorate.yaml and the key file from a member and restart quorated on ${self}; if ${sender} was removed, stop it first`;
+  return { node: self, setting: "node-list", message };
 }
 
 function notListed(node: NodeName, cluster: Name): Mismatch {

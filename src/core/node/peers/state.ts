@@ -61,6 +61,8 @@ export interface PeersSlice {
   /** For how long this node had listened for its cluster at the monotonic time `at` (discovery.ts). */
   readonly listening: { readonly elapsedMs: Millis; readonly at: number };
   readonly foundCluster: FoundCluster | undefined;
+  /** The digest of this node's key, if the node has been told that the key is retired (retired-key.ts). */
+  readonly retiredKeyDigest: string | undefined;
 }
 
 /** This node hears another, but one of them does not accept the other. */
@@ -74,11 +76,11 @@ export interface Rejection {
   readonly hasKey: boolean;
 }
 
-export interface FoundCluster {
-  /** The newest revision that was announced, and whether this node can join under it. */
-  readonly revision: RevisionVersion;
-  readonly acceptsNode: boolean;
-}
+export type FoundCluster =
+  /** Whether this node can join under `revision`, the newest that was announced. */
+  | { readonly kind: "accepting" | "rejecting"; readonly revision: RevisionVersion }
+  /** `from` lists this node, but may be a removed node. */
+  | { readonly kind: "unconfirmed"; readonly from: NodeName };
 
 export function initialPeersState(settings: NodeSettings, disk: DiskState, now: Now): PeersSlice {
   const { self, membership } = settings;
@@ -102,6 +104,7 @@ export function initialPeersState(settings: NodeSettings, disk: DiskState, now: 
     rejectedAt: {},
     listening: { elapsedMs: 0, at: now.mono },
     foundCluster: undefined,
+    retiredKeyDigest: disk.retiredKeyDigest,
   };
 }
 

@@ -43,6 +43,8 @@ export const PEERS = {
         context.driveMembership({ kind: "epoch-persisted", epoch, error });
     },
     incarnation: (context, _, error) => context.driveMembership({ kind: "incarnation-persisted", error }),
+    // If the write fails, the members tell the next daemon again.
+    "retired-key"() {},
   },
   prepare(context) {
     advanceListening(context);
@@ -65,6 +67,7 @@ export const PEERS = {
     a.peers.hints !== b.peers.hints ||
     a.peers.rejections !== b.peers.rejections ||
     a.peers.foundCluster !== b.peers.foundCluster ||
+    a.peers.retiredKeyDigest !== b.peers.retiredKeyDigest ||
     a.peers.file !== b.peers.file ||
     a.peers.keyFileProblem !== b.peers.keyFileProblem,
 } as const satisfies Subsystem<NodeState>;

@@ -14,7 +14,7 @@
  * - If every member's storage is empty, all votes count, because this is a new cluster, unless the DC has heard an
  *   existing one. (It could also be a majority in which every node has lost its disk, and that is cut off from the rest.
  *   An empty node cannot detect that, so the guarantee does not cover it.)
- * - No vote counts if the DC has no configuration, and has heard a cluster that does not accept it.
+ * - No vote counts if the DC has no configuration, and has heard a cluster that it cannot join.
  * - In a view that is quorate under these rules, a member that has stored the newest revision has everything that it
  *   could have acknowledged, because the view intersects every earlier quorum. The member marks its storage as intact
  *   on disk, and only then does its vote count.
@@ -33,7 +33,7 @@ import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { MemberReport, MessageOf } from "../../protocol/peer-messages.js";
 import type { WritePurpose } from "../context/state.js";
-import { foundCluster } from "../peers/discovery.js";
+import { foundCluster, isOutsideCluster } from "../peers/discovery.js";
 import { acknowledge, replicate } from "./broadcast.js";
 import { hasOnDisk, isInBackoff, startBackoff } from "./history-sync.js";
 import { markStoreIntact } from "./member-stores.js";
@@ -45,7 +45,7 @@ export function nonVotingMembers(context: StepContext, config: MembershipConfig)
   const { memberStores } = context.dc.replication;
   const { view } = context.dc;
   const found = foundCluster(context.state);
-  if (found?.acceptsNode === false) return memberNames(view);
+  if (isOutsideCluster(context.state)) return memberNames(view);
   const members = memberNames(view).filter((node) => memberStores[node]?.health !== "intact");
   if (members.length === 0) return members;
   const allNodesPresent = sortedKeys(config.nodes).every((node) => memberStores[node]);

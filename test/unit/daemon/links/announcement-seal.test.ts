@@ -33,6 +33,12 @@ test("a retired key is reported as such, and its holder can read the answer", ()
   assert.deepEqual(seal.open(seal.seal({ announcement, retiredKey }, NEW), OLD, []), { announcement });
 });
 
+test("the second key of a rotation is reported as such", () => {
+  const keys = { ...NEW, alternateKey: OLD.clusterKey };
+  assert.deepEqual(seal.open(seal.seal({ announcement }, OLD), keys, []), { announcement, isAlternateKey: true });
+  assert.deepEqual(seal.open(seal.seal({ announcement }, NEW), keys, []), { announcement });
+});
+
 test("a heartbeat with a former id is accepted from the node's address, and only in its own name", () => {
   const common = { ...NEW, cluster: "web", incarnation: 1 };
   const datagram = new HeartbeatSealer({ ...common, self: "b", nodeIds: { b: 2 } }, 0).seal(Buffer.alloc(1));

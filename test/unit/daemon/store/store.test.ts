@@ -205,3 +205,12 @@ test("an unreadable lock prevents the start", async (context) => {
   mkdirSync(join(directory, "lock"));
   await assert.rejects(open(directory), /cannot read .*lock .*check that no quorated is running, then remove it/);
 });
+
+test("the record of a retired key survives several restarts", async (context) => {
+  const directory = temporaryDirectory(context);
+  const { store } = await open(directory);
+  await store.persist({ kind: "retired-key", digest: "abc" });
+  await store.close();
+  await reopen(directory);
+  assert.equal((await reopen(directory)).disk.retiredKeyDigest, "abc");
+});
