@@ -5,7 +5,6 @@
  * are sound. Those resources and checks are read from the configuration as written, not from the product's derivation.
  */
 
-import { type Configuration, primitivesOf } from "../../src/core/cib/configuration.js";
 import { extractSchedulerInput } from "../../src/core/client/scheduler-input.js";
 import { assessServices, type ServiceAssessment } from "../../src/core/impact/assessment.js";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -13,10 +12,9 @@ import type { NodeName } from "../../src/core/model/names.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { currentView } from "../../src/core/scheduler/current.js";
 import { Random } from "../random.js";
-import { serversOf } from "../world/health-checks.js";
 import type { World } from "../world/world.js";
+import { servingNodes } from "./client-service.js";
 import { dcStates } from "./convergence.js";
-import { dependenciesOf, follow, primitivesBelow, writtenPrimitives } from "./documented-rules.js";
 import { Violation } from "./violation.js";
 
 /** Enough for fencing, and for every monitor to run. */
@@ -33,7 +31,7 @@ function assess<State>(world: World<State>, state: ClusterState): ServiceAssessm
 export function assessmentProblems<State>(world: World<State>): string[] {
   return dcStates(world).flatMap((state) =>
     assess(world, state).flatMap((service) => {
-      const served = servingNodes(world, state.revision.configuration, service);
+      const served = servingNodes(world, state.revision.configuration, service.id, service.parts);
       const claimed = service.nodes.filter((node) => !served.includes(node));
       if (claimed.length > 0)
         return `${service.id} counts as ${service.state} on ${claimed}, but serves no client there`;
@@ -70,7 +68,7 @@ export function checkAssessment<State>(world: World<State>, victim?: NodeName): 
     ...assessmentProblems(world),
     ...services.flatMap((service) => {
       const loss = service.losses.find(({ node }) => node === lost);
-      const isServed = servingNodes(world, state.revision.configuration, service).length > 0;
+      const isServed = servingNodes(world, state.revision.configuration, service.id, service.parts).length > 0;
       if (loss?.outcome === "survives" && !isServed)
         return `${service.id} was to survive the loss of ${lost}, but is down`;
       return loss?.outcome === "fails" && isServed
@@ -89,50 +87,4 @@ function settle<State>(world: World<State>): void {
 function isClean<State>(world: World<State>, state: ClusterState, node: NodeName): boolean {
   const { nodes } = currentView(extractSchedulerInput(state, world.machine(state.self).wall));
   return nodes.some(({ name, online, unclean }) => name === node && online && unclean === undefined);
-}
-
-function servingNodes<State>(world: World<State>, configuration: Configuration, service: ServiceAssessment) {
-  const parts = [...service.parts, ...neededBy(configuration, service.id).map((id) => ({ id, mustBePromoted: false }))];
-  const ids = parts.map(({ id }) => id);
-  const checks = [...ids, ...ids.map(serversOf), ...checksReadBy(configuration, ids)];
-  const serving = world.machines.filter(
-    ({ resources }) =>
-      parts.every(
-        ({ id, mustBePromoted }) => resources.serves(id) && (!mustBePromoted || resources.promoted.has(id)),
-      ) && checks.every((check) => resources.checks.isSound(check)),
-  );
-  return serving.map(({ name }) => name);
-}
-
-/**
- * The primitives of a service and those that they are colocated with, so that the truth does not rest on the product's
- * list alone. Omits those that the administrator has stopped or called dispensable, and whatever depends on them.
- */
-function neededBy(configuration: Configuration, service: string): string[] {
-  const colocations = dependenciesOf(configuration).filter(({ kind }) => kind === "with");
-  const own = primitivesBelow(configuration, service).map(({ id }) => id);
-  const excused = writtenPrimitives(configuration).flatMap(({ id, meta }) =>
-    meta["target-role"] === "Stopped" || meta.critical === "false" ? id : [],
-  );
-  const optional = follow(colocations, "dependent", excused);
-  return [
-    ...follow(
-      colocations,
-      "primary",
-      own.filter((id) => !optional.has(id)),
-    ),
-  ];
-}
-
-/** Supports rules on top-level resources, and checks whose attribute is their id. */
-function checksReadBy({ resources, constraints }: Configuration, primitives: readonly string[]): string[] {
-  const owners = resources.filter((each) => primitivesOf(each).some(({ id }) => primitives.includes(id)));
-  return constraints.flatMap((constraint) => {
-    if (constraint.kind !== "location-rule") return [];
-    const { of, rules } = constraint;
-    if (of.kind !== "resource" || !owners.some(({ id }) => id === of.id)) return [];
-    return rules.flatMap(({ conditions }) =>
-      conditions.flatMap((each) => (each.kind === "attribute" ? each.attribute : [])),
-    );
-  });
 }
