@@ -76,6 +76,8 @@ export type NetworkFault =
   | { readonly kind: "lossy-node"; readonly node: NodeName; readonly loss: number }
   /** One interface of one node: that link fails to all peers, in both directions. */
   | { readonly kind: "interface-down"; readonly node: NodeName; readonly linkNumber: number }
+  /** All links of one node fail, and so do its checks and the servers of its proxies. Clients still reach it. */
+  | { readonly kind: "inner-cable"; readonly node: NodeName }
   /** Exactly these directed pairs are cut, on all links. */
   | { readonly kind: "partial-partition"; readonly cutPairs: readonly (readonly [from: NodeName, to: NodeName])[] }
   /** All links between two nodes go down and up repeatedly, in both directions. */

@@ -15,6 +15,7 @@ import type { Disk } from "../world/disk.js";
 import type { EtcdSnapshot } from "../world/etcd-store.js";
 import type { Link } from "../world/network.js";
 import type { World } from "../world/world.js";
+import { setDependencyHealth } from "./dependencies.js";
 import type { DiskDamage, Fault, NetworkFault } from "./fault.js";
 
 interface ActiveFault {
@@ -72,6 +73,10 @@ export class FaultInjector<State> {
       case "bad-tcp":
       case "lossy-node":
         this.#addNetworkFault(fault);
+        return;
+      case "inner-cable":
+        this.#addNetworkFault(fault);
+        setDependencyHealth(world, fault.node, "fails");
         return;
       case "bad-disk":
         Object.assign(world.machine(fault.node).disk, { full: fault.full, syncMs: fault.syncMs });
@@ -175,8 +180,11 @@ export class FaultInjector<State> {
       case "flapping-link":
       case "bad-tcp":
       case "lossy-node":
-        this.#networkFaults = this.#networkFaults.filter((active) => active.fault !== fault);
-        this.#applyNetwork();
+        this.#removeNetworkFault(fault);
+        return;
+      case "inner-cable":
+        this.#removeNetworkFault(fault);
+        setDependencyHealth(world, fault.node, "passes");
         return;
       case "bad-disk":
         world.machine(fault.node).disk.repair();
@@ -321,6 +329,11 @@ export class FaultInjector<State> {
     if (fault.kind === "flapping-link") this.#flapLater(active, fault.everyMs);
   }
 
+  #removeNetworkFault(fault: NetworkFault): void {
+    this.#networkFaults = this.#networkFaults.filter((active) => active.fault !== fault);
+    this.#applyNetwork();
+  }
+
   #flapLater(active: ActiveFault, everyMs: number): void {
     this.world.queue.after(everyMs, () => {
       if (!this.#networkFaults.includes(active)) return;
@@ -370,6 +383,11 @@ export class FaultInjector<State> {
         return changeLinks(
           pairs.filter((pair) => pair.includes(fault.node)),
           { loss: fault.loss },
+        );
+      case "inner-cable":
+        return changeLinks(
+          pairs.filter((pair) => pair.includes(fault.node)),
+          CUT,
         );
       case "interface-down":
         return network.interfaceLinks(fault.node, fault.linkNumber).map((link) => [link, CUT] as const);

@@ -46,6 +46,21 @@ export function drawCheckedSetup(random: Random, cluster: DrawnCluster): string[
   return crmStatements(configuration, {}).map(({ lines }) => lines.join(" "));
 }
 
+/** The configuration lines of one or two set-ups whose addresses stay up if their checks fail on all nodes. */
+export function drawFailOpenSetups(random: Random, cluster: DrawnCluster): string[] {
+  const configuration = ["web", "api"].slice(0, random.pick([1, 1, 2])).reduce((current, name, index) => {
+    const [kind, options] = random.pick<[SetupKind, SetupValues]>([
+      ["load-balancer", { proxy: ["haproxy"] }],
+      ["load-balancer", { proxy: ["nginx"], check: ["tcp://127.0.0.1:80"] }],
+      ["address", { check: ["tcp://127.0.0.1:80"], "primary-check": [] }],
+      ["service", { check: ["interface:eth1"], "may-run-twice": ["true"] }],
+    ]);
+    const setup = parseSetup(kind, { ...drawOptions(random, cluster, kind, name, index), ...options });
+    return applySetup(current, setup).configuration;
+  }, initialConfiguration(undefined));
+  return crmStatements(configuration, {}).map(({ lines }) => lines.join(" "));
+}
+
 function drawOptions(
   random: Random,
   { nodes }: DrawnCluster,

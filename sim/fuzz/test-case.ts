@@ -2,12 +2,13 @@
 import { formatDuration, type Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import { Random, type Weighted } from "../random.js";
+import { drawCabledCluster, drawPulledCable } from "./cables.js";
 import { clusterStep, type DrawnCluster, drawCluster, drawNodeCount } from "./cluster.js";
 import { type DrawnConfiguration, drawConfiguration } from "./configuration.js";
 import { drawForcedQuorum } from "./forced-quorum.js";
 import { drawCheck, drawHealthChanges, drawLastingFault } from "./health-checks.js";
 import type { FuzzOptions } from "./options.js";
-import { drawCheckedSetup, drawSetups } from "./setups.js";
+import { drawCheckedSetup, drawFailOpenSetups, drawSetups } from "./setups.js";
 import { drawFocus, drawTimeline, type TimedStep } from "./timeline.js";
 
 export interface TestCase {
@@ -40,6 +41,9 @@ const SETUP_SHARE = 0.3;
 const NODE_FILE_SHARE = 0.1;
 const ASSESSMENT_SHARE = 0.08;
 const FORCED_QUORUM_SHARE = 0.05;
+/** A pair has no majority to decide a split, so it gets most of these seeds. */
+const CABLES_SHARE = { pair: 0.12, larger: 0.01 };
+const PULLED_CABLE_SHARE = 0.3;
 const PLACEMENT_SHARE = 0.04;
 const RETURNING_SHARE = 0.03;
 const HEALTH_CHECK_SHARE = 0.12;
@@ -51,6 +55,9 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCa
     return returningNodesCheck(random, nodeCount, seed);
   if (nodeCount > 1 && new Random(seed, "placement share").chance(PLACEMENT_SHARE))
     return placementCheck(random, nodeCount, seed);
+  const cables = new Random(seed, "cables share");
+  if (nodeCount > 1 && cables.chance(nodeCount === 2 ? CABLES_SHARE.pair : CABLES_SHARE.larger))
+    return cablesCheck(random, nodeCount, seed);
   const draws: readonly Weighted<Draw>[] = [
     [40, randomEvents],
     [2, checkOnly("service-recovery")],
@@ -68,11 +75,13 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCa
   const hasCheck = draw === randomEvents && checks.chance(HEALTH_CHECK_SHARE);
   const { cluster, configuration, steps } = hasCheck ? withHealthCheck(checks, drawn) : drawn;
   const changes = draw === randomEvents ? drawHealthChanges(checks, cluster, configuration.checks, steps) : [];
+  const pulled =
+    changes.length > 0 && cables.chance(PULLED_CABLE_SHARE) ? [drawPulledCable(cables, cluster, steps)] : [];
   return {
     cluster: clusterStep(cluster, seed),
     configuration: configuration.lines,
     isInNodeFiles: draw === randomEvents && checks.chance(NODE_FILE_SHARE),
-    steps: [...changes, ...steps].sort((a, b) => a.at - b.at),
+    steps: [...changes, ...pulled, ...steps].sort((a, b) => a.at - b.at),
     machines: cluster,
     home: drawn.home,
   };
@@ -142,6 +151,16 @@ function placementCheck(random: Random, nodeCount: number, seed: number): DrawnT
     cluster: clusterStep(machines, seed),
     configuration: drawCheckedSetup(random, machines),
     steps: [{ at: 0, text: "check placement" }],
+    machines,
+  };
+}
+
+function cablesCheck(random: Random, nodeCount: number, seed: number): DrawnTestCase {
+  const machines = drawCabledCluster(random, nodeCount);
+  return {
+    cluster: clusterStep(machines, seed),
+    configuration: drawFailOpenSetups(random, machines),
+    steps: [{ at: 0, text: "check cables" }],
     machines,
   };
 }

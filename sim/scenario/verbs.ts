@@ -81,6 +81,7 @@
  *   fault KIND FIELD=VALUE... [for=5s]        any fault of faults/fault.ts; see faults/fault-step.ts
  *   check convergence                         end all faults, then check S5 and S9; see checks/recovery.ts
  *   check placement                           fail checks or backends on some nodes and on all, and follow the address
+ *   check cables                              pull a cable or fail a switch, and judge the service while that lasts
  *   check assessment                          compare the status with what clients see, before and after a loss
  *   check partial-failure|service-recovery|sound-majority|resumed-node|availability|returning-nodes
  *                                             in a new cluster: inject faults drawn from the seed; see checks/
@@ -121,6 +122,7 @@ import { storedText } from "../../src/core/model/trace.js";
 import { currentView, instanceViews } from "../../src/core/scheduler/current.js";
 import { checkAssessment } from "../checks/assessment.js";
 import { checkAvailability } from "../checks/availability.js";
+import { checkCables } from "../checks/cables.js";
 import { dcStates } from "../checks/convergence.js";
 import { checkLiveness } from "../checks/liveness.js";
 import { checkPlacement } from "../checks/placement.js";
@@ -215,6 +217,7 @@ const CHECKS = {
   "returning-nodes": checkReturningNodes,
   availability: checkAvailability,
   placement: checkPlacement,
+  cables: checkCables,
   assessment: <State>(world: World<State>) => checkAssessment(world),
 };
 
