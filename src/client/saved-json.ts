@@ -38,6 +38,7 @@ const schedulerInputSchema = z.strictObject({
   leases: z.exactOptional(z.enum(["none", "running", "over"])),
   dc: z.exactOptional(z.string()),
   twoNode: z.exactOptional(z.boolean()),
+  hasWitness: z.exactOptional(z.boolean()),
   awaitsAddressProbes: z.exactOptional(z.boolean()),
   assumeWatchdog: z.exactOptional(z.boolean()),
   now: z.number(),

@@ -14,6 +14,7 @@ import { ETCD } from "./etcd/subsystem.js";
 import { EXECUTOR } from "./executor/subsystem.js";
 import { FENCER } from "./fencer/subsystem.js";
 import { FILES } from "./files/subsystem.js";
+import { FITNESS } from "./fitness/subsystem.js";
 import { JOIN } from "./join/subsystem.js";
 import { JOURNAL } from "./journal/subsystem.js";
 import { LEASES } from "./leases/subsystem.js";
@@ -35,6 +36,7 @@ const SUBSYSTEMS = [
   PEERS,
   REPLICATION,
   ETCD,
+  FITNESS,
   QUORUM,
   EXECUTOR,
   LEASES,

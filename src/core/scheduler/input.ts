@@ -31,6 +31,8 @@ export interface ScheduleInput {
   readonly leases?: LeaseExpiry;
   /** Whether the quorum option `two_node` is on, without which `two-node-mode` has no effect. */
   readonly twoNode?: boolean;
+  /** Whether the cluster has a witness, whose votes may pass to a partition that can serve. */
+  readonly hasWitness?: boolean;
   /** `dc` may not take an address before it has probed it. Only a live DC sets this, so simulations see a takeover. */
   readonly awaitsAddressProbes?: boolean;
   /** Milliseconds since the epoch. */
@@ -46,11 +48,14 @@ export function leaseInput(
   { leases, imported }: ClusterStatus,
   { quorum }: MembershipConfig,
   previous?: MembershipConfig,
-): Pick<ScheduleInput, "leases" | "twoNode"> {
+): Pick<ScheduleInput, "leases" | "twoNode" | "hasWitness"> {
   if (previous && previous.quorum.twoNode !== quorum.twoNode) return {};
   if (quorum.twoNode) return { twoNode: true };
   if (imported) return {};
-  return { leases: leases ? (leases.expired ? "over" : "running") : "none" };
+  return {
+    leases: leases ? (leases.expired ? "over" : "running") : "none",
+    ...(quorum.witness && { hasWitness: true }),
+  };
 }
 
 /** Whether the node shut down cleanly. In a CIB file, `left` also describes a node that was merely not expected to be up. */

@@ -14,7 +14,7 @@
  * Competing partitions. The preferred partition wins (partition-choice.ts). Both sides notice a split within a fraction
  * of a token, so the first request is deferred for that long, but only if the witness sees nodes that could form a
  * preferred partition. After a power failure there is no wait. A smaller partition that holds the votes loses them to a
- * larger one, because its lease is not renewed.
+ * larger one, because its lease is not renewed. So does one that cannot serve, to one of the same size that can.
  *
  * Durability. Like any voter, the witness must remember the writes it took part in: a view that needs its votes may
  * share no member with the view that wrote with them. Such writes, and all membership changes
@@ -42,8 +42,8 @@ import type { Step } from "../model/step.js";
 import { type Cause, cause, type TraceEvent } from "../model/trace.js";
 import { formatViewId, sameViewId, type ViewId } from "../model/view-id.js";
 import { type Claims, claimsOutsideView, pruneClaims, recordClaim } from "./claims.js";
-import type { WitnessRequest, WitnessResponse } from "./messages.js";
-import { countLate, isBetter, isEligible, type PartitionCriteria } from "./partition-choice.js";
+import type { Fitness, WitnessRequest, WitnessResponse } from "./messages.js";
+import { countLate, displacesHolder, isBetter, isEligible, type PartitionCriteria } from "./partition-choice.js";
 
 export interface ArbiterState {
   readonly startedAt: Millis;
@@ -74,6 +74,7 @@ interface NodeRecord {
   readonly tokenMs: Millis;
   readonly incarnation?: number;
   readonly isDisconnected?: boolean;
+  readonly fitness?: Fitness;
   /** When a request last arrived after a time in which the same daemon did not count as alive. */
   readonly lateAt?: Millis;
   /** The view that the node is requesting votes for, and since when. */
@@ -296,13 +297,14 @@ export function staleRevisionCause(
 }
 
 function recordRequest(record: ClusterRecord, { node, request, now }: RequestContext): ClusterRecord {
-  const { view, tokenMs, incarnation } = request;
+  const { view, tokenMs, incarnation, fitness } = request;
   const previous = record.nodes[node]?.candidate;
   const since = previous && view && sameViewId(previous.view.id, view.id) ? previous.since : now;
   const sameDaemon = record.nodes[node]?.incarnation === incarnation ? record.nodes[node] : undefined;
   const lateAt = sameDaemon && !isAlive(record, node, now) ? now : sameDaemon?.lateAt;
   const nodeRecord: NodeRecord = {
     incarnation,
+    fitness,
     lateAt,
     lastRequestAt: now,
     tokenMs,
@@ -442,7 +444,8 @@ function buildCriteria(
   const late = Object.entries(record.nodes).flatMap(([node, { lateAt, tokenMs }]) =>
     lateAt !== undefined && now - lateAt < LATE_MEMORY_TOKENS * tokenMs ? node : [],
   );
-  return { algorithm, tieBreaker, nodeIds, nonVoters, seen: new Set(seen), late: new Set(late) };
+  const fitness = new Map(seen.map((node) => [node, record.nodes[node]?.fitness]));
+  return { algorithm, tieBreaker, nodeIds, nonVoters, seen: new Set(seen), late: new Set(late), fitness };
 }
 
 /** The other views that hold a lease or are requesting one. */
@@ -461,14 +464,16 @@ function rivalViews(record: ClusterRecord, view: View, now: Millis): readonly Vi
     .filter((other) => !allViews.some((newer) => isSuperseded(other, newer)));
 }
 
-/** True if `rival` is preferred to `view`. Between partitions of equal size, the current holder wins. */
+/** True if `rival` is preferred to `view`. Between partitions of equal size, the holder wins unless it is displaced. */
 function isPreferred(record: ClusterRecord, rival: View, view: View, criteria: PartitionCriteria): boolean {
   const rivalMembers = memberNames(rival);
   const viewMembers = memberNames(view);
   if (!isEligible(rivalMembers, criteria)) return false;
   const holder = record.leases.at(-1)?.view.id;
-  if (rivalMembers.length === viewMembers.length && sameViewId(holder, view.id)) return false;
-  if (rivalMembers.length === viewMembers.length && sameViewId(holder, rival.id)) return true;
+  if (rivalMembers.length === viewMembers.length && sameViewId(holder, view.id))
+    return displacesHolder(rivalMembers, viewMembers, criteria);
+  if (rivalMembers.length === viewMembers.length && sameViewId(holder, rival.id))
+    return !displacesHolder(viewMembers, rivalMembers, criteria);
   return isBetter(rivalMembers, viewMembers, criteria);
 }
 

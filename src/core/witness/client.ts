@@ -20,7 +20,7 @@ import { pick } from "../model/records.js";
 import type { Step } from "../model/step.js";
 import { storedText, type TraceEvent, trace } from "../model/trace.js";
 import { sameViewId, type ViewId } from "../model/view-id.js";
-import type { WitnessRequest, WitnessResponse } from "./messages.js";
+import type { Fitness, WitnessRequest, WitnessResponse } from "./messages.js";
 
 export interface WitnessClientState {
   /** The sequence number of the last request. */
@@ -88,6 +88,7 @@ export interface WitnessClientEnvironment {
   readonly minTokenMs?: Millis;
   /** The view in which this node acts as the DC. */
   readonly view: View | undefined;
+  readonly fitness?: Fitness | undefined;
   /** This node's claim to leased addresses (lease/timing.ts), given the time. */
   readonly claimMs: (now: Millis) => Millis;
 }
@@ -304,6 +305,7 @@ function sendRequest(state: WitnessClientState, witness: WitnessOptions, context
     ...(view ? { view } : {}),
     holdsLease: holdsVotes(state, view, undefined, now),
     claimMs: context.claimMs(now),
+    ...(context.fitness && { fitness: context.fitness }),
   };
   const inFlight = { number, at: now, leaseMs: request.leaseMs, ...(view ? requestSubject(view, change) : {}) };
   return { state: { ...state, number, inFlight }, effects: [{ kind: "ask", witness, request }] };

@@ -35,6 +35,18 @@ export interface WitnessRequest {
   readonly holdsLease: boolean;
   /** The sender's claim to leased addresses (lease/timing.ts), or 0. */
   readonly claimMs: Millis;
+  /** Absent if the cluster has no service with an address. */
+  readonly fitness?: Fitness;
+}
+
+/** How well a node can serve clients, by its own account (node/fitness). It decides between partitions of equal size. */
+export interface Fitness {
+  /** 0 if the node can provide every service. Grows with each one that it cannot. */
+  readonly penalty: number;
+  /** The number of services whose address the node holds. */
+  readonly activeServices: number;
+  /** The penalty is stable, and it would do no harm to move the votes from or to this node during a split. */
+  readonly allowsTransfer: boolean;
 }
 
 export interface RemainingClaim {

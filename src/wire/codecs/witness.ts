@@ -1,6 +1,6 @@
 /** Codecs for the witness protocol (proto/witness.proto). */
 import * as enums from "#enums";
-import type { RemainingClaim, WitnessRequest, WitnessResponse } from "../../core/witness/messages.js";
+import type { Fitness, RemainingClaim, WitnessRequest, WitnessResponse } from "../../core/witness/messages.js";
 import {
   bytes,
   count,
@@ -45,6 +45,7 @@ export const witnessFrame = union<WitnessFrame>({
     holdsLease: flag,
     claimMs: number,
     nonVoters: optional(nameList),
+    fitness: optional(record<Fitness>({ penalty: count, activeServices: count, allowsTransfer: flag })),
   },
   response: {
     number: count,

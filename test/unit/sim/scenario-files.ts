@@ -20,6 +20,8 @@ const DEFAULT_TOKEN_MS = 1000;
 const ALSO_SHORT = [
   "lease/start-before-first-acknowledgement.scn",
   "two-node-availability/maintenance-ends-without-daemon.scn",
+  "two-node-availability/offer.scn",
+  "witness/votes-follow-service.scn",
 ];
 
 /**

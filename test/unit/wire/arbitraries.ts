@@ -970,7 +970,11 @@ export const witnessFrame = oneOf<WitnessFrame>({
       holdsLease: fc.boolean(),
       claimMs: number,
     },
-    { view: fc.record({ id: viewId, members }), nonVoters: fc.array(name, few) },
+    {
+      view: fc.record({ id: viewId, members }),
+      nonVoters: fc.array(name, few),
+      fitness: fc.record({ penalty: count, activeServices: count, allowsTransfer: fc.boolean() }),
+    },
   ),
   response: withOptional(
     {

@@ -20,13 +20,16 @@ const LOSSY_MISSES_TO_FREE = 100;
 /** Separates the times at which two holders would yield by more than the pause between quiet probes. */
 const ANSWERS_PER_RANK = 6;
 /** How long a node that has yielded leaves the address to its peer. */
-const YIELD_MS: Millis = 2000;
+export const YIELD_MS: Millis = 2000;
+
+/** How much longer a node may need under packet loss to find an address free, with a margin for starting each probe. */
+export const LOSSY_DELAY_MS: Millis = 1.1 * LOSSY_MISSES_TO_FREE * WAIT_MS;
 
 export interface UseInput {
   readonly isHeld: boolean;
   /** Another host has answered for the address. */
   readonly isAnswered: boolean;
-  /** The peer's daemon is dead, so its address is about to expire. */
+  /** The peer's daemon is dead, or this node accepts its offer. Either way, its address is about to disappear. */
   readonly isAbandoned: boolean;
   /** The peer's machine has answered on the address's network, and its daemon may be running. */
   readonly isPeerPresent: boolean;

@@ -16,14 +16,16 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import type { NetworkProbe, NodeInput, OperationResult } from "../../protocol/host-io.js";
-import { currentQuorum, isInMaintenance, newestRevision } from "../context/queries.js";
+import { currentQuorum, isInMaintenance, isInStandby, newestRevision } from "../context/queries.js";
+import { computePlan } from "../context/takeover-plan.js";
 import type { Call } from "../executor/state.js";
-import { computePlan } from "../executor/takeover-plan.js";
+import { failsClientsOf } from "../fitness/services.js";
 import { probeWaitMs, trackUse } from "./address-use.js";
 import { holding, peerStatus } from "./duplicate-addresses.js";
 import { answersReliably, GATEWAY_TIMEOUT_MS, trackGateway } from "./gateway.js";
 import { addressLifetimeMs, renewLifetimes } from "./lifetimes.js";
-import type { AddressWatch, NodeState, StepContext, TwoNodeState } from "./state.js";
+import { initialOffer, leavesAddressToPeer, stepOffer } from "./offer.js";
+import type { AddressWatch, NodeState, Offer, StepContext, TwoNodeState } from "./state.js";
 import { setAvailabilityState } from "./writer.js";
 
 export function updateTwoNode(context: StepContext): void {
@@ -35,9 +37,10 @@ export function updateTwoNode(context: StepContext): void {
   for (const [resource, watch] of Object.entries(twoNode.addresses)) {
     if (view && (view.members.length === 1) !== (watch.usage !== undefined)) {
       const usage = watch.usage ? undefined : ({ use: "probing", streak: 0, due: context.now.mono } as const);
-      updateWatch(context, resource, { usage, isPeerPresent: undefined, peerDeadSince: undefined });
+      updateWatch(context, resource, { usage, offer: undefined, isPeerPresent: undefined, peerDeadSince: undefined });
     }
     trackPeerLifetime(context, watch);
+    updateOffer(context, resource);
     startDueProbes(context, resource);
     announceIfSoleHolder(context, resource);
   }
@@ -78,6 +81,39 @@ function updateAddresses(context: StepContext): void {
 
 function splitAddresses(text = ""): string[] {
   return text.split(/[\s,]+/).filter((word) => word !== "");
+}
+
+function updateOffer(context: StepContext, resource: ResourceId): void {
+  const { state, now } = context;
+  const watch = state.availability.twoNode?.addresses[resource];
+  if (!watch?.usage) return;
+  const input = {
+    isHeld: state.executor.execution.active[resource] !== undefined,
+    use: watch.usage.use,
+    isFailing: failsClientsOf(state, resource) && mayPeerServe(context),
+    isPeerPresent: watch.isPeerPresent === true,
+    isLossy: mayLosePackets(state, watch),
+  };
+  const offer = stepOffer(watch.offer ?? initialOffer(input.isHeld, state.settings.tokenMs, now.mono), input, now.mono);
+  if (offer === watch.offer) return;
+  updateWatch(context, resource, { offer });
+  const text = OFFER_TEXTS[offer.kind];
+  if (text && offer.kind !== watch.offer?.kind)
+    context.trace("warn", "operation.address-offer", { resource, state: offer.kind }, `${resource}: ${text}`);
+}
+
+const OFFER_TEXTS: Readonly<Partial<Record<Offer["kind"], string>>> = {
+  releasing: "this node cannot serve, so it offers the address to its absent peer",
+  standing: "the peer has not taken the address, so this node takes it despite its own failure",
+  conceding: "the peer has taken the address that this node had offered",
+  declining: "this node cannot serve, so it lets the peer take the address first",
+  accepting: "this node has recovered, and takes the address that the peer had offered",
+};
+
+function mayPeerServe(context: StepContext): boolean {
+  const { state, self } = context;
+  const isAvailable = (node: NodeName) => node !== self && !isInStandby(state, node) && !isInMaintenance(state, node);
+  return absentPeer(context) !== undefined && Object.keys(state.nodeIds).some(isAvailable);
 }
 
 function startDueProbes(context: StepContext, resource: ResourceId): void {
@@ -131,10 +167,11 @@ function hasSetLifetime({ peerLifetimeSince }: AddressWatch, state: NodeState, n
 }
 
 /**
- * Whether the peer's address is expiring, so that this node may take it while it still answers. If it answers for longer
- * than a lifetime, it belongs to another host, or the peer's daemon has restarted out of reach.
+ * Whether the peer's address is on offer or expiring, so that this node may take it while it still answers. If it answers
+ * for longer than a lifetime, it belongs to another host, or the peer's daemon has restarted out of reach.
  */
-function isAbandoned({ peerDeadSince }: AddressWatch, state: NodeState, now: number): boolean {
+function isAbandoned({ peerDeadSince, offer }: AddressWatch, state: NodeState, now: number): boolean {
+  if (offer?.kind === "accepting") return true;
   return peerDeadSince !== undefined && now < peerDeadSince + addressLifetimeMs(state);
 }
 
@@ -190,7 +227,7 @@ function recordUse(context: StepContext, resource: ResourceId, isAnswered: boole
   const isHeld = state.executor.execution.active[resource] !== undefined;
   const hasLowerId = state.nodeIds[self] === Math.min(...Object.values(state.nodeIds));
   const { hadGateway, gateway } = watch;
-  const isLossy = !answersReliably(gateway) && hasLossyPeer(state.membership);
+  const isLossy = mayLosePackets(state, watch);
   const isPeerDead = Object.keys(state.nodeIds).some(
     (node) => isDaemonDead(state, node, now.mono) && hasSetLifetime(watch, state, node, now.mono),
   );
@@ -213,10 +250,14 @@ function recordUse(context: StepContext, resource: ResourceId, isAnswered: boole
   });
   // The other holder has gone, and the neighbours may still use its MAC address.
   if (isHeld && !isAnswered && !isLossy && watch.usage.streak > 0) context.emit({ kind: "network-healed" });
-  if (usage.use === watch.usage.use) return;
+  if (usage.use === watch.usage.use || watch.offer?.kind === "accepting") return;
   const isTakenEarly = usage.use === "free" && isAnswered;
   const text = `${resource}: ${isTakenEarly ? "the peer's daemon is dead, so its address is expiring" : USE_TEXTS[usage.use]}`;
   context.trace(usage.use === "free" ? "info" : "warn", "operation.address-use", { resource, use: usage.use }, text);
+}
+
+function mayLosePackets({ membership }: NodeState, { gateway }: AddressWatch): boolean {
+  return !answersReliably(gateway) && hasLossyPeer(membership);
 }
 
 const USE_TEXTS = {
@@ -275,10 +316,12 @@ function updateWatch(context: StepContext, resource: ResourceId, changes: Partia
 }
 
 function setTwoNode(context: StepContext, twoNode: TwoNodeState | undefined): void {
-  const entries = Object.entries(twoNode?.addresses ?? {}).flatMap(([resource, { gateway, usage, reconnectedAt }]) => {
+  const entries = Object.entries(twoNode?.addresses ?? {}).flatMap(([resource, watch]) => {
+    const { gateway, usage, offer, reconnectedAt } = watch;
+    const use = leavesAddressToPeer(offer) ? "yielding" : usage?.use;
     const found: AddressFindings = {
       ...(gateway.state && { gateway: gateway.state }),
-      ...(usage && usage.use !== "probing" && { use: usage.use }),
+      ...(use && use !== "probing" && { use }),
       ...(reconnectedAt !== undefined && (usage || twoNode?.phase !== "single") && { isReconnected: true }),
     };
     return Object.keys(found).length > 0 ? [[resource, found] as const] : [];

@@ -58,7 +58,31 @@ export interface AddressWatch {
   readonly peerDeadSince?: number | undefined;
   /** Present while the peer is absent. */
   readonly usage?: UseTracker | undefined;
+  /** Present while the peer is absent. */
+  readonly offer?: Offer | undefined;
 }
+
+/** This node's part in passing an address to the node that can serve (offer.ts). */
+export type Offer =
+  /** It does not know yet whether another host has the address. */
+  | { readonly kind: "probing" }
+  /** It does not have the address, and knows nothing of the holder's health. */
+  | { readonly kind: "watching" }
+  /** It has the address, and may offer it from `offerAt` on. */
+  | { readonly kind: "holding"; readonly offerAt: number }
+  /** It is stopping the address, and whatever must stop first. */
+  | { readonly kind: "releasing" }
+  | { readonly kind: "offering"; readonly until: number }
+  /** It has the address because nobody else took it. The peer may still accept. `silentSince` is of the peer's machine. */
+  | { readonly kind: "standing"; readonly repeatAt: number; readonly silentSince?: number }
+  /** The peer has accepted a standing offer. */
+  | { readonly kind: "conceding" }
+  /** The address is free, but this node fails too. */
+  | { readonly kind: "declining"; readonly until: number }
+  /** The peer has taken the address back. `acceptAt` is present once this node has recovered. */
+  | { readonly kind: "declined"; readonly acceptAt?: number }
+  /** It takes the address although the peer still answers. */
+  | { readonly kind: "accepting"; readonly until: number };
 
 interface ProbeTracker {
   /** The number of consecutive answered probes, or minus that of unanswered ones. */

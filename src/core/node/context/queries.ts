@@ -62,10 +62,20 @@ export function isQuorate(state: Pick<SharedState, "membership" | "status">): bo
 }
 
 export function isInMaintenance(state: Pick<SharedState, "revisions" | "status">, node: NodeName): boolean {
-  const { configuration } = newestRevision(state);
-  const attributes = {
-    ...effectiveValues(configuration.nodes[node]?.attributes),
-    ...state.status.nodes[node]?.attributes,
-  };
-  return isAttributeSet(attributes.maintenance) || clusterProperty(configuration, "maintenance-mode");
+  return (
+    hasNodeFlag(state, node, "maintenance") || clusterProperty(newestRevision(state).configuration, "maintenance-mode")
+  );
+}
+
+export function isInStandby(state: Pick<SharedState, "revisions" | "status">, node: NodeName): boolean {
+  return hasNodeFlag(state, node, "standby");
+}
+
+function hasNodeFlag(
+  state: Pick<SharedState, "revisions" | "status">,
+  node: NodeName,
+  name: "maintenance" | "standby",
+): boolean {
+  const permanent = effectiveValues(newestRevision(state).configuration.nodes[node]?.attributes);
+  return isAttributeSet(state.status.nodes[node]?.attributes[name] ?? permanent[name]);
 }

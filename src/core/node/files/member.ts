@@ -22,7 +22,7 @@ import { getOwn } from "../../model/records.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
-import { computePlan } from "../executor/takeover-plan.js";
+import { computePlan } from "../context/takeover-plan.js";
 import { recheck } from "../readiness/checks.js";
 import { findUnstored, runTask, sweepSoon, updateContents } from "./contents.js";
 import { type InstallationPlan, planInstallation } from "./record.js";

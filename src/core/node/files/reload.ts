@@ -12,10 +12,10 @@ import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
+import { computePlan } from "../context/takeover-plan.js";
 import { ACTIVE_CODES } from "../executor/active-resources.js";
 import { configuredTimeoutMs } from "../executor/forced-operations.js";
 import { CANCELS_MONITORS } from "../executor/operations.js";
-import { computePlan } from "../executor/takeover-plan.js";
 import type { NodeState, Reload, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
 

@@ -10,13 +10,19 @@ import type { WitnessRequest } from "../../witness/messages.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Etcd } from "../etcd/state.js";
+import type { NodeState as Fitness } from "../fitness/state.js";
 import type { NodeState as Replication } from "../replication/state.js";
 
 /** The one read of a later subsystem. Leases need quorum, and the witness must learn of this node's claim. */
 type Leases = Slice<"leases", { readonly holder: HolderState; readonly acks: AckState }>;
 
 /** The state visible to this subsystem: its own slices and those of its dependencies. */
-export type NodeState = Leases & Etcd & Replication & Slice<"quorum", QuorumSlice> & DcSlice<"quorum", QuorumDcSlice>;
+export type NodeState = Leases &
+  Etcd &
+  Fitness &
+  Replication &
+  Slice<"quorum", QuorumSlice> &
+  DcSlice<"quorum", QuorumDcSlice>;
 export type StepContext = Context<NodeState>;
 
 export interface QuorumSlice {

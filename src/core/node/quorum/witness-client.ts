@@ -193,6 +193,7 @@ function buildEnvironment(state: NodeState): WitnessClientEnvironment {
     nodeIds,
     nonVoters: nonVotersOf(votingConfig(state.membershipConfig)),
     ...query,
+    fitness: state.fitness.report,
     claimMs: (now) => currentClaimMs(state.leases.holder, now),
   };
 }

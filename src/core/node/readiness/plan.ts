@@ -6,7 +6,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { newestRevision } from "../context/queries.js";
-import { computePlan, NOTHING_TO_CHECK } from "../executor/takeover-plan.js";
+import { computePlan, NOTHING_TO_CHECK } from "../context/takeover-plan.js";
 import { getCheck, setChecks } from "./checks.js";
 import type { Check, CheckPlan, NodeState, StepContext } from "./state.js";
 import { setReadinessState } from "./writer.js";

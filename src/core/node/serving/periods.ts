@@ -1,7 +1,5 @@
 /** Begins and ends the periods in which this node provides each service, from its own operations, leases and checks. */
 
-import { releasesResource } from "../../cib/address-agents.js";
-import { isAddressAgent } from "../../cib/agent-traits.js";
 import {
   type Backend,
   backendsIn,
@@ -11,14 +9,14 @@ import {
 } from "../../cib/backend-attributes.js";
 import { isNeededBy, listChecks } from "../../cib/checks.js";
 import { constraintReferences } from "../../cib/editing/references.js";
-import { isFailedOperation, withoutDegraded } from "../../cib/operation-result.js";
-import { idleStatus, isLastFailureKey, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
+import { latestRecords, showsRunning } from "../../cib/latest-records.js";
+import { isFailedOperation } from "../../cib/operation-result.js";
+import { idleStatus, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import type { ServingEnd, ServingPeriod } from "../../journal/event.js";
 import { describeServingEnd } from "../../journal/serving-text.js";
 import { addressState, heldLeases, isLease } from "../../lease/state.js";
 import type { Millis } from "../../model/duration.js";
-import { primitiveId, type ResourceId } from "../../model/names.js";
-import { OcfRc } from "../../model/ocf.js";
+import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { resourcesNamed } from "../../scheduler/compile/context.js";
@@ -32,7 +30,6 @@ import { setServingState } from "./writer.js";
 /** A monitor that starts this soon after a signal from the host was triggered by it. */
 const SIGNAL_WINDOW_MS: Millis = 1000;
 const STARTS = ["start", "migrate_from"];
-const SHOWS_STATE = [...STARTS, "stop", "migrate_to", "promote", "demote", "monitor"];
 
 /** `unknown`: the resource's history has been cleaned up, or it has not been probed or checked yet. */
 type PartState =
@@ -145,23 +142,6 @@ function replacePeriod(context: StepContext, old: ServingPeriod | undefined, per
   scheduleReport(context);
 }
 
-/** The newest operation of each primitive that says something about its state. */
-function latestRecords({ operations }: NodeStatus): Map<ResourceId, OperationRecord> {
-  const latest = new Map<ResourceId, OperationRecord>();
-  for (const [key, record] of Object.entries(operations)) {
-    const counts = record.outcome === "pending" ? endsServiceAtOnce(record) : SHOWS_STATE.includes(record.operation);
-    if (!counts || isLastFailureKey(key)) continue;
-    const id = primitiveId(record.resource);
-    if (record.callId >= (latest.get(id)?.callId ?? 0)) latest.set(id, record);
-  }
-  return latest;
-}
-
-/** A server refuses clients while it stops. An address answers until its agent has removed it. */
-function endsServiceAtOnce({ operation, agent }: OperationRecord): boolean {
-  return (operation === "stop" || operation === "demote") && !isAddressAgent(agent);
-}
-
 function partState(
   context: StepContext,
   { id, mustBePromoted }: ServicePart,
@@ -187,13 +167,6 @@ function withServerChange(part: PartState, change: EstimatedTime | undefined, no
   if (!change || change.time > now) return part;
   if (part.kind === "up") return { kind: "up", since: change.time };
   return part.kind === "down" && part.end.reason === "no-server" ? { ...part, end: { ...part.end, ...change } } : part;
-}
-
-function showsRunning(record: OperationRecord, mustBePromoted: boolean): boolean {
-  const rc = withoutDegraded(record.rc);
-  if (releasesResource(record)) return false;
-  if (record.operation === "monitor") return rc === OcfRc.promoted || (rc === OcfRc.ok && !mustBePromoted);
-  return !mustBePromoted || record.operation === "promote";
 }
 
 /** A fault that only a recurring monitor has noticed began half an interval before that monitor, on average. */

@@ -1,5 +1,7 @@
 /** Collects, for each instance, its policy and every preference that does not involve another instance. */
 
+import { traitsOf } from "../../cib/agent-traits.js";
+import { effectiveValues } from "../../cib/options/attribute-sets.js";
 import { compareHolders } from "../../cib/two-node.js";
 import { addScores, INFINITY, parseScore, type Score } from "../../model/score.js";
 import { hasGlobalCallIds } from "../input.js";
@@ -228,6 +230,7 @@ function quorumRestriction(context: CompileContext, instance: ObservedInstance):
   const noNewPromotion = isPromoted(instance) ? [] : [promotionBan(source)];
   const keepOnly = { bans: [ban(source, isInactiveOn), ...noNewPromotion], startBlocked: source };
 
+  if (informsWitness(context, instance)) return keepOnly;
   if (policy === "demote" && clone?.promotable)
     return { bans: [ban(source, isInactiveOn), promotionBan(source)], startBlocked: source };
   if (policy !== "ignore" && policy !== "freeze") return { bans: [ban(source)], startBlocked: source };
@@ -238,6 +241,19 @@ function quorumRestriction(context: CompileContext, instance: ObservedInstance):
   // Quorate rule: the majority assumes that a node which never had quorum runs nothing, and will not fence it.
   const neverQuorate = (node: number) => isInactiveOn(node) && !findNodeState(context, node)?.wasQuorate;
   return { bans: [ban(source, neverQuorate), ...noNewPromotion] };
+}
+
+/**
+ * Quorate rule: cloned checks and proxies keep running without quorum, because only they can tell the witness whether this
+ * partition could serve an address. An explicit `requires` or `no-quorum-policy` wins.
+ */
+function informsWitness({ input, settings }: CompileContext, { kind, resource }: ObservedInstance): boolean {
+  const { role, requires } = traitsOf(resource.agent);
+  if (!input.hasWitness || kind !== "anonymous" || requires !== "quorum" || role === "notifier") return false;
+  const isDefaultPolicy =
+    settings.options["no-quorum-policy"] === "stop" &&
+    !effectiveValues(input.configuration.properties)["no-quorum-policy"];
+  return isDefaultPolicy && !resource.meta.requires && settings.primitives.some((each) => each.requires === "lease");
 }
 
 /** Quorate rule: an instance that only a probe found may also be active in the other partition. */

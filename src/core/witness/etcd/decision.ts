@@ -126,7 +126,8 @@ function buildCompetition({ request, viewSince, observation, env, now }: Situati
     views.set(holder.id.node, holder);
   views.set(env.self, view);
   const nodes = [...views].map(([node, candidate]) => {
-    const alive = { lastRequestAt: now, tokenMs: request.tokenMs };
+    const fitness = node === env.self ? request.fitness : records.nodes[node]?.value.fitness;
+    const alive = { lastRequestAt: now, tokenMs: request.tokenMs, fitness };
     return [node, { ...alive, ...(candidate && { candidate: { view: candidate, since: viewSince } }) }] as const;
   });
   const isHolderAlive = holder && sameViewId(views.get(holder.id.node)?.id, holder.id);

@@ -207,7 +207,8 @@ function claimToWrite(
 /** A node that cannot get the votes must not keep them from another partition. */
 function announcePresence(state: EtcdDeviceState, situation: Situation): EtcdDeviceStep {
   const { request, observation, env, now } = situation;
-  const value = request.view && !findStaleRevision(situation) ? { view: request.view } : {};
+  const { view, fitness } = request;
+  const value = findStaleRevision(situation) ? {} : { ...(view && { view }), ...(fitness && { fitness }) };
   const key = env.directory + NODES_PREFIX + env.self;
   const stored = observation.records.nodes[env.self];
   const next = nextPresenceRequest(state.presence, { key, value, stored }, request.tokenMs, now);

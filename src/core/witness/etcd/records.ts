@@ -6,6 +6,7 @@ import type { Millis } from "../../model/duration.js";
 import { unlessThrown } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
 import { isObject } from "../../model/records.js";
+import type { Fitness } from "../messages.js";
 
 export const HOLDER_KEY = "holder";
 export const REVISION_KEY = "revision";
@@ -26,6 +27,7 @@ export interface ClaimRecord {
 export interface PresenceRecord {
   /** The view that the node asks votes for. */
   readonly view?: View;
+  readonly fitness?: Fitness;
 }
 
 export interface Stored<Value> {
@@ -87,5 +89,11 @@ function isClaim(value: unknown): value is ClaimRecord {
 }
 
 function isPresence(value: unknown): value is PresenceRecord {
-  return isObject(value) && (value.view === undefined || isView(value.view));
+  if (!isObject(value)) return false;
+  return (value.view === undefined || isView(value.view)) && (value.fitness === undefined || isFitness(value.fitness));
+}
+
+function isFitness(value: unknown): boolean {
+  if (!isObject(value)) return false;
+  return isAmount(value.penalty) && isAmount(value.activeServices) && typeof value.allowsTransfer === "boolean";
 }

@@ -346,3 +346,35 @@ test("a restarted witness acknowledges nothing until it knows the view, and assu
   assert.equal(response.claimAcknowledged, true);
   assert.ok((response.otherClaims?.[0]?.leftMs ?? 0) > 20_000);
 });
+
+const IDLE = { penalty: 0, activeServices: 0, allowsTransfer: true };
+const SERVING = { ...IDLE, activeServices: 1 };
+const FAILING = { ...SERVING, penalty: 1 };
+
+/** Splits a pair, of which `b` has this fitness. */
+function splitWithFitness(fitness: WitnessRequest["fitness"], tieBreaker?: TieBreaker): ArbiterHarness {
+  const arbiter = new ArbiterHarness(["a", "b"], "ffsplit", tieBreaker);
+  arbiter.send("b", { fitness });
+  arbiter.requestVotes(view(2, "a"), { fitness: IDLE });
+  arbiter.requestVotes(view(2, "b"), { fitness });
+  return arbiter;
+}
+
+test("a tie goes to the node that can serve, then to an explicit tie-breaker, then to the node that is serving", () => {
+  assert.equal(splitWithFitness(FAILING, { kind: "highest" }).holder(), "2@a");
+  assert.equal(splitWithFitness(SERVING, { kind: "nodes", nodes: ["a"] }).holder(), "2@a");
+  assert.equal(splitWithFitness(SERVING).holder(), "2@b");
+  assert.equal(splitWithFitness(IDLE).holder(), "2@a");
+});
+
+test("a failing holder loses the votes only if it allows that, and only when its lease has expired", () => {
+  for (const allowsTransfer of [true, false]) {
+    const arbiter = splitWithFitness(SERVING);
+    const expiresAt = arbiter.now + withDrift(LEASE_MS);
+    for (; arbiter.now < expiresAt + LEASE_MS; arbiter.now += TOKEN_MS / 5) {
+      arbiter.requestVotes(view(2, "b"), { fitness: { ...FAILING, allowsTransfer } });
+      arbiter.requestVotes(view(3, "a"), { fitness: IDLE });
+      assert.equal(arbiter.holder(), allowsTransfer && arbiter.now >= expiresAt ? "3@a" : "2@b");
+    }
+  }
+});

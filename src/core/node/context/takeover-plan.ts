@@ -4,12 +4,12 @@ import { withSecretValues } from "../../cib/secret-values.js";
 import { NEW_NODE_STATUS } from "../../cib/status.js";
 import { unlessThrown } from "../../model/invariant.js";
 import { planTakeover, type TakeoverPlan, type TakeoverScope } from "../../scheduler/takeover.js";
-import { newestRevision } from "../context/queries.js";
-import type { StepContext } from "./state.js";
+import { newestRevision } from "./queries.js";
+import type { Context } from "./step-context.js";
 
 export const NOTHING_TO_CHECK: TakeoverPlan = { targets: {}, expiresAt: Infinity };
 
-export function computePlan({ state, self, now }: StepContext, scope?: TakeoverScope): TakeoverPlan {
+export function computePlan({ state, self, now }: Context, scope?: TakeoverScope): TakeoverPlan {
   const own = { ...NEW_NODE_STATUS, state: "member", attributes: state.status.nodes[self]?.attributes ?? {} } as const;
   const snapshot = {
     configuration: withSecretValues(newestRevision(state)),

@@ -1,0 +1,147 @@
+/**
+ * Computes the fitness that this node reports to the witness.
+ *
+ * Never: a node looks better because it has lost quorum and stopped what was failing. The votes would go back and forth.
+ */
+
+import { backendsIn, belongsToProxy, hasNoServerUp } from "../../cib/backend-attributes.js";
+import { failsOn } from "../../cib/checks.js";
+import { latestRecords, showsRunning } from "../../cib/latest-records.js";
+import { isFailedOperation } from "../../cib/operation-result.js";
+import { preventsStart, readinessProblem } from "../../cib/readiness.js";
+import type { NodeStatus, OperationRecord } from "../../cib/status.js";
+import { memberNames } from "../../membership/view.js";
+import type { Millis } from "../../model/duration.js";
+import type { ResourceId } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
+import { isInMaintenance, isInStandby } from "../context/queries.js";
+import { computePlan } from "../context/takeover-plan.js";
+import { hasNoCarrier } from "../peers/links.js";
+import {
+  type AddressService,
+  type FitnessSlice,
+  INITIAL_FITNESS_STATE,
+  type ServiceCatalog,
+  type StepContext,
+} from "./state.js";
+import { setFitnessState } from "./writer.js";
+
+/** A failing node is better than one that cannot run the service at all, because its checks may be wrong. */
+const PENALTIES = { none: 0, failing: 1, excluded: 2 } as const;
+/** The time by which two nodes usually differ in noticing a shared failure, or its end. */
+const CHECK_SETTLE_MS: Millis = 2000;
+const BACKEND_SETTLE_MS: Millis = 6000;
+
+type Health = "sound" | "faulty" | "unknown";
+
+/** This node's status, with the latest record of each primitive. */
+type OwnStatus = NodeStatus & { readonly records: ReadonlyMap<ResourceId, OperationRecord> };
+
+export function updateReport(context: StepContext): void {
+  const { state, self, now } = context;
+  const before = state.fitness;
+  const { catalog } = before;
+  const status = state.status.nodes[self];
+  if (!state.membershipConfig.quorum.witness || !catalog?.services.length || !status) {
+    if (before.report) setFitnessState(context, { ...INITIAL_FITNESS_STATE, catalog });
+    return;
+  }
+  const inputs = [catalog, status, state.membership.view, hasNoCarrier(state)];
+  const hasSettled = before.settlesAt !== undefined && now.mono >= before.settlesAt;
+  if (areSame(inputs, before.inputs) && !hasSettled) return;
+
+  const own = { ...status, records: latestRecords(status) };
+  setFitnessState(context, {
+    inputs,
+    faulty: findFaulty(context, catalog, own),
+    bans: findBans(context, catalog, own),
+  });
+  const penalty = catalog.services.reduce((sum, service) => sum + PENALTIES[judge(context, service, own)], 0);
+  const settleMs = backendsIn(own.attributes).length > 0 ? BACKEND_SETTLE_MS : CHECK_SETTLE_MS;
+  const pending = hasSettled ? undefined : before.settlesAt;
+  const settlesAt = penalty === before.report?.penalty ? pending : now.mono + settleMs;
+  const report = {
+    penalty,
+    activeServices: catalog.services.filter((service) => holdsAddress(service, own)).length,
+    allowsTransfer: catalog.allowsVoteTransfer && settlesAt === undefined && !isInMaintenance(state, self),
+  };
+  setFitnessState(context, { report, settlesAt });
+}
+
+function judge({ state, self }: StepContext, service: AddressService, own: OwnStatus): keyof typeof PENALTIES {
+  const { catalog, faulty, bans } = state.fitness;
+  const { parts, addresses, checks, isManaged } = service;
+  const isHolder = holdsAddress(service, own);
+  if (!isManaged || isInMaintenance(state, self)) return isHolder ? "none" : "excluded";
+  if (isInStandby(state, self) || addresses.some((id) => bans.addresses.includes(id))) return "excluded";
+  if (parts.some((id) => !isRunning(id, own) && preventsStart(readinessProblem(own.conditions, id)))) return "excluded";
+  if ([...parts, ...checks.map(({ id }) => id)].some((id) => faulty.includes(id))) return "failing";
+  // The witness chooses before a check can notice a pulled cable. If that choice is final, the carrier must predict it.
+  const hasBackends = backendsIn(own.attributes).some(({ backend }) => parts.some((id) => belongsToProxy(backend, id)));
+  const mayFailSoon = (checks.length > 0 || hasBackends) && hasNoCarrier(state);
+  return mayFailSoon && !catalog?.allowsVoteTransfer ? "failing" : "none";
+}
+
+function findFaulty({ state }: StepContext, { services }: ServiceCatalog, own: OwnStatus): ResourceId[] {
+  const isViewComplete = memberNames(state.membership.view).length === Object.keys(state.nodeIds).length;
+  const remembered = isViewComplete ? [] : state.fitness.faulty;
+  const isFaulty = (id: ResourceId, health: Health) =>
+    health === "unknown" ? remembered.includes(id) : health === "faulty";
+  return services.flatMap((service) => {
+    const parts = service.parts.filter((id) => isFaulty(id, partHealth(id, service, own)));
+    const checks = service.failOpenChecks.filter((check) => {
+      const health = failsOn(check, own) ? "faulty" : "sound";
+      return isFaulty(check.id, hasCheckResults(service, own) ? health : "unknown");
+    });
+    return [...parts, ...checks.map(({ id }) => id)];
+  });
+}
+
+function partHealth(id: ResourceId, { checks }: AddressService, own: OwnStatus): Health {
+  const record = own.records.get(id);
+  const result = getOwn(own.conditions?.checks, id);
+  if ((record && isFailedOperation(record)) || result?.state === "failing") return "faulty";
+  if (hasNoServerUp(backendsIn(own.attributes), id)) return "faulty";
+  const awaitsResult = !result && checks.some((check) => check.id === id);
+  return isRunning(id, own) && !awaitsResult ? "sound" : "unknown";
+}
+
+/** Planning takes time in a large cluster, so of all node attributes only those of checks cause it. */
+function findBans(context: StepContext, catalog: ServiceCatalog, own: OwnStatus): FitnessSlice["bans"] {
+  const { fitness, membership } = context.state;
+  const results = catalog.services.flatMap((service) => [hasCheckResults(service, own), ...checkValues(service, own)]);
+  const inputs = [catalog, membership.view, ...results];
+  if (areSame(inputs, fitness.bans.inputs)) return fitness.bans;
+  const { targets } = computePlan(context, "eventually");
+  const addresses = catalog.services.flatMap((service) =>
+    service.addresses.filter((id) => {
+      // The rule of a check also bans a node that merely has no result.
+      const isCertain = hasCheckResults(service, own) || fitness.bans.addresses.includes(id);
+      return isCertain && !Object.hasOwn(targets, id);
+    }),
+  );
+  return { addresses, inputs };
+}
+
+/** A check may test the proxy, so its result means nothing while that is stopped. */
+function hasCheckResults(service: AddressService, own: OwnStatus): boolean {
+  const isProxyRunning = service.clonedParts.every((id) => isRunning(id, own));
+  return checkValues(service, own).every((value) => value !== undefined && isProxyRunning);
+}
+
+function checkValues({ checks }: AddressService, { attributes }: OwnStatus): (string | undefined)[] {
+  return checks.flatMap(({ attribute }) => (attribute === undefined ? [] : [getOwn(attributes, attribute)]));
+}
+
+function holdsAddress({ addresses }: AddressService, own: OwnStatus): boolean {
+  return addresses.some((id) => isRunning(id, own));
+}
+
+function isRunning(id: ResourceId, { records }: OwnStatus): boolean {
+  const record = records.get(id);
+  return record !== undefined && !isFailedOperation(record) && showsRunning(record, false);
+}
+
+function areSame(a: readonly unknown[], b: readonly unknown[]): boolean {
+  return a.length === b.length && a.every((each, index) => each === b[index]);
+}

@@ -1,0 +1,88 @@
+/** Derives from the configuration what a node needs to serve the clients of each address. */
+
+import { defaultRequires } from "../../cib/agent-defaults.js";
+import { isAddressAgent } from "../../cib/agent-traits.js";
+import { backendsIn, hasNoServerUp } from "../../cib/backend-attributes.js";
+import { type ConfiguredCheck, failsOn, isNeededBy, listChecks } from "../../cib/checks.js";
+import { totalFailCount } from "../../cib/failure-attributes.js";
+import { idleStatus } from "../../cib/status.js";
+import type { ResourceId } from "../../model/names.js";
+import { tryView } from "../../scheduler/checked-view.js";
+import type { CompileContext } from "../../scheduler/compile/context.js";
+import { hasWatchdog, type ScheduleInput } from "../../scheduler/input.js";
+import type { PrimitiveSettings } from "../../scheduler/resolve/settings.js";
+import { findServices } from "../../scheduler/services.js";
+import { newestRevision } from "../context/queries.js";
+import type { AddressService, NodeState, ServiceCatalog, StepContext } from "./state.js";
+import { setFitnessState } from "./writer.js";
+
+export function updateCatalog(context: StepContext): void {
+  const { fitness, membershipConfig } = context.state;
+  if (!membershipConfig.quorum.twoNode && !membershipConfig.quorum.witness) {
+    if (fitness.catalog) setFitnessState(context, { catalog: undefined });
+  } else if (fitness.catalog?.configuration !== newestRevision(context.state).configuration)
+    setFitnessState(context, { catalog: buildCatalog(context) });
+}
+
+/**
+ * Whether this node serves no client of the address, for a reason that would move it if a sound peer were a member: a
+ * failing check, a proxy without servers, or a resource that has failed too often. False unless its services are free to move.
+ */
+export function failsClientsOf({ fitness, status, settings }: NodeState, address: ResourceId): boolean {
+  const own = status.nodes[settings.self];
+  const services = fitness.catalog?.services.filter(({ addresses }) => addresses.includes(address)) ?? [];
+  if (!own || services.length === 0) return false;
+  if (services.some(({ isManaged, needsFencing }) => !isManaged || needsFencing)) return false;
+  return services.every(
+    ({ failOpenChecks, clonedParts, thresholds }) =>
+      thresholds.some(({ id, failures }) => totalFailCount(own.attributes, id) >= failures) ||
+      failOpenChecks.some((check) => failsOn(check, own)) ||
+      clonedParts.some((id) => hasNoServerUp(backendsIn(own.attributes), id)),
+  );
+}
+
+function buildCatalog({ state, now }: StepContext): ServiceCatalog {
+  const { configuration } = newestRevision(state);
+  const { nodeIds } = state;
+  const status = idleStatus(Object.keys(nodeIds));
+  const input: ScheduleInput = { configuration, status, nodeIds, quorate: true, leases: "none", now: now.wall };
+  const view = tryView(input);
+  if (!view) return { configuration, services: [], allowsVoteTransfer: false };
+  const allowsVoteTransfer = !hasWatchdog(input) && view.settings.primitives.every(survivesVoteTransfer);
+  return { configuration, services: findAddressServices({ ...view, input }), allowsVoteTransfer };
+}
+
+/** Reads the configured `requires`, because `stonith-enabled=false` does not make a second instance safe. */
+function survivesVoteTransfer({ agent, meta, managed, clone, isFenceDevice }: PrimitiveSettings): boolean {
+  const requires = meta.requires?.toLowerCase() ?? defaultRequires(agent) ?? "fencing";
+  return managed && !isFenceDevice && !clone?.promotable && ["lease", "quorum", "nothing"].includes(requires);
+}
+
+function findAddressServices(context: CompileContext): AddressService[] {
+  const primitivesById = new Map(context.settings.primitives.map((each) => [each.id, each]));
+  return findServices(context).flatMap((service) => {
+    const parts = service.parts.map(({ id }) => id);
+    const primitives = parts.flatMap((id) => primitivesById.get(id) ?? []);
+    const addresses = primitives.flatMap(({ id, agent }) => (isAddressAgent(agent) ? id : []));
+    if (addresses.length === 0) return [];
+    const checks = listChecks(context.input.configuration).filter((check) =>
+      service.parts.some(({ id, mustBePromoted }) => isNeededBy(check, id, mustBePromoted)),
+    );
+    return {
+      parts,
+      addresses,
+      clonedParts: primitives.flatMap(({ id, clone }) => (clone ? id : [])),
+      thresholds: primitives
+        .filter(({ id, migrationThreshold }) => migrationThreshold > 0 && !addresses.includes(id))
+        .map(({ id, migrationThreshold }) => ({ id, failures: migrationThreshold })),
+      checks,
+      failOpenChecks: checks.filter((check) => !check.isPaused && failsOpenFor(check, parts)),
+      isManaged: primitives.every(({ managed }) => managed),
+      needsFencing: primitives.some(({ requires }) => requires === "fencing" || requires === "unfencing"),
+    };
+  });
+}
+
+function failsOpenFor({ dependents }: ConfiguredCheck, parts: readonly ResourceId[]): boolean {
+  return dependents.some(({ resource, kind }) => kind === "fail-open" && parts.includes(resource));
+}
