@@ -29,7 +29,7 @@ export interface QuorumInput {
   readonly config: MembershipConfig;
   /** Set during a joint reconfiguration, when the view needs quorum under both configurations. */
   readonly previousConfig?: MembershipConfig | undefined;
-  /** For wait_for_all: some member has seen all nodes in one view. */
+  /** For wait_for_all: some member has seen all nodes in one view, or has had quorum, since it started. */
   readonly allSeen: boolean;
   /** The votes that the witness has granted to this view, or 0. */
   readonly witnessVotes: number;

@@ -129,14 +129,8 @@ export function onQuorumStatusReceived(
   if (!before.quorum || !sameQuorumStatus(before.quorum, quorum)) logQuorum(context, before.quorum, quorum);
   if (!quorum.quorate) return;
   setReplicaPosition(context, message.view, message.number);
-  inheritAllSeen(context);
-}
-
-/** With wait_for_all, a quorate view implies that some member has seen all nodes. Every member inherits that. */
-function inheritAllSeen(context: StepContext): void {
-  const { membership, membershipConfig } = context.state;
-  if (!membershipConfig.quorum.waitForAll || membership.allSeen) return;
-  markAllSeen(context);
+  // wait_for_all delays only the first quorum. That also holds if a later change turns it on, as two_node does.
+  if (!context.state.membership.allSeen) markAllSeen(context);
 }
 
 function logQuorum(
