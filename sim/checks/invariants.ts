@@ -589,7 +589,7 @@ export class Invariants {
 }
 
 /** Each mark, with the path of the node or top-level resource that has it. */
-function marksIn({ nodes, resources }: Configuration): ReadonlyMap<string, string> {
+export function marksIn({ nodes, resources }: Configuration): ReadonlyMap<string, string> {
   const marks = (options: Options | undefined, place: string) =>
     Object.keys(effectiveValues(options)).flatMap((name) =>
       name.startsWith(MARK_PREFIX) ? [[name, place] as const] : [],

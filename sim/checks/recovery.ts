@@ -3,6 +3,7 @@
  * placement and has kept every acknowledged write (S5). After the administrator has also removed every restriction, all
  * services run (S9). That second part does not rely on the scheduler's opinion.
  */
+
 import type { Configuration, Constraint, Options } from "../../src/core/cib/configuration.js";
 import { mapResources } from "../../src/core/cib/editing/map-resources.js";
 import { confirmedOffNodes } from "../../src/core/cib/membership-config.js";
@@ -22,6 +23,7 @@ import {
   differingJournals,
   membershipProblems,
 } from "./convergence.js";
+import { unreportedLosses } from "./displaced-writes.js";
 import {
   heldUpBy,
   needingResultOf,
@@ -97,6 +99,7 @@ function converge<State>(
       ...differingHistories(world),
       ...differingJournals(world),
       ...fileProblems(world),
+      ...unreportedLosses(world),
       ...repair(),
     ];
   } while (problems.length > 0 && world.now < deadline);

@@ -44,6 +44,7 @@ import { timingCommand } from "./text/stall-lines.js";
 import { ticketWarnings } from "./ticket-warnings.js";
 import { missingTickets, ticketViews } from "./tickets.js";
 import { twoNodeWarnings, usesAvailabilityMode } from "./two-node.js";
+import { unmergedWarnings } from "./unmerged-revisions.js";
 
 export interface Health {
   /** 0 is OK, 1 WARN, 2 CRIT. */
@@ -488,6 +489,7 @@ function readinessWarnings(model: StatusModel): HealthProblem[] {
       fencing === undefined || fencing.style === "good" ? [] : [clusterWarning(`fencing: ${fencing.text}`)],
     ),
     ...about("fencing", protectionWarnings(model.view).map(clusterWarning)),
+    ...unmergedWarnings(model).map(clusterWarning),
     ...twoNodeWarnings(model).map(clusterWarning),
     ...(witness === undefined ? [] : [clusterWarning(`witness: ${witness}`)]),
   ];

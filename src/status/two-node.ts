@@ -1,6 +1,5 @@
 /** Status and health warnings for clusters of two nodes. */
 
-import { clusterProperty } from "../core/cib/options/registry.js";
 import { isAvailabilityMode } from "../core/fencing/availability-mode.js";
 import { getOwn } from "../core/model/records.js";
 import { evaluateQuorum, maxWitnessVotes } from "../core/quorum/quorum.js";
@@ -20,25 +19,13 @@ export function mayRunResources(model: StatusModel): boolean {
 }
 
 export function twoNodeWarnings(model: StatusModel): string[] {
-  return [
-    ...unmergedWarnings(model),
-    ...(usesAvailabilityMode(model) ? availabilityWarnings(model) : quorumWarnings(model)),
-  ];
+  return usesAvailabilityMode(model) ? availabilityWarnings(model) : quorumWarnings(model);
 }
 
 /** The administrator has chosen the mode, so its limit is no warning. */
 export function twoNodeNotes(model: StatusModel): string[] {
   const note = `Availability mode: both nodes may hold an address during a network split; to rule that out, ${ADD_WITNESS}`;
   return usesAvailabilityMode(model) ? [note] : [];
-}
-
-function unmergedWarnings({ state }: StatusModel): string[] {
-  const versions = clusterProperty(state.revision.configuration, "unmerged-revisions");
-  if (!versions) return [];
-  return [
-    `changes that one node made alone were not merged (revision ${versions}): see crm configure history, ` +
-      "and dismiss this with crm_attribute --name unmerged-revisions --delete",
-  ];
 }
 
 /** Two nodes without a third vote cannot fail over, although nothing looks wrong while both are up. */

@@ -89,3 +89,12 @@ test("diff compares revisions, and rollback restores one", async () => {
   assert.ok(request?.kind === "replace-configuration");
   assert.deepEqual([request.comment, request.configuration], ["crm configure rollback 4", olderConfiguration]);
 });
+
+test("the generation tells apart the revisions of partitions that were forced in turn", async () => {
+  const forced = (generation: number) => revision({ generation, epoch: 9, number: 1004 }, { epoch: 8, number: 3 }, "");
+  const configuration = { ...EMPTY_CONFIGURATION, properties: optionsOf({ "batch-limit": "7" }) };
+  storedRevisions = [...REVISIONS, { ...forced(100), configuration }, forced(200)];
+  const diff = (version: string) => runTool("crm", ["configure", "diff", version], daemon.socket, "");
+  assert.match((await diff("9.1004")).stderr, /could be 100\/9.1004, 200\/9.1004/);
+  assert.equal((await diff("100/9.1004")).stdout, "- property batch-limit: 7\n");
+});

@@ -11,6 +11,7 @@ import type { BaseStatusModel, StatusModel } from "../model.js";
 import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "../protection.js";
 import { resourceCounts } from "../resources.js";
 import { twoNodeNotes, twoNodeWarnings } from "../two-node.js";
+import { unmergedWarnings } from "../unmerged-revisions.js";
 import { formatDate } from "./date.js";
 import { keyRotationWarnings } from "./key-rotation.js";
 import { heading, item, type Line, line, pluralize, type Span, styled } from "./lines.js";
@@ -97,6 +98,7 @@ function warningLines(model: StatusModel, { followsVerdict }: DisplayOptions): L
 function problemLines(model: StatusModel): Line[] {
   const { state, view } = model;
   return [
+    ...unmergedWarnings(model).map((warning) => item(1, styled(warning, "warning"))),
     ...twoNodeWarnings(model).map((warning) => item(1, styled(warning, "warning"))),
     ...protectionWarnings(view).map((warning) => item(1, styled(warning, "warning"))),
     ...resourcesLeftRunning(view).map((each) =>

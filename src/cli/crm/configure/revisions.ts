@@ -3,7 +3,7 @@
 import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
 import { findRevision, isEmptyVersion } from "../../../core/cib/history.js";
 import { upgradeSetups } from "../../../core/cib/legacy/setups.js";
-import { formatVersion, type Revision } from "../../../core/cib/revision.js";
+import { formatVersion, type Revision, versionKey } from "../../../core/cib/revision.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { formatChanges } from "../../operations/change-lines.js";
 import { validateAndStage } from "../../operations/staging.js";
@@ -36,16 +36,20 @@ export async function rollback(call: Invocation): Promise<number> {
   return exitCode;
 }
 
-/** Finds a revision by its full version (`7.3`), or by its number alone (`3`) if that is unambiguous. */
+/**
+ * Finds a revision by its version (`7.3`), or by its number alone (`3`) if that is unambiguous. Partitions that were forced
+ * in turn can use the same version, so it may have the generation as a prefix (`1767225600000/7.3`).
+ */
 function findByVersion(versionText: string, revisions: readonly Revision[]): Revision {
-  if (!/^\d+(\.\d+)?$/.test(versionText))
+  const exact = revisions.find(({ version }) => versionKey(version) === versionText);
+  if (exact) return exact;
+  if (!/^(\d+\/)?\d+(\.\d+)?$/.test(versionText))
     throw usageError(`'${versionText}' is not a configuration version such as 7.3`);
   const matches = revisions.filter(
     ({ version }) => formatVersion(version) === versionText || String(version.number) === versionText,
   );
   const [revision, ...otherMatches] = matches;
-  const formatVersions = (listed: readonly Revision[]) =>
-    listed.map(({ version }) => formatVersion(version)).join(", ");
+  const formatVersions = (listed: readonly Revision[]) => listed.map(({ version }) => versionKey(version)).join(", ");
   if (!revision) throw noSuchObject(`revision ${versionText} not found; see \`crm configure history\``);
   if (otherMatches.length > 0)
     throw usageError(`ambiguous version ${versionText}: it could be ${formatVersions(matches)}`);

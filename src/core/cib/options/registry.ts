@@ -108,7 +108,7 @@ export const CLUSTER_PROPERTIES = [
     "unmerged-revisions",
     TEXT,
     "",
-    "Set by a pair in availability mode: the revisions with changes that one node made alone, and that were left out when the nodes met again. The status warns until you delete this property.",
+    "Set by the cluster: the revisions with changes that were discarded when a node rejoined, as after forced quorum or in availability mode. The status warns until you delete this property.",
     { ignoresRules: true },
   ),
   option(

@@ -20,6 +20,7 @@ import {
   onRollbackWritten,
 } from "./commit.js";
 import { maintainCredentials } from "./credentials.js";
+import { reportDisplacedChanges } from "./displaced-changes.js";
 import { onKeyGenerated, onWitnessKeyUpdated, updateKeyring } from "./key-rotation.js";
 import { recordPreflightResult, reportPreflight, runPreflight } from "./preflight.js";
 import {
@@ -99,6 +100,7 @@ export const CONFIG = {
     maintainAdmissions(context);
     maintainCredentials(context);
     maintainTiming(context);
+    reportDisplacedChanges(context);
   },
   polls: ({ dc }) => dc !== undefined && isChangeUnfinished(dc.replication.revision),
   deadline: ({ dc, membershipConfig }, now) =>

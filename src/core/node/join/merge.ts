@@ -4,10 +4,7 @@
  *
  * Never: the DC stores a revision of the other side before the merge, which would hide its own from the next join.
  */
-import type { Values } from "../../cib/configuration.js";
 import { findRevision, isEmptyVersion } from "../../cib/history.js";
-import { changeUnconditionalSets } from "../../cib/options/changes.js";
-import { clusterProperty } from "../../cib/options/registry.js";
 import { formatPath } from "../../cib/path.js";
 import {
   compareVersions,
@@ -17,8 +14,10 @@ import {
   isSameVersion,
   type Revision,
   type RevisionVersion,
+  versionKey,
 } from "../../cib/revision.js";
 import { type MergedRevision, mergeRevisions } from "../../cib/revision-merge.js";
+import { unmergedVersions, withUnmergedVersions } from "../../cib/unmerged-revisions.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { pick } from "../../model/records.js";
@@ -136,15 +135,11 @@ function buildMerge(
   const otherNode = isSameVersion(other.version, plan.older.version) ? plan.older.node : plan.newer.node;
   // Both sides may have unread reports, and each may have dismissed the report that they shared.
   const paths = [...new Set(omitted.map(formatPath))].filter((path) => path !== "properties.unmerged-revisions");
-  const reportsIn = (revision: Pick<Revision, "configuration"> | undefined) =>
-    ((revision && clusterProperty(revision.configuration, "unmerged-revisions")) ?? "").split(" ").filter(Boolean);
+  const shared = base ? unmergedVersions(base.configuration) : [];
   const unread = [
-    ...reportsIn(content),
-    ...reportsIn(other).filter((version) => !reportsIn(base).includes(version)),
-    ...(paths.length > 0 ? [formatVersion(other.version)] : []),
+    ...unmergedVersions(other.configuration).filter((version) => !shared.includes(version)),
+    ...(paths.length > 0 ? [versionKey(other.version)] : []),
   ];
-  const set: Values = unread.length > 0 ? { "unmerged-revisions": [...new Set(unread)].join(" ") } : {};
-  const properties = changeUnconditionalSets(content.configuration.properties, { set, remove: [] });
 
   const parent = plan.newer.version;
   const merged = plan.older.version;
@@ -156,7 +151,7 @@ function buildMerge(
   if (paths.length > 0) context.trace("warn", "config.unmerged", { node: otherNode, paths }, text);
   return {
     ...content,
-    configuration: { ...content.configuration, properties },
+    configuration: withUnmergedVersions(content.configuration, unread),
     version: {
       ...pick(parent, "generation"),
       epoch: context.dc.view.id.epoch,

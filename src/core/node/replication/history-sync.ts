@@ -30,6 +30,11 @@ export function syncHistory(context: StepContext): void {
   }
 }
 
+/** Whether the DC knows every revision that a member has, up to the history limit. */
+export function hasCompleteHistory(context: StepContext): boolean {
+  return versionsToSync(context).every((version) => findRevision(context.state.revisions, version));
+}
+
 function isTransferInFlight(context: StepContext): boolean {
   return Object.values(context.dc.replication.pendingBroadcasts).some(({ then }) => then.kind === "history-sync");
 }
