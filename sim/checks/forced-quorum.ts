@@ -3,7 +3,7 @@
  * before. This follows from the disks and from the heartbeats that were delivered, not from what a node has concluded.
  */
 
-import { generationOf, type Revision, type RevisionVersion } from "../../src/core/cib/revision.js";
+import { compareVersions, generationOf, type Revision, type RevisionVersion } from "../../src/core/cib/revision.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 
@@ -16,13 +16,20 @@ interface Truth {
   revisionsOnDisk(node: NodeName): readonly Revision[];
 }
 
+interface Heard {
+  readonly from: NodeName;
+  readonly at: Millis;
+  readonly reactsBy: Millis;
+}
+
 export class ForcedQuorum {
   #hasBegun = false;
   /** Per running daemon: when it first received a heartbeat of the newest generation, and when it must have reacted. */
-  readonly #heard = new Map<NodeName, { readonly at: Millis; readonly reactsBy: Millis }>();
+  readonly #heard = new Map<NodeName, Heard>();
   readonly #views = new Map<NodeName, { readonly members: readonly NodeName[]; readonly installedAt: Millis }>();
   /** Each entry is a node and an instance that it started or promoted while its partition was unaware. */
   readonly #strays = new Set<string>();
+  readonly #withoutExemption = new Set<NodeName>();
 
   constructor(private readonly truth: Truth) {}
 
@@ -42,10 +49,20 @@ export class ForcedQuorum {
     return Math.max(0, ...this.truth.revisionsOnDisk(node).map(({ version }) => generationOf(version)));
   }
 
-  receivedHeartbeat(node: NodeName, version: RevisionVersion, tokenMs: Millis): void {
-    if (this.#heard.has(node) || version.generation !== this.#generation) return;
+  /** What the node has heard, unless the newest revision of `members` has removed the sender. */
+  #heardBy(node: NodeName, members: readonly NodeName[] = [node]): Heard | undefined {
+    const heard = this.#heard.get(node);
+    if (!heard || this.#generationOn(node) === this.#generation) return heard;
+    const stored = members.flatMap((member) => this.truth.revisionsOnDisk(member));
+    const newest = stored.sort((a, b) => compareVersions(a.version, b.version)).at(-1);
+    const listed = (newest?.previousMembership ?? newest?.membership)?.nodes;
+    return !listed || heard.from in listed ? heard : undefined;
+  }
+
+  receivedHeartbeat(node: NodeName, from: NodeName, version: RevisionVersion, tokenMs: Millis): void {
+    if (version.generation !== this.#generation || this.#heardBy(node)) return;
     const at = this.truth.now();
-    this.#heard.set(node, { at, reactsBy: at + REACTION_TOKENS * tokenMs });
+    this.#heard.set(node, { from, at, reactsBy: at + REACTION_TOKENS * tokenMs });
   }
 
   installedView(node: NodeName, members: readonly NodeName[]): void {
@@ -61,7 +78,7 @@ export class ForcedQuorum {
     const view = this.#views.get(node);
     if (this.#generation === 0 || !view) return false;
     return view.members.every((member) => {
-      const heard = this.#heard.get(member);
+      const heard = this.#heardBy(member, view.members);
       if (!heard) return this.#generationOn(member) < this.#generation;
       return this.truth.now() < heard.reactsBy && (member !== node || view.installedAt < heard.at);
     });
@@ -72,8 +89,14 @@ export class ForcedQuorum {
     else this.#strays.delete(`${node} ${instance}`);
   }
 
+  /** The node was removed and can hear a member, so it may start no second instance, whatever its generation. */
+  revokeExemption(node: NodeName): void {
+    this.#withoutExemption.add(node);
+  }
+
   /** S1 still holds among the unaware nodes, and among the others. */
   allowsSecondInstance(instance: string, node: NodeName, holder: NodeName): boolean {
+    if (this.#withoutExemption.has(node)) return false;
     return this.#strays.has(`${node} ${instance}`) !== this.#strays.has(`${holder} ${instance}`);
   }
 }

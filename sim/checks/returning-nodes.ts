@@ -13,7 +13,7 @@ import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import { type NodeName, sortedKeys } from "../../src/core/model/names.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
-import type { MembershipEdit } from "../../src/core/quorum/membership-edits.js";
+import { applyMembershipEdits, type MembershipEdit } from "../../src/core/quorum/membership-edits.js";
 import type { Fault } from "../faults/fault.js";
 import { directedPairs, type FaultInjector } from "../faults/injector.js";
 import { Random } from "../random.js";
@@ -47,7 +47,8 @@ export function checkReturningNodes<State>(world: World<State>, faults: FaultInj
   checkRecovery(world, faults);
 }
 
-class Administrator<State> {
+/** Changes the nodes of a cluster as the manual says, and waits for the result. */
+export class Administrator<State> {
   /** Every version of the node list so far, oldest first. */
   readonly #files: MembershipConfig[] = [];
   #writes = 0;
@@ -75,7 +76,7 @@ class Administrator<State> {
       ({ name, disk }) => name !== node && disk.revisions.at(-1)?.membership?.nodes[node],
     );
     if (!confirmed) throw new Violation("S9: a join succeeded without the cluster", { node });
-    this.settle(`the join of ${node}`);
+    this.settle(`the join of ${node}`, this.listedNodes());
   }
 
   /** The machine may then boot with its old disk, and both sides must say why it stays out. */
@@ -100,6 +101,17 @@ class Administrator<State> {
     world.crash(node);
   }
 
+  /** Removes machines that are off in one change. Like `crm cluster remove`, it gives a remaining pair two_node. */
+  removeAbsent(nodes: readonly NodeName[]): void {
+    const { membership, revision } = this.#dc();
+    const edits: MembershipEdit[] = nodes.map((node) => ({ kind: "remove-node", node }));
+    const edited = applyMembershipEdits(membership, edits);
+    const set = edited.kind === "edited" && quorumForSize(edited.config, revision.configuration);
+    if (set) edits.push({ kind: "quorum", set, remove: [] });
+    this.#change(`remove ${nodes.join(" ")}`, ...edits);
+    this.settle(`the removal of ${nodes.join(" ")}`);
+  }
+
   reinstall(node: NodeName): void {
     const { world, random } = this;
     const { configuration } = this.#dc().revision;
@@ -117,7 +129,7 @@ class Administrator<State> {
     world.runFor(OBSERVATION_MS);
     const peers = sortedKeys(file.nodes).filter((each) => each !== node);
     if (peers.length > 0 && !peers.some((each) => this.listedNodes().includes(each))) this.#replaceFile(node);
-    this.settle(`the reinstallation of ${node}`);
+    this.settle(`the reinstallation of ${node}`, this.listedNodes());
   }
 
   /** A node whose file lists only former peers cannot tell the members from removed nodes. It must wait, and say so. */
@@ -133,8 +145,11 @@ class Administrator<State> {
     world.boot(node);
   }
 
-  /** Waits until all listed nodes are members, and updates their files as their daemons would. */
-  settle(after: string): ClusterState {
+  /**
+   * Waits until all listed nodes are members, and updates their files as their daemons would. Where fenced machines do not
+   * boot by themselves, it turns on those of `disturbed`.
+   */
+  settle(after: string, disturbed: readonly NodeName[] = []): ClusterState {
     const { world } = this;
     const isComplete = ({ quorate, view, membership, revision, activity }: ClusterState) =>
       quorate &&
@@ -143,6 +158,8 @@ class Administrator<State> {
       activity === "" &&
       memberNames(view).length === Object.keys(membership.nodes).length;
     this.#waitFor(`not all nodes are in one cluster after ${after}`, () => {
+      if (!Number.isFinite(world.options.bootMs))
+        for (const node of disturbed) if (!world.machine(node).powered) world.boot(node);
       world.runUntilIdle(TIMEOUT_MS);
       const dcs = dcStates(world);
       return dcs.length === 1 && dcs.every(isComplete);
@@ -204,8 +221,8 @@ class Administrator<State> {
     this.world.crash(node);
   }
 
-  #change(comment: string, edit: MembershipEdit): void {
-    this.world.request(this.#dc().self, comment, { kind: "change-membership", edits: [edit], force: true, comment });
+  #change(comment: string, ...edits: MembershipEdit[]): void {
+    this.world.request(this.#dc().self, comment, { kind: "change-membership", edits, force: true, comment });
   }
 
   #dc(): ClusterState {

@@ -46,6 +46,7 @@ const CABLES_SHARE = { pair: 0.12, larger: 0.01 };
 const PULLED_CABLE_SHARE = 0.3;
 const PLACEMENT_SHARE = 0.04;
 const RETURNING_SHARE = 0.03;
+const REMOVED_SHARE = 0.02;
 const HEALTH_CHECK_SHARE = 0.12;
 
 export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCase {
@@ -53,6 +54,8 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCa
   const nodeCount = nodes ?? drawNodeCount(random);
   if (nodeCount > 1 && new Random(seed, "returning share").chance(RETURNING_SHARE))
     return returningNodesCheck(random, nodeCount, seed);
+  if (nodeCount > 1 && new Random(seed, "removed share").chance(REMOVED_SHARE))
+    return removedNodesCheck(random, nodeCount, seed);
   if (nodeCount > 1 && new Random(seed, "placement share").chance(PLACEMENT_SHARE))
     return placementCheck(random, nodeCount, seed);
   const cables = new Random(seed, "cables share");
@@ -185,6 +188,23 @@ function returningNodesCheck(random: Random, nodeCount: number, seed: number): D
     ],
     isInNodeFiles: true,
     steps: [{ at: 0, text: "check returning-nodes" }],
+    machines,
+  };
+}
+
+function removedNodesCheck(random: Random, nodeCount: number, seed: number): DrawnTestCase {
+  const drawn = drawCluster(random, Math.min(nodeCount, 5), random.pick(["one", "one", "none"]));
+  const machines = { ...drawn, watchdogMs: undefined, bootMs: Number.POSITIVE_INFINITY };
+  const isFenced = drawn.fencing === "one";
+  return {
+    cluster: clusterStep(machines, seed),
+    configuration: [
+      isFenced ? "primitive power stonith:fence_sim" : "property two-node-mode=auto",
+      `property dc-deadtime=2s no-quorum-policy=${random.pick(["stop", "stop", "freeze", "ignore"])}`,
+      "primitive vip ocf:quorate:vip params ip=198.18.0.100 meta requires=lease op monitor interval=5s",
+      `primitive db ocf:test:Dummy meta requires=${isFenced ? "fencing" : "quorum"}`,
+    ],
+    steps: [{ at: 0, text: "check removed-nodes" }],
     machines,
   };
 }

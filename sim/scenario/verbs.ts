@@ -83,7 +83,7 @@
  *   check placement                           fail checks or backends on some nodes and on all, and follow the address
  *   check cables                              pull a cable or fail a switch, and judge the service while that lasts
  *   check assessment                          compare the status with what clients see, before and after a loss
- *   check partial-failure|service-recovery|sound-majority|resumed-node|availability|returning-nodes
+ *   check partial-failure|service-recovery|sound-majority|resumed-node|availability|returning-nodes|removed-nodes
  *                                             in a new cluster: inject faults drawn from the seed; see checks/
  *
  * Commands
@@ -127,6 +127,7 @@ import { dcStates } from "../checks/convergence.js";
 import { checkLiveness } from "../checks/liveness.js";
 import { checkPlacement } from "../checks/placement.js";
 import { checkRecovery } from "../checks/recovery.js";
+import { checkRemovedNodes } from "../checks/removed-nodes.js";
 import { checkResumedNode } from "../checks/resumed-node.js";
 import { checkReturningNodes } from "../checks/returning-nodes.js";
 import { checkServiceRecovery } from "../checks/service-recovery.js";
@@ -214,6 +215,7 @@ const CHECKS = {
   "service-recovery": checkServiceRecovery,
   "sound-majority": checkSoundMajority,
   "resumed-node": checkResumedNode,
+  "removed-nodes": checkRemovedNodes,
   "returning-nodes": checkReturningNodes,
   availability: checkAvailability,
   placement: checkPlacement,

@@ -97,7 +97,7 @@ export class DaemonLoop<State> {
     const tokenMs = world.core.tokenMs?.(daemon.state) ?? world.options.tokenMs;
     if (lateMs > tokenMs) world.invariants.stalled(daemon.node);
     if (input.kind === "heartbeat")
-      world.invariants.forcedQuorum.receivedHeartbeat(daemon.node, input.heartbeat.revision, tokenMs);
+      world.invariants.forcedQuorum.receivedHeartbeat(daemon.node, input.from, input.heartbeat.revision, tokenMs);
     const { state, effects } = this.#step(daemon, input, now);
     daemon.state = state;
     if (effects.length > 0) this.#executeAll(machine, daemon, effects);

@@ -185,6 +185,9 @@ export class Disk {
       case "retired-key":
         this.#setState({ ...this.#state, retiredKeyDigest: record.digest });
         return;
+      case "removal-notice":
+        this.#setState({ ...this.#state, removalNotice: record.notice });
+        return;
       case "unsynchronised":
         this.#setState({ ...this.#state, storageHealth: "empty" });
         return;

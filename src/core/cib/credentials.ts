@@ -18,6 +18,14 @@ export interface Credentials {
   readonly excluded: readonly string[];
   /** The joins that are in progress (core/node/config/admissions.ts). Absent if there are none. */
   readonly admissions?: readonly AdmissionRecord[];
+  /** The latest removal of each node, even if the node is listed again (core/node/peers/removal.ts). */
+  readonly removals?: readonly RemovalRecord[];
+}
+
+export interface RemovalRecord {
+  readonly node: NodeName;
+  /** Milliseconds since 1970, by the DC's clock, but later than the node's previous removal. */
+  readonly time: number;
 }
 
 /** A machine that has redeemed a join token, and is not a voting member yet. */
@@ -70,6 +78,18 @@ export const NO_CREDENTIALS: Credentials = { tokens: [], rotationRequested: fals
 /** Also revokes all join tokens: anyone who had the old key may know them, and could use one to get the new key. */
 export function withRotationRequested(credentials: Credentials): Credentials {
   return { ...credentials, tokens: [], rotationRequested: true };
+}
+
+/** The time of the node's latest removal, or undefined if it was never removed. */
+export function removalTime({ removals }: Credentials, node: NodeName): number | undefined {
+  return removals?.find((each) => each.node === node)?.time;
+}
+
+/** The credentials with a record of each removal. `now` is in milliseconds since 1970. */
+export function withRemovals(credentials: Credentials, nodes: readonly NodeName[], now: number): Credentials {
+  const others = (credentials.removals ?? []).filter(({ node }) => !nodes.includes(node));
+  const added = nodes.map((node) => ({ node, time: Math.max(now, (removalTime(credentials, node) ?? 0) + 1) }));
+  return { ...credentials, removals: [...others, ...added] };
 }
 
 /** Replaces an earlier record of the same node. */

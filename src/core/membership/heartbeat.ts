@@ -73,7 +73,13 @@ export interface PeerInfo {
   /** See `NodeSettings`. */
   readonly bootId?: number;
   /** The highest generation among the sender's peers (peers/generations.ts). Absent means 0. */
-  readonly heardGeneration?: number;
+  readonly heardGeneration?: HeardGeneration;
+}
+
+/** A generation, and a node whose revision has it. */
+export interface HeardGeneration {
+  readonly node: NodeName;
+  readonly generation: number;
 }
 
 /** Heartbeat acknowledgements, which renew the membership leases of peers (lease/acks.ts). */

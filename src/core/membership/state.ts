@@ -243,7 +243,7 @@ export type MembershipInput =
   | { readonly kind: "epoch-persisted"; readonly epoch: number; readonly error?: string }
   /** The cluster's node list has changed. */
   | { readonly kind: "nodes"; readonly nodeIds: Readonly<Record<NodeName, number>> }
-  /** The node list so far was not the cluster's. Forgets the views that were formed under it. */
+  /** The node list so far was not the cluster's, or a removal notice has come or gone. Forgets the earlier views. */
   | { readonly kind: "start-over" }
   | { readonly kind: "timing"; readonly timing: Timing }
   | { readonly kind: "incarnation-persisted"; readonly error?: string }
@@ -252,7 +252,7 @@ export type MembershipInput =
   | { readonly kind: "stalled"; readonly forMs: number }
   /** The member is known to be gone (it was fenced). Drop it without waiting for a timeout. */
   | { readonly kind: "evict"; readonly member: Member }
-  /** The quorum device has given its votes to a view with this epoch, so the DC's own view needs a higher one. */
+  /** The DC's view needs a higher epoch than this one, as when the quorum device has voted for a view that has it. */
   | { readonly kind: "outranked"; readonly epoch: number }
   /** wait_for_all no longer applies: the node has been in a quorate view, or an administrator cancelled the wait. */
   | { readonly kind: "all-seen" }

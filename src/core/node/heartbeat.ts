@@ -10,10 +10,11 @@ import { buildHeartbeatAcks } from "./leases/membership-lease.js";
 import { advanceHeartbeat } from "./peers/links.js";
 import { worstStall } from "./peers/pause-detection.js";
 import { localPeerInfo } from "./peers/peer-info.js";
+import { isRemoved } from "./peers/removal.js";
 import type { NodeState, StepContext } from "./subsystems.js";
 
 export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): void {
-  if (to.length === 0) return;
+  if (to.length === 0 || isRemoved(context.state)) return;
   const { state } = context;
   const { number, broadcastNumber, downLinks } = advanceHeartbeat(context, to);
   const faults = state.peers.progress.faults[context.self];

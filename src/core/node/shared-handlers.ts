@@ -7,6 +7,7 @@ import type { Heartbeat } from "../membership/heartbeat.js";
 import { membershipDeadline } from "../membership/membership.js";
 import type { NodeName } from "../model/names.js";
 import type { SchedulerResult } from "../planner/scheduler-job.js";
+import { REQUEST_CLASSES, type Request } from "../protocol/client-api.js";
 import type { NodeInput } from "../protocol/host-io.js";
 import { withoutConflictCheck } from "./availability/addresses.js";
 import { withDuplicateHints } from "./availability/duplicate-addresses.js";
@@ -43,6 +44,8 @@ import { receiveOnLink } from "./peers/links.js";
 import { recordPeerStall } from "./peers/pause-detection.js";
 import { recordPeerInfo } from "./peers/peer-info.js";
 import { observePeer } from "./peers/progress.js";
+import { describeRemoval } from "./peers/rejection-reports.js";
+import { isRemoved } from "./peers/removal.js";
 import { trustsKey } from "./peers/retired-key.js";
 import { isPermittedSender } from "./peers/senders.js";
 import { onQuorumStatusReceived } from "./quorum/quorum-status.js";
@@ -108,7 +111,7 @@ export const SHARED_HANDLERS = {
 
 /** Ignores heartbeats from nodes that are not in the membership configuration. */
 function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
-  if (!trustsKey(context.state)) return;
+  if (!trustsKey(context.state) || isRemoved(context.state)) return;
   if (!Object.hasOwn(context.state.nodeIds, input.from) || !receiveOnLink(context, input)) return;
   // Even from a daemon that counts as fenced: the partition that fenced it may be the one that was overruled.
   recordGeneration(context, input.from, input.heartbeat);
@@ -169,7 +172,16 @@ function handleClientRequest(context: StepContext, input: Extract<NodeInput, { k
     runForcedOperation(context, id, author, request);
     return;
   }
+  if (isRemoved(context.state) && isRefusedAfterRemoval(request)) {
+    context.reply(id, { kind: "refused", code: "unsafe", message: describeRemoval(context.state) });
+    return;
+  }
   forwardToDc(context, input);
+}
+
+/** Stopping resources must still work: agents set attributes meanwhile, and a failed stop needs a cleanup. */
+function isRefusedAfterRemoval({ kind }: Request): boolean {
+  return REQUEST_CLASSES[kind] !== "read" && kind !== "set-status-attributes" && kind !== "cleanup";
 }
 
 /** Starts the work that was waiting for a revision write: the next write, queued requests and history sync. */

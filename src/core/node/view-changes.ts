@@ -18,6 +18,7 @@ import { fetchJournal, openJournal } from "./journal/replication.js";
 import { ensureEpochReserved } from "./peers/epoch-reservation.js";
 import { applyMembershipInput } from "./peers/membership.js";
 import { checkProgress } from "./peers/progress.js";
+import { isRemoved } from "./peers/removal.js";
 import { countsOnWitness } from "./quorum/witness-client.js";
 import { addInFlightRevisions } from "./replication/revision-store.js";
 import { handleQueuedRequests } from "./requests/dispatch.js";
@@ -81,7 +82,7 @@ function enterView(context: StepContext, view: View): void {
   clearPeerExits(context, view);
   recordAnnouncedExits(context, view);
   if (view.id.node === context.self) becomeDc(context, view);
-  else retireFencer(context);
+  if (view.id.node !== context.self || isRemoved(context.state)) retireFencer(context);
   reportToDc(context, view);
   openJournal(context, view);
   republishHandoverData(context);

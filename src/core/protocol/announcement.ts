@@ -24,9 +24,19 @@ export interface Announcement {
   readonly revision: RevisionVersion;
   readonly content:
     | { readonly kind: "node-list"; readonly membership: MembershipConfig }
-    /** The sender does not accept `node`. Never answered. */
-    | { readonly kind: "rejection"; readonly node: NodeName; readonly reason: RejectionReason };
+    /** Replaces the node list of a sender that has a removal notice, so that no node adopts that list. */
+    | { readonly kind: "removed" }
+    /** The sender does not accept `node`. `removedAt` is the time in its `RemovalRecord`, if any. Never answered. */
+    | {
+        readonly kind: "rejection";
+        readonly node: NodeName;
+        readonly reason: RejectionReason;
+        readonly removedAt?: number;
+      };
 }
+
+/** The sender and the revision of the rejection from which a node has learned of its removal. */
+export type RemovalNotice = Pick<Announcement, "from" | "revision">;
 
 /** Where an announcement goes to or has come from. The port is the cluster's. */
 export interface Endpoint {

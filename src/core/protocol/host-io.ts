@@ -34,7 +34,7 @@ import type { PublicText } from "../model/public-text.js";
 import type { TraceEvent } from "../model/trace.js";
 import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
 import type { WitnessRequest, WitnessResponse } from "../witness/messages.js";
-import type { Endpoint, SealedAnnouncement } from "./announcement.js";
+import type { Endpoint, RemovalNotice, SealedAnnouncement } from "./announcement.js";
 import type { Request, Response } from "./client-api.js";
 import type { FileTask, FileTaskResult } from "./file-tasks.js";
 import type { HostTask, HostTaskResult, HostTaskRun } from "./host-tasks.js";
@@ -335,6 +335,8 @@ export type DiskRecord =
   | { readonly kind: "recovered" }
   /** This node was synchronised only with a view outside its cluster, so its storage health becomes `empty` again. */
   | { readonly kind: "unsynchronised" }
+  /** This node has learned of its removal. Without `notice`, it is listed again. */
+  | { readonly kind: "removal-notice"; readonly notice: RemovalNotice | undefined }
   /** Appended to the revision history. The newest revision there is the current one. */
   | { readonly kind: "revision"; readonly revision: Revision }
   /** Appended to the journal. Nothing waits for it, and it must delay no other record. */
@@ -349,6 +351,8 @@ export interface DiskState {
   readonly isLeaseExtensionPossible?: boolean;
   /** The latest `retired-key` record. */
   readonly retiredKeyDigest?: string;
+  /** From the latest `removal-notice` record. */
+  readonly removalNotice?: RemovalNotice | undefined;
   /** Messages that describe the damaged or missing files found at this start. */
   readonly damage?: readonly string[];
   /** In any order. */

@@ -3,7 +3,7 @@
  *
  *     STATE/lock         the daemon that uses this directory
  *     STATE/epoch        the highest epoch promised or used, the storage health, the newest revision's version,
- *                        whether leases may be extended, and whether the key is retired
+ *                        whether leases may be extended, whether the key is retired, and the removal notice
  *     STATE/history      the revisions
  *     STATE/incarnation  the incarnation of the last start; the next one is greater even if the clock went back
  *     STATE/journal      the event journal (journal-file.ts), which has its own write queue
@@ -45,6 +45,7 @@ const epochRecordSchema = z.object({
   newest: z.optional(revisionVersionSchema),
   isLeaseExtensionPossible: z.optional(z.boolean()),
   retiredKeyDigest: z.optional(z.string()),
+  removalNotice: z.optional(z.object({ from: z.string(), revision: revisionVersionSchema })),
 });
 
 const incarnationRecordSchema = z.object({ incarnation: countSchema });
@@ -122,12 +123,13 @@ export class Store {
     const history = await loadedHistory.open();
     await incarnationFile.file.write({ incarnation, ...owner });
     const journal = await JournalFile.open(join(directory, "journal"), logger);
-    const { epoch, storageHealth, isLeaseExtensionPossible, retiredKeyDigest } = assessment.epochRecord;
+    const { epoch, storageHealth, isLeaseExtensionPossible, retiredKeyDigest, removalNotice } = assessment.epochRecord;
     const disk = {
       epoch,
       storageHealth,
       ...(isLeaseExtensionPossible && { isLeaseExtensionPossible }),
       ...(retiredKeyDigest && { retiredKeyDigest }),
+      ...(removalNotice && { removalNotice }),
       damage: assessment.damage,
       revisions: loadedHistory.revisions,
       journal: journal.entries,
@@ -199,6 +201,8 @@ export class Store {
         });
       case "retired-key":
         return this.updateEpochRecord({ retiredKeyDigest: filterByKind(records, first.kind).at(-1)?.digest });
+      case "removal-notice":
+        return this.updateEpochRecord({ removalNotice: filterByKind(records, first.kind).at(-1)?.notice });
       case "recovered":
         return this.updateEpochRecord({ storageHealth: "intact" });
       case "unsynchronised":
@@ -285,6 +289,7 @@ function assessStorage(
       newest,
       isLeaseExtensionPossible: recorded?.isLeaseExtensionPossible,
       retiredKeyDigest: recorded?.retiredKeyDigest,
+      removalNotice: recorded?.removalNotice,
     },
     damage: [
       ...losses,

@@ -5,6 +5,7 @@ import type {
   Credentials,
   JoinTokenInfo,
   JoinTokenRecord,
+  RemovalRecord,
 } from "../../core/cib/credentials.js";
 import type { CredentialChange } from "../../core/protocol/client-api.js";
 import { count, flag, list, number, optional, optionalItems, record, text, union } from "../codec.js";
@@ -22,6 +23,7 @@ export const credentials = record<Credentials>({
   admissions: optionalItems(
     list(record<AdmissionRecord>({ node: text, addresses: list(text), quorumBefore: optional(quorumOptions) })),
   ),
+  removals: optionalItems(list(record<RemovalRecord>({ node: text, time: number }))),
   rotationRequested: flag,
   excluded: list(text),
 });

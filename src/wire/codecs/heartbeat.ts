@@ -5,6 +5,7 @@ import { FAULT_KINDS, type NodeFault } from "../../core/membership/faults.js";
 import type {
   Absence,
   DownLinks,
+  HeardGeneration,
   Heartbeat,
   HeartbeatAcks,
   ImpairedPath,
@@ -76,7 +77,7 @@ export const heartbeat = record<Heartbeat>({
       gateProblem: optional(text),
       etcdProblem: optional(text),
       bootId: optional(count),
-      heardGeneration: optional(count),
+      heardGeneration: optional(record<HeardGeneration>({ node: text, generation: count })),
     }),
   ),
 });

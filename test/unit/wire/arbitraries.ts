@@ -287,6 +287,7 @@ const credentials: fc.Arbitrary<Credentials> = withOptional(
   },
   {
     keys: withOptional({ current: text, retired: texts }, { next: text, previous: text }),
+    removals: fc.array(fc.record({ node: text, time: number }), few),
     admissions: fc.array(
       withOptional({ node: text, addresses: texts }, { quorumBefore: membershipConfig.map(({ quorum }) => quorum) }),
       few,
@@ -791,7 +792,7 @@ export const heartbeat: fc.Arbitrary<Heartbeat> = withOptional(
     peerInfo: fc.record({
       version: text,
       clock: count,
-      heardGeneration: count,
+      heardGeneration: fc.record({ node: text, generation: count }),
       bootId: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
       fileDigest: text,
     }),

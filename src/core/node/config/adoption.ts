@@ -40,14 +40,14 @@ function isRejectionByPeer({ nodeIds }: NodeState, { from, content }: Announceme
 
 /** The newest revision wins, because the sender may itself be out of date. */
 function isNewsOfCluster(state: NodeState, { revision, content }: Announcement): boolean {
-  if (hasConfiguration(state) || isEmptyVersion(revision)) return false;
+  if (hasConfiguration(state) || isEmptyVersion(revision) || content.kind === "removed") return false;
   const known = foundCluster(state);
   if (content.kind === "rejection" && content.node !== state.settings.self) return !known;
   return !known || known.kind === "unconfirmed" || compareVersions(revision, known.revision) > 0;
 }
 
 function recogniseCluster(context: StepContext, { from, revision, content }: Announcement): void {
-  if (content.kind === "rejection" || !Object.hasOwn(content.membership.nodes, context.self)) {
+  if (content.kind !== "node-list" || !Object.hasOwn(content.membership.nodes, context.self)) {
     recordFoundCluster(context, { kind: "rejecting", revision });
     return;
   }

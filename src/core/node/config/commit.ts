@@ -51,6 +51,7 @@ import { awaitsProbes, newLeaseError } from "../leases/new-leases.js";
 import { hasJustStartedListening } from "../peers/discovery.js";
 import { isOverruled } from "../peers/generations.js";
 import { mismatchReports } from "../peers/mismatches.js";
+import { isRemoved } from "../peers/removal.js";
 import { isWitnessUpToDate } from "../quorum/witness-client.js";
 import { changeStatus, replicate } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
@@ -103,6 +104,7 @@ export function findChangeObstacle(context: StepContext, configuration?: Configu
   const current = context.dc.replication.revision;
   const { membershipConfig } = context.state;
   if (!obstacle || current.pending || current.previousMembership || !isWritingAlone(context)) return obstacle;
+  if (isRemoved(context.state)) return obstacle;
   if (isOverruled(context.state) || confirmedOffNodes(membershipConfig).includes(context.self)) return obstacle;
   // A notice from the peer can bring a revision that every revision of this view would be older than.
   if (current.version.epoch > context.dc.view.id.epoch) return obstacle;

@@ -33,7 +33,7 @@
 
 import { pendingRepairs, withRepairs } from "../../cib/address-repair.js";
 import type { Configuration } from "../../cib/configuration.js";
-import { type Credentials, withAdmission, withRotationRequested } from "../../cib/credentials.js";
+import { type Credentials, withAdmission, withRemovals, withRotationRequested } from "../../cib/credentials.js";
 import { nodeReferences, sharedDevicesForNode, withoutNode } from "../../cib/editing/node-references.js";
 import { findRevision } from "../../cib/history.js";
 import { type MembershipConfig, nodeIdsByName } from "../../cib/membership-config.js";
@@ -151,15 +151,16 @@ function findAdditionObstacle(
 }
 
 /**
- * A removal requests a key rotation, to revoke the node's access. An addition to a pair is recorded as a join unless it
- * is forced, so that the DC undoes it if the node does not become a member (admissions.ts).
+ * A removal is recorded, and requests a key rotation to revoke the node's access. An addition to a pair is recorded as a
+ * join unless it is forced, so that the DC undoes it if the node does not become a member (admissions.ts).
  */
 function credentialsAfter(
   context: StepContext,
   { edits, force }: RequestOf<"change-membership">,
 ): Credentials | undefined {
   const credentials = credentialsOf(context.dc.replication.revision);
-  if (removedNodes(edits).length > 0) return withRotationRequested(credentials);
+  const removed = removedNodes(edits);
+  if (removed.length > 0) return withRotationRequested(withRemovals(credentials, removed, context.now.wall));
   const [added] = additionsToPair(context, edits);
   if (force || !added) return undefined;
   const quorumBefore = currentMembershipConfig(context.state).quorum;
@@ -609,7 +610,7 @@ export function onNoticedRevisionPersisted(context: StepContext, revision: Revis
 }
 
 /** Logs an error if this node was removed. It then keeps the last configuration that listed it, and has no vote. */
-function isRemoved(context: StepContext, config: MembershipConfig): boolean {
+function isUnlisted(context: StepContext, config: MembershipConfig): boolean {
   if (Object.hasOwn(config.nodes, context.self)) return false;
   context.trace("error", "node.removed", {}, `${context.self} was removed from the cluster and can no longer join it`);
   return true;
@@ -628,7 +629,7 @@ export function applyMembershipConfig(context: StepContext): boolean {
   setConfigState(context, { examinedRevision: revision });
   const oldConfig = context.state.membershipConfig;
   const config = effectiveMembershipConfig(context.state);
-  if (isRemoved(context, config)) return false;
+  if (isUnlisted(context, config)) return false;
   updateNodeList(context, oldConfig, config);
   if (deepEqual(oldConfig, config)) return false;
   setConfigState(context, { membershipConfigSince: revision.version });

@@ -112,6 +112,7 @@ export type WritePurpose =
   | { readonly kind: "recovered"; readonly view: ViewId; readonly number: number }
   | { readonly kind: "unsynchronised" }
   | { readonly kind: "retired-key" }
+  | { readonly kind: "removal-notice" }
   /** A revision broadcast by the DC, which expects an acknowledgement. */
   | { readonly kind: "revision"; readonly view: ViewId; readonly number: number; readonly revision: Revision }
   /** A revision that this node, as DC, fetched from a member. */

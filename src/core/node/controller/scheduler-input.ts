@@ -12,6 +12,7 @@ import { memoize } from "../../model/records.js";
 import { leaseInput, type ScheduleInput } from "../../scheduler/input.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import { isOverruled } from "../peers/generations.js";
+import { isRemoved } from "../peers/removal.js";
 import { strandedByShutdowns } from "../quorum/departures.js";
 import { findUncommittedMembers } from "../quorum/uncommitted-members.js";
 import type { StepContext } from "./state.js";
@@ -22,7 +23,8 @@ export function currentSchedulerInput(context: StepContext): ScheduleInput {
   const { revision } = context.dc.replication;
   const configuration = withSecretValues(revision);
   return {
-    configuration: yieldsToSurvivors(context) ? withStopPolicy(configuration) : configuration,
+    configuration:
+      isRemoved(context.state) || yieldsToSurvivors(context) ? withStopPolicy(configuration) : configuration,
     status: withImpliedStandby(context),
     nodeIds: context.state.nodeIds,
     quorate: isQuorate(context.state),
@@ -56,13 +58,14 @@ const withStopPolicy = memoize((configuration: Configuration): Configuration => 
  * resources is exempt: a DC that knew its membership to be committed placed them there.
  *
  * So is a member that a shutdown will leave without quorum. Its watchdog would reset it in the middle of a slow stop.
- * So is a member that the survivors of forced quorum may still count as off.
+ * So is a member that the survivors of forced quorum may still count as off, and a node that was removed.
  */
 function withImpliedStandby(context: StepContext): ClusterStatus {
   const { status } = context.state;
   const { previousMembership, membership } = context.dc.replication.revision;
   const committed = previousMembership ?? membership ?? context.state.membershipConfig;
-  const countedAsOff = isOverruled(context.state) ? memberNames(context.dc.view) : confirmedOffNodes(committed);
+  const isViewExcluded = isOverruled(context.state) || isRemoved(context.state);
+  const countedAsOff = isViewExcluded ? memberNames(context.dc.view) : confirmedOffNodes(committed);
   const evacuated = [...strandedByShutdowns(context), ...countedAsOff];
   const standby = [...findUncommittedMembers(context), ...evacuated].flatMap((node) => {
     const nodeStatus = status.nodes[node];

@@ -10,6 +10,7 @@ import { OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import { hasQuorum } from "../../quorum/quorum.js";
 import { currentMembershipConfig, isQuorate, newestRevision } from "../context/queries.js";
+import { isRemoved } from "../peers/removal.js";
 import { isWitnessBeingReplaced } from "../quorum/witness-client.js";
 import { mayExtendClaim } from "./extension.js";
 import { membershipLeaseStart, quorateUntil } from "./membership-lease.js";
@@ -43,6 +44,7 @@ export function holderEnvironment(context: StepContext): HolderEnvironment {
 }
 
 function newestQuorumAck({ state, self, now }: StepContext): number {
+  if (isRemoved(state)) return Number.NEGATIVE_INFINITY;
   const witnessSentAt = isWitnessBeingReplaced(state) ? undefined : state.quorum.witness.claimSentAt;
   const config = currentMembershipConfig(state);
   const previousConfig = newestRevision(state).previousMembership;

@@ -1,13 +1,13 @@
 /**
  * Announces the node list to the listed nodes that are absent, and tells other senders why they are not accepted.
  *
- * Never: a retired key reveals the node list, or a rejection changes what a node has stored. Announcements can be
+ * Never: a retired key reveals the node list, or a rejection changes a node's configuration. Announcements can be
  * replayed.
  */
 
-import type { ClusterKey } from "../../cib/credentials.js";
+import { type ClusterKey, removalTime } from "../../cib/credentials.js";
 import { isEmptyVersion } from "../../cib/history.js";
-import { compareVersions } from "../../cib/revision.js";
+import { compareVersions, credentialsOf } from "../../cib/revision.js";
 import { silenceMs } from "../../membership/state.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
@@ -17,6 +17,7 @@ import { getOwn } from "../../model/records.js";
 import type { Announcement, Endpoint, RejectionReason, SealedAnnouncement } from "../../protocol/announcement.js";
 import { hasConfiguration, newestRevision } from "../context/queries.js";
 import { recordAnnouncedGeneration } from "./generations.js";
+import { considerRemovalNotice, isRemoved, recordAnnouncedList } from "./removal.js";
 import type { NodeState, Rejection, StepContext } from "./state.js";
 import { setPeersState, setPeersStateUntracked } from "./writer.js";
 
@@ -35,6 +36,10 @@ export function announceIfDue(context: StepContext): void {
   const to = recipients(state, now.mono);
   if (to.length === 0) return;
   setPeersStateUntracked(context, { announcedAt: now.mono });
+  if (isRemoved(state)) {
+    send(context, to, { kind: "removed" });
+    return;
+  }
   send(context, to, { kind: "node-list", membership: state.membershipConfig });
   // A node whose file lists only itself sends nothing, so it cannot be answered.
   const retired = newestRevision(state).credentials?.keys?.retired ?? [];
@@ -91,19 +96,29 @@ export function answerAnnouncement(context: StepContext, peer: Endpoint, sealed:
     if (!sender.hasKey || content.node !== context.self || isRefuted(context, rejection)) return;
     recordRejection(context, rejection);
     recordAnnouncedGeneration(context, sealed.announcement);
+    if (content.removedAt !== undefined)
+      considerRemovalNotice(context, { from: peer.node, revision }, content.removedAt);
     return;
   }
+  if (sender.hasKey) recordAnnouncedList(context, sealed.announcement);
+  if (isRemoved(context.state)) return;
   const reason = findRejectionReason(context.state, sealed);
   if (reason === undefined) return;
   recordRejection(context, { ...sender, by: "self", reason });
-  send(context, [peer], { kind: "rejection", node: peer.node, reason }, sealed.retiredKey);
+  const removedAt = removalTime(credentialsOf(newestRevision(context.state)), peer.node);
+  send(
+    context,
+    [peer],
+    { kind: "rejection", node: peer.node, reason, ...(removedAt && { removedAt }) },
+    sealed.retiredKey,
+  );
 }
 
 function findRejectionReason(state: NodeState, sealed: SealedAnnouncement): RejectionReason | undefined {
-  const { from, revision } = sealed.announcement;
+  const { from, revision, content } = sealed.announcement;
   if (sealed.retiredKey !== undefined) return isListed(state, from) ? "retired-key" : "not-listed";
   if (isListed(state, from)) return undefined;
-  if (isEmptyVersion(revision)) return "not-listed";
+  if (isEmptyVersion(revision) || content.kind === "removed") return "not-listed";
   // This node has not adopted the sender's list, so it knows a newer one, or it is not the node that the sender means.
   if (!hasConfiguration(state)) return undefined;
   const wasListed = state.revisions.some((each) => getOwn((each.previousMembership ?? each.membership)?.nodes, from));

@@ -6,8 +6,9 @@
  */
 
 import { generationOf } from "../../cib/revision.js";
-import type { Heartbeat } from "../../membership/heartbeat.js";
+import type { HeardGeneration, Heartbeat } from "../../membership/heartbeat.js";
 import { memberNames } from "../../membership/view.js";
+import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
 import type { Announcement } from "../../protocol/announcement.js";
 import { newestRevision } from "../context/queries.js";
@@ -17,8 +18,8 @@ import { setPeersState } from "./writer.js";
 export function recordGeneration(context: StepContext, from: NodeName, { revision, peerInfo }: Heartbeat): void {
   const { generations } = context.state.peers;
   const own = generationOf(revision);
-  const heard = peerInfo?.heardGeneration ?? 0;
-  if (own === (generations[from]?.own ?? 0) && heard === (generations[from]?.heard ?? 0)) return;
+  const heard = peerInfo?.heardGeneration;
+  if (own === (generations[from]?.own ?? 0) && deepEqual(heard, generations[from]?.heard)) return;
   setPeersState(context, { generations: { ...generations, [from]: { own, heard } } });
 }
 
@@ -27,21 +28,26 @@ export function recordAnnouncedGeneration(context: StepContext, { from, revision
   const { generations } = context.state.peers;
   const own = generationOf(revision);
   if (!Object.hasOwn(context.state.nodeIds, from) || own <= (generations[from]?.own ?? 0)) return;
-  setPeersState(context, { generations: { ...generations, [from]: { own, heard: generations[from]?.heard ?? 0 } } });
+  setPeersState(context, { generations: { ...generations, [from]: { own, heard: generations[from]?.heard } } });
 }
 
-/** The highest generation among the revisions of the peers. */
-export function heardGeneration({ peers, nodeIds }: NodeState): number {
-  let highest = 0;
-  for (const node in peers.generations)
-    if (Object.hasOwn(nodeIds, node)) highest = Math.max(highest, peers.generations[node]?.own ?? 0);
+/** The highest generation among the revisions of the peers; undefined if none has been forced. */
+export function heardGeneration({ peers, nodeIds }: NodeState): HeardGeneration | undefined {
+  let highest: HeardGeneration | undefined;
+  for (const node in peers.generations) {
+    const generation = peers.generations[node]?.own ?? 0;
+    if (Object.hasOwn(nodeIds, node) && generation > (highest?.generation ?? 0)) highest = { node, generation };
+  }
   return highest;
 }
 
-/** The highest generation that any member of this node's view has, or has heard of. */
+/** The highest generation that any member of this node's view has, or has heard from a node that is still listed. */
 export function highestGeneration(state: NodeState): number {
-  const heardByMembers = memberNames(state.membership.view).map((node) => state.peers.generations[node]?.heard ?? 0);
-  return Math.max(generationOf(newestRevision(state).version), heardGeneration(state), ...heardByMembers);
+  const heardByMembers = memberNames(state.membership.view).map((node) => state.peers.generations[node]?.heard);
+  const heard = [heardGeneration(state), ...heardByMembers].map((each) =>
+    each && Object.hasOwn(state.nodeIds, each.node) ? each.generation : 0,
+  );
+  return Math.max(generationOf(newestRevision(state).version), ...heard);
 }
 
 /** Whether quorum was forced in another partition, whose revisions this node lacks. */

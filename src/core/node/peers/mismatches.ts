@@ -24,6 +24,7 @@ import { newestRevision } from "../context/queries.js";
 import { receivesHeartbeatsOf } from "./connection-faults.js";
 import { fileMismatches } from "./node-file.js";
 import { rejectionReports } from "./rejection-reports.js";
+import { isRemoved } from "./removal.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setPeersState, setPeersStateUntracked } from "./writer.js";
 
@@ -71,6 +72,7 @@ export function expireHints(context: StepContext): void {
  */
 export function checkFirewalls(context: StepContext): void {
   const { membership, membershipConfig, peers } = context.state;
+  if (isRemoved(context.state)) return;
   const previous = peers.missingHeartbeats;
   if (membership.left || context.now.mono - previous.at < FIREWALL_CHECK_INTERVAL_MS) return;
   const directions: Record<NodeName, HeartbeatDirection> = {};
@@ -121,6 +123,7 @@ export function recordKeyFile(context: StepContext, path: Name, content: KeyFile
 /** A rejection is authenticated and names the cause, so it replaces what is only suspected of that node. */
 export function mismatchReports(state: NodeState): readonly Mismatch[] {
   const rejections = rejectionReports(state);
+  if (isRemoved(state)) return rejections;
   const isExplained = ({ node }: Mismatch) =>
     Object.hasOwn(state.peers.rejections, node) || rejections.some((each) => each.node === node);
   return [...rejections, ...settingMismatches(state).filter((each) => !isExplained(each))];

@@ -33,7 +33,7 @@ export function localPeerInfo({ state, now }: StepContext): PeerInfo {
     tokenMs: state.fileTokenMs,
     ...(state.settings.bootId !== undefined && { bootId: state.settings.bootId }),
     ...(timing && { timing }),
-    ...(heard > 0 && { heardGeneration: heard }),
+    ...(heard && { heardGeneration: heard }),
     ...(state.peers.keyFileProblem && { keyFileProblem: state.peers.keyFileProblem }),
     ...localFileInfo(state),
   };

@@ -6,11 +6,13 @@ import { mayAdoptFrom } from "../../protocol/announcement.js";
 import type { Mismatch } from "../../protocol/client-api.js";
 import { hasConfiguration } from "../context/queries.js";
 import { foundCluster } from "./discovery.js";
+import { isRemoved } from "./removal.js";
 import type { NodeState, Rejection } from "./state.js";
 
 /** One report for each node that needs a repair, which may be this one. */
 export function rejectionReports(state: NodeState): readonly Mismatch[] {
   const { self, cluster } = state.settings;
+  if (isRemoved(state)) return [{ node: self, setting: "node-list", message: describeRemoval(state) }];
   const reports = Object.values(state.peers.rejections).map((each) => describeRejection(state, each));
   const byNode = new Map(reports.map((report) => [report.node, report]));
   const found = foundCluster(state);
@@ -20,6 +22,11 @@ export function rejectionReports(state: NodeState): readonly Mismatch[] {
   if (state.peers.retiredKeyDigest !== undefined)
     byNode.set(self, { node: self, setting: "key", message: describeRetiredKey(state) });
   return [...byNode.values()].sort((a, b) => compareNames(a.node, b.node));
+}
+
+/** Tells the administrator of a node with a removal notice what has happened, and what to do. */
+export function describeRemoval({ settings: { self, cluster } }: NodeState): PublicText {
+  return publicText`${self} is running, but was removed from ${cluster}, so it starts no resources and accepts no changes; to add it again, ${joinAgain(self)}; otherwise run \`crm cluster stop\` and \`crm cluster disable\` on ${self}`;
 }
 
 function describeRejection(state: NodeState, { peer, by, reason, isConfigured }: Rejection): Mismatch {

@@ -8,12 +8,13 @@ import type { Member, View } from "../../membership/view.js";
 import { sameViewId } from "../../model/view-id.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { isQuorate } from "../context/queries.js";
+import { isRemoved } from "./removal.js";
 import { trustsKey } from "./retired-key.js";
 import type { NodeState } from "./state.js";
 
 export function isPermittedSender(state: NodeState, sender: Member, message: PeerMessage): boolean {
   if (!Object.hasOwn(state.nodeIds, sender.node)) return false;
-  if (sender.node !== state.settings.self && !trustsKey(state)) return false;
+  if (sender.node !== state.settings.self && (!trustsKey(state) || isRemoved(state))) return false;
   const isMember = viewHasMember(actingView(state.membership), sender);
   switch (message.kind) {
     // These messages form views, so they must be accepted from non-members. Membership validates them.

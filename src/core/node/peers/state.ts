@@ -3,13 +3,13 @@
 import type { RevisionVersion } from "../../cib/revision.js";
 import { createLinks, type LinksState } from "../../links/links.js";
 import type { NodeFault } from "../../membership/faults.js";
-import type { PeerInfo, Stall } from "../../membership/heartbeat.js";
+import type { HeardGeneration, PeerInfo, Stall } from "../../membership/heartbeat.js";
 import { NEVER } from "../../membership/state.js";
 import type { Millis } from "../../model/duration.js";
 import type { Name, NodeName } from "../../model/names.js";
 import type { PublicText } from "../../model/public-text.js";
 import type { Now } from "../../model/step.js";
-import type { Endpoint, RejectionReason } from "../../protocol/announcement.js";
+import type { Endpoint, RejectionReason, RemovalNotice } from "../../protocol/announcement.js";
 import type {
   ConnectionSample,
   DiskState,
@@ -41,7 +41,9 @@ export interface PeersSlice {
   /** Version and clock offset of each peer from which a heartbeat was received. */
   readonly peerInfo: Readonly<Record<NodeName, PeerRecord>>;
   /** The generation of each peer's revision, and the highest that it has heard of. Absent means 0 (generations.ts). */
-  readonly generations: Readonly<Record<NodeName, { readonly own: number; readonly heard: number }>>;
+  readonly generations: Readonly<
+    Record<NodeName, { readonly own: number; readonly heard: HeardGeneration | undefined }>
+  >;
   /** Why heartbeats of a peer seem to be unusable, and the monotonic time of the last such hint (mismatches.ts). */
   readonly hints: Readonly<Record<NodeName, HeartbeatHint>>;
   readonly hintedAt: Readonly<Record<NodeName, number>>;
@@ -63,6 +65,15 @@ export interface PeersSlice {
   readonly foundCluster: FoundCluster | undefined;
   /** The digest of this node's key, if the node has been told that the key is retired (retired-key.ts). */
   readonly retiredKeyDigest: string | undefined;
+  /** Present while this node knows that it was removed (removal.ts). */
+  readonly removalNotice: RemovalNotice | undefined;
+  /** The node list that each peer has announced last. */
+  readonly announcedLists: Readonly<Record<NodeName, AnnouncedList>>;
+}
+
+export interface AnnouncedList {
+  readonly revision: RevisionVersion;
+  readonly nodes: readonly NodeName[];
 }
 
 /** This node hears another, but one of them does not accept the other. */
@@ -105,6 +116,8 @@ export function initialPeersState(settings: NodeSettings, disk: DiskState, now: 
     listening: { elapsedMs: 0, at: now.mono },
     foundCluster: undefined,
     retiredKeyDigest: disk.retiredKeyDigest,
+    removalNotice: disk.removalNotice,
+    announcedLists: {},
   };
 }
 

@@ -43,8 +43,9 @@ export const PEERS = {
         context.driveMembership({ kind: "epoch-persisted", epoch, error });
     },
     incarnation: (context, _, error) => context.driveMembership({ kind: "incarnation-persisted", error }),
-    // If the write fails, the members tell the next daemon again.
+    // If one of these writes fails, the members tell the next daemon again.
     "retired-key"() {},
+    "removal-notice"() {},
   },
   prepare(context) {
     advanceListening(context);
@@ -68,6 +69,7 @@ export const PEERS = {
     a.peers.rejections !== b.peers.rejections ||
     a.peers.foundCluster !== b.peers.foundCluster ||
     a.peers.retiredKeyDigest !== b.peers.retiredKeyDigest ||
+    a.peers.removalNotice !== b.peers.removalNotice ||
     a.peers.file !== b.peers.file ||
     a.peers.keyFileProblem !== b.peers.keyFileProblem,
 } as const satisfies Subsystem<NodeState>;

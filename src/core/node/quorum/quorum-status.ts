@@ -16,6 +16,7 @@ import { evaluateQuorum, type QuorumResult } from "../../quorum/quorum.js";
 import { currentMembershipConfig, currentQuorum, newestRevision } from "../context/queries.js";
 import { isOverruled } from "../peers/generations.js";
 import { markAllSeen } from "../peers/membership.js";
+import { isRemoved } from "../peers/removal.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { nonVotingMembers } from "../replication/state-recovery.js";
 import { setReplicaPosition } from "../replication/status-replica.js";
@@ -50,6 +51,10 @@ export function evaluateViewQuorum(
   const nonVoting = nonVotingMembers(context, config);
   const members = memberNames(context.dc.view).filter((node) => node !== except && !nonVoting.includes(node));
   const result = evaluateQuorum({ members, config, previousConfig, allSeen, witnessVotes });
+  if (isRemoved(context.state)) {
+    const note = publicText`${context.self} was removed from the cluster`;
+    return { ...result, quorate: false, codes: ["removed"], note };
+  }
   if (isOverruled(context.state)) {
     const note = publicText`${result.note}, but quorum was forced on other nodes`;
     return { ...result, quorate: false, codes: [...result.codes, "overruled"], note };

@@ -8,6 +8,7 @@
  * stall.
  * Never: votes count while one witness replaces another, since the two could grant them to different partitions.
  */
+
 import {
   confirmedOffNodes,
   isEtcdWitness,
@@ -32,6 +33,7 @@ import {
   witnessClientDeadline,
 } from "../../witness/client.js";
 import { currentMembershipConfig, currentQuorum, newestRevision } from "../context/queries.js";
+import { isRemoved } from "../peers/removal.js";
 import { askEtcdDevice, continueEtcdDevice } from "./etcd-device.js";
 import { INITIAL_QUORUM_STATE, type NodeState, type StepContext } from "./state.js";
 import { setQuorumState } from "./writer.js";
@@ -199,7 +201,7 @@ function buildEnvironment(state: NodeState): WitnessClientEnvironment {
 }
 
 function witnessToQuery(state: NodeState): WitnessOptions | undefined {
-  return witnessConfig(state).quorum.witness;
+  return isRemoved(state) ? undefined : witnessConfig(state).quorum.witness;
 }
 
 /** The previous configuration if the witness is being removed, because the joint one still needs its votes. */

@@ -214,3 +214,14 @@ test("the record of a retired key survives several restarts", async (context) =>
   await reopen(directory);
   assert.equal((await reopen(directory)).disk.retiredKeyDigest, "abc");
 });
+
+test("a removal notice survives several restarts, until it is dropped", async (context) => {
+  const directory = temporaryDirectory(context);
+  for (const notice of [{ from: "lb2", revision: { generation: 5, epoch: 2, number: 3 } }, undefined]) {
+    const { store } = await open(directory);
+    await store.persist({ kind: "removal-notice", notice });
+    await store.close();
+    await reopen(directory);
+    assert.deepEqual((await reopen(directory)).disk.removalNotice, notice);
+  }
+});

@@ -113,7 +113,7 @@ test("a majority that was removed after forced quorum has no quorum while it hea
   assert.deepEqual(Object.keys(state("a").membership.nodes), ["a"]);
   const bootedAt = world.trace.length;
   boot("b", "c");
-  assert.deepEqual(memberNames(state("b").view), ["b", "c"]);
+  assert.deepEqual(memberNames(state("b").view), ["b"]);
   assert.ok(!world.trace.slice(bootedAt).some(({ name }) => name === "quorum.quorate"));
   assert.ok(state("a").quorate);
 });
@@ -137,7 +137,10 @@ test("both sides report a removed node that is running, and it can join again", 
   }
   world.request("b", "force", { kind: "force-quorum", nodes: ["a", "c"], comment: "" });
   world.runFor(100);
-  assert.match(world.trace.findLast(({ name }) => name === "command.refused")?.text ?? "", /a is running/);
+  assert.match(
+    world.trace.findLast(({ name }) => name === "command.refused")?.text ?? "",
+    /b is running, but was removed/,
+  );
   assert.equal(hasJoined(state("b")), false);
   world.crash("b");
   redeem("b");
