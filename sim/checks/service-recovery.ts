@@ -1,6 +1,7 @@
 /** Liveness after agent faults (S9): once one node can run every service, they all run again within a bounded time. */
 import type { Configuration } from "../../src/core/cib/configuration.js";
 import { effectiveValues, optionsOf } from "../../src/core/cib/options/attribute-sets.js";
+import { changeOptions } from "../../src/core/cib/options/changes.js";
 import { NEW_CLUSTER_PROPERTIES } from "../../src/core/joining/initial-configuration.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
@@ -10,8 +11,9 @@ import { Random } from "../random.js";
 import type { AgentFault } from "../world/resources.js";
 import type { World } from "../world/world.js";
 import { dcStates } from "./convergence.js";
-import { hasFenceDevice, primitivesBelow } from "./documented-rules.js";
+import { hasFenceDevice, isTrue, primitivesBelow, valuesOf } from "./documented-rules.js";
 import { expectedServices, removeRestrictions, servicesDown } from "./recovery.js";
+import { checkStaleReplicas } from "./stale-replica.js";
 import { Violation } from "./violation.js";
 
 /** The longest delay of a retry that moves running resources, and time for the attempts on the other nodes. */
@@ -30,6 +32,11 @@ export function checkServiceRecovery<State>(world: World<State>): undefined {
   world.runUntilIdle(RECOVERY_MS);
   const services = expectedServices(world);
   if (services.length === 0) return world.skip("service-recovery", "no service can run");
+  const promotable = services.find(({ isPromotable }) => isPromotable);
+  if (promotable) {
+    if (new Random(seed, "stale replicas").chance(0.5)) checkStaleReplicas(world, promotable.resource);
+    allowPromotions(world);
+  }
   const broken = new Set([random.pick(services), random.pick(services)]);
   const faults = [...broken].flatMap(({ resource, isPromotable }) => {
     const operation = random.pick(isPromotable ? ["start", "monitor", "promote"] : ["start", "monitor"]);
@@ -64,6 +71,19 @@ export function checkServiceRecovery<State>(world: World<State>): undefined {
 function withRetries(configuration: Configuration): Configuration {
   const properties = optionsOf({ ...NEW_CLUSTER_PROPERTIES, ...effectiveValues(configuration.properties) });
   return { ...configuration, properties, rscDefaults: optionsOf({ "migration-threshold": "2" }) };
+}
+
+/** Lets retries promote every promotable clone, and clears the failures so far. */
+function allowPromotions<State>(world: World<State>): void {
+  const change = { set: { "failure-retry-promote": "true" }, remove: [] };
+  removeRestrictions(world, (configuration) => ({
+    ...configuration,
+    resources: configuration.resources.map((each) =>
+      isTrue(valuesOf(each.meta).promotable) ? { ...each, meta: changeOptions(each.meta, change) } : each,
+    ),
+  }));
+  for (const { self } of dcStates(world)) world.request(self, "cleanup", { kind: "cleanup" });
+  world.runUntilIdle(RECOVERY_MS);
 }
 
 /**

@@ -14,6 +14,7 @@ import { DEFAULT_DISPLAY } from "./display-options.js";
 import { failedActions } from "./history.js";
 import type { StatusModel } from "./model.js";
 import { takeoverProblems } from "./readiness.js";
+import { describeWithheldRetry } from "./withheld-retries.js";
 
 export interface Finding {
   readonly kind: "failure" | "warning" | "check" | "server" | "not-ready" | "pending";
@@ -51,7 +52,9 @@ export function listFindings(model: StatusModel, ids: readonly ResourceId[], onl
 export function failureAdvice(model: StatusModel, instances: readonly ResourceId[]): string | undefined {
   const ids = instances.map(primitiveId);
   const failure = listFailures(model).find(({ resource }) => ids.includes(resource));
-  return failure && `${failure.text}; run \`crm why ${failure.resource}\``;
+  if (!failure) return undefined;
+  const nextStep = describeWithheldRetry(model, failure.resource) ?? `run \`crm why ${failure.resource}\``;
+  return `${failure.text}; ${nextStep}`;
 }
 
 const listFailures = memoize((model: StatusModel) =>

@@ -199,7 +199,8 @@ function isReversed({ constraints }: Configuration, attribute: Name): boolean {
   return stances.includes("wants-failing") && !stances.includes("wants-passing");
 }
 
-function subjectsOf(configuration: Configuration, subject: LocationSubject): readonly Resource[] {
+/** Returns the resources that a constraint names, directly or through a tag, a template or a pattern. */
+export function subjectsOf(configuration: Configuration, subject: LocationSubject): readonly Resource[] {
   if (subject.kind === "pattern") {
     const isNegated = subject.pattern.startsWith("!");
     const pattern = compilePattern(subject.pattern.slice(Number(isNegated)));

@@ -62,3 +62,6 @@ export function readRetryCount(attributes: Values, resource: ResourceId): RetryC
 export function retryCountAttribute(resource: ResourceId, { count, time }: RetryCount): Values {
   return { [`failure-retries-${resource}`]: `${count} ${time}` };
 }
+
+/** The `failure-timeout` that Quorate writes into the `rsc_defaults` of a new or imported configuration. */
+export const INITIAL_FAILURE_TIMEOUT = "10min";

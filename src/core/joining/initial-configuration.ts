@@ -6,9 +6,10 @@
  * Fencing stays enabled, so a resource that needs it waits until a fence device is configured.
  */
 import { type Configuration, EMPTY_CONFIGURATION } from "../cib/configuration.js";
+import { INITIAL_FAILURE_TIMEOUT } from "../cib/failure-attributes.js";
 import { optionsOf } from "../cib/options/attribute-sets.js";
 
-const FAILURE_WINDOW = { "migration-threshold": "3", "failure-timeout": "10min" };
+const FAILURE_WINDOW = { "migration-threshold": "3", "failure-timeout": INITIAL_FAILURE_TIMEOUT };
 
 /** The properties in which a new cluster differs from Pacemaker's defaults. */
 export const NEW_CLUSTER_PROPERTIES = { "failure-retry-max-delay": "20s" } as const;

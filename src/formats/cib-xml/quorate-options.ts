@@ -21,6 +21,7 @@ const OPTIONS: Readonly<Record<string, QuorateOption>> = {
   "unmerged-revisions": { consequence: "the status does not warn about them" },
   "readiness-check-interval": { consequence: "Pacemaker has no readiness checks" },
   "failure-retry-max-delay": { consequence: "a resource that has failed everywhere waits for its failure-timeout" },
+  "failure-retry-promote": { consequence: "a clone that has failed everywhere waits for its failure-timeout" },
   "daemon-restart-timeout": { consequence: "a node whose daemon exits is fenced" },
   timing: { consequence: "set totem.token in corosync.conf" },
   "requires=lease": {

@@ -10,6 +10,7 @@ import {
   type Resource,
   type Values,
 } from "../../core/cib/configuration.js";
+import { INITIAL_FAILURE_TIMEOUT } from "../../core/cib/failure-attributes.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
 import type { Path } from "../../core/cib/path.js";
@@ -186,7 +187,7 @@ export class ImportBuilder {
     return {
       ...EMPTY_CONFIGURATION,
       properties: optionsOf({ ...(nodeCount < 3 && { "two-node-mode": "availability" }), ...NEW_CLUSTER_PROPERTIES }),
-      rscDefaults: optionsOf({ "failure-timeout": "10min" }),
+      rscDefaults: optionsOf({ "failure-timeout": INITIAL_FAILURE_TIMEOUT }),
       resources,
       constraints,
       ...(alerts.length > 0 ? { alerts } : {}),

@@ -19,6 +19,8 @@ const DEFAULT_TOKEN_MS = 1000;
 /** `npm test` runs these as well. They are too specific to stand for their folders. */
 const ALSO_SHORT = [
   "lease/start-before-first-acknowledgement.scn",
+  "resources/retry-causes-no-switchover.scn",
+  "resources/retry-never-promotes.scn",
   "two-node-availability/maintenance-ends-without-daemon.scn",
   "two-node-availability/offer.scn",
   "witness/votes-follow-service.scn",

@@ -24,6 +24,7 @@ import { failureBans } from "../../../status/history.js";
 import { maintenanceNotes } from "../../../status/maintenance.js";
 import { buildStatusModel, type StatusModel } from "../../../status/model.js";
 import { buildOverview } from "../../../status/overview.js";
+import { describeWithheldRetry } from "../../../status/withheld-retries.js";
 import { explanationLines, missingVotesLines, scheduleCurrentState } from "../../operations/explanation.js";
 import { definitionOf, primitivesIn } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
@@ -224,6 +225,8 @@ function adviseOnFailure(model: StatusModel, resource: ResourceId): string {
   const bans = failureBans(model).filter((ban) => primitiveId(ban.resource) === resource);
   if (bans.some(({ isConflict }) => isConflict))
     return "Remove the address from the other host that answers for it. The cluster tries again by itself.";
+  const withheld = describeWithheldRetry(model, resource);
+  if (withheld) return withheld;
   const purpose = bans.length > 0 ? "try again at once" : "clear the failure";
   return `Repair what made ${resource} fail. Then, to ${purpose}: crm resource cleanup ${resource}`;
 }

@@ -13,6 +13,7 @@ import { type AppliedFile, formatVersion, type Revision } from "../../../core/ci
 import { schedulerInput } from "../../../core/impact/forecast.js";
 import { checksToStartFirst } from "../../../core/impact/health-checks.js";
 import { applyChanges } from "../../../core/impact/predict.js";
+import { mayCleanUpAfterUndo } from "../../../core/impact/undo-cleanup.js";
 import { describeWork, newFailures, planWatch, type Watch } from "../../../core/impact/watch.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import type { ResourceId } from "../../../core/model/names.js";
@@ -181,7 +182,9 @@ class WatchedCommit {
     const parts = services.flatMap((service) => service.parts.map(({ id }) => id));
     const restored = planWatch(before, before, [], [], Date.now());
     const findFailures = (state: ClusterState) =>
-      newFailures(before, state).filter(({ resource }) => parts.includes(resource));
+      newFailures(before, state).filter(
+        ({ resource, node }) => parts.includes(resource) && mayCleanUpAfterUndo(before, resource, node, Date.now()),
+      );
     // A start with the bad definition may still be running, and fail after the first round.
     for (let round = 1; ; round++) {
       const state = await this.watcher.readState();

@@ -152,7 +152,7 @@ export const CLUSTER_PROPERTIES = [
     "failure-retry-max-delay",
     { kind: "duration", min: 1000, orZero: true },
     "0",
-    "If failures keep a resource from running anywhere, it is retried with a delay that doubles up to this limit. With 0, as in Pacemaker, it stays stopped until a cleanup or its failure-timeout. crm cluster init sets 20s.",
+    "If failures keep a resource from running anywhere, it is retried with a delay that doubles up to this limit. With 0, as in Pacemaker, it stays stopped until a cleanup or its failure-timeout. crm cluster init sets 20s. A promotable clone also needs failure-retry-promote.",
     DELEGABLE,
   ),
   option(
@@ -502,6 +502,12 @@ export const CLONE_META = [
   option("promoted-node-max", COUNT, "1", "Maximum number of promoted instances on one node.", {
     oldName: "master-node-max",
   }),
+  option(
+    "failure-retry-promote",
+    BOOLEAN,
+    "false",
+    "Whether the cluster may lift a ban by itself if that can lead to a promotion. A banned replica misses writes, so set this only if the agent refuses to promote outdated data, or if there is none to lose.",
+  ),
   option(
     "notify",
     BOOLEAN,

@@ -2,6 +2,7 @@
 
 import { NO_CONDITIONS, type NodeConditions } from "../../cib/conditions.js";
 import { isProbe } from "../../cib/operation-result.js";
+import { guardsPromotion } from "../../cib/promotion-guard.js";
 import { preventsStart, type ReadinessProblems, resourcesWithProblems, WHOLE_NODE } from "../../cib/readiness.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { clearingChanges, conditionsChange } from "../../cib/status-changes.js";
@@ -54,8 +55,11 @@ function storeReport(
   const { addresses } = reported;
   const changed = new Set([...changedKeys(stored.readiness, readiness), ...changedKeys(stored.addresses, addresses)]);
   if (changed.size === 0) return;
-  const failures = explainedFailures(context.dc.replication.revision.configuration, status, reported.readiness);
-  const operations = [...obsoleteProbes(status, stored.readiness, reported.readiness), ...failures.operations];
+  const { configuration } = context.dc.replication.revision;
+  const unguarded = Object.entries(stored.readiness).filter(([id]) => !guardsPromotion(configuration, id));
+  const probes = obsoleteProbes(status, Object.fromEntries(unguarded), reported.readiness);
+  const failures = explainedFailures(configuration, status, reported.readiness);
+  const operations = [...probes, ...failures.operations];
   const cleared = clearingChanges(node, { attributes: failures.attributes, operations });
   changeStatus(context, [conditionsChange(context.state.status, node, { readiness, addresses }), ...cleared], {
     kind: "nothing",

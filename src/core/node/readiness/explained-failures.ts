@@ -7,6 +7,7 @@
 import type { Configuration } from "../../cib/configuration.js";
 import { failureAttributes } from "../../cib/failure-attributes.js";
 import { isFailedOperation } from "../../cib/operation-result.js";
+import { guardsPromotion } from "../../cib/promotion-guard.js";
 import { preventsStart, type ReadinessProblem, type ReadinessProblems } from "../../cib/readiness.js";
 import { lastFailureKey, type NodeStatus, operationKey } from "../../cib/status.js";
 import type { RecordsToClear } from "../../cib/status-changes.js";
@@ -31,6 +32,7 @@ export function explainedFailures(
     const id = primitiveId(resource);
     if (!hasEnded(getOwn(status.conditions?.readiness, id), getOwn(problems, id))) continue;
     if ((configuredOptions(configuration, id, "start")["on-fail"] ?? "restart") !== "restart") continue;
+    if (guardsPromotion(configuration, id)) continue;
     attributes.push(...Object.values(counters));
     operations.push(key);
     // Until the resource has stopped, the record of the start says that it may be active.

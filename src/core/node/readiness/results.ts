@@ -9,12 +9,14 @@
 import { isAddressAgent } from "../../cib/agent-traits.js";
 import { withoutDegraded } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
+import { guardsPromotion } from "../../cib/promotion-guard.js";
 import { preventsStart, type ReadinessProblem } from "../../cib/readiness.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { OperationResult, ReadinessResult } from "../../protocol/host-io.js";
 import { recordLostRace } from "../availability/addresses.js";
+import { newestRevision } from "../context/queries.js";
 import { handleOperationFinished } from "../executor/operations.js";
 import type { Call } from "../executor/state.js";
 import { getCheck, nextDue, PROBLEM_INTERVAL_MS, recheck, startCheck, updateCheck } from "./checks.js";
@@ -72,6 +74,8 @@ function mayLackPrecondition(
   // A dead process is restarted without delay. An address, however, vanishes with its interface.
   if (isMonitor && (rc === OcfRc.notRunning || followsExit) && !isAddressAgent(spec.agent)) return false;
   if ((spec.params.CRM_meta_on_fail ?? "restart") !== "restart") return false;
+  // A block ends by itself, so it must not take the place of a ban that prevents a promotion.
+  if (guardsPromotion(newestRevision(context.state).configuration, resource)) return false;
   return check !== undefined && (check.method ?? "ready") === "ready" && isSelfContained(context.state, resource);
 }
 

@@ -6,9 +6,11 @@
  * next scheduler run does the rest. So every other restriction still applies: quorum, constraints and `target-role`.
  *
  * Never: a ban is lifted only because a running resource would prefer that node, or to complete a clone that serves.
+ * Never: a retry needs or enables a promotion, unless the clone has opted in (cib/promotion-guard.ts).
  */
 
 import { isAddressAgent } from "../../cib/agent-traits.js";
+import { guardedClones, guardsPromotion } from "../../cib/promotion-guard.js";
 import { append, at } from "../../model/collections.js";
 import { compile } from "../compile/compile.js";
 import type { Model } from "../compile/model.js";
@@ -35,7 +37,7 @@ export function planRetries(model: Model, placement: Placement, steps: StepsByIn
       return nextRetry(model.settings, instance, failure, isDisruptive);
     }),
   );
-  const relaxed = relaxedProblem(model, candidates);
+  const relaxed = withoutNewPromotions(model, placement, relaxedProblem(model, candidates));
   const possible = solve(relaxed).placement;
   const restored = down.filter(({ index }) => possible[index] && !placement[index]).map(({ index }) => index);
   const needed = withPrerequisites(relaxed, restored, (index) => isMoved(instances, placement, possible, index));
@@ -47,9 +49,10 @@ export function planRetries(model: Model, placement: Placement, steps: StepsByIn
   );
 }
 
-function mayRetry(model: Model, steps: StepsByInstance, { index, retryable }: ObservedInstance): boolean {
+function mayRetry(model: Model, steps: StepsByInstance, { index, resource, retryable }: ObservedInstance): boolean {
+  if (retryable.length === 0 || guardsPromotion(model.input.configuration, resource.id)) return false;
   const { fixed, startBlocked } = at(model.instances, index);
-  return retryable.length > 0 && !fixed && !startBlocked && at(steps, index).length === 0;
+  return !fixed && !startBlocked && at(steps, index).length === 0;
 }
 
 /** An anonymous clone is down if it has no instance, or if it should have a promoted one and has none. */
@@ -122,6 +125,20 @@ function relaxedProblem(model: Model, retries: readonly Retry[]): Problem<unknow
     }),
   }));
   return { ...problem, variables, relations: problem.relations.filter((relation) => !isAdvisory(relation)) };
+}
+
+/** Keeps the roles of guarded clones as they are, so that a dependent is retried only where it needs no switchover. */
+function withoutNewPromotions(model: Model, placement: Placement, problem: Problem<unknown>): Problem<unknown> {
+  const variables = problem.variables.map((variable, index) => {
+    const { id, clone } = at(model.observation.instances, index).resource;
+    if (!clone || !guardedClones(model.input.configuration, id).includes(clone.id)) return variable;
+    const placed = placement[index];
+    const candidates = variable.candidates.filter(
+      ({ node, promoted }) => !promoted || (placed?.promoted && placed.node === node),
+    );
+    return { ...variable, candidates };
+  });
+  return { ...problem, variables };
 }
 
 function reindexed({ observation }: Model, instances: readonly ObservedInstance[]) {

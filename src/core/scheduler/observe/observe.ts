@@ -13,7 +13,8 @@ import { computeDigest } from "../resolve/digest.js";
 import type { NodeSettings, PrimitiveSettings, Settings } from "../resolve/settings.js";
 import { publicDigest } from "./drift.js";
 import { type ReportedInstance, reportedInstances } from "./instances.js";
-import { computeLocalStatus, type LocalStatus, retryableFailure } from "./local-status.js";
+import { keepFailures } from "./kept-failures.js";
+import { type LocalStatus, retryableFailure } from "./local-status.js";
 import { locateInstance } from "./migration.js";
 import { canFence, isAttributeSet, joinDeadline, observeNode } from "./nodes.js";
 import type {
@@ -40,7 +41,7 @@ export function observe(input: ScheduleInput, settings: Settings): Observation {
     const state = states.get(nodeSettings.name);
     return { node: observeNode(input, settings, nodeSettings, state), nodeSettings, state };
   });
-  const reported = reportedInstances(input, settings, reporting).map((each) => keepStartFailures(each, settings.now));
+  const reported = keepFailures(input, reportedInstances(input, settings, reporting));
   const nodes = escalateFailures(
     input,
     reporting.map(({ node }) => node),
@@ -66,26 +67,6 @@ interface ObserveContext {
   readonly nodes: readonly ObservedNode[];
   readonly online: readonly NodeIndex[];
   readonly cloneBans: ReadonlyMap<ResourceId, FailureBan>;
-}
-
-/**
- * Quorate rule: a failed start does not expire while the resource works elsewhere, as each retry would be an outage.
- * The rule must not revive a failure that would stop the working instance, or affect the node's other resources.
- */
-function keepStartFailures(instance: ReportedInstance, nowMs: number): ReportedInstance {
-  const failedToStart = ({ activity, report }: LocalStatus) =>
-    !activity && report.counters.some(({ operation }) => operation === "start");
-  const isHealthy = ({ activity, report }: LocalStatus) => activity && !activity.failure && report.node.available;
-  if (!instance.statuses.some(failedToStart) || !instance.statuses.some(isHealthy)) return instance;
-  const resource = { ...instance.resource, failureTimeout: 0 };
-  const isHarmless = ({ state, penalties }: LocalStatus) =>
-    !penalties?.bans.some(({ everywhere }) => everywhere) &&
-    !state.failures.some(({ recovery }) => recovery === "fence" || recovery === "standby");
-  const statuses = instance.statuses.map((each) => {
-    const kept = failedToStart(each) ? computeLocalStatus({ ...each.report, resource }, nowMs) : each;
-    return isHarmless(kept) ? kept : each;
-  });
-  return { ...instance, statuses };
 }
 
 /** Applies `on-fail=fence` and `on-fail=standby`, and distrusts a node that went offline with resources active. */

@@ -20,3 +20,11 @@ test("services run again after their agents have failed on every node", () => {
 test("the check fails with Pacemaker's behavior", () => {
   assert.match(checkWith(2, "property failure-retry-max-delay=0")?.message ?? "", /a service stayed down/);
 });
+
+test("the check notices the promotion of a banned replica", () => {
+  const primitive =
+    "primitive kv ocf:test:Stateful op monitor interval=4s role=Promoted op monitor interval=5s role=Unpromoted";
+  const check = (meta: string) => checkWith(239596711, primitive, `clone kvs kv meta promotable=true ${meta}`);
+  assert.equal(check(""), undefined);
+  assert.match(check("failure-retry-promote=true")?.message ?? "", /a banned replica was promoted/);
+});
