@@ -1,4 +1,6 @@
-/** The timeout of an operation on a unit. It starts again whenever systemd is seen to be working on the unit. */
+/** The timeout of an operation on a unit. core/cib/unit-timeouts.ts has the rules. */
+import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import { hasConfiguredTimeout } from "../../core/cib/unit-timeouts.js";
 import type { Millis } from "../../core/model/duration.js";
 
 /** Longer than the time between two polls of the unit. */
@@ -7,16 +9,27 @@ const MIN_EXTENSION_MS: Millis = 2000;
 export class TimeLimit {
   /** In `performance.now` time. */
   deadline: number;
+  /** When systemd was last seen to be working on the unit, in `performance.now` time. */
+  progressedAt: number | undefined;
+  private readonly startedAt = performance.now();
 
   constructor(
-    private readonly timeoutMs: Millis,
-    private readonly onExtended: () => void = () => undefined,
+    private readonly spec: Pick<OperationSpec, "timeoutMs" | "params">,
+    private readonly onProgress: () => void = () => undefined,
   ) {
-    this.deadline = performance.now() + timeoutMs;
+    this.deadline = this.startedAt + spec.timeoutMs;
   }
 
-  extend(): void {
-    this.deadline = performance.now() + Math.max(this.timeoutMs, MIN_EXTENSION_MS);
-    this.onExtended();
+  /**
+   * Records that systemd is working on the unit. A default timeout then starts again, but ends at most `limitMs` after the
+   * operation began. A configured one stays. Its progress is reported too, because it may exceed the daemon's stop timeout.
+   */
+  extend(limitMs: Millis): void {
+    const { timeoutMs, params } = this.spec;
+    this.progressedAt = performance.now();
+    this.onProgress();
+    if (hasConfiguredTimeout(params)) return;
+    const restarted = this.progressedAt + Math.max(timeoutMs, MIN_EXTENSION_MS);
+    this.deadline = Math.max(this.deadline, Math.min(restarted, this.startedAt + limitMs));
   }
 }

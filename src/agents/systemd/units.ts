@@ -6,9 +6,10 @@
  * produce a wrong result.
  *
  * systemd applies TimeoutStartSec and TimeoutStopSec to each step of a job, and a service may ask for more time
- * (systemd.service(5)). So the total cannot be computed. Instead, a wait lasts for as long as systemd works on the unit.
+ * (systemd.service(5)). So the total cannot be computed. Instead, a wait tells its TimeLimit while systemd works on the unit.
  */
 import { EventEmitter } from "node:events";
+import { jobLimitMs, type UnitTimeouts } from "../../core/cib/unit-timeouts.js";
 import type { Millis } from "../../core/model/duration.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import { DAEMON_UNIT, JobOrder } from "./job-order.js";
@@ -66,8 +67,7 @@ export interface ServiceState {
   readonly result: string;
   /** A stop is meant to leave other processes than the main one running (KillMode). */
   readonly leavesProcesses: boolean;
-  /** Infinity if there is no limit. `startMs` is absent if that is merely the default of Type=oneshot. */
-  readonly timeouts?: { readonly startMs?: Millis; readonly stopMs: Millis };
+  readonly timeouts?: UnitTimeouts;
 }
 
 /** A TimeLimit, or a deadline that nothing extends. */
@@ -204,20 +204,23 @@ export class SystemdUnits {
     return isSteady(state) && (!state.hasJob || (await this.isDeadlocked(state, deadline)));
   }
 
-  /** Whether the unit's job is running within the unit's own timeouts, or waits for one that is. */
-  private async isProgressing(state: UnitState, deadline: number): Promise<boolean> {
-    if (!state.hasJob) return false;
-    if (await this.isWithinOwnTimeout(state, deadline)) return true;
-    for (const other of await new JobOrder(this.bus, deadline).awaitedUnits(state.jobId))
-      if (await this.isWithinOwnTimeout(await this.state(other, deadline), deadline)) return true;
-    return false;
+  /** Returns the limit of the unit's job, or else the longest of those that it waits for. Undefined if none is running. */
+  private async progressLimitMs(state: UnitState, deadline: number): Promise<Millis | undefined> {
+    if (!state.hasJob) return undefined;
+    const ownMs = await this.runningJobLimitMs(state, deadline);
+    if (ownMs !== undefined) return ownMs;
+    const limits: Millis[] = [];
+    for (const other of await new JobOrder(this.bus, deadline).awaitedUnits(state.jobId)) {
+      const limitMs = await this.runningJobLimitMs(await this.state(other, deadline), deadline);
+      if (limitMs !== undefined) limits.push(limitMs);
+    }
+    return limits.length > 0 ? Math.max(...limits) : undefined;
   }
 
-  private async isWithinOwnTimeout(state: UnitState, deadline: number): Promise<boolean> {
-    if (GIVEN_UP.test(state.sub)) return false;
-    if (state.active !== "activating" && state.active !== "reloading") return state.active === "deactivating";
+  private async runningJobLimitMs(state: UnitState, deadline: number): Promise<Millis | undefined> {
+    if (GIVEN_UP.test(state.sub) || (isSteady(state) && state.active !== "reloading")) return undefined;
     const { timeouts } = await this.service(state, deadline);
-    return timeouts === undefined || timeouts.startMs !== undefined;
+    return jobLimitMs(state.active === "deactivating" ? "stop" : "start", timeouts);
   }
 
   private async isDeadlocked(state: UnitState, deadline: number): Promise<boolean> {
@@ -248,7 +251,8 @@ export class SystemdUnits {
         const countBefore = listener.count;
         const state = await this.state(unit, limit.deadline);
         if (await isFinished(state)) return { state, finished: true, result: listener.result };
-        if (limit.extend && (await this.isProgressing(state, limit.deadline))) limit.extend();
+        const limitMs = limit.extend && (await this.progressLimitMs(state, limit.deadline));
+        if (limitMs !== undefined) limit.extend?.(limitMs);
         const remainingMs = limit.deadline - performance.now();
         const woken = listener.count !== countBefore || (await listener.next(Math.min(remainingMs, POLL_INTERVAL_MS)));
         if (!woken && remainingMs <= POLL_INTERVAL_MS) return { state, finished: false, result: listener.result };

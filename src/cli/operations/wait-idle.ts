@@ -65,7 +65,7 @@ function pendingOperation(state: ClusterState): string | undefined {
   return undefined;
 }
 
-/** Whether a member is starting or stopping a systemd unit, which may take as long as the unit allows. */
+/** Whether a member is starting or stopping a systemd unit, whose time limit only that member knows. */
 export function awaitsUnit({ status }: ClusterState): boolean {
   return Object.values(status.nodes)
     .flatMap(({ state, operations }) => (state === "member" ? Object.values(operations) : []))

@@ -7,6 +7,7 @@ import { mayProvideFor } from "../cib/readiness.js";
 import { SERVER_STATES } from "../cib/server-states.js";
 import { SETUP_META } from "../cib/setup-owner.js";
 import { addressesOf, listSetups, setupOf } from "../cib/setups.js";
+import { jobTimeoutVariables } from "../cib/unit-timeouts.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { canonicalAddress } from "../model/ip-address.js";
 import type { NodeName, ResourceId } from "../model/names.js";
@@ -39,12 +40,27 @@ export function redefinedPrimitives(before: Settings, after: Settings): Resource
   });
 }
 
+/** The units whose start or stop gets another timeout. Their checks compare it with the unit's own. */
+function unitsWithNewTimeouts(before: Settings, after: Settings): ResourceId[] {
+  const timeouts = (primitive: PrimitiveSettings) =>
+    jobTimeoutVariables(primitive.agent, (job) => primitive.operation(job, 0).meta);
+  return after.primitives.flatMap((primitive) => {
+    const old = before.resourcesById.get(primitive.id);
+    return old?.kind === "primitive" && !deepEqual(timeouts(old), timeouts(primitive)) ? primitive.id : [];
+  });
+}
+
 /** The checks of the redefined OCF resources and units, on each member that may run them and where a check is conclusive. */
 export function proposedChecks(before: ClusterState, after: ClusterState, now: number): ProposedCheck[] {
   const current = currentView(schedulerInput(before, now));
   const input = schedulerInput(after, now);
   const { settings, nodes } = currentView(input);
-  const redefined = redefinedPrimitives(current.settings, settings);
+  const redefined = [
+    ...new Set([
+      ...redefinedPrimitives(current.settings, settings),
+      ...unitsWithNewTimeouts(current.settings, settings),
+    ]),
+  ];
   if (redefined.length === 0) return [];
   const placed = locations(current);
   // A mistake that is made in maintenance would take effect when that ends.

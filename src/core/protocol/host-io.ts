@@ -93,7 +93,7 @@ export type NodeInput =
   | { readonly kind: "check-changed"; readonly resource: ResourceId; readonly result: CheckResult }
   /** Somebody else has restarted a unit, so its check has begun a new start period. Precedes the monitor's result. */
   | { readonly kind: "check-restarted"; readonly resource: ResourceId }
-  /** The timeout of the resource's running operation starts again, because systemd is still working on the unit. */
+  /** systemd is still working on the resource's unit, so the operation is not overdue. The executor enforces its limit. */
   | { readonly kind: "operation-extended"; readonly resource: ResourceId }
   /** A watched process of a running resource has exited. */
   | { readonly kind: "process-exited"; readonly resource: ResourceId }

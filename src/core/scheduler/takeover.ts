@@ -1,6 +1,7 @@
 /** Lists the resources that the configuration allows on one node, which are those that the node may have to take over. */
 
 import type { OperationSpec } from "../cib/operation-spec.js";
+import { jobTimeoutVariables } from "../cib/unit-timeouts.js";
 import { append, at } from "../model/collections.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { INFINITY } from "../model/score.js";
@@ -105,6 +106,9 @@ function readySpec(primitive: PrimitiveSettings, node: NodeSettings): OperationS
     operation: "ready",
     interval: 0,
     timeoutMs: operation.timeout,
-    params: agentEnvironment({ primitive, operation, node, instanceNumber: clone && 0 }),
+    params: {
+      ...agentEnvironment({ primitive, operation, node, instanceNumber: clone && 0 }),
+      ...jobTimeoutVariables(agent, (job) => primitive.operation(job, 0).meta),
+    },
   };
 }

@@ -21,7 +21,7 @@ import {
   type UnitState,
 } from "../../agents/systemd/units.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
-import { formatDuration, type Millis } from "../../core/model/duration.js";
+import { describeTimeouts } from "../../core/cib/unit-timeouts.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { getOwn } from "../../core/model/records.js";
@@ -59,14 +59,14 @@ export class SystemdExecutor {
     ready: (unit, limit, params) => this.ready(unit, limit.deadline, params),
   };
 
-  /** Calls `onExtended` whenever the timeout starts again. Never rejects. */
+  /** Calls `onExtended` whenever systemd is seen to be working on the unit. Never rejects. */
   async run({ agent, operation, timeoutMs, params }: OperationSpec, onExtended?: () => void): Promise<UnitResult> {
     const unit = unitName(agent.type);
     if (unit === undefined) return notRun("EINVAL", `${JSON.stringify(agent.type)} is not a valid unit name`);
     const action = getOwn(this.actions, operation);
     if (action === undefined) return exited(OcfRc.unimplemented, `systemd units do not support ${operation}`);
     if (!isSystemdRunning()) return missingUnitResult(operation, "systemd is not running on this machine");
-    const limit = new TimeLimit(timeoutMs, onExtended);
+    const limit = new TimeLimit({ timeoutMs, params }, onExtended);
     try {
       return await withReconnect(() => action(unit, limit, params), limit);
     } catch (error) {
@@ -97,7 +97,7 @@ export class SystemdExecutor {
       return exited(objection, `${unit} is running outside the cluster's control: run '${command}'`);
     }
     if (fileState !== "enabled")
-      return exited(OcfRc.ok, describeTimeouts(unit, await this.units.service(state, deadline)));
+      return exited(OcfRc.ok, describeTimeouts(unit, (await this.units.service(state, deadline)).timeouts, params));
     return exited(
       objection,
       `${unit} is enabled, so it starts at boot outside the cluster's control: run 'systemctl disable ${unit}'`,
@@ -246,27 +246,19 @@ export class SystemdExecutor {
   }
 }
 
-/** For the plan of a change. */
-function describeTimeouts(unit: string, { timeouts }: ServiceState): string {
-  if (!timeouts) return "";
-  const format = (ms: Millis) => (ms === Infinity ? "infinity" : formatDuration(ms));
-  const start = timeouts.startMs === undefined ? "" : `TimeoutStartSec=${format(timeouts.startMs)}, `;
-  return `the cluster waits for ${unit} as long as systemd does (${start}TimeoutStopSec=${format(timeouts.stopMs)})`;
-}
-
 function formatJobResult({ result }: JobOutcome): string {
   return result === undefined || result === "done" ? "" : `; job result: ${result}`;
 }
 
 async function withReconnect(action: () => Promise<UnitResult>, limit: TimeLimit): Promise<UnitResult> {
   for (let retryDeadline: number | undefined; ; ) {
-    const { deadline } = limit;
+    const { progressedAt } = limit;
     try {
       return await action();
     } catch (error) {
       const now = performance.now();
-      // After an extension, this is a new loss of the connection.
-      if (retryDeadline === undefined || limit.deadline !== deadline)
+      // After progress, this is a new loss of the connection.
+      if (retryDeadline === undefined || limit.progressedAt !== progressedAt)
         retryDeadline = Math.min(now + RETRY_WINDOW_MS, limit.deadline);
       if (!(error instanceof BusFailure && error.kind === "unreachable") || now + RETRY_INTERVAL_MS >= retryDeadline)
         throw error;

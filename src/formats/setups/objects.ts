@@ -40,8 +40,6 @@ import {
 
 /** Exceeds the stickiness of the addresses, so that they return to the preferred node. */
 const PREFERENCE: Score = 1000;
-/** Applies where the unit's own timeouts do not: to a start of Type=oneshot, and to a stop after a failed check. */
-const UNIT_TIMEOUT = { timeout: "100s" };
 const COMMAND_PARAMETERS = ["user", "secure", "command_timeout"];
 
 export interface SetupObjects {
@@ -156,10 +154,8 @@ export function buildProxy(owner: Owner, { proxy, config }: ProxySettings, serve
 }
 
 function buildUnit(owner: Owner, { unit, mayRunTwice, unitCheck }: UnitSettings): Primitive {
-  const operations = [
-    { name: "monitor", interval: 10_000, options: UNIT_TIMEOUT },
-    ...["start", "stop"].map((name) => ({ name, interval: 0, options: UNIT_TIMEOUT })),
-  ];
+  // A timeout here would override both the unit's own and the administrator's `op_defaults`.
+  const operations = [{ name: "monitor", interval: 10_000, options: {} }];
   const base = buildServer(owner, `${owner.name}-unit`, { class: "systemd", type: unit }, { operations });
   const check = Object.entries(checkChanges(unitCheck)).map(([name, value]) => [checkMetaName(name), value]);
   const couldRunTwice = effectiveValues(base.meta).requires === "quorum";

@@ -4,9 +4,11 @@ import { DEFAULT_CONFIGURATIONS } from "../../../agents/host-programs.js";
 import { checkAgentType } from "../../../core/cib/check-settings.js";
 import { type ConfiguredCheck, findCheck } from "../../../core/cib/checks.js";
 import { allResources, type Primitive, type Values } from "../../../core/cib/configuration.js";
+import { configuredOptions } from "../../../core/cib/configured-operations.js";
 import { findFile } from "../../../core/cib/managed-files.js";
 import { effectiveValues, optionsOf } from "../../../core/cib/options/attribute-sets.js";
 import { addressesOf } from "../../../core/cib/setups.js";
+import { jobTimeoutVariables } from "../../../core/cib/unit-timeouts.js";
 import { withCheckResults } from "../../../core/impact/health-checks.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
@@ -124,7 +126,11 @@ async function compareProxyFiles(session: Session, state: ClusterState, path: st
 }
 
 /** Adds the parameters that tell the agent what is proposed. */
-function withProposal(resource: Primitive, { revision }: ClusterState, { vips, server }: SetupPlan): Primitive {
+function withProposal(
+  resource: Primitive,
+  { revision }: ClusterState,
+  { vips, server, configuration }: SetupPlan,
+): Primitive {
   const { agent } = resource;
   const existing = allResources(revision.configuration).find(({ id }) => id === resource.id);
   const knownAddresses = existing ? addressesOf(existing) : [];
@@ -135,6 +141,7 @@ function withProposal(resource: Primitive, { revision }: ClusterState, { vips, s
       ? {
           CRM_meta_addresses: vips.flatMap(addressesOf).join(" "),
           CRM_meta_replaces: oldProgram === agent.type ? "" : oldProgram,
+          ...jobTimeoutVariables(agent, (job) => configuredOptions(configuration, resource.id, job)),
         }
       : { CRM_meta_new_addresses: newAddresses.join(" ") };
   // A unit that the cluster has already is expected to run.

@@ -549,7 +549,7 @@ export const OPERATION_OPTIONS = [
     "timeout",
     TIMEOUT,
     "20s",
-    "Time after which the agent is killed and the operation fails. A systemd unit first gets its own timeouts.",
+    "Time after which the agent is killed and the operation fails. For a systemd unit, the default follows from its own timeouts.",
     DELEGABLE,
   ),
   option(

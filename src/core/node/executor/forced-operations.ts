@@ -5,12 +5,11 @@
  * operations. Only the client receives the result. The cluster notices any effect at the next monitor or refresh.
  */
 
-import { allResources, type Configuration, type Primitive } from "../../cib/configuration.js";
+import { allResources, type Primitive } from "../../cib/configuration.js";
+import { configuredOptions, withTimeoutFrom } from "../../cib/configured-operations.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
-import { effectiveValues, primitiveValues } from "../../cib/options/attribute-sets.js";
-import { readOption } from "../../cib/options/option.js";
-import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
-import type { ResourceId } from "../../model/names.js";
+import { primitiveValues } from "../../cib/options/attribute-sets.js";
+import { formatDuration } from "../../model/duration.js";
 import type { RequestOf } from "../../protocol/client-api.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
@@ -62,31 +61,20 @@ function buildOperationSpec(
   params: OperationSpec["params"],
   request: ForceRequest,
 ): OperationSpec {
-  const { operation, level } = request;
-  const timeoutMs =
-    request.timeoutMs ?? configuredTimeoutMs(newestRevision(context.state).configuration, primitive.id, operation);
+  const { operation, level, timeoutMs } = request;
+  const options =
+    timeoutMs === undefined
+      ? configuredOptions(newestRevision(context.state).configuration, primitive.id, operation)
+      : { timeout: formatDuration(timeoutMs) };
   const active = context.state.executor.execution.active[primitive.id];
-  const meta = { CRM_meta_timeout: String(timeoutMs), CRM_meta_on_node: context.self };
-  return {
+  const meta = { CRM_meta_on_node: context.self };
+  return withTimeoutFrom(options, {
     resource: primitive.id,
     agent: primitive.agent,
     operation,
     interval: 0,
-    timeoutMs,
     params: { ...(active?.params ?? params), ...meta, ...(level === undefined ? {} : { OCF_CHECK_LEVEL: level }) },
-  };
-}
-
-export function configuredTimeoutMs(configuration: Configuration, id: ResourceId, operationName: string): number {
-  return readOption(OPERATION_OPTIONS, configuredOptions(configuration, id, operationName), "timeout");
-}
-
-/** The options of an operation, including `op_defaults`. Rules are not evaluated. */
-export function configuredOptions(configuration: Configuration, id: ResourceId, operationName: string) {
-  const resource = allResources(configuration).find((each) => each.id === id);
-  const operations = resource?.kind === "primitive" ? resource.operations : [];
-  const options = operations.find((each) => each.name === operationName)?.options;
-  return { ...effectiveValues(configuration.opDefaults), ...options };
+  });
 }
 
 /** Replies to the client. Returns false if the finished operation was not a forced one. */

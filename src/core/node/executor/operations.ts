@@ -7,6 +7,7 @@
 
 import { changesAddresses, PREVIOUS_ADDRESSES, possibleAddresses } from "../../cib/address-operations.js";
 import { traitsOf } from "../../cib/agent-traits.js";
+import { configuredOptions, withTimeoutFrom } from "../../cib/configured-operations.js";
 import { isDegraded, isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { firstRunDelayMs } from "../../cib/options/first-run.js";
@@ -156,10 +157,12 @@ export function stopAllResources(context: StepContext): void {
   const { active, calls } = context.state.executor.execution;
   const inFlight = Object.values(calls).map(({ spec }) => [spec.resource, spec] as const);
   const specs = new Map([...inFlight, ...Object.entries(active)]).values();
+  const { configuration } = newestRevision(context.state);
   for (const spec of specs) {
+    const options = configuredOptions(configuration, primitiveId(spec.resource), "stop");
     startCall(context, {
       callId: 0,
-      spec: { ...spec, operation: "stop", interval: 0 },
+      spec: withTimeoutFrom(options, { ...spec, operation: "stop", interval: 0 }),
       expectedRc: 0,
       digest: "",
       isRepeat: false,

@@ -5,6 +5,7 @@
  * Never: an instance that is stopped or stopping is reloaded. Some agents would start it.
  */
 
+import { configuredOptions, withTimeoutFrom } from "../../cib/configured-operations.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { actingView } from "../../membership/membership.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
@@ -14,7 +15,6 @@ import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
 import { computePlan } from "../context/takeover-plan.js";
 import { ACTIVE_CODES } from "../executor/active-resources.js";
-import { configuredTimeoutMs } from "../executor/forced-operations.js";
 import { CANCELS_MONITORS } from "../executor/operations.js";
 import type { NodeState, Reload, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
@@ -81,9 +81,9 @@ function buildOperation(state: NodeState, step: Step, spec: OperationSpec): Oper
     .find(({ resource, operation }) => resource === spec.resource && operation === "monitor");
   if (step === "monitor" && recurring) return recurring;
   const operation = step === "reload" ? "reload" : "monitor";
-  const timeoutMs = configuredTimeoutMs(newestRevision(state).configuration, primitiveId(spec.resource), operation);
-  const meta = { CRM_meta_name: operation, CRM_meta_interval: "0", CRM_meta_timeout: String(timeoutMs) };
-  return { ...spec, operation, interval: 0, timeoutMs, params: { ...spec.params, ...meta } };
+  const options = configuredOptions(newestRevision(state).configuration, primitiveId(spec.resource), operation);
+  const meta = { CRM_meta_name: operation, CRM_meta_interval: "0" };
+  return withTimeoutFrom(options, { ...spec, operation, interval: 0, params: { ...spec.params, ...meta } });
 }
 
 /** Returns false if the operation was not part of a reload. */

@@ -5,6 +5,7 @@
  * the check too slow for that, or makes the start time out.
  */
 import type { Configuration } from "../../cib/configuration.js";
+import { configuredOptions } from "../../cib/configured-operations.js";
 import { failureAttributes } from "../../cib/failure-attributes.js";
 import { isFailedOperation } from "../../cib/operation-result.js";
 import { guardsPromotion } from "../../cib/promotion-guard.js";
@@ -14,7 +15,6 @@ import type { RecordsToClear } from "../../cib/status-changes.js";
 import { primitiveId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
-import { configuredOptions } from "../executor/forced-operations.js";
 
 /** `problems` are about to replace those in `status`. */
 export function explainedFailures(

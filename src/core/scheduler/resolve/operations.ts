@@ -3,6 +3,7 @@ import type { AgentName, OperationConfig, Options, Values } from "../../cib/conf
 import { NO_VALUES, optionsOf, override } from "../../cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../cib/options/operation-attributes.js";
 import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
+import { defaultUnitTimeout } from "../../cib/unit-timeouts.js";
 import type { Millis } from "../../model/duration.js";
 import { pick } from "../../model/records.js";
 import { parseRole, type Role } from "../../model/role.js";
@@ -131,7 +132,7 @@ function resolveOperation(
     interval,
     configured: definition !== undefined && isEnabled(definition),
     role,
-    timeout,
+    timeout: defaultUnitTimeout(scope.agent, name, meta) ?? timeout,
     onFail: scope.fencingEnabled ? policy : withoutFencing(policy, name),
     meta,
     parametersOn,

@@ -1,5 +1,6 @@
 /** The parameters and `CRM_meta_*` variables of an agent call (Pacemaker Administration, "Environment Variables"). */
 import type { Values } from "../../cib/configuration.js";
+import { timeoutOriginVariable } from "../../cib/unit-timeouts.js";
 import type { NodeName } from "../../model/names.js";
 import type { ExitCode } from "../../model/ocf.js";
 import type { CloneSettings, NodeSettings, OperationSettings, PrimitiveSettings } from "../resolve/settings.js";
@@ -27,6 +28,7 @@ export function agentEnvironment(call: AgentCall): Values {
     variables[`CRM_meta_${name.replaceAll("-", "_")}`] = value;
   variables.CRM_meta_name = operation.name;
   variables.CRM_meta_timeout = String(operation.timeout);
+  Object.assign(variables, timeoutOriginVariable(primitive.agent, operation.meta));
   variables.CRM_meta_on_node = node.name;
   variables.CRM_meta_on_node_uuid = node.id;
   // Agents recognize a probe by the absence of an interval, so one from `op_defaults` must not get through.

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { readAgentMetadata } from "../../../../src/agents/metadata-run.js";
 import { type Method, SystemdBus } from "../../../../src/agents/systemd/systemd-bus.js";
-import type { AgentClass } from "../../../../src/core/cib/configuration.js";
+import type { AgentClass, Values } from "../../../../src/core/cib/configuration.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { eventually } from "../../../lab/support/eventually.js";
 import { FakeSystemd, type UnitPlan } from "../../../unit/agents/systemd/fake-systemd.js";
@@ -21,7 +21,11 @@ interface Fixture {
   readonly exitedResources: string[];
   readonly extensions: string[];
   readonly runtimeUnits: string;
-  readonly run: (operation: string, type?: string, more?: { timeoutMs?: number; name?: AgentClass }) => Promise<string>;
+  readonly run: (
+    operation: string,
+    type?: string,
+    more?: { timeoutMs?: number; name?: AgentClass; params?: Values },
+  ) => Promise<string>;
   /** Restart the bus or the fake systemd after it has exited. */
   readonly openBus: () => Promise<void>;
   readonly openSystemd: () => Promise<void>;
@@ -55,8 +59,8 @@ async function setUp(context: TestContext, units: Readonly<Record<string, UnitPl
     bus: await PrivateBus.open(socket),
     systemd: await FakeSystemd.open({ address, units, runtimeUnits }),
     ...{ exitedResources, extensions, runtimeUnits, openBus, openSystemd },
-    run: async (operation, type = "web", { timeoutMs = 60_000, name = "systemd" } = {}) => {
-      const spec = { resource: type, agent: { class: name, type }, operation, interval: 0, timeoutMs, params: {} };
+    run: async (operation, type = "web", { timeoutMs = 60_000, name = "systemd", params = {} } = {}) => {
+      const spec = { resource: type, agent: { class: name, type }, operation, interval: 0, timeoutMs, params };
       const { kind, rc, exitReason } = await executor.runOperation(spec);
       return `${kind} ${rc}${exitReason && `: ${exitReason}`}`;
     },
@@ -135,8 +139,9 @@ test("a hanging start times out, monitors wait for it, and a stop replaces it", 
   const { run, systemd } = await setUp(context, { "web.service": { start: "never-done" } });
   freezeClock(context);
   const timedOut = "timed-out 1: web.service is still activating (start); its job is still running";
-  assert.equal(await run("start", "web", { timeoutMs: 900 }), timedOut);
-  assert.equal(await run("monitor", "web", { timeoutMs: 900 }), timedOut);
+  const configured = { timeoutMs: 900, params: { CRM_meta_timeout_configured: "true" } };
+  assert.equal(await run("start", "web", configured), timedOut);
+  assert.equal(await run("monitor", "web", configured), timedOut);
   assert.equal(await run("stop"), "exited 0");
   assert.deepEqual(systemd.calls, ["reload", "start web.service", "stop web.service", "reload"]);
   assert.equal(systemd.unit("web.service").ActiveState, "inactive");
@@ -156,7 +161,10 @@ test("a hanging stop times out", { skip }, async (context) => {
 
 test("a start and a stop outlast their timeout while systemd works on the unit", { skip }, async (context) => {
   const { run, systemd, extensions } = await setUp(context, { "web.service": { start: "slow", stop: "slow" } });
-  assert.match(await run("ready"), /^exited 0: .*TimeoutStartSec=infinity, TimeoutStopSec=900s/);
+  assert.match(
+    await run("ready"),
+    /^exited 0: .* 600s to start .*TimeoutStartSec=infinity.* 2700s to stop .*TimeoutStopSec=900s/,
+  );
   freezeClock(context);
   const unit = systemd.unit("web.service");
   const endings = { start: () => unit.finishStart(), stop: () => unit.kill("SIGTERM") };

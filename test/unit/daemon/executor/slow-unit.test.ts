@@ -1,4 +1,4 @@
-/** While systemd works on a unit, neither the operation nor the daemon's own stop times out. */
+/** While systemd works on a unit, a default timeout is extended up to a limit, and so is the daemon's own stop. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
@@ -44,36 +44,56 @@ const EXTENDED: Readonly<Record<string, Case>> = {
 };
 
 const NOT_EXTENDED: Readonly<Record<string, Case>> = {
-  "a start of Type=oneshot without a timeout": { during: { ...ONESHOT, ...NO_TIMEOUT } },
-  "a start that waits for a unit without a timeout": { during: QUEUED, awaited: { ...ONESHOT, ...NO_TIMEOUT } },
   "a start that systemd repeats": { during: { ...STARTING, SubState: "auto-restart" } },
   "a start that has lost its job": { during: { ...STARTING, Job: [0, "/"] } },
   "a stop that has reached SIGKILL": { ...STOP, during: { ...STOPPING, SubState: "stop-sigkill" } },
   "a stop after a failed check": { ...STOP, spec: { operation: "stop", params: { CRM_meta_check_failed: "true" } } },
 };
 
-async function runSlowOperation(context: TestContext, unit: Case) {
+async function runSlowOperation(context: TestContext, unit: Case, polls = POLLS) {
   process.env.QUORATE_SYSTEMD_RUN = temporaryDirectory(context);
   const clock = useVirtualTime(context);
   context.mock.method(globalThis, "setTimeout", (callback: () => void, ms: number) => {
     clock.elapsedMs += ms;
     setImmediate(callback);
   });
-  context.mock.method(SystemdBus.prototype, "call", slowUnitReplies(unit, POLLS));
+  context.mock.method(SystemdBus.prototype, "call", slowUnitReplies(unit, polls));
   let extensions = 0;
   const { result } = await new SystemdExecutor().run({ ...START, ...unit.spec }, () => extensions++);
-  return { outcome: result.kind === "exited" ? result.rc : result.kind, extensions };
+  return {
+    outcome: result.kind === "exited" ? result.rc : result.kind,
+    extensions,
+    seconds: Math.round(clock.elapsedMs / 1000),
+  };
 }
 
 for (const [title, unit] of Object.entries(EXTENDED)) {
   test(`${title} lasts as long as systemd works on it`, async (context) => {
-    assert.deepEqual(await runSlowOperation(context, unit), { outcome: 0, extensions: POLLS });
+    assert.deepEqual(await runSlowOperation(context, unit), { outcome: 0, extensions: POLLS, seconds: POLLS });
   });
 }
 
 for (const [title, unit] of Object.entries(NOT_EXTENDED)) {
   test(`${title} times out`, async (context) => {
-    assert.deepEqual(await runSlowOperation(context, unit), { outcome: "timed-out", extensions: 0 });
+    assert.deepEqual(await runSlowOperation(context, unit), { outcome: "timed-out", extensions: 0, seconds: 5 });
+  });
+}
+
+const CONFIGURED = { params: { CRM_meta_timeout_configured: "true" } };
+const ENDLESS_STOP = { ...STOP, during: { ...STOPPING, TimeoutStopUSec: 2n ** 64n - 1n } };
+const LIMITS: readonly (readonly [title: string, Case, seconds: number])[] = [
+  ["a start with a configured timeout", { during: STARTING, spec: CONFIGURED }, 5],
+  ["a stop with a configured timeout", { ...ENDLESS_STOP, spec: { ...STOP.spec, ...CONFIGURED } }, 5],
+  ["a stop with TimeoutStopSec=infinity", ENDLESS_STOP, 600],
+  ["a start that keeps extending its TimeoutStartSec=900", { during: STARTING }, 2700],
+  ["a start of Type=oneshot without a timeout", { during: { ...ONESHOT, ...NO_TIMEOUT } }, 100],
+  ["a start that waits for such a unit", { during: QUEUED, awaited: { ...ONESHOT, ...NO_TIMEOUT } }, 100],
+];
+
+for (const [title, unit, expectedSeconds] of LIMITS) {
+  test(`${title} times out after ${expectedSeconds} s`, async (context) => {
+    const { outcome, seconds } = await runSlowOperation(context, unit, 3000);
+    assert.deepEqual([outcome, seconds], ["timed-out", expectedSeconds]);
   });
 }
 
