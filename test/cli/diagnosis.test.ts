@@ -56,6 +56,20 @@ test("a start that hangs is a problem too", async () => {
   assert.match((await crm("why shop", undefined, state)).stdout, /app is still starting on lb1/);
 });
 
+test("crm why names the start period only if it has expired", async () => {
+  const resources = [{ ...UNIT, meta: optionsOf({ check: "tcp://127.0.0.1:80" }) }];
+  const why = async (details: { expiredStartPeriodMs?: number }) => {
+    const lb1 = member([record(UNIT, "start"), record(UNIT, "monitor", { interval: 10_000, rc: 1, ...details })]);
+    const state = clusterState({ configuration: { ...STATE.revision.configuration, resources }, nodes: { lb1 } });
+    return (await crm("why app", undefined, state)).stdout;
+  };
+  assert.match(
+    await why({ expiredStartPeriodMs: 60_000 }),
+    /start period of 60s.*crm resource meta app set check-start-period 480s.*`check-start-period: 480s`/,
+  );
+  assert.doesNotMatch(await why({}), /start.period/);
+});
+
 test("no move is advised to a node where a part of the service cannot run", async () => {
   const { stdout } = await crm("why vip lb2");
   assert.match(stdout, /app failed to start on lb2: .*vip is not placed on lb2/s);

@@ -84,6 +84,12 @@ export type ParsedCheck =
   | { readonly ok: true; readonly settings: CheckSettings }
   | { readonly ok: false; readonly parameter: string; readonly problem: string };
 
+/**
+ * The default start period grows up to this. Three failures must fit into the `failure-timeout` of a new cluster, or a
+ * resource would never leave a node on which it cannot work.
+ */
+export const MAX_DEFAULT_START_PERIOD_MS: Millis = 240_000;
+
 const MIN_INTERVAL_MS: Millis = 100;
 const DEFAULT_INTERVAL_MS: Millis = 1000;
 const DEFAULT_PORTS: Readonly<Record<string, number>> = { "http:": 80, "https:": 443, "dns:": 53 };

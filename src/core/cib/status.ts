@@ -139,6 +139,8 @@ export interface OperationRecord {
   readonly notReady?: boolean;
   /** The operation failed only because another host answered for the address. OCF has no exit code for this. */
   readonly isAddressConflict?: boolean;
+  /** The monitor failed because the health check did not pass within a start period of this length. */
+  readonly expiredStartPeriodMs?: Millis;
   readonly imported?: ImportedOperation;
 }
 

@@ -396,6 +396,8 @@ export interface OperationResult extends FailureDetails {
   readonly restartNames?: readonly string[];
   /** Set by the core, never by a host. See `OperationRecord.notReady`. */
   readonly notReady?: boolean;
+  /** Set by the core, never by a host. See `OperationRecord.expiredStartPeriodMs`. */
+  readonly expiredStartPeriodMs?: Millis;
 }
 
 /** Exit code 0 means ready, and 190 ready with a warning. */

@@ -67,6 +67,7 @@ export const operationRecord: Codec<OperationRecord> = record<Live<OperationReco
   migrateTarget: optional(text),
   notReady: optional(flag),
   isAddressConflict: optional(flag),
+  expiredStartPeriodMs: optional(number),
 });
 
 export const readinessProblems = dictionary(

@@ -18,6 +18,8 @@ const LONG_MS = 180_000;
 const DEFAULT_TOKEN_MS = 1000;
 /** `npm test` runs these as well. They are too specific to stand for their folders. */
 const ALSO_SHORT = [
+  "checks/start-period-grows.scn",
+  "checks/start-period-on-one-node.scn",
   "lease/start-before-first-acknowledgement.scn",
   "resources/retry-causes-no-switchover.scn",
   "resources/retry-never-promotes.scn",

@@ -360,6 +360,7 @@ const operationRecord: fc.Arbitrary<OperationRecord> = fc.record({
   digest: text,
   notReady: fc.boolean(),
   isAddressConflict: fc.boolean(),
+  expiredStartPeriodMs: number,
 });
 
 const readinessProblems = dictionary<ReadinessProblem>(

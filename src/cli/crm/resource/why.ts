@@ -31,6 +31,7 @@ import type { Session } from "../../operations/session.js";
 import { excerptLines } from "./excerpts.js";
 import { type Observation, observeFromNetwork } from "./reachability.js";
 import { recentIncidentLines } from "./recent-incidents.js";
+import { adviseOnStartPeriod } from "./start-period-advice.js";
 
 const MAX_FINDINGS = 12;
 /** Bounds the time of `crm why` without a name, which asks the nodes about one service after another. */
@@ -200,7 +201,10 @@ function adviceLines(model: StatusModel, findings: readonly Finding[]): string[]
   // Waiting does not help a resource that has failed before.
   const failed = findings.filter(({ kind }) => kind === "failure").map(({ resource }) => resource);
   const causes = findings.filter(({ kind, resource }) => kind !== "pending" || !failed.includes(resource));
-  const steps = new Set(causes.map((finding) => `  * ${advise(model, finding)}`));
+  const slowStarts = failed.flatMap((resource) => adviseOnStartPeriod(model.state, resource) ?? []);
+  const steps = new Set(
+    [...slowStarts, ...causes.map((finding) => advise(model, finding))].map((step) => `  * ${step}`),
+  );
   return steps.size > 0 ? ["What to do:", ...steps] : [];
 }
 

@@ -464,7 +464,7 @@ export const PRIMITIVE_META = [
     "check-start-period",
     TEXT,
     "30s",
-    "Time after a start in which the check cannot fail, unless it has passed once.",
+    "Time after a start in which the check cannot fail, unless it has passed once. The default doubles whenever it ends without a pass, up to 4min.",
   ),
   ...(["check-status", "check-expect", "check-host", "check-ca-file", "check-verify", "check-user"] as const).map(
     (name) => option(name, TEXT, "", `As the parameter ${name.slice(6).replace("-", "_")} of ocf:quorate:check.`),

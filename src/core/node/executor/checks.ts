@@ -21,6 +21,7 @@ import { newestRevision } from "../context/queries.js";
 import { logCheckResult } from "./local-log.js";
 import { checkFailure } from "./monitor-tolerance.js";
 import { restartMonitors } from "./operations.js";
+import { updateExpiredStartPeriods, withStartPeriod } from "./start-period.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
@@ -47,7 +48,10 @@ export function updateChecks(context: StepContext): void {
   }
   const kept = Object.entries(checks.results).filter(([resource]) => Object.hasOwn(runs, resource));
   const results = kept.length === Object.keys(checks.results).length ? checks.results : Object.fromEntries(kept);
-  setExecutorState(context, { checks: { inputs, runs, results } });
+  const expiredStartPeriods = Object.fromEntries(
+    Object.entries(checks.expiredStartPeriods).filter(([id]) => findCheck(revision.configuration, id)),
+  );
+  setExecutorState(context, { checks: { inputs, runs, results, expiredStartPeriods } });
 }
 
 /**
@@ -117,7 +121,8 @@ function checkRun(state: NodeState, check: ConfiguredCheck, params: Values): Che
   const stored = getOwn(newestRevision(state).secrets, resource) ?? {};
   const own = Object.entries(params).filter(([name]) => !name.startsWith("CRM_meta_"));
   const secrets = own.flatMap(([name, value]) => (isSecretName(name) || Object.hasOwn(stored, name) ? value : []));
-  return { resource, settings: parsed.settings, params: Object.fromEntries(own), secrets, isPaused };
+  const settings = withStartPeriod(state, check, parsed.settings);
+  return { resource, settings, params: Object.fromEntries(own), secrets, isPaused };
 }
 
 export function handleCheckChanged(context: StepContext, resource: ResourceId, result: CheckResult): void {
@@ -125,7 +130,8 @@ export function handleCheckChanged(context: StepContext, resource: ResourceId, r
   if (!Object.hasOwn(checks.runs, resource)) return;
   logCheckResult(context, resource, result);
   const wasFailing = checkFailure(checks, resource) !== undefined;
-  const changed = { ...checks, results: { ...checks.results, [resource]: result } };
+  const expiredStartPeriods = updateExpiredStartPeriods(checks, resource, result, context.now.wall);
+  const changed = { ...checks, expiredStartPeriods, results: { ...checks.results, [resource]: result } };
   setExecutorState(context, { checks: changed });
   const failure = checkFailure(changed, resource);
   if (wasFailing === (failure !== undefined)) return;

@@ -48,12 +48,17 @@ export function withTolerance(
 }
 
 /** The result of the resource's monitors while its health check fails. `fall` has been the tolerance for that. */
-export function checkFailure({ runs, results }: HealthChecks, resource: ResourceId): OperationResult | undefined {
+export function checkFailure(
+  { runs, results, expiredStartPeriods }: HealthChecks,
+  resource: ResourceId,
+): OperationResult | undefined {
   const id = primitiveId(resource);
   const result = getOwn(results, id);
   if (result?.state !== "failing" || !getOwn(runs, id)?.settings.failsMonitor) return undefined;
   const exitReason = `the health check failed: ${result.reason}${result.output ? `: ${result.output}` : ""}`;
-  return { kind: "exited", rc: OcfRc.error, exitReason, execMs: 0, queueMs: 0 };
+  const failure = { kind: "exited", rc: OcfRc.error, exitReason, execMs: 0, queueMs: 0 } as const;
+  const expiredStartPeriodMs = getOwn(expiredStartPeriods, id);
+  return expiredStartPeriodMs ? { ...failure, expiredStartPeriodMs } : failure;
 }
 
 function classifyFailure({ kind, rc }: OperationResult): keyof MonitorFailures | undefined {

@@ -279,6 +279,7 @@ function buildRecord(
     ...migrationEndpoints(spec),
     ...(result.notReady && { notReady: true }),
     ...(result.isAddressConflict && { isAddressConflict: true }),
+    ...(result.expiredStartPeriodMs && { expiredStartPeriodMs: result.expiredStartPeriodMs }),
   };
   const unchanged = previousRecord?.callId === call.callId && sameResult(previousRecord, record);
   return unchanged ? { ...record, lastRcChange: previousRecord.lastRcChange } : record;

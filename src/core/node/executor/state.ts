@@ -4,6 +4,7 @@ import type { CheckResults } from "../../cib/check-results.js";
 import type { CheckRun } from "../../cib/check-settings.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import type { Revision } from "../../cib/revision.js";
+import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
@@ -32,6 +33,8 @@ export interface HealthChecks {
   /** The checks that the host runs, by the id of the primitive. */
   readonly runs: Readonly<Record<ResourceId, CheckRun>>;
   readonly results: CheckResults;
+  /** The length of the last start period that ended without a pass. It outlasts the run, until the check passes. */
+  readonly expiredStartPeriods: Readonly<Record<ResourceId, Millis>>;
 }
 
 export interface ExecutionState {
@@ -84,6 +87,6 @@ export function initialExecutorState(inherited: readonly OperationSpec[] = []): 
     unreported: { specs: Object.fromEntries(inherited.map((spec) => [spec.resource, spec])) },
     forcedOperations: {},
     handoverData: {},
-    checks: { inputs: [], runs: {}, results: {} },
+    checks: { inputs: [], runs: {}, results: {}, expiredStartPeriods: {} },
   };
 }
