@@ -16,7 +16,6 @@ import { DAEMON_UNIT, JobOrder } from "./job-order.js";
 import { BusFailure, SystemdBus, withDeadline } from "./systemd-bus.js";
 import type { TimeLimit } from "./time-limit.js";
 
-const SIGKILL = 9;
 const POLL_INTERVAL_MS = 1000;
 /** Enough for a machine with thousands of units. */
 const RELOAD_TIMEOUT_MS = 90_000;
@@ -69,9 +68,6 @@ export interface ServiceState {
   readonly leavesProcesses: boolean;
   readonly timeouts?: UnitTimeouts;
 }
-
-/** A TimeLimit, or a deadline that nothing extends. */
-type Limit = Pick<TimeLimit, "deadline"> & Partial<TimeLimit>;
 
 /** Whether the unit is neither activating nor deactivating. A job may still be queued. */
 function isSteady({ active }: UnitState): boolean {
@@ -143,18 +139,18 @@ export class SystemdUnits {
   }
 
   /** Waits for the end of a transition that somebody else has begun. Halfway through a restart, the unit is inactive. */
-  settle(unit: string, limit: Limit): Promise<JobOutcome> {
+  settle(unit: string, limit: TimeLimit): Promise<JobOutcome> {
     const isFinished = (state: UnitState) =>
       state.active === "inactive" || state.active === "failed" ? this.hasFinishedJob(state, limit) : isSteady(state);
     return this.wait(unit, isFinished, limit);
   }
 
   /** Waits until the job finishes or the deadline passes. Like `systemctl start`, replaces a conflicting job. */
-  start(unit: string, limit: Limit): Promise<JobOutcome> {
+  start(unit: string, limit: TimeLimit): Promise<JobOutcome> {
     return this.wait(unit, (state) => this.hasFinishedJob(state, limit), limit, "StartUnit");
   }
 
-  stop(unit: string, limit: Limit): Promise<JobOutcome> {
+  stop(unit: string, limit: TimeLimit): Promise<JobOutcome> {
     const isFinished = async (state: UnitState) => {
       await this.unblockStop(unit, state, limit);
       return isIdle(state);
@@ -162,19 +158,8 @@ export class SystemdUnits {
     return this.wait(unit, isFinished, limit, "StopUnit");
   }
 
-  /** For a unit that may hang: kills its processes after half of the time, however long systemd would wait. */
-  async stopOrKill(unit: string, limit: Limit): Promise<JobOutcome> {
-    const halfTime = { deadline: (performance.now() + limit.deadline) / 2 };
-    const outcome = await this.stop(unit, halfTime).catch(() => undefined);
-    if (outcome?.finished) return outcome;
-    // systemd refuses if the last process has just exited. The second stop shows the result in any case.
-    const kill = { member: "KillUnit", signature: "ssi", body: [unit, "all", SIGKILL] };
-    await this.bus.call(kill, limit.deadline).catch(() => undefined);
-    return this.stop(unit, { deadline: limit.deadline });
-  }
-
   /** Like `systemctl reload`. Rejects if the unit has no reload command. */
-  reload(unit: string, limit: Limit): Promise<JobOutcome> {
+  reload(unit: string, limit: TimeLimit): Promise<JobOutcome> {
     return this.wait(unit, isIdle, limit, "ReloadUnit");
   }
 
@@ -200,7 +185,7 @@ export class SystemdUnits {
   }
 
   /** A shutdown replaces any job by a stop job, which does not run until the cluster stops the unit. */
-  private async hasFinishedJob(state: UnitState, { deadline }: Limit): Promise<boolean> {
+  private async hasFinishedJob(state: UnitState, { deadline }: TimeLimit): Promise<boolean> {
     return isSteady(state) && (!state.hasJob || (await this.isDeadlocked(state, deadline)));
   }
 
@@ -228,7 +213,7 @@ export class SystemdUnits {
   }
 
   /** Runs a deadlocked stop job. As in any other stop, the units that depend on this one are stopped first. */
-  private async unblockStop(unit: string, state: UnitState, limit: Limit): Promise<void> {
+  private async unblockStop(unit: string, state: UnitState, limit: TimeLimit): Promise<void> {
     if (!(await this.isDeadlocked(state, limit.deadline))) return;
     // Stopping a target such as local-fs.target would release the jobs of unrelated units.
     const dependents = state.dependents.filter(
@@ -241,7 +226,7 @@ export class SystemdUnits {
   private async wait(
     unit: string,
     isFinished: (state: UnitState) => boolean | Promise<boolean>,
-    limit: Limit,
+    limit: TimeLimit,
     job?: string,
   ): Promise<JobOutcome> {
     const listener = new UnitListener(this.events, `removed ${unit}`);
@@ -251,8 +236,8 @@ export class SystemdUnits {
         const countBefore = listener.count;
         const state = await this.state(unit, limit.deadline);
         if (await isFinished(state)) return { state, finished: true, result: listener.result };
-        const limitMs = limit.extend && (await this.progressLimitMs(state, limit.deadline));
-        if (limitMs !== undefined) limit.extend?.(limitMs);
+        const limitMs = await this.progressLimitMs(state, limit.deadline);
+        if (limitMs !== undefined) limit.extend(limitMs);
         const remainingMs = limit.deadline - performance.now();
         const woken = listener.count !== countBefore || (await listener.next(Math.min(remainingMs, POLL_INTERVAL_MS)));
         if (!woken && remainingMs <= POLL_INTERVAL_MS) return { state, finished: false, result: listener.result };

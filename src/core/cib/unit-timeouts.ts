@@ -6,7 +6,7 @@ import { formatDuration, type Millis, parseDuration } from "../model/duration.js
 import { mayBeUnit } from "./agent-traits.js";
 import type { AgentName, Values } from "./configuration.js";
 
-/** For what the unit's own timeouts do not cover, such as a start of Type=oneshot or a stop after a failed check. */
+/** For what the unit's own timeouts do not cover, such as a start of Type=oneshot. */
 const DEFAULT_TIMEOUT_MS: Millis = 100_000;
 /** Stands for `infinity`, and leaves room for a unit that asks systemd for more time (EXTEND_TIMEOUT_USEC). */
 const MIN_LIMIT_MS: Millis = 600_000;

@@ -53,7 +53,7 @@ export class SystemdExecutor {
   private readonly activations = new Map<string, number>();
   private readonly actions: Readonly<Record<string, UnitAction>> = {
     start: (unit, limit) => this.start(unit, limit),
-    stop: (unit, limit, params) => this.stop(unit, limit, params.CRM_meta_check_failed === "true"),
+    stop: (unit, limit) => this.stop(unit, limit),
     monitor: (unit, limit) => this.monitor(unit, limit),
     reload: (unit, limit) => this.reload(unit, limit),
     ready: (unit, limit, params) => this.ready(unit, limit.deadline, params),
@@ -152,13 +152,13 @@ export class SystemdExecutor {
     );
   }
 
-  private async stop(unit: string, limit: TimeLimit, mayHang: boolean): Promise<UnitResult> {
+  private async stop(unit: string, limit: TimeLimit): Promise<UnitResult> {
     const initialState = await this.units.state(unit, limit.deadline);
     const service = await this.units.service(initialState, limit.deadline);
     const isStopped = isIdle(initialState) && NOT_RUNNING.includes(initialState.active);
     const outcome = isStopped
       ? { state: initialState, finished: true, result: undefined }
-      : await (mayHang ? this.units.stopOrKill(unit, limit) : this.units.stop(unit, limit));
+      : await this.units.stop(unit, limit);
     if (!outcome.finished) return stillPending(unit, outcome.state);
     if (!NOT_RUNNING.includes(outcome.state.active))
       return exited(OcfRc.error, `${unit} is ${outcome.state.active} after stop${formatJobResult(outcome)}`);

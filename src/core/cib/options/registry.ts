@@ -455,7 +455,7 @@ export const PRIMITIVE_META = [
     "check",
     TEXT,
     "",
-    "A health check of the running resource, written like the target of ocf:quorate:check. While it fails, so does the resource's monitor. A systemd unit is then killed if it has not stopped within half of the stop's timeout.",
+    "A health check of the running resource, written like the target of ocf:quorate:check. While it fails, so does the resource's monitor.",
   ),
   option("check-interval", TEXT, "1s", "Time from one attempt of the check to the next, at least 100ms."),
   option("check-timeout", TEXT, "", "Time after which an attempt fails. The default is 2s, and 10s for a command."),

@@ -49,7 +49,7 @@ export function executeOperation(
   adjust = (spec: OperationSpec) => spec,
 ): void {
   const { callId, expectedRc, digest } = message;
-  const spec = adjust(withFailedCheck(context, withActiveParams(context, message.operation)));
+  const spec = adjust(withActiveParams(context, message.operation));
   if (CANCELS_MONITORS.has(spec.operation)) stopMonitors(context, spec.resource);
   if (changesAddresses(spec)) beginAddressChange(context, spec);
   const call: Call = { callId, spec, expectedRc, digest, isRepeat: false };
@@ -112,12 +112,6 @@ function beginAddressChange(context: StepContext, reload: OperationSpec): void {
     const spec = withAddresses(monitor.call.spec, reload.params.ip);
     setRecurring(context, key, { ...monitor, call: { ...monitor.call, spec } });
   }
-}
-
-/** Tells a stop that the resource may hang, and may therefore never react to a signal. */
-function withFailedCheck({ state }: StepContext, spec: OperationSpec): OperationSpec {
-  if (spec.operation !== "stop" || !checkFailure(state.executor.checks, spec.resource)) return spec;
-  return { ...spec, params: { ...spec.params, CRM_meta_check_failed: "true" } };
 }
 
 export function highestCallId({ calls, recurring }: ExecutionState): number {

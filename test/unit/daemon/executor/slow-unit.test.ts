@@ -47,7 +47,6 @@ const NOT_EXTENDED: Readonly<Record<string, Case>> = {
   "a start that systemd repeats": { during: { ...STARTING, SubState: "auto-restart" } },
   "a start that has lost its job": { during: { ...STARTING, Job: [0, "/"] } },
   "a stop that has reached SIGKILL": { ...STOP, during: { ...STOPPING, SubState: "stop-sigkill" } },
-  "a stop after a failed check": { ...STOP, spec: { operation: "stop", params: { CRM_meta_check_failed: "true" } } },
 };
 
 async function runSlowOperation(context: TestContext, unit: Case, polls = POLLS) {
