@@ -16,9 +16,16 @@ export function keepFailures(
   const primaries = instances.filter(({ statuses }) => statuses.some(isPrimary));
   const clonesWithPrimary = new Set(primaries.map(({ resource }) => resource.clone?.id));
   return instances.map((instance) => {
+    if (!hasInitialFailureTimeout(instance)) return instance;
     const lacksPrimary = guardedClones(configuration, instance.resource.id).some((id) => !clonesWithPrimary.has(id));
     return keepStartFailures(lacksPrimary ? keepGuardingBans(instance, now) : instance, now);
   });
+}
+
+/** Whether Quorate has written the `failure-timeout`. Any other is the administrator's, and applies as in Pacemaker. */
+function hasInitialFailureTimeout({ resource }: ReportedInstance): boolean {
+  const isInherited = resource.originOf("failure-timeout") === "rsc_defaults";
+  return isInherited && resource.meta["failure-timeout"] === INITIAL_FAILURE_TIMEOUT;
 }
 
 /**
@@ -36,14 +43,8 @@ function keepStartFailures(instance: ReportedInstance, nowMs: number): ReportedI
   return { ...instance, statuses };
 }
 
-/**
- * Quorate rule: the `failure-timeout` that Quorate has written ends a ban only while the replica has a primary to catch
- * up with (cib/promotion-guard.ts). Any other value is the administrator's, and applies as in Pacemaker.
- */
+/** Quorate rule: a ban expires only while the replica has a primary to catch up with (cib/promotion-guard.ts). */
 function keepGuardingBans(instance: ReportedInstance, nowMs: number): ReportedInstance {
-  const { resource } = instance;
-  const isInherited = resource.originOf("failure-timeout") === "rsc_defaults";
-  if (!isInherited || resource.meta["failure-timeout"] !== INITIAL_FAILURE_TIMEOUT) return instance;
   const statuses = instance.statuses.map((each) => {
     if (each.activity) return each;
     const kept = withoutExpiry(each, nowMs);

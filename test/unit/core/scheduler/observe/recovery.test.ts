@@ -86,8 +86,10 @@ describe("failure-timeout", () => {
   expectAfter("a:start=1", "a:monitor a:start", { meta, ...withFailCount("start_0") });
   expectAfter("a:start a:stop=1", "a:stop b:start", { meta, properties: NO_FENCING, prefer: "b" });
   expectAfter("a:start a:stop=1", "", { meta, ...onFail("stop", "block"), prefer: "b" });
-  // A failed start is kept while the resource runs elsewhere, unless keeping it would disrupt something.
-  const keptStart = { meta, ...withFailCount("start_0") };
+  expectAfter("a:start=1 a:stop b:start", "b:stop a:start", { meta, ...withFailCount("start_0"), prefer: "a" });
+  // With the default of a new cluster, a failed start is kept while the resource runs elsewhere, unless that disrupts something.
+  const anHourLater = { now: (HISTORY_START + 3600) * 1000 };
+  const keptStart = { rscDefaults: { "failure-timeout": "10min" }, input: anHourLater, ...withFailCount("start_0") };
   expectAfter("a:start=1 a:stop b:start", "", { ...keptStart, prefer: "a" });
   expectAfter("a:start=6 a:stop b:start", "", { ...keptStart, prefer: "b" });
   for (const response of ["stop", "fence"])

@@ -17,6 +17,7 @@ export interface Situation {
   readonly params?: Values;
   readonly operations?: readonly OperationConfig[];
   readonly properties?: Values;
+  readonly rscDefaults?: Values;
   readonly clone?: Values;
   readonly prefer?: string;
   readonly nodes?: Readonly<Record<string, Partial<NodeStatus>>>;
@@ -90,6 +91,7 @@ export function buildInput(history: string, situation: Situation = {}): Schedule
   return {
     configuration: configure({
       properties: optionsOf(properties),
+      rscDefaults: optionsOf(situation.rscDefaults ?? {}),
       resources: [{ ...fenceDevice(), meta: optionsOf({ "target-role": "Stopped" }) }, topLevelResource],
       constraints: NODES.map((node, index) =>
         location(topLevelResource.id, node, node === prefer ? 100 : 30 - 10 * index),
