@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { schedulerInput } from "../../src/core/impact/forecast.js";
-import { mayCleanUpAfterUndo } from "../../src/core/impact/undo-cleanup.js";
+import { awaitsManualCleanup, mayCleanUpAfterUndo } from "../../src/core/impact/undo-cleanup.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { runScheduler } from "../../src/core/scheduler/pipeline.js";
 import { stateOf } from "../unit/core/impact/watch-states.js";
@@ -13,10 +13,15 @@ import { runTool } from "./support/run-tool.js";
 const DB = primitive("db", "ocf:test:Stateful");
 const FAILED_AT = NOW - 3_600_000;
 
-function bannedReplica({ hasPrimary = false, meta = "", failureTimeout = "10min" } = {}): ClusterState {
+function bannedReplica({
+  hasPrimary = false,
+  meta = "",
+  operations = "",
+  failureTimeout = "10min",
+} = {}): ClusterState {
   const { configuration } = stateOf(`property stonith-enabled=false failure-retry-max-delay=20s
     rsc_defaults failure-timeout=${failureTimeout}
-    primitive db ocf:test:Stateful
+    primitive db ocf:test:Stateful ${operations}
     clone dbs db meta promotable=true ${meta}`).revision;
   const standby = member(stopped(DB), { attributes: { standby: "on" } });
   const primary = member([record(DB, "start"), record(DB, "promote")], { attributes: { "master-db": "10" } });
@@ -49,6 +54,13 @@ test("an undo cleans up only the former primary", () => {
   const before = bannedReplica({ hasPrimary: true });
   assert.equal(mayCleanUpAfterUndo(before, "db", "lb1", NOW), true);
   assert.equal(mayCleanUpAfterUndo(before, "db", "lb2", NOW), false);
+});
+
+test("an undo leaves a failure alone if its on-fail asks for that", () => {
+  const awaits = (operations: string) => awaitsManualCleanup(bannedReplica({ operations }), "db", "lb2", NOW);
+  assert.equal(awaits("op start on-fail=block"), true);
+  assert.equal(awaits("op start on-fail=stop"), true);
+  assert.equal(awaits("op start on-fail=restart op stop on-fail=block"), false);
 });
 
 for (const line of ["status", "why dbs"]) {

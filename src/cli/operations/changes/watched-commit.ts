@@ -13,7 +13,7 @@ import { type AppliedFile, formatVersion, type Revision } from "../../../core/ci
 import { schedulerInput } from "../../../core/impact/forecast.js";
 import { checksToStartFirst } from "../../../core/impact/health-checks.js";
 import { applyChanges } from "../../../core/impact/predict.js";
-import { mayCleanUpAfterUndo } from "../../../core/impact/undo-cleanup.js";
+import { awaitsManualCleanup, mayCleanUpAfterUndo } from "../../../core/impact/undo-cleanup.js";
 import { describeWork, newFailures, planWatch, type Watch } from "../../../core/impact/watch.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import type { ResourceId } from "../../../core/model/names.js";
@@ -183,7 +183,10 @@ class WatchedCommit {
     const restored = planWatch(before, before, [], [], Date.now());
     const findFailures = (state: ClusterState) =>
       newFailures(before, state).filter(
-        ({ resource, node }) => parts.includes(resource) && mayCleanUpAfterUndo(before, resource, node, Date.now()),
+        ({ resource, node }) =>
+          parts.includes(resource) &&
+          mayCleanUpAfterUndo(before, resource, node, Date.now()) &&
+          !awaitsManualCleanup(state, resource, node, Date.now()),
       );
     // A start with the bad definition may still be running, and fail after the first round.
     for (let round = 1; ; round++) {
