@@ -141,6 +141,11 @@ export interface OperationRecord {
   readonly isAddressConflict?: boolean;
   /** The monitor failed because the health check did not pass within a start period of this length. */
   readonly expiredStartPeriodMs?: Millis;
+  /**
+   * Set on a failed stop: the agent has rejected its parameters after a failed probe, and the node has neither
+   * started the resource nor seen it active.
+   */
+  readonly neverStarted?: boolean;
   readonly imported?: ImportedOperation;
 }
 

@@ -17,6 +17,7 @@ import { applyTiming, recordPeerTiming } from "./config/timing.js";
 import type { Handlers } from "./context/subsystem.js";
 import { handleSchedulerFailure, handleTransitionPlan } from "./controller/transition.js";
 import { restartFailingCheck } from "./executor/checks.js";
+import { trackIncomingMigrations } from "./executor/definitions.js";
 import { handleClearedHistory } from "./executor/deleted-resources.js";
 import { runForcedOperation } from "./executor/forced-operations.js";
 import { executeOperation, stopClearedMonitors, withPreviousAddresses } from "./executor/operations.js";
@@ -90,6 +91,7 @@ export const SHARED_HANDLERS = {
       onQuorumStatusReceived(context, message, before);
       stopClearedMonitors(context, message.changes);
       handleClearedHistory(context, message.changes);
+      trackIncomingMigrations(context, message.changes);
       acknowledge(context, message, "");
     },
     execute(context, message) {

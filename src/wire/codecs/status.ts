@@ -68,6 +68,7 @@ export const operationRecord: Codec<OperationRecord> = record<Live<OperationReco
   notReady: optional(flag),
   isAddressConflict: optional(flag),
   expiredStartPeriodMs: optional(number),
+  neverStarted: optional(flag),
 });
 
 export const readinessProblems = dictionary(

@@ -1,7 +1,5 @@
 /** Aborts the current transition and completes its actions. Other subsystems call these through the step context. */
 
-import { operationKey } from "../../cib/status.js";
-import type { NodeName } from "../../model/names.js";
 import { type Cause, cause, traceCause } from "../../model/trace.js";
 import { actionEnded, markAborted } from "../../transition/transition.js";
 import { journalTrigger } from "../journal/dc-events.js";
@@ -30,18 +28,6 @@ export function abortTransition(context: StepContext, reason: Cause, trigger = l
 export function completeAction(context: StepContext, id: number, succeeded: boolean): void {
   if (context.dc.controller.transition)
     setControllerState(context, { transition: actionEnded(context.dc.controller.transition, id, succeeded) });
-}
-
-/**
- * Identifies a dispatched operation. The call ID alone is not unique: a previous DC may have assigned the same ID to a
- * monitor that is still running.
- */
-export function callKey(
-  node: NodeName,
-  callId: number,
-  spec: { resource: string; operation: string; interval: number },
-): string {
-  return `${node}:${callId}:${operationKey(spec.resource, spec.operation, spec.interval)}`;
 }
 
 /** Requests the first scheduler run of a view. Unlike an abort, it keeps the view's journal entry as the trigger. */

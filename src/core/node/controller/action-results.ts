@@ -13,8 +13,9 @@ import { countFailure } from "../../transition/fail-counts.js";
 import { reprobeAndReplicate } from "../executor/interrupted-migrations.js";
 import { journalResult } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { abortTransition, callKey, completeAction } from "./abort.js";
+import { abortTransition, completeAction } from "./abort.js";
 import { recordFailureForBackoff } from "./backoff.js";
+import { callKey } from "./call-key.js";
 import { completeInFlightAction } from "./in-flight-actions.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import type { StepContext } from "./state.js";
@@ -51,11 +52,14 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   const resultCause = cause(record.operation, [`${record.resource}@${node}`, outcome], text);
   const { [callKey(node, record.callId, record)]: actionId, ...calls } = context.dc.controller.calls;
   journalResult(context, node, record, actionId !== undefined, unexpected);
-  if (actionId === undefined) {
-    // The operation is not part of this transition. A stop may have run before an incoming migration arrived.
+  const isFromEarlierView = record.callId <= (context.dc.reports[node]?.highestCallId ?? 0);
+  if (actionId === undefined || isFromEarlierView) {
+    // This transition has not dispatched the operation. A stop may have run before an incoming migration arrived.
     if (record.operation === "stop")
       reprobeAndReplicate(context, arrivedDuringStop(context.state.status.nodes, node, record.resource));
     reprobeAndReplicate(context, unconfirmedOnCompletion(context.state.status.nodes, record));
+  }
+  if (actionId === undefined) {
     const transitionContinues = completeInFlightAction(context, callKey(node, record.callId, record), resultCause);
     if (unexpected || !transitionContinues) abortTransition(context, resultCause);
     return;

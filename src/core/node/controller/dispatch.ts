@@ -5,7 +5,7 @@
  */
 
 import { forgettingChanges } from "../../cib/migrations.js";
-import { isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
+import { migrationEndpoints } from "../../cib/operation-result.js";
 import { lastFailureKey, type OperationRecord, operationKey } from "../../cib/status.js";
 import { clearingChanges, type StatusChange } from "../../cib/status-changes.js";
 import { invariant } from "../../model/invariant.js";
@@ -16,9 +16,10 @@ import { isQuorate } from "../context/queries.js";
 import { dispatchFenceAction } from "../fencer/dispatch.js";
 import { journalDispatchedActions } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { callKey, completeAction } from "./abort.js";
+import { completeAction } from "./abort.js";
 import { isDelayed } from "./backoff.js";
-import { adoptInFlightAction, dropInFlightActions } from "./in-flight-actions.js";
+import { callKey } from "./call-key.js";
+import { adoptInFlightAction, dropInFlightActions, isReadOnly } from "./in-flight-actions.js";
 import { beginRetry } from "./retries.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import { lockChanges } from "./shutdown-locks.js";
@@ -125,10 +126,6 @@ function forgetFormerHolders({ state: { status } }: StepContext, actions: readon
     if (kept.length === records.length) return [];
     return { kind: "node", node, status: { ...before, operations: Object.fromEntries(kept) } };
   });
-}
-
-function isReadOnly(action: ResourceAction): boolean {
-  return action.operation === "monitor" || !isRecordedInStatus(action);
 }
 
 /**

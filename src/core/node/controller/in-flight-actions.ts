@@ -6,15 +6,22 @@
  *
  * The scheduler sees such operations as pending records. It schedules a pending start again, so that dependent actions
  * wait for it. If the next transition contains the same action, it adopts the running operation and dispatches nothing.
+ * An operation that changes a resource is recognized by its pending record, which outlasts a change of the DC. Its
+ * parameters do not matter: its result has the old digest, so the next scheduler run applies any change.
  *
  * Never: a transition ends during a migration, whose two halves belong together; or while an operation is waiting for
  * the members to acknowledge its pending record.
  */
 
+import { isSameAgent } from "../../cib/configuration.js";
+import { isRecordedInStatus } from "../../cib/operation-result.js";
+import { operationKey } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
+import { getOwn } from "../../model/records.js";
 import { type Cause, traceCause } from "../../model/trace.js";
 import type { Action, ResourceAction } from "../../scheduler/graph.js";
 import { runningActions, type Transition } from "../../transition/transition.js";
+import { callKey } from "./call-key.js";
 import type { DcState, InFlightActions, StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
 
@@ -54,18 +61,15 @@ export function trackInFlightActions(context: StepContext, transition: Transitio
 }
 
 /**
- * Attaches `action` to an identical operation that is already running, and returns true. Otherwise the caller
+ * Attaches `action` to the same operation if that is already running, and returns true. Otherwise the caller
  * dispatches the action, which supersedes the resource's in-flight operations on that node.
  */
 export function adoptInFlightAction(context: StepContext, action: ResourceAction): boolean {
-  const found = Object.entries(context.dc.controller.inFlightActions).find(([, inFlight]) =>
-    isSameAction(inFlight, action),
-  );
-  if (!found) {
+  const key = findRunningCall(context, action);
+  if (key === undefined) {
     dropInFlightActions(context, action);
     return false;
   }
-  const [key] = found;
   setControllerState(context, {
     calls: { ...context.dc.controller.calls, [key]: action.id },
     inFlightActions: withoutCall(context.dc.controller.inFlightActions, key),
@@ -73,8 +77,28 @@ export function adoptInFlightAction(context: StepContext, action: ResourceAction
   return true;
 }
 
-export function isInFlight({ dc }: StepContext, action: ResourceAction): boolean {
-  return Object.values(dc.controller.inFlightActions).some((inFlight) => isSameAction(inFlight, action));
+export function isInFlight(context: StepContext, action: ResourceAction): boolean {
+  return findRunningCall(context, action) !== undefined;
+}
+
+/** Whether the operation changes no resource, and therefore gets no pending record. */
+export function isReadOnly(action: ResourceAction): boolean {
+  return action.operation === "monitor" || !isRecordedInStatus(action);
+}
+
+/** Returns the `callKey` of the running operation that does the work of `action`. */
+function findRunningCall({ dc, state }: StepContext, action: ResourceAction): string | undefined {
+  if (isReadOnly(action) || action.interval > 0)
+    return Object.entries(dc.controller.inFlightActions).find(([, inFlight]) => isSameAction(inFlight, action))?.[0];
+  const { node, resource, operation } = action;
+  const operations = state.status.nodes[node]?.operations ?? {};
+  const record = operations[operationKey(resource, operation, 0)];
+  if (record?.outcome !== "pending") return undefined;
+  if (operation === "reload-agent" && record.digest !== action.digest) return undefined;
+  const isSuperseded = Object.values(operations).some(
+    (other) => other.resource === resource && other.outcome === "pending" && other.callId > record.callId,
+  );
+  return isSuperseded ? undefined : callKey(node, record.callId, record);
 }
 
 /** Stops tracking the resource's in-flight operations on the node: a cancelled operation may never report a result. */
@@ -84,13 +108,24 @@ export function dropInFlightActions(context: StepContext, { node, resource }: Re
   if (others.length < entries.length) setControllerState(context, { inFlightActions: Object.fromEntries(others) });
 }
 
+function isSameOperation(a: ResourceAction, b: ResourceAction): boolean {
+  return a.node === b.node && a.resource === b.resource && a.operation === b.operation && a.interval === b.interval;
+}
+
 function isSameAction(a: ResourceAction, b: ResourceAction): boolean {
   return (
-    a.node === b.node &&
-    a.resource === b.resource &&
-    a.operation === b.operation &&
-    a.interval === b.interval &&
-    JSON.stringify(a.params) === JSON.stringify(b.params)
+    isSameOperation(a, b) && isSameAgent(a.agent, b.agent) && JSON.stringify(a.params) === JSON.stringify(b.params)
+  );
+}
+
+/** Whether the transition would change a resource again with an operation that has just finished. */
+function wouldRepeat({ graph, progress }: Transition, finished: ResourceAction): boolean {
+  return (
+    !isReadOnly(finished) &&
+    graph.actions.some(
+      (action) =>
+        action.kind === "resource" && isSameOperation(action, finished) && progress.stateOf(action.id) === "waiting",
+    )
   );
 }
 
@@ -100,12 +135,13 @@ function isSameAction(a: ResourceAction, b: ResourceAction): boolean {
  */
 export function completeInFlightAction(context: StepContext, key: string, result: Cause): boolean {
   const { inFlightActions, transition } = context.dc.controller;
-  if (!Object.hasOwn(inFlightActions, key)) return false;
+  const finished = getOwn(inFlightActions, key);
+  if (!finished) return false;
   setControllerState(context, {
     inFlightActions: withoutCall(inFlightActions, key),
     lastInFlightResult: transition && traceCause(context, result),
   });
-  return transition !== undefined;
+  return transition !== undefined && !wouldRepeat(transition, finished);
 }
 
 function withoutCall(actions: InFlightActions, key: string): InFlightActions {

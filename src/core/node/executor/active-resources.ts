@@ -14,7 +14,7 @@ import type { OperationResult } from "../../protocol/host-io.js";
 import type { StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
-const STARTS: readonly string[] = ["start", "migrate_from"];
+export const STARTS: readonly string[] = ["start", "migrate_from"];
 /** Operations whose success shows that the resource is active. */
 const PROVES_ACTIVE: readonly string[] = ["start", "migrate_from", "monitor", "promote", "demote", "reload-agent"];
 /** Operations after which the resource runs with the operation's parameters. */

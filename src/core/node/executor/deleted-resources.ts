@@ -4,22 +4,18 @@
  * stops them like any other deleted resource.
  */
 
-import { primitivesOf } from "../../cib/configuration.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import type { Revision } from "../../cib/revision.js";
 import type { StatusChange } from "../../cib/status-changes.js";
-import { type NodeName, primitiveId, type ResourceId } from "../../model/names.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
-import { memoize } from "../../model/records.js";
 import { currentQuorum, isInMaintenance, newestRevision } from "../context/queries.js";
 import { setActive } from "./active-resources.js";
+import { setDefinition } from "./definitions.js";
 import { startCall } from "./operations.js";
+import { findPrimitive } from "./revision-lookup.js";
 import type { NodeState, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
-
-const primitiveIds = memoize(
-  ({ configuration }: Revision) => new Set(configuration.resources.flatMap(primitivesOf).map(({ id }) => id)),
-);
 
 /** Called after every step. */
 export function probeDeletedResources(context: StepContext): void {
@@ -55,6 +51,7 @@ export function keepsDeletedResource(state: NodeState, node: NodeName, resource:
 export function handleClearedHistory(context: StepContext, changes: readonly StatusChange[]): void {
   if (!changes.some((change) => change.kind === "clear-operations" && change.node === context.self)) return;
   const reported = reportedResources(context);
+  forgetDefinitions(context);
   const cleared = Object.entries(context.state.executor.execution.active).filter(([id]) => !reported.has(id));
   const { unreported } = context.state.executor;
   if (cleared.length === 0) return;
@@ -67,8 +64,22 @@ export function handleClearedHistory(context: StepContext, changes: readonly Sta
       setActive(context, resource, undefined);
 }
 
+/** Forgets the resources without any record that will need no stop. */
+function forgetDefinitions(context: StepContext): void {
+  const { state, self } = context;
+  const recorded = new Set(Object.values(state.status.nodes[self]?.operations ?? {}).map(({ resource }) => resource));
+  for (const [resource, { kind }] of Object.entries(state.executor.definitions)) {
+    if (recorded.has(resource)) continue;
+    // A probe of the deleted resource would only be rejected again.
+    if (kind === "probe-failed") setActive(context, resource, undefined);
+    if (isConfigured(newestRevision(state), resource)) continue;
+    if (kind === "not-started" || keepsDeletedResource(state, self, resource))
+      setDefinition(context, resource, undefined);
+  }
+}
+
 function isConfigured(revision: Revision, resource: ResourceId): boolean {
-  return primitiveIds(revision).has(primitiveId(resource));
+  return findPrimitive(revision, resource) !== undefined;
 }
 
 /** The resources of which the status has a result on this node. */

@@ -18,6 +18,7 @@ import type { StatusChange } from "../../cib/status-changes.js";
 import { addressState } from "../../lease/state.js";
 import { actingView } from "../../membership/membership.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import { traceCause } from "../../model/trace.js";
 import type { OperationResult, OperationRun } from "../../protocol/host-io.js";
@@ -26,7 +27,16 @@ import { computeNamedDigest } from "../../scheduler/resolve/digest.js";
 import { newestRevision } from "../context/queries.js";
 import { alertOnOperation } from "../journal/alerts.js";
 import { recordOwnResult } from "../replication/status-replica.js";
-import { ACTIVE_CODES, recordStart, setActive, trackActiveResource } from "./active-resources.js";
+import { ACTIVE_CODES, recordStart, STARTS, setActive, trackActiveResource } from "./active-resources.js";
+import {
+  definitionOf,
+  foundNothing,
+  isRejection,
+  probeStartDefinition,
+  setDefinition,
+  trackDefinition,
+  withStartDefinition,
+} from "./definitions.js";
 import { logOperationResult } from "./local-log.js";
 import { checkFailure, NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
 import type { Call, ExecutionState, RecurringOperation, StepContext } from "./state.js";
@@ -37,8 +47,7 @@ export const CANCELS_MONITORS: ReadonlySet<string> = new Set([
   ...["start", "stop", "promote", "demote"],
   ...["migrate_to", "migrate_from"],
 ]);
-/** Operations that use the parameters of the active resource, even if the configuration has changed since. */
-const USES_ACTIVE_PARAMS: readonly string[] = ["stop", "demote"];
+const NOTHING_TO_STOP = { kind: "exited", rc: OcfRc.ok, exitReason: "" } as const;
 /** Each report aborts the transition, and a reason may contain a measurement that differs at every run. */
 const WARNING_UPDATE_INTERVAL_MS = 10_000;
 
@@ -49,7 +58,7 @@ export function executeOperation(
   adjust = (spec: OperationSpec) => spec,
 ): void {
   const { callId, expectedRc, digest } = message;
-  const spec = adjust(withActiveParams(context, message.operation));
+  const spec = adjust(withStartDefinition(context.state, message.operation));
   if (CANCELS_MONITORS.has(spec.operation)) stopMonitors(context, spec.resource);
   if (changesAddresses(spec)) beginAddressChange(context, spec);
   const call: Call = { callId, spec, expectedRc, digest, isRepeat: false };
@@ -63,7 +72,7 @@ export function executeOperation(
       failures: NO_MONITOR_FAILURES,
     });
   if (delayMs > 0) confirmDelayedMonitor(context, call);
-  else startCall(context, call);
+  else startCall(context, probeStartDefinition(context.state, call));
 }
 
 /**
@@ -73,18 +82,6 @@ export function executeOperation(
 function confirmDelayedMonitor(context: StepContext, call: Call): void {
   const result = { kind: "exited", rc: call.expectedRc, exitReason: "", execMs: 0, queueMs: 0 } as const;
   reportResult(context, specKey(call.spec), buildRecord(context, call, result, undefined), true);
-}
-
-/**
- * Stop and demote use the parameters that the resource was started with. For example, after a change of address the
- * stop must remove the old one, and a deleted resource has no configured parameters at all.
- */
-function withActiveParams({ state }: StepContext, spec: OperationSpec): OperationSpec {
-  const active = state.executor.execution.active[spec.resource];
-  if (!active || !USES_ACTIVE_PARAMS.includes(spec.operation)) return spec;
-  const isMeta = ([name]: readonly [string, string]) => name.startsWith("CRM_meta_");
-  const instanceParams = Object.entries(active.params).filter((param) => !isMeta(param));
-  return { ...spec, params: Object.fromEntries([...instanceParams, ...Object.entries(spec.params).filter(isMeta)]) };
 }
 
 /** Tells the reload of an address resource which addresses it has had, if they change. */
@@ -106,7 +103,9 @@ function beginAddressChange(context: StepContext, reload: OperationSpec): void {
   const withAddresses = (spec: OperationSpec, ip = "") => ({ ...spec, params: { ...spec.params, ip } });
   const { active, recurring } = context.state.executor.execution;
   const running = getOwn(active, reload.resource) ?? reload;
-  setActive(context, reload.resource, withAddresses(running, possibleAddresses(reload).join(" ")));
+  const withBoth = withAddresses(running, possibleAddresses(reload).join(" "));
+  setActive(context, reload.resource, withBoth);
+  setDefinition(context, reload.resource, { kind: "started", spec: withBoth });
   for (const [key, monitor] of Object.entries(recurring)) {
     if (monitor.call.spec.resource !== reload.resource) continue;
     const spec = withAddresses(monitor.call.spec, reload.params.ip);
@@ -151,12 +150,14 @@ export function stopAllResources(context: StepContext): void {
   const { active, calls } = context.state.executor.execution;
   const inFlight = Object.values(calls).map(({ spec }) => [spec.resource, spec] as const);
   const specs = new Map([...inFlight, ...Object.entries(active)]).values();
+  const lastCalls = new Map(inFlight);
   const { configuration } = newestRevision(context.state);
   for (const spec of specs) {
+    if (lastCalls.get(spec.resource)?.operation === "stop") continue;
     const options = configuredOptions(configuration, primitiveId(spec.resource), "stop");
     startCall(context, {
       callId: 0,
-      spec: withTimeoutFrom(options, { ...spec, operation: "stop", interval: 0 }),
+      spec: withStartDefinition(context.state, withTimeoutFrom(options, { ...spec, operation: "stop", interval: 0 })),
       expectedRc: 0,
       digest: "",
       isRepeat: false,
@@ -172,13 +173,15 @@ function stopRecurring(context: StepContext, key: string): void {
   dropRecurring(context, (recurring) => specKey(recurring.call.spec) === key);
 }
 
-export function startCall(context: StepContext, call: Call): void {
+/** Runs `spec`, whose result becomes that of the call. */
+export function startCall(context: StepContext, call: Call, spec = call.spec): void {
   const correlationId = addCall(context, call);
-  recordStart(context, call.spec);
+  recordStart(context, spec);
+  if (STARTS.includes(spec.operation)) setDefinition(context, spec.resource, { kind: "started", spec });
   context.emit({
     kind: "run-operation",
     correlationId,
-    operation: withTrace(context, withCurrentLease(context, call.spec)),
+    operation: withTrace(context, withCurrentLease(context, spec)),
   });
 }
 
@@ -209,8 +212,45 @@ export function handleOperationFinished(context: StepContext, correlationId: num
   const { [correlationId]: call, ...calls } = context.state.executor.execution.calls;
   if (!call) return;
   setCalls(context, calls);
+  if (call.configuredProbe && foundNothing(result)) {
+    trackResult(context, call.spec, result);
+    startCall(context, call.configuredProbe);
+  } else if (call.rejectedStop) {
+    const isStopped = foundNothing(result) || isRejection(result);
+    completeCall(context, call, isStopped ? { ...call.rejectedStop, ...NOTHING_TO_STOP } : call.rejectedStop);
+  } else if (isRejectedLikeItsStart(context, call.spec, result)) {
+    const probe = { ...call.spec, operation: "monitor", params: { ...call.spec.params, CRM_meta_name: "monitor" } };
+    startCall(context, { ...call, rejectedStop: result }, probe);
+  } else {
+    completeCall(context, call, result);
+  }
+}
+
+/**
+ * Whether the agent has rejected the parameters of both a start and its stop. Many agents validate them before every
+ * action, so nothing may have been started. A probe then decides, unless the stop has an explicit `on-fail`.
+ */
+function isRejectedLikeItsStart({ state }: StepContext, spec: OperationSpec, result: OperationResult): boolean {
+  if (spec.operation !== "stop" || spec.params.CRM_meta_on_fail !== undefined) return false;
+  return isRejection(result) && definitionOf(state, spec.resource)?.kind === "start-rejected";
+}
+
+/** See `OperationRecord.neverStarted`. Call it after `trackDefinition`. */
+function isRejectedAfterFailedProbe({ state }: StepContext, spec: OperationSpec): boolean {
+  return spec.operation === "stop" && definitionOf(state, spec.resource)?.kind === "probe-failed";
+}
+
+function trackResult(context: StepContext, spec: OperationSpec, result: OperationResult): void {
+  trackDefinition(context, spec, result);
+  trackActiveResource(context, spec, result);
+  // The next daemon would take the record for that of a started resource.
+  if (isRejectedAfterFailedProbe(context, spec))
+    context.emit({ kind: "record-active", resource: spec.resource, spec: undefined });
+}
+
+function completeCall(context: StepContext, call: Call, result: OperationResult): void {
   const restoring = call.spec.interval > 0 && isBeingRestored(context, call.spec.resource);
-  if (!restoring) trackActiveResource(context, call.spec, result);
+  if (!restoring) trackResult(context, call.spec, result);
   if (context.state.fenced) {
     if (!call.isRepeat) logOperationResult(context, call.spec, buildRecord(context, call, result, undefined));
     return;
@@ -271,6 +311,7 @@ function buildRecord(
     digest: call.digest,
     ...restartDigestFields(spec, result),
     ...migrationEndpoints(spec),
+    ...(isRejectedAfterFailedProbe(context, spec) && { neverStarted: true }),
     ...(result.notReady && { notReady: true }),
     ...(result.isAddressConflict && { isAddressConflict: true }),
     ...(result.expiredStartPeriodMs && { expiredStartPeriodMs: result.expiredStartPeriodMs }),

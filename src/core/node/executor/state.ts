@@ -6,6 +6,7 @@ import type { OperationSpec } from "../../cib/operation-spec.js";
 import type { Revision } from "../../cib/revision.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
+import type { OperationResult } from "../../protocol/host-io.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
 import type { NodeState as Quorum } from "../quorum/state.js";
@@ -21,10 +22,24 @@ export interface ExecutorSlice {
    * history was cleared. `checkedRevision` is the last one that was searched for their deletion.
    */
   readonly unreported: { readonly specs: ExecutionState["active"]; readonly checkedRevision?: Revision };
+  readonly definitions: Readonly<Record<ResourceId, Definition>>;
   /** The client request ID of each running forced operation, by correlation ID. */
   readonly forcedOperations: Readonly<Record<number, number>>;
   readonly handoverData: HandoverData;
   readonly checks: HealthChecks;
+}
+
+/** The agent and the parameters of a resource on this node (definitions.ts). */
+export interface Definition {
+  /**
+   * - `started`: a start or an incoming migration has begun, or a monitor has found the resource active
+   * - `start-rejected`: the resource was stopped, and the agent has rejected the parameters of its start
+   * - `stop-failed`: the last stop has failed
+   * - `not-started`: neither started nor found active since the last stop
+   * - `probe-failed`: likewise, but the probe has failed. A stop that the agent rejects leaves it so
+   */
+  readonly kind: "started" | "start-rejected" | "stop-failed" | "not-started" | "probe-failed";
+  readonly spec: OperationSpec;
 }
 
 export interface HealthChecks {
@@ -56,6 +71,10 @@ export interface Call {
   readonly digest: string;
   /** True for the second and later runs of a recurring operation, which report only a changed result. */
   readonly isRepeat: boolean;
+  /** Set if this probe uses an earlier definition: the DC's probe, which runs next if this one finds nothing. */
+  readonly configuredProbe?: Call;
+  /** Set while a probe checks whether this stop was needed: the result with which the agent has rejected the stop. */
+  readonly rejectedStop?: OperationResult;
   /** Set if the exit of a watched process has triggered this run of a monitor. */
   readonly followsExit?: true;
   /** Set if this is an address repair and not an operation of the DC. `startedAt` is monotonic time. */
@@ -85,6 +104,9 @@ export function initialExecutorState(inherited: readonly OperationSpec[] = []): 
   return {
     execution: { calls: {}, active: {}, recurring: {}, repairs: {} },
     unreported: { specs: Object.fromEntries(inherited.map((spec) => [spec.resource, spec])) },
+    definitions: Object.fromEntries(
+      inherited.map((spec) => [spec.resource, { kind: spec.operation === "stop" ? "stop-failed" : "started", spec }]),
+    ),
     forcedOperations: {},
     handoverData: {},
     checks: { inputs: [], runs: {}, results: {}, expiredStartPeriods: {} },

@@ -150,7 +150,9 @@ function provesRecovery(success: OperationHistory, failure: Failure, last: Opera
 
 /** Pacemaker Explained, "Operation Properties" (`on-fail`). */
 function applyFailure(state: LocalState, record: OperationHistory, { resource }: HistoryPolicy): void {
-  const { onFail } = resource.operation(record.operation, record.interval);
+  const operation = resource.operation(record.operation, record.interval);
+  // Quorate rule: fencing cannot repair a definition. Every node would be fenced, and again after its reboot.
+  const onFail = record.neverStarted && operation.meta["on-fail"] === undefined ? "block" : operation.onFail;
   // Quorate rule: a missing agent cannot be ignored, because the node can no longer manage the resource at all.
   const agentMissing = record.status === ExecutionStatus.notInstalled && record.operation !== "stop";
   const recovery = onFail === "ignore" && agentMissing ? "restart" : onFail;

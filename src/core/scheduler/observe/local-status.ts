@@ -99,6 +99,17 @@ function isOutdated({ resource, nodeSettings }: InstanceReport, record: Operatio
   return detectDrift(record, resource, nodeSettings) !== undefined;
 }
 
+/** Whether the resource is blocked by parameters that its agent rejects, and has since been changed or deleted. */
+export function isRejectionOutdated({ report: { resource, nodeSettings }, state }: LocalStatus): boolean {
+  const stop = state.failure?.record;
+  if (!stop?.neverStarted || state.pending) return false;
+  if (resource.operation("stop", 0).meta["on-fail"] !== undefined) return false;
+  if (resource.orphan || isReplaced(resource, stop.agent)) return true;
+  return (
+    !hasHiddenValues(resource.parametersOn(nodeSettings)) && detectDrift(stop, resource, nodeSettings) !== undefined
+  );
+}
+
 function buildActivity(report: InstanceReport, state: Readonly<LocalState>, agent: AgentName): Activity {
   const { resource, node, nodeSettings } = report;
   const { role, pending, failure, failureIgnored, definition } = state;

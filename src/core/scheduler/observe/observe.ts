@@ -14,7 +14,7 @@ import type { NodeSettings, PrimitiveSettings, Settings } from "../resolve/setti
 import { publicDigest } from "./drift.js";
 import { type ReportedInstance, reportedInstances } from "./instances.js";
 import { keepFailures } from "./kept-failures.js";
-import { type LocalStatus, retryableFailure } from "./local-status.js";
+import { isRejectionOutdated, type LocalStatus, retryableFailure } from "./local-status.js";
 import { locateInstance } from "./migration.js";
 import { canFence, isAttributeSet, joinDeadline, observeNode } from "./nodes.js";
 import type {
@@ -190,10 +190,13 @@ function findCleanups({ settings, nodes }: ObserveContext, instance: ReportedIns
   const cleanups: Cleanup[] = [];
   const { historyId: resource, statuses } = instance;
   const obsolete = isStoppedOrphan(instance);
-  for (const { report, penalties } of statuses) {
+  for (const status of statuses) {
+    const { report, penalties } = status;
     const { index: node, presence } = report.node;
     if (presence !== "online" || nodes[node]?.unclean) continue;
     if (obsolete) cleanups.push({ node, resource, scope: "history", cause: "orphan" });
+    else if (isRejectionOutdated(status))
+      cleanups.push({ node, resource, scope: "history", cause: "definition-changed" });
     else if (penalties?.reset) cleanups.push({ node, resource, scope: "failures", cause: penalties.reset });
   }
   const lock = findShutdownLock(settings, instance);

@@ -1,0 +1,159 @@
+/**
+ * Remembers the definition, that is the agent and the parameters, with which each resource runs on this node.
+ *
+ * The DC knows only the current configuration. After a change of address, for example, the stop must remove the old
+ * one, and a deleted resource has no parameters at all. A definition therefore holds from the beginning of a start
+ * until a stop has succeeded or a probe has found nothing. A failed monitor does not end it, because a stop follows.
+ *
+ * Safety argument: docs/internals/changes.md, "Changes during an operation".
+ */
+
+import { isSameAgent, type Values } from "../../cib/configuration.js";
+import { isProbe } from "../../cib/operation-result.js";
+import type { OperationSpec } from "../../cib/operation-spec.js";
+import type { StatusChange } from "../../cib/status-changes.js";
+import type { ResourceId } from "../../model/names.js";
+import { type ExitCode, OcfRc } from "../../model/ocf.js";
+import { getOwn } from "../../model/records.js";
+import type { OperationResult } from "../../protocol/host-io.js";
+import { computeDigest } from "../../scheduler/resolve/digest.js";
+import { newestRevision } from "../context/queries.js";
+import { ACTIVE_CODES, STARTS } from "./active-resources.js";
+import { configuredTimeoutMs } from "./forced-operations.js";
+import { findParameters, findPrimitive, operationParameterNames } from "./revision-lookup.js";
+import type { Call, Definition, NodeState, StepContext } from "./state.js";
+import { setExecutorState } from "./writer.js";
+
+const CLONE_VARIABLE = /^CRM_meta_(clone|notify|globally_unique|(clone|promoted|master)_(node_)?max)$/;
+/** The exit codes of a probe that the scheduler reads as "stopped". */
+const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.invalidParameter, OcfRc.notInstalled];
+const REJECTION_CODES: readonly ExitCode[] = [OcfRc.invalidParameter, OcfRc.notInstalled, OcfRc.notConfigured];
+
+/** Whether the agent is missing, or has refused to work with its parameters. */
+export function isRejection({ kind, rc }: OperationResult): boolean {
+  return kind !== "timed-out" && REJECTION_CODES.includes(rc);
+}
+
+/** Whether this result of a probe means that the resource is stopped. */
+export function foundNothing({ kind, rc }: OperationResult): boolean {
+  return kind !== "timed-out" && INACTIVE_CODES.includes(rc);
+}
+
+export function definitionOf(state: NodeState, resource: ResourceId): Definition | undefined {
+  return getOwn(state.executor.definitions, resource);
+}
+
+/** Without `definition`, forgets the resource. */
+export function setDefinition(context: StepContext, resource: ResourceId, definition: Definition | undefined): void {
+  const { [resource]: _before, ...others } = context.state.executor.definitions;
+  setExecutorState(context, { definitions: definition ? { ...others, [resource]: definition } : others });
+}
+
+/** Call it with the result of every operation, before `trackActiveResource`. */
+export function trackDefinition(context: StepContext, spec: OperationSpec, result: OperationResult): void {
+  const before = definitionOf(context.state, spec.resource);
+  const kind = nextKind(context.state, before, spec, result);
+  if (kind) setDefinition(context, spec.resource, { kind, spec });
+}
+
+/** Returns the kind of definition that `spec` becomes, or undefined if the previous definition still holds. */
+function nextKind(
+  state: NodeState,
+  before: Definition | undefined,
+  spec: OperationSpec,
+  result: OperationResult,
+): Definition["kind"] | undefined {
+  const { operation } = spec;
+  const isActive = result.kind === "exited" && ACTIVE_CODES.includes(result.rc);
+  if (STARTS.includes(operation)) {
+    const wasStopped = operation === "start" && !getOwn(state.executor.execution.active, spec.resource);
+    return wasStopped && isRejection(result) ? "start-rejected" : "started";
+  }
+  if (operation === "reload-agent") return isActive ? "started" : undefined;
+  if (operation === "stop") {
+    if (result.kind === "exited" && result.rc === OcfRc.ok) return "not-started";
+    return before?.kind === "probe-failed" && isRejection(result) ? undefined : "stop-failed";
+  }
+  if (operation !== "monitor") return undefined;
+  if (!isProbe(spec)) return isActive && !mayHaveStarted(before) ? "started" : undefined;
+  if (foundNothing(result)) return "not-started";
+  if (before?.kind === "started") return undefined;
+  // A wrong parameter may be what made a stop fail. The probe after the cleanup then brings the corrected one.
+  if (isActive || before?.kind === "stop-failed") return "started";
+  if (before?.kind === "start-rejected") return undefined;
+  return "probe-failed";
+}
+
+function mayHaveStarted(definition: Definition | undefined): boolean {
+  return definition !== undefined && definition.kind !== "not-started" && definition.kind !== "probe-failed";
+}
+
+/** `migrate_to` can make a resource active here without any local operation. Call it with the DC's status changes. */
+export function trackIncomingMigrations(context: StepContext, changes: readonly StatusChange[]): void {
+  for (const change of changes) {
+    if (change.kind !== "operation" || change.record.migrateTarget !== context.self) continue;
+    const { resource, agent, operation, outcome, digest } = change.record;
+    if (operation !== "migrate_to" || outcome !== "pending") continue;
+    const params = findParameters(context.state, resource, digest);
+    if (!params) continue;
+    const spec = { resource, agent, operation, interval: 0, timeoutMs: 0, params };
+    setDefinition(context, resource, { kind: "started", spec });
+  }
+}
+
+/**
+ * Returns a stop or demote with the definition of the start, and any other operation unchanged. A resource that this
+ * node has not started gets the configured definition, or that of its probe if it has been deleted or replaced.
+ */
+export function withStartDefinition(state: NodeState, spec: OperationSpec): OperationSpec {
+  const definition = definitionOf(state, spec.resource);
+  if (!definition || (spec.operation !== "stop" && spec.operation !== "demote")) return spec;
+  const configured = findPrimitive(newestRevision(state), spec.resource);
+  const isConfigured = configured !== undefined && isSameAgent(configured.agent, spec.agent);
+  // The DC may have planned the stop before the resource was created again.
+  const hasParameters = Object.keys(spec.params).some((name) => !isMeta(name));
+  if (isConfigured && hasParameters && !mayHaveStarted(definition)) return spec;
+  return withDefinition(isConfigured ? spec : withLastTimeout(state, spec), definition.spec);
+}
+
+/** The DC gives a deleted resource the default timeout, which may be too short for it. */
+function withLastTimeout({ revisions }: NodeState, spec: OperationSpec): OperationSpec {
+  for (const revision of revisions.toReversed()) {
+    const primitive = findPrimitive(revision, spec.resource);
+    if (!primitive || !isSameAgent(primitive.agent, spec.agent)) continue;
+    const timeoutMs = configuredTimeoutMs(revision.configuration, primitive.id, spec.operation);
+    if (timeoutMs <= spec.timeoutMs) return spec;
+    return { ...spec, timeoutMs, params: { ...spec.params, CRM_meta_timeout: String(timeoutMs) } };
+  }
+  return spec;
+}
+
+/**
+ * Returns a probe for the definition of the start if that is no longer the configured one, and otherwise `call`. The
+ * configured definition might not find the running instance. The digest tells the scheduler to apply the change.
+ */
+export function probeStartDefinition(state: NodeState, call: Call): Call {
+  const { spec } = call;
+  const definition = definitionOf(state, spec.resource);
+  if (!isProbe(spec) || (definition?.kind !== "started" && definition?.kind !== "start-rejected")) return call;
+  const ignored = operationParameterNames(newestRevision(state), spec.resource);
+  const digestOf = ({ params }: OperationSpec) =>
+    computeDigest(filterNames(params, (name) => !isMeta(name) && !ignored.includes(name)));
+  const digest = digestOf(definition.spec);
+  if (digest === digestOf(spec) && isSameAgent(definition.spec.agent, spec.agent)) return call;
+  return { ...call, spec: withDefinition(spec, definition.spec), digest, configuredProbe: call };
+}
+
+/** Some agents refuse every action outside a clone, so a former clone instance keeps those variables. */
+function withDefinition(spec: OperationSpec, { agent, params }: OperationSpec): OperationSpec {
+  const kept = filterNames(params, (name) => !isMeta(name) || CLONE_VARIABLE.test(name));
+  return { ...spec, agent, params: { ...kept, ...filterNames(spec.params, isMeta) } };
+}
+
+function isMeta(name: string): boolean {
+  return name.startsWith("CRM_meta_");
+}
+
+function filterNames(params: Values, isKept: (name: string) => boolean): Values {
+  return Object.fromEntries(Object.entries(params).filter(([name]) => isKept(name)));
+}
