@@ -16,7 +16,7 @@ export function shrinkList<T>(items: readonly T[], fails: (items: readonly T[]) 
 
 /** An operation, or a single option. Monitors stay: without them, the final checks would fail for another cause. */
 const OPTIONAL_PARTS =
-  / op (?!monitor)\w+( [\w-]+=\S+)*| (?!ip=|seed=|interval=|role=)[\w-]+=\S+| [a-z]+_[a-z_]+(?= |$)/g;
+  / op (?!monitor)\w+( [\w-]+=\S+)*| (?!ip=|file=|seed=|interval=|role=)[\w-]+=\S+| [a-z]+_[a-z_]+(?= |$)/g;
 const EMPTY_SECTION = / meta(?= op |$)/;
 const LAST_NODE = /(?<= n\d+) n\d+(?! n\d|\d)/;
 const SHORTER_WAITS_MS: readonly Millis[] = [0, 1000, 4000];

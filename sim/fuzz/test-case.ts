@@ -5,6 +5,7 @@ import { Random, type Weighted } from "../random.js";
 import { drawCabledCluster, drawPulledCable } from "./cables.js";
 import { clusterStep, type DrawnCluster, drawCluster, drawNodeCount } from "./cluster.js";
 import { type DrawnConfiguration, drawConfiguration } from "./configuration.js";
+import { drawEdits } from "./edits.js";
 import { drawForcedQuorum } from "./forced-quorum.js";
 import { drawCheck, drawHealthChanges, drawLastingFault } from "./health-checks.js";
 import type { FuzzOptions } from "./options.js";
@@ -39,6 +40,7 @@ type Draw = (random: Random, nodeCount: number, durationMs: Millis) => Setup & P
 const DEFAULT_DURATION_MS: Millis = 20_000;
 const SETUP_SHARE = 0.3;
 const NODE_FILE_SHARE = 0.1;
+const EDITS_SHARE = 0.06;
 const ASSESSMENT_SHARE = 0.08;
 const FORCED_QUORUM_SHARE = 0.05;
 /** A pair has no majority to decide a split, so it gets most of these seeds. */
@@ -61,6 +63,7 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCa
   const cables = new Random(seed, "cables share");
   if (nodeCount > 1 && cables.chance(nodeCount === 2 ? CABLES_SHARE.pair : CABLES_SHARE.larger))
     return cablesCheck(random, nodeCount, seed);
+  if (new Random(seed, "edits share").chance(EDITS_SHARE)) return editsDuringOperations(random, nodeCount, seed);
   const draws: readonly Weighted<Draw>[] = [
     [40, randomEvents],
     [2, checkOnly("service-recovery")],
@@ -166,6 +169,11 @@ function cablesCheck(random: Random, nodeCount: number, seed: number): DrawnTest
     steps: [{ at: 0, text: "check cables" }],
     machines,
   };
+}
+
+function editsDuringOperations(random: Random, nodeCount: number, seed: number): DrawnTestCase {
+  const machines = { ...drawCluster(random, nodeCount, "one"), watchdogMs: undefined };
+  return { cluster: clusterStep(machines, seed), ...drawEdits(random, machines.nodes), machines };
 }
 
 /** These checks draw their own faults. */

@@ -80,6 +80,7 @@
  * The fuzzer's steps
  *   fault KIND FIELD=VALUE... [for=5s]        any fault of faults/fault.ts; see faults/fault-step.ts
  *   check convergence                         end all faults, then check S5 and S9; see checks/recovery.ts
+ *   check never-fenced                        require that no node was fenced
  *   check placement                           fail checks or backends on some nodes and on all, and follow the address
  *   check cables                              pull a cable or fail a switch, and judge the service while that lasts
  *   check assessment                          compare the status with what clients see, before and after a loss
@@ -125,6 +126,7 @@ import { checkAvailability } from "../checks/availability.js";
 import { checkCables } from "../checks/cables.js";
 import { dcStates } from "../checks/convergence.js";
 import { checkLiveness } from "../checks/liveness.js";
+import { checkNeverFenced } from "../checks/never-fenced.js";
 import { checkPlacement } from "../checks/placement.js";
 import { checkRecovery } from "../checks/recovery.js";
 import { checkRemovedNodes } from "../checks/removed-nodes.js";
@@ -211,6 +213,7 @@ function injectFault<State>({ world, faults }: Scenario<State>, words: readonly 
 
 const CHECKS = {
   convergence: checkRecovery,
+  "never-fenced": checkNeverFenced,
   "partial-failure": checkLiveness,
   "service-recovery": checkServiceRecovery,
   "sound-majority": checkSoundMajority,

@@ -315,7 +315,9 @@ export class Effects<State> {
         this.world.invariants.checkIntent(daemon.node, operation, this.#memberStates(daemon));
       }
     }
+    this.world.operationChecks.requested(daemon.node, operation);
     machine.resources.run(operation, (result) => {
+      this.world.operationChecks.finished(daemon.node, operation, result);
       if (operation.interval === 0) this.world.markActivity();
       if (["start", "migrate_from"].includes(operation.operation))
         this.world.segment.announce(daemon.node, operation.resource);

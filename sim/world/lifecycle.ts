@@ -31,6 +31,7 @@ export class Lifecycle<State> {
     this.#removeDaemon(machine, "killed");
     this.world.invariants.losesPower(machine.name);
     machine.switchOff();
+    this.world.operationChecks.powerCut(machine.name);
     this.world.markActivity();
   }
 

@@ -27,6 +27,7 @@ import type { Clock } from "./clock.js";
 import { Files } from "./files.js";
 import { HealthChecks, serversOf } from "./health-checks.js";
 import { LeaseGate } from "./lease-gate.js";
+import { validationError } from "./strict-agents.js";
 
 export type Activity = "starting" | "started" | "stopping";
 
@@ -72,13 +73,14 @@ const KERNEL_EXPIRY_DELAY_MS = 1050;
 
 const READ_ONLY_OPERATIONS: readonly string[] = ["monitor", "notify"];
 
-const STATEFUL = "Stateful";
+const STATEFUL: readonly string[] = ["Stateful", "StrictStateful"];
 const HAS_READY_ACTION: readonly string[] = ["vip", "routed-vip", "Checked"];
 const CHECK_DURATION_MS = 20;
 /** Can reload all its parameters except `file`. */
 /** For the agents that support a reload: the parameters that their metadata does not call reloadable. */
 const RESTART_NAMES = new Map([
   ["Reloadable", ["file"]],
+  ["Strict", ["file"]],
   ["vip", ["ip", "cidr_netmask", "nic", "label"]],
 ]);
 
@@ -283,7 +285,8 @@ export class Resources {
     if (!job) return;
     job.begunAt = this.clock.now;
     const { spec } = job;
-    const failure = this.#missingPrecondition(spec) ?? this.#takeFault(spec);
+    const fault = this.#missingPrecondition(spec) ?? this.#takeFault(spec);
+    const failure = rejectParameters(spec) ?? fault;
     if (activatesResource(spec)) this.#migrationTargets.delete(spec.resource);
     if (activatesResource(spec) && !this.#active.has(spec.resource) && this.#mayAdd(spec.resource)) {
       this.#setActivity(spec.resource, "starting");
@@ -292,7 +295,7 @@ export class Resources {
     if (spec.operation === "stop" && this.#active.has(spec.resource)) this.#setActivity(spec.resource, "stopping");
     if (spec.operation === "promote" && this.#active.has(spec.resource)) this.#beginPromotion(spec.resource);
     const usualMs = (DURATION_MS[spec.operation] ?? DEFAULT_DURATION_MS) + Number(spec.params.CRM_meta_stop_delay ?? 0);
-    const workMs = failure?.kind === "slow" ? failure.takesMs : usualMs;
+    const workMs = fault?.kind === "slow" ? fault.takesMs : usualMs;
     const killed = failure?.kind === "hangs" || workMs > spec.timeoutMs;
     const beganAt = this.clock.now;
     const end = () => {
@@ -313,7 +316,7 @@ export class Resources {
         job.done({ ...outcome, ...times, ...(restartNames && { restartNames }) });
       };
       this.#reportServers(spec.resource);
-      const promotion = spec.agent.type === STATEFUL && !killed ? this.#promotionScore(spec) : undefined;
+      const promotion = STATEFUL.includes(spec.agent.type) && !killed ? this.#promotionScore(spec) : undefined;
       if (promotion) this.hooks.setAttribute(`master-${spec.resource}`, promotion.score, complete);
       else complete();
     };
@@ -476,6 +479,11 @@ export class Resources {
     fault.times--;
     return fault.failure;
   }
+}
+
+function rejectParameters(spec: OperationSpec): AgentFault["failure"] | undefined {
+  const rc = validationError(spec);
+  return rc === undefined ? undefined : { kind: "fails", rc, leavesRunning: false };
 }
 
 const NOTIFY = "CRM_meta_notify_";

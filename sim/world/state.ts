@@ -9,6 +9,7 @@ import type { Cause, TraceFields } from "../../src/core/model/trace.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import type { FileContent } from "../../src/core/protocol/host-io.js";
 import { type GroundTruth, Invariants } from "../checks/invariants.js";
+import { OperationChecks } from "../checks/operations.js";
 import type { EventQueue } from "../event-queue.js";
 import type { NodeCore } from "../node-core.js";
 import { Random } from "../random.js";
@@ -32,6 +33,7 @@ export class WorldState<State> {
   readonly announcementRandom: Random;
   readonly network: Network;
   readonly witness: Witness;
+  readonly operationChecks = new OperationChecks();
   readonly invariants: Invariants;
   /** The membership configuration in the quorate.yaml of the initial nodes. */
   readonly membership: MembershipConfig;

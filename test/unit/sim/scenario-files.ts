@@ -23,6 +23,8 @@ const ALSO_SHORT = [
   "lease/start-before-first-acknowledgement.scn",
   "resources/retry-causes-no-switchover.scn",
   "resources/retry-never-promotes.scn",
+  "resources/deleted-during-stop.scn",
+  "resources/rejected-parameters.scn",
   "two-node-availability/maintenance-ends-without-daemon.scn",
   "two-node-availability/offer.scn",
   "witness/votes-follow-service.scn",
