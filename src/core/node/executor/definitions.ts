@@ -76,12 +76,19 @@ function nextKind(
   }
   if (operation !== "monitor") return undefined;
   if (!isProbe(spec)) return isActive && !mayHaveStarted(before) ? "started" : undefined;
-  if (foundNothing(result)) return "not-started";
+  // A stop that is queued behind the probe already has the previous definition.
+  if (foundNothing(result)) return isStopQueued(state, spec.resource) ? undefined : "not-started";
   if (before?.kind === "started") return undefined;
   // A wrong parameter may be what made a stop fail. The probe after the cleanup then brings the corrected one.
   if (isActive || before?.kind === "stop-failed") return "started";
   if (before?.kind === "start-rejected") return undefined;
   return "probe-failed";
+}
+
+function isStopQueued({ executor }: NodeState, resource: ResourceId): boolean {
+  return Object.values(executor.execution.calls).some(
+    ({ spec }) => spec.resource === resource && spec.operation === "stop",
+  );
 }
 
 function mayHaveStarted(definition: Definition | undefined): boolean {

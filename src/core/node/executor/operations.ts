@@ -373,7 +373,8 @@ function findSupersededRecord(
   pending: OperationRecord,
 ): OperationRecord | undefined {
   const { calls } = context.state.executor.execution;
-  const inFlight = Object.values(calls).filter((call) => specKey(call.spec) === key);
+  // A repair reports no result, so the DC would wait for it forever.
+  const inFlight = Object.values(calls).filter((call) => !call.repair && specKey(call.spec) === key);
   const callId = Math.max(...inFlight.map((call) => call.callId));
   return inFlight.length > 0 ? { ...pending, callId } : context.state.replication.supersededResults[key];
 }

@@ -82,6 +82,16 @@ test("an undispatched operation is replaced by the latest finished call, not an 
   assert.equal(ownOperations(context)[START_KEY]?.callId, 15);
 });
 
+test("an undispatched start is not replaced by an address repair, which reports no result", () => {
+  const context = contextWith(record(17, "pending"), [0]);
+  const { execution } = context.state.executor;
+  const call = execution.calls[0];
+  assert.ok(call);
+  const repair = { description: "removed", startedAt: 0 };
+  setExecutorState(context, { execution: { ...execution, calls: { 0: { ...call, repair } } } });
+  assert.deepEqual(ownOperations(context), {});
+});
+
 test("a cleared record is not restored", () => {
   const context = contextWith(record(15, "complete"), [], { [START_KEY]: record(3, "complete") });
   applyStatusChanges(context, [{ kind: "clear-operations", node: "lb1", keys: [START_KEY] }]);
