@@ -137,6 +137,9 @@ export class Invariants {
   readonly #refused = new Set<string>();
   #newest: RevisionVersion | undefined;
   #multiInstance: ReadonlySet<ResourceId> = new Set();
+  readonly #everMultiInstance = new Set<ResourceId>();
+  /** The starts of clone instances that have yet to finish, as `NODE RESOURCE`. */
+  readonly #cloneStarts = new Set<string>();
   #singlyPromoted: ReadonlySet<ResourceId> = new Set();
   /** Leased addresses, which must have a single holder even without fencing. */
   #leased: ReadonlySet<ResourceId> = new Set();
@@ -173,9 +176,21 @@ export class Invariants {
     return sortedNames(this.#acknowledged);
   }
 
+  /** A start may begin after its clone has been deleted (resources/clone-deleted-before-start.scn). */
+  requestsStart(node: NodeName, { resource, params }: OperationSpec): void {
+    const isClone = this.#everMultiInstance.has(resource) && params.CRM_meta_clone_max !== undefined;
+    if (isClone) this.#cloneStarts.add(`${node} ${resource}`);
+    else this.finishedStart(node, resource);
+  }
+
+  finishedStart(node: NodeName, resource: ResourceId): void {
+    this.#cloneStarts.delete(`${node} ${resource}`);
+  }
+
   /** An instance has been started, or has resumed answering after its gate was closed or its machine was paused. */
   becameActive(node: NodeName, resource: ResourceId, how: "started" | "resumed" = "started"): void {
-    if (this.#multiInstance.has(resource)) return;
+    const isCloneStart = this.#cloneStarts.has(`${node} ${resource}`);
+    if (isCloneStart || this.#multiInstance.has(resource)) return;
     const duplicates = this.#duplicates.get(resource) ?? new Set();
     if (how === "started") this.forcedQuorum.activated(node, resource);
     if (how === "started") this.#noteDuplicates(node, resource, duplicates);
@@ -487,6 +502,7 @@ export class Invariants {
   #setConfiguration(configuration: Configuration): void {
     this.configuration = configuration;
     this.#multiInstance = multiInstanceResources(configuration);
+    for (const resource of this.#multiInstance) this.#everMultiInstance.add(resource);
     this.#singlyPromoted = singlyPromotedResources(configuration);
     this.#leased = leasedResources(configuration);
     for (const resource of this.#leased) this.#everLeased.add(resource);

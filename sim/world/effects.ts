@@ -310,7 +310,10 @@ export class Effects<State> {
     if (operation.interval === 0) {
       this.world.markActivity();
       this.world.invariants.startsOperation(daemon.node, operation.operation);
-      if (operation.operation === "start") this.#checkFiles(machine, daemon, operation.resource);
+      if (operation.operation === "start") {
+        this.#checkFiles(machine, daemon, operation.resource);
+        this.world.invariants.requestsStart(daemon.node, operation);
+      }
       if (!["monitor", "notify", "reload"].includes(operation.operation)) {
         this.world.invariants.checkIntent(daemon.node, operation, this.#memberStates(daemon));
       }
@@ -318,6 +321,7 @@ export class Effects<State> {
     this.world.operationChecks.requested(daemon.node, operation);
     machine.resources.run(operation, (result) => {
       this.world.operationChecks.finished(daemon.node, operation, result);
+      if (operation.operation === "start") this.world.invariants.finishedStart(daemon.node, operation.resource);
       if (operation.interval === 0) this.world.markActivity();
       if (["start", "migrate_from"].includes(operation.operation))
         this.world.segment.announce(daemon.node, operation.resource);
