@@ -146,6 +146,8 @@ export interface OperationRecord {
    * started the resource nor seen it active.
    */
   readonly neverStarted?: boolean;
+  /** Set on a stop that ran with `on-fail=block`, which a deletion or an undo may remove from the configuration. */
+  readonly blocksOnFailure?: boolean;
   readonly imported?: ImportedOperation;
 }
 

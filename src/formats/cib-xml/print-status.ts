@@ -108,6 +108,7 @@ function printOperation(node: NodeName, record: OperationHistory): XmlElement {
     "transition-key": transitionKey,
     "transition-magic": `${status}:${rc};${transitionKey}`,
     ...(exitReason === "" ? {} : { "exit-reason": exitReason }),
+    ...(record.blocksOnFailure && { "blocks-on-failure": "true" }),
     ...(record.neverStarted && { "never-started": "true" }),
     ...(record.isAddressConflict && { "address-conflict": "true" }),
     on_node: node,

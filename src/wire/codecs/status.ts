@@ -69,6 +69,7 @@ export const operationRecord: Codec<OperationRecord> = record<Live<OperationReco
   isAddressConflict: optional(flag),
   expiredStartPeriodMs: optional(number),
   neverStarted: optional(flag),
+  blocksOnFailure: optional(flag),
 });
 
 export const readinessProblems = dictionary(

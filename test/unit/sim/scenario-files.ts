@@ -24,6 +24,7 @@ const ALSO_SHORT = [
   "resources/retry-causes-no-switchover.scn",
   "resources/retry-never-promotes.scn",
   "resources/deleted-during-stop.scn",
+  "resources/deleted-with-on-fail-block.scn",
   "resources/rejected-parameters.scn",
   "two-node-availability/maintenance-ends-without-daemon.scn",
   "two-node-availability/offer.scn",

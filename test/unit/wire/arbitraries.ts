@@ -359,6 +359,7 @@ const operationRecord: fc.Arbitrary<OperationRecord> = fc.record({
   queueMs: number,
   digest: text,
   notReady: fc.boolean(),
+  blocksOnFailure: fc.boolean(),
   neverStarted: fc.boolean(),
   isAddressConflict: fc.boolean(),
   expiredStartPeriodMs: number,

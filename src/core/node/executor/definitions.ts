@@ -9,6 +9,7 @@
  */
 
 import { isSameAgent, type Values } from "../../cib/configuration.js";
+import { configuredOptions, withTimeoutFrom } from "../../cib/configured-operations.js";
 import { isProbe } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import type { StatusChange } from "../../cib/status-changes.js";
@@ -19,7 +20,6 @@ import type { OperationResult } from "../../protocol/host-io.js";
 import { computeDigest } from "../../scheduler/resolve/digest.js";
 import { newestRevision } from "../context/queries.js";
 import { ACTIVE_CODES, STARTS } from "./active-resources.js";
-import { configuredTimeoutMs } from "./forced-operations.js";
 import { findParameters, findPrimitive, operationParameterNames } from "./revision-lookup.js";
 import type { Call, Definition, NodeState, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
@@ -120,17 +120,18 @@ export function withStartDefinition(state: NodeState, spec: OperationSpec): Oper
   // The DC may have planned the stop before the resource was created again.
   const hasParameters = Object.keys(spec.params).some((name) => !isMeta(name));
   if (isConfigured && hasParameters && !mayHaveStarted(definition)) return spec;
-  return withDefinition(isConfigured ? spec : withLastTimeout(state, spec), definition.spec);
+  return withDefinition(isConfigured ? spec : withLastOptions(state, spec), definition.spec);
 }
 
-/** The DC gives a deleted resource the default timeout, which may be too short for it. */
-function withLastTimeout({ revisions }: NodeState, spec: OperationSpec): OperationSpec {
+/** Returns the operation of a deleted resource with its last `timeout` and `on-fail`. The DC knows only the defaults. */
+function withLastOptions({ revisions }: NodeState, spec: OperationSpec): OperationSpec {
   for (const revision of revisions.toReversed()) {
     const primitive = findPrimitive(revision, spec.resource);
     if (!primitive || !isSameAgent(primitive.agent, spec.agent)) continue;
-    const timeoutMs = configuredTimeoutMs(revision.configuration, primitive.id, spec.operation);
-    if (timeoutMs <= spec.timeoutMs) return spec;
-    return { ...spec, timeoutMs, params: { ...spec.params, CRM_meta_timeout: String(timeoutMs) } };
+    const options = configuredOptions(revision.configuration, primitive.id, spec.operation);
+    const timed = options.timeout === undefined ? spec : withTimeoutFrom(options, spec);
+    const onFail = options["on-fail"];
+    return onFail === undefined ? timed : { ...timed, params: { ...timed.params, CRM_meta_on_fail: onFail } };
   }
   return spec;
 }

@@ -312,6 +312,7 @@ function buildRecord(
     ...restartDigestFields(spec, result),
     ...migrationEndpoints(spec),
     ...(isRejectedAfterFailedProbe(context, spec) && { neverStarted: true }),
+    ...(spec.operation === "stop" && spec.params.CRM_meta_on_fail === "block" && { blocksOnFailure: true }),
     ...(result.notReady && { notReady: true }),
     ...(result.isAddressConflict && { isAddressConflict: true }),
     ...(result.expiredStartPeriodMs && { expiredStartPeriodMs: result.expiredStartPeriodMs }),

@@ -152,7 +152,9 @@ function provesRecovery(success: OperationHistory, failure: Failure, last: Opera
 function applyFailure(state: LocalState, record: OperationHistory, { resource }: HistoryPolicy): void {
   const operation = resource.operation(record.operation, record.interval);
   // Quorate rule: fencing cannot repair a definition. Every node would be fenced, and again after its reboot.
-  const onFail = record.neverStarted && operation.meta["on-fail"] === undefined ? "block" : operation.onFail;
+  // Quorate rule: a stop keeps its `on-fail=block`, or an undo that deletes the resource would fence the node.
+  const blocksByDefault = record.neverStarted || record.blocksOnFailure;
+  const onFail = blocksByDefault && operation.meta["on-fail"] === undefined ? "block" : operation.onFail;
   // Quorate rule: a missing agent cannot be ignored, because the node can no longer manage the resource at all.
   const agentMissing = record.status === ExecutionStatus.notInstalled && record.operation !== "stop";
   const recovery = onFail === "ignore" && agentMissing ? "restart" : onFail;
