@@ -14,7 +14,7 @@ const watchConf = (byDefault = "true", text = "configuration changes are reloade
     ["watch_conf", "boolean", byDefault, "reloadable"],
     "Watch the configuration",
     `If true, ${text} take effect at the next start or
-reload. Ignored while conf is a managed file (crm file), which only a rollout reloads.`,
+reload. Ignored while the resource is unmanaged, and while conf is a managed file (crm file), which only a rollout reloads.`,
   );
 
 const maxOldWorkers = (byDefault: string) =>

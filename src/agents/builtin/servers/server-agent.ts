@@ -148,9 +148,12 @@ export class ServerAgent implements BuiltInAgent {
     if (warnings.length === 0) await this.configuration.saveIfServed(call, health.hasServed);
     const checkHost = async () => [this.ports.check(inspection), checkUnit(settings.unit || name)];
     const competitors = (await advisory(call, "look for competing services", checkHost())) ?? [];
-    const problems = [await this.configuration.reloadIfChanged(server, inspection.configuration), ...competitors];
-    warnings.push(...problems.filter((problem) => problem !== undefined));
-    limitOldWorkers(inspection);
+    const isManaged = call.parameter("CRM_meta_is_managed") !== "false";
+    const configurationProblem = isManaged
+      ? await this.configuration.reloadIfChanged(server, inspection.configuration)
+      : call.loadState("fallback");
+    warnings.push(...[configurationProblem, ...competitors].filter((problem) => problem !== undefined));
+    if (isManaged) limitOldWorkers(inspection);
   }
 }
 

@@ -15,6 +15,7 @@ import { traceForRun } from "../../cib/options/tracing.js";
 import { secretNames } from "../../cib/secret-values.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
+import { unmanagedPrimitives } from "../../cib/unmanaged.js";
 import { addressState } from "../../lease/state.js";
 import { actingView } from "../../membership/membership.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
@@ -181,8 +182,15 @@ export function startCall(context: StepContext, call: Call, spec = call.spec): v
   context.emit({
     kind: "run-operation",
     correlationId,
-    operation: withTrace(context, withCurrentLease(context, spec)),
+    operation: withTrace(context, withCurrentLease(context, withManagedState(context, spec))),
   });
+}
+
+/** The monitor of an unmanaged proxy keeps running, but must not reload it. */
+function withManagedState({ state }: StepContext, spec: OperationSpec): OperationSpec {
+  if (spec.interval === 0 || traitsOf(spec.agent).role !== "proxy") return spec;
+  const isUnmanaged = unmanagedPrimitives(newestRevision(state).configuration).has(primitiveId(spec.resource));
+  return isUnmanaged ? { ...spec, params: { ...spec.params, CRM_meta_is_managed: "false" } } : spec;
 }
 
 /** The lease may have begun or ended since the operation was planned, or since the start that a repair repeats. */

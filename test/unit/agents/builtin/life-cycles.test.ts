@@ -153,6 +153,16 @@ test("the second monitor reloads a change, and a bad one only degrades the serve
   await expect("monitor", /^ok$/, { CRM_meta_interval: "0" });
 });
 
+test("the monitors of an unmanaged server do not reload it", async (context) => {
+  const { expect, configure, loaded } = serverOf(context);
+  await expect("start", /^ok$/);
+  configure("edited");
+  for (let run = 0; run < 3; run++) await expect("monitor", /^ok$/, { CRM_meta_is_managed: "false" });
+  assert.ok(!loaded.includes("edited"));
+  for (let run = 0; run < 2; run++) await expect("monitor", /^ok$/);
+  assert.ok(loaded.includes("edited"));
+});
+
 test("a start falls back on the configuration that has served, but a proposal or rollout may not", async (context) => {
   const { expect, configure, loaded } = serverOf(context);
   await expect("start", /^ok$/);

@@ -123,3 +123,12 @@ test("a rejected stop after a failed probe is exempt from fencing only if the no
   assert.equal(neverStarted([]), true);
   assert.equal(neverStarted([spec("start", OLD)]), undefined);
 });
+
+test("the monitor of a proxy learns that its clone is unmanaged", () => {
+  const monitor = { ...spec("monitor", {}, 2000), agent: { ...AGENT, provider: "quorate", type: "haproxy" } };
+  const variableWith = (meta: string) =>
+    startExecutor([], ["primitive db ocf:quorate:haproxy", `clone proxies db meta ${meta}`]).run(monitor).params
+      .CRM_meta_is_managed;
+  assert.equal(variableWith("is-managed=false"), "false");
+  assert.equal(variableWith("is-managed=true"), undefined);
+});
