@@ -87,6 +87,7 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
   "resource refresh": (resource, node) => ({ kind: "refresh", ...optionalScope(resource, node) }),
   "resource fail": (resource, node = "") => ({ kind: "fail", resource, node }),
   "resource check": (resource) => ({ kind: "force-operation", resource, operation: "monitor" }),
+  "maintenance action": (resource, operation = "") => ({ kind: "force-operation", resource, operation }),
   "node votes": (node, votes) =>
     changeMembership([{ kind: "node-votes", node, votes: Number(votes) }], `votes of ${node}`),
   "node addresses": (node, addresses = "", [, , force]) =>

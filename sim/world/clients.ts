@@ -82,6 +82,7 @@ export class Clients<State> {
       if (!world.machine(offNode).powered) world.invariants.knownEmpty(offNode);
     const id = this.#nextId++;
     this.#noteReleased(request);
+    if (request.kind === "force-operation") daemon.forcedOperations.add(`${request.operation} ${request.resource}`);
     daemon.requests.set(id, (result) => {
       this.#noteReleased(request);
       onResult(result);

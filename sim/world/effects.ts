@@ -314,7 +314,9 @@ export class Effects<State> {
         this.#checkFiles(machine, daemon, operation.resource);
         this.world.invariants.requestsStart(daemon.node, operation);
       }
-      if (!["monitor", "notify", "reload"].includes(operation.operation)) {
+      // A forced operation bypasses the DC (test/scenario/maintenance/taken-down.scn).
+      const isForced = daemon.forcedOperations.delete(`${operation.operation} ${operation.resource}`);
+      if (!isForced && !["monitor", "notify", "reload"].includes(operation.operation)) {
         this.world.invariants.checkIntent(daemon.node, operation, this.#memberStates(daemon));
       }
     }

@@ -41,6 +41,8 @@ export class Daemon<State> implements Endpoint {
   restartDelayMs = 1000;
   /** When the timer fires, in world time. */
   timerAt: Millis = Number.POSITIVE_INFINITY;
+  /** The operations that an administrator has forced, and that have not begun. Each entry is `OPERATION RESOURCE`. */
+  readonly forcedOperations = new Set<string>();
   /** Pending client requests by id. */
   readonly requests = new Map<number, (result: AttemptResult) => void>();
   /** Pending requests of resource agents by id. */

@@ -149,7 +149,7 @@ function projectRevision(revision: Revision, projection: Projection): Public<Rev
 
 function projectStatus({ status, revision }: ClusterState, projection: Projection): Public<ClusterStatus> {
   return {
-    ...pick(status, "oneShotRequests", "quorum", "leases", "startupWaitUntil"),
+    ...pick(status, "oneShotRequests", "quorum", "leases", "addressHolders", "startupWaitUntil"),
     ...(status.tickets && { tickets: mapValues(status.tickets, (ticket) => projectTicket(ticket, projection)) }),
     ...(status.schedulerError !== undefined && { schedulerError: projection.output(status.schedulerError) }),
     nodes: mapValues(status.nodes, (node) => projectNode(node, revision.configuration, projection)),

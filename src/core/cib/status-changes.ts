@@ -7,6 +7,7 @@
 
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
+import type { AddressHolder } from "./address-holders.js";
 import { NO_CONDITIONS, type NodeConditions } from "./conditions.js";
 import type { Values } from "./configuration.js";
 import { applyReload, isReload } from "./reload-digests.js";
@@ -75,6 +76,8 @@ function applyChange(status: ClusterStatus, change: StatusChange, self: NodeName
       const { leases: _previous, ...rest } = status;
       return change.status ? { ...rest, leases: change.status } : rest;
     }
+    case "address-holders":
+      return { ...status, addressHolders: change.holders };
     case "ticket": {
       const { tickets: { [change.name]: _previous, ...others } = {}, ...rest } = status;
       const tickets = change.status ? { ...others, [change.name]: change.status } : others;
@@ -138,6 +141,7 @@ export type StatusChange =
   | { readonly kind: "startup-wait"; readonly until?: number }
   | { readonly kind: "scheduler"; readonly error?: string }
   | { readonly kind: "leases"; readonly status?: LeaseStatus }
+  | { readonly kind: "address-holders"; readonly holders: readonly AddressHolder[] }
   | { readonly kind: "ticket"; readonly name: string; readonly status?: TicketStatus }
   | { readonly kind: "watchdog"; readonly node: NodeName; readonly watchdogMs: Millis };
 

@@ -11,6 +11,7 @@ import type { Name, NodeName, ResourceId } from "../model/names.js";
 import { type ExitCode, OcfRc } from "../model/ocf.js";
 import type { PublicText } from "../model/public-text.js";
 import type { ViewId } from "../model/view-id.js";
+import type { AddressHolder } from "./address-holders.js";
 import type { NodeConditions } from "./conditions.js";
 import type { AgentName, Values } from "./configuration.js";
 import type { ImportedCluster, ImportedNode, ImportedOperation } from "./imported-status.js";
@@ -29,6 +30,8 @@ export interface ClusterStatus {
   readonly quorum?: QuorumStatus;
   /** Address leases that nodes outside the view may hold. Absent if there can be none. */
   readonly leases?: LeaseStatus;
+  /** Absent until an address has run. */
+  readonly addressHolders?: readonly AddressHolder[];
   /** Absent if no ticket has a record. */
   readonly tickets?: Tickets;
   /** Why the last scheduler run failed. A failed verification affects some resources; an exception affects all. */

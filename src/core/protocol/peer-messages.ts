@@ -5,6 +5,7 @@
  * exits. A message that belongs to a view carries the view's id, and members of other views drop it.
  */
 
+import type { AddressHolder } from "../cib/address-holders.js";
 import type { FileReport, MachineFacts, NodeConditions } from "../cib/conditions.js";
 import type { ContentRef } from "../cib/managed-files.js";
 import type { IncomingMigration } from "../cib/migrations.js";
@@ -36,6 +37,13 @@ export type PeerMessage =
   | { readonly kind: "notify-revision"; readonly revision: Revision }
   /** Sent to a daemon that is recorded as fenced but still sends heartbeats. */
   | { readonly kind: "notify-fenced"; readonly incarnation: number }
+  /** To the DC: an address has changed on the sender during maintenance (node/executor/lost-addresses.ts). */
+  | {
+      readonly kind: "request-probe";
+      readonly view: ViewId;
+      readonly resource: ResourceId;
+      readonly isTakenDown: boolean;
+    }
   /** Data that a resource agent passes to the resource's next holder (node/executor/handover-data.ts). */
   | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
   /** Tells the DC that the sender's watchdog is armed with this timeout until the sender leaves the cluster. */
@@ -164,6 +172,8 @@ export interface MemberReport {
   readonly nodeStatus: NodeStatus;
   /** The highest call id of the operations in flight, which `nodeStatus` may lack. 0 if there are none. */
   readonly highestCallId: number;
+  /** The addresses that the node's previous daemon held, and those that were taken down on it. */
+  readonly addressHolders?: readonly AddressHolder[];
   /** The peer daemons that the member knows to have exited. */
   readonly peerExits: readonly PeerExitReport[];
   /** The last claim that the member received from each peer. Empty unless leases are in use. */

@@ -1,8 +1,10 @@
 /** The DC's entry point to the scheduler. Input and result are plain data, so both can cross a thread boundary. */
 
+import type { AddressHolder } from "../cib/address-holders.js";
 import { at } from "../model/collections.js";
 import { errorSummary } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";
+import { addressHolders } from "./address-holders.js";
 import { instanceLabel } from "./diff/lookup.js";
 import { type Drain, failedDrains } from "./diff/service-faults.js";
 import { summarize } from "./explain/summary.js";
@@ -21,6 +23,7 @@ export interface Schedule {
   readonly retries: readonly ScheduledRetry[];
   readonly failedDrains: readonly Drain[];
   readonly repairableFailures: readonly RepairableFailure[];
+  readonly addressHolders: readonly AddressHolder[];
   /** Where each instance should run, by instance label. */
   readonly placements: Readonly<Record<string, Placement>>;
   /**
@@ -64,6 +67,7 @@ export function toSchedule(run: SchedulerRun): Schedule {
     retries,
     failedDrains: failedDrains(run.model, run.plan),
     repairableFailures: repairableFailures(run),
+    addressHolders: addressHolders(run),
     placements: collectPlacements(run),
     recheckAt,
   };

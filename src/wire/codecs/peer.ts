@@ -41,6 +41,7 @@ import { fenceAgentResult, fenceAgentSpec, operationSpec } from "./operations.js
 import { revision } from "./revision.js";
 import {
   addressFindings,
+  addressHolders,
   alertFailures,
   checkResults,
   clusterStatus,
@@ -68,6 +69,7 @@ const memberReport = record<MemberReport>({
   damage: list(text),
   nodeStatus,
   highestCallId: number,
+  addressHolders: optionalItems(addressHolders),
   peerExits: list(record<PeerExitReport>({ node: name, incarnation: count, agoMs: number })),
   lastSeen: list(record<LastSeen>({ node: name, claimLeftMs: number })),
   incomingMigrations: list(record<IncomingMigration>({ node: name, incarnation: count, operations: list(text) })),
@@ -91,6 +93,7 @@ const statusChange = union<StatusChange>({
   watchdog: { node: text, watchdogMs: number },
   scheduler: { error: optional(text) },
   leases: { status: optional(leaseStatus) },
+  "address-holders": { holders: addressHolders },
   "startup-wait": { until: optional(number) },
   ticket: { name: text, status: optional(ticketStatus) },
 });
@@ -122,6 +125,7 @@ const sentMessage = union<SentMessage>({
   leave: {},
   "notify-revision": { revision },
   "notify-fenced": { incarnation: count },
+  "request-probe": { view: viewId, resource: text, isTakenDown: flag },
   "handover-data": { resource: name, text },
   readiness: {
     view: viewId,

@@ -1,6 +1,7 @@
 /** Codecs for the status section of the CIB (proto/status.proto). */
 
 import * as enums from "#enums";
+import type { AddressHolder } from "../../core/cib/address-holders.js";
 import { BACKEND_TRENDS } from "../../core/cib/backend-attributes.js";
 import type { CheckEvidence, CheckResult } from "../../core/cib/check-results.js";
 import type {
@@ -203,6 +204,8 @@ export const ticketStatus = record<TicketStatus>({
   ),
 });
 
+export const addressHolders = list(record<AddressHolder>({ resource: text, node: text, isTakenDown: flag }));
+
 export const clusterStatus: Codec<ClusterStatus> = record<Live<ClusterStatus>>({
   nodes: dictionary(nodeStatus),
   fencing: list(fencingRecord),
@@ -210,6 +213,7 @@ export const clusterStatus: Codec<ClusterStatus> = record<Live<ClusterStatus>>({
   requestIds: optionalItems(list(text)),
   quorum: optional(quorumStatus),
   leases: optional(leaseStatus),
+  addressHolders: optionalItems(addressHolders),
   tickets: optionalItems(dictionary(ticketStatus)),
   schedulerError: optional(text),
   startupWaitUntil: optional(number),

@@ -78,14 +78,14 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
   });
 
-  test("an unmanaged address is not restored", async () => {
+  test("an unmanaged address is restored, unless it was taken down", async () => {
     const [, , , last] = ADDRESSES;
     await cluster.crm("resource", "unmanage", "vip4");
     await cluster.waitUntilSettled();
     await removeAddress(last);
-    await cluster.waitFor("vip4 has a fail count", (status) =>
-      failCounts(status).some((name) => name.includes("vip4")),
-    );
+    await cluster.waitFor("the unmanaged address is restored", () => holdsAddress(holder, last));
+    await cluster.node(holder.name).command("crm", "maintenance", "action", "vip4", "stop");
+    await cluster.waitUntilSettled();
     assert.equal(holdsAddress(holder, last), false);
     await cluster.crm("resource", "manage", "vip4");
     await cluster.waitFor("the address is restored", () => holdsAddress(holder, last));

@@ -20,6 +20,9 @@ const DEFAULT_TOKEN_MS = 1000;
 const ALSO_SHORT = [
   "checks/start-period-grows.scn",
   "checks/start-period-on-one-node.scn",
+  "maintenance/pair-meets-again.scn",
+  "maintenance/switch-outage.scn",
+  "maintenance/taken-down.scn",
   "lease/start-before-first-acknowledgement.scn",
   "resources/retry-causes-no-switchover.scn",
   "resources/retry-never-promotes.scn",

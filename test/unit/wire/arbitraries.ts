@@ -474,13 +474,15 @@ const ticketStatus = withOptional(
   },
 );
 
+const addressHolders = fc.array(fc.record({ resource: text, node: text, isTakenDown: fc.boolean() }), few);
+
 const clusterStatus: fc.Arbitrary<ClusterStatus> = withOptional(
   {
     nodes: dictionary(nodeStatus),
     fencing: fc.array(fencingRecord, few),
     oneShotRequests: fc.array(oneShotRequest, few),
   },
-  { requestIds: fc.array(text, few), quorum: quorumStatus, tickets: dictionary(ticketStatus) },
+  { requestIds: fc.array(text, few), quorum: quorumStatus, tickets: dictionary(ticketStatus), addressHolders },
 );
 
 const changes = { set: values, remove: fc.array(text, few) };
@@ -815,6 +817,7 @@ const statusChange = oneOf<StatusChange>({
   watchdog: fc.record({ node: text, watchdogMs: number }),
   scheduler: withOptional({}, { error: text }),
   leases: withOptional({}, { status: leaseStatus }),
+  "address-holders": fc.record({ holders: addressHolders }),
   "startup-wait": withOptional({}, { until: number }),
   ticket: withOptional({ name: text }, { status: ticketStatus }),
 });
@@ -835,7 +838,7 @@ const report = withOptional(
     incomingMigrations: fc.array(fc.record({ node: name, incarnation: count, operations: fc.array(text, few) }), few),
     statusNumber: count,
   },
-  { statusView: viewId },
+  { statusView: viewId, addressHolders },
 );
 
 export const peerMessage = oneOf<SentMessage>({
@@ -846,6 +849,7 @@ export const peerMessage = oneOf<SentMessage>({
   leave: fc.record({}),
   "notify-revision": fc.record({ revision }),
   "notify-fenced": fc.record({ incarnation: count }),
+  "request-probe": fc.record({ view: viewId, resource: text, isTakenDown: fc.boolean() }),
   "handover-data": fc.record({ resource: name, text }),
   readiness: withOptional(
     { view: viewId, problems: readinessProblems, addresses: addressFindings, checks, round: count },

@@ -3,6 +3,7 @@
 import type { Subsystem } from "../context/subsystem.js";
 import { releaseCommittedMembers } from "../quorum/uncommitted-members.js";
 import { handleOperationResult } from "./action-results.js";
+import { handleProbeRequest } from "./address-holders.js";
 import { applyDampenedChanges, dampeningDeadline } from "./attribute-dampening.js";
 import { sendOperations } from "./dispatch.js";
 import { needsOnlyQuorum, proceedWithoutLaggingMember } from "./lagging-member.js";
@@ -20,7 +21,11 @@ export const CONTROLLER = {
       handleControllerTimers(context);
     },
   },
-  messagesToDc: { executed: (context, { record }, from) => handleOperationResult(context, from.node, record) },
+  messagesToDc: {
+    executed: (context, { record }, from) => handleOperationResult(context, from.node, record),
+    "request-probe": (context, { resource, isTakenDown }, { node }) =>
+      handleProbeRequest(context, { resource, node, isTakenDown }),
+  },
   continuations: { execute: (context, { calls }) => sendOperations(context, calls) },
   act(context) {
     if (context.state.dc?.phase === "ready") releaseCommittedMembers(context);

@@ -42,6 +42,7 @@ import { usesLeases } from "../leases/addresses.js";
 import { recordUncommittedMembers } from "../quorum/uncommitted-members.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition } from "./abort.js";
+import { publishAddressHolders } from "./address-holders.js";
 import { abortIfOnlyDelayed, backoffDeadline, retryDelayMs } from "./backoff.js";
 import { dispatchReadyActions, isDispatchLimitReached } from "./dispatch.js";
 import { endFailedDrains } from "./failed-drains.js";
@@ -150,6 +151,7 @@ export function handleTransitionPlan(context: StepContext, correlationId: number
   if (rescheduleReason !== undefined || reprobeResumedFailures(context, plan)) return false;
   const waitMs = lastSchedulerInput ? remainingDeadtimeMs(context, lastSchedulerInput) : 0;
   publishStartupWait(context, waitMs);
+  if (waitMs <= 0) publishAddressHolders(context, plan.addressHolders);
   if (waitMs <= 0) return startTransition(context, plan, schedulerRun);
   setControllerState(context, { recheckAt: context.now.mono + waitMs });
   executeProbes(context, plan, schedulerRun);

@@ -7,7 +7,10 @@
  * After five repairs within a minute, another program is evidently managing the address. Repairs then stop, and the
  * monitor reports the failure as usual.
  *
- * Never: a resource is repaired that is unmanaged, blocked, promoted, failed, being stopped, migrating away or active
+ * Of the resources that are unmanaged or in maintenance, only Quorate's own addresses are repaired. A probe then takes
+ * the place of the monitor (lost-addresses.ts).
+ *
+ * Never: a resource is repaired that is blocked, promoted, failed, taken down, being stopped, migrating away or active
  * on another member; a node repairs while it is not active in a view.
  */
 
@@ -15,6 +18,7 @@ import { operationKey } from "../../cib/status.js";
 import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
+import { getOwn } from "../../model/records.js";
 import { type Cause, cause, traceCause } from "../../model/trace.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { tryView } from "../../scheduler/checked-view.js";
@@ -22,6 +26,7 @@ import { type InstanceView, instanceViews } from "../../scheduler/current.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
 import { recordLocalEvent } from "../journal/replication.js";
 import { trackActiveResource } from "./active-resources.js";
+import { isAddressInMaintenance, reportLostAddress } from "./lost-addresses.js";
 import { startCall, triggerMonitor } from "./operations.js";
 import type { Call, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
@@ -32,9 +37,13 @@ const REPAIR_WINDOW_MS = 60_000;
 /** Starts a repair if that is allowed. Otherwise journals the reason and runs the monitor. */
 export function repairAddress(context: StepContext, resource: ResourceId, description: string): void {
   const spec = context.state.executor.execution.active[resource];
-  if (!spec || hasOperationInFlight(context, resource) || isBeingStopped(context, resource)) return;
-  if (isMigratingAway(context, resource)) return;
-  const blocker = findRepairBlocker(context, resource);
+  if (isBeingStopped(context, resource) || isMigratingAway(context, resource)) return;
+  const isInMaintenance = isAddressInMaintenance(context, resource);
+  if (!spec || hasOperationInFlight(context, resource)) {
+    if (isInMaintenance) reportLostAddress(context, resource);
+    return;
+  }
+  const blocker = findRepairBlocker(context, resource, isInMaintenance);
   if (blocker === undefined) {
     recordRepair(context, resource);
     const startedAt = context.now.mono;
@@ -56,7 +65,8 @@ export function repairAddress(context: StepContext, resource: ResourceId, descri
     why: traceCause(context, blocker),
     tookMs: 0,
   });
-  triggerMonitor(context, resource);
+  if (isInMaintenance) reportLostAddress(context, resource);
+  else triggerMonitor(context, resource);
 }
 
 /** Returns false if the finished operation was not a repair. */
@@ -86,14 +96,17 @@ export function handleRepairResult(context: StepContext, correlationId: number, 
     { resource, result: outcome, rc: result.rc },
     `${resource}: ${summary}${error && `: ${error}`}`,
   );
-  triggerMonitor(context, resource);
+  if (outcome === "failed" && isAddressInMaintenance(context, resource)) reportLostAddress(context, resource, result);
+  else triggerMonitor(context, resource);
   return true;
 }
 
 /** A running stop must not be undone, and a running start or repair restores the address anyway. */
 function hasOperationInFlight(context: StepContext, resource: ResourceId): boolean {
-  const isOneOff = ({ spec }: Call) => spec.resource === resource && spec.interval === 0;
-  return Object.values(context.state.executor.execution.calls).some(isOneOff);
+  const isOneOff = ({ spec }: Pick<Call, "spec">) => spec.resource === resource && spec.interval === 0;
+  const { execution, forcedOperations } = context.state.executor;
+  const forcedStops = Object.values(forcedOperations).filter(({ spec }) => spec.operation === "stop");
+  return [...Object.values(execution.calls), ...forcedStops].some(isOneOff);
 }
 
 /**
@@ -125,16 +138,19 @@ function getMonitors(context: StepContext, resource: ResourceId): readonly Call[
   return calls.filter(({ spec }) => spec.resource === resource);
 }
 
-function findRepairBlocker(context: StepContext, resource: ResourceId): Cause | undefined {
+function findRepairBlocker(context: StepContext, resource: ResourceId, isInMaintenance: boolean): Cause | undefined {
   if (context.state.fenced || !actingView(context.state.membership))
     return cause("no-view", [], "this node is not an active cluster member");
   if (isPromoted(context, resource))
     return cause("promoted", [], "the resource is promoted, and a start would not restore that role");
   if (hasFailed(context, resource)) return cause("monitor-failed", [], "the resource's monitor has already failed");
   const instance = findLocalInstance(context, resource);
-  if (!instance?.managed || instance.blocked) return cause("unmanaged", [], "the resource is unmanaged or blocked");
+  if (!instance || instance.blocked || !(instance.managed || isInMaintenance))
+    return cause("unmanaged", [], "the resource is unmanaged or blocked");
+  if (isInMaintenance && (instance.disabled || getOwn(context.state.executor.lostAddresses, resource)?.isTakenDown))
+    return cause("taken-down", [], "the administrator has stopped the address");
   // An expired lease is known without a monitor, and nothing else would restore the address.
-  if (!isMonitored(context, resource) && !context.state.leases.holder.leased.includes(resource))
+  if (!isInMaintenance && !isMonitored(context, resource) && !context.state.leases.holder.leased.includes(resource))
     return cause("unmonitored", [], "the resource has no monitor");
   if (isActiveElsewhere(context, instance))
     return cause("duplicate", [], "the resource is also active on another node");

@@ -3,6 +3,7 @@
  *
  * The action gets the same parameters and environment as any other, and queues behind the resource's running
  * operations. Only the client receives the result. The cluster notices any effect at the next monitor or refresh.
+ * Only the start or stop of an address in maintenance is reported, because it decides whether the address is restored.
  */
 
 import { allResources, type Primitive } from "../../cib/configuration.js";
@@ -10,10 +11,13 @@ import { configuredOptions, withTimeoutFrom } from "../../cib/configured-operati
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { primitiveValues } from "../../cib/options/attribute-sets.js";
 import { formatDuration } from "../../model/duration.js";
+import { OcfRc } from "../../model/ocf.js";
 import type { RequestOf } from "../../protocol/client-api.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
 import { journalLocalCommand, summariseCommand } from "../journal/dc-events.js";
+import { setActive } from "./active-resources.js";
+import { isAddressInMaintenance, reportManualChange } from "./lost-addresses.js";
 import type { StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
@@ -39,15 +43,11 @@ export function runForcedOperation(
   if (!READ_ONLY_OPERATIONS.includes(request.operation))
     journalLocalCommand(context, author, summariseCommand(request));
   const correlationId = context.allocateCorrelationId();
+  const spec = buildOperationSpec(context, primitive, primitiveValues(primitive, configuration).params, request);
   setExecutorState(context, {
-    forcedOperations: { ...context.state.executor.forcedOperations, [correlationId]: requestId },
+    forcedOperations: { ...context.state.executor.forcedOperations, [correlationId]: { requestId, spec } },
   });
-  const { params } = primitiveValues(primitive, configuration);
-  context.emit({
-    kind: "run-operation",
-    correlationId,
-    operation: buildOperationSpec(context, primitive, params, request),
-  });
+  context.emit({ kind: "run-operation", correlationId, operation: spec });
 }
 
 function notFoundMessage({ resource }: ForceRequest): string {
@@ -83,9 +83,16 @@ export function handleForcedResult(
   correlationId: number,
   { kind, rc, exitReason }: OperationResult,
 ): boolean {
-  const { [correlationId]: requestId, ...others } = context.state.executor.forcedOperations;
-  if (requestId === undefined) return false;
+  const { [correlationId]: forced, ...others } = context.state.executor.forcedOperations;
+  if (!forced) return false;
   setExecutorState(context, { forcedOperations: others });
-  context.reply(requestId, { kind: "operation", timedOut: kind === "timed-out", rc, reason: exitReason });
+  if (kind === "exited" && rc === OcfRc.ok) trackAddress(context, forced.spec);
+  context.reply(forced.requestId, { kind: "operation", timedOut: kind === "timed-out", rc, reason: exitReason });
   return true;
+}
+
+function trackAddress(context: StepContext, { resource, operation }: OperationSpec): void {
+  if (!["start", "stop"].includes(operation) || !isAddressInMaintenance(context, resource)) return;
+  if (operation === "stop") setActive(context, resource, undefined);
+  reportManualChange(context, resource, operation === "stop");
 }

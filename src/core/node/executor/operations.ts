@@ -39,6 +39,7 @@ import {
   withStartDefinition,
 } from "./definitions.js";
 import { logOperationResult } from "./local-log.js";
+import { endProbeRequest, trackRestoration } from "./lost-addresses.js";
 import { checkFailure, NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
 import type { Call, ExecutionState, RecurringOperation, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
@@ -62,6 +63,7 @@ export function executeOperation(
   const spec = adjust(withStartDefinition(context.state, message.operation));
   if (CANCELS_MONITORS.has(spec.operation)) stopMonitors(context, spec.resource);
   if (changesAddresses(spec)) beginAddressChange(context, spec);
+  endProbeRequest(context, spec);
   const call: Call = { callId, spec, expectedRc, digest, isRepeat: false };
   const delayMs = spec.interval > 0 ? firstRunDelayMs(spec, context.now.wall) : 0;
   if (spec.interval > 0)
@@ -256,7 +258,8 @@ function trackResult(context: StepContext, spec: OperationSpec, result: Operatio
     context.emit({ kind: "record-active", resource: spec.resource, spec: undefined });
 }
 
-function completeCall(context: StepContext, call: Call, result: OperationResult): void {
+function completeCall(context: StepContext, call: Call, outcome: OperationResult): void {
+  const result = trackRestoration(context, call.spec, outcome);
   const restoring = call.spec.interval > 0 && isBeingRestored(context, call.spec.resource);
   if (!restoring) trackResult(context, call.spec, result);
   if (context.state.fenced) {

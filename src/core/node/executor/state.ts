@@ -1,5 +1,6 @@
 /** State of the resource operations that run on this node. */
 
+import { implementsLease } from "../../cib/agent-traits.js";
 import type { CheckResults } from "../../cib/check-results.js";
 import type { CheckRun } from "../../cib/check-settings.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
@@ -23,8 +24,11 @@ export interface ExecutorSlice {
    */
   readonly unreported: { readonly specs: ExecutionState["active"]; readonly checkedRevision?: Revision };
   readonly definitions: Readonly<Record<ResourceId, Definition>>;
-  /** The client request ID of each running forced operation, by correlation ID. */
-  readonly forcedOperations: Readonly<Record<number, number>>;
+  /** The addresses that the previous daemon held when it ended. */
+  readonly inheritedAddresses: readonly ResourceId[];
+  readonly lostAddresses: Readonly<Record<ResourceId, LostAddress>>;
+  /** The running forced operations, by correlation ID. */
+  readonly forcedOperations: Readonly<Record<number, { readonly requestId: number; readonly spec: OperationSpec }>>;
   readonly handoverData: HandoverData;
   readonly checks: HealthChecks;
 }
@@ -40,6 +44,17 @@ export interface Definition {
    */
   readonly kind: "started" | "start-rejected" | "stop-failed" | "not-started" | "probe-failed";
   readonly spec: OperationSpec;
+}
+
+/** An address that has left this node at some time during maintenance (lost-addresses.ts). Times are monotonic. */
+export interface LostAddress {
+  /** See `AddressHolder.isTakenDown`. */
+  readonly isTakenDown: boolean;
+  /** The latest loss or failed restoration, and the delay of the request that followed it. */
+  readonly lostAt: number;
+  readonly delayMs: number;
+  /** When to ask the DC for a probe, or Infinity. */
+  readonly requestAt: number;
 }
 
 export interface HealthChecks {
@@ -107,6 +122,8 @@ export function initialExecutorState(inherited: readonly OperationSpec[] = []): 
     definitions: Object.fromEntries(
       inherited.map((spec) => [spec.resource, { kind: spec.operation === "stop" ? "stop-failed" : "started", spec }]),
     ),
+    inheritedAddresses: inherited.filter(({ agent }) => implementsLease(agent)).map(({ resource }) => resource),
+    lostAddresses: {},
     forcedOperations: {},
     handoverData: {},
     checks: { inputs: [], runs: {}, results: {}, expiredStartPeriods: {} },

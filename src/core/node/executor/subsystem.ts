@@ -9,6 +9,7 @@ import { forgetCheckResult, handleCheckChanged, updateChecks } from "./checks.js
 import { probeDeletedResources } from "./deleted-resources.js";
 import { handleForcedResult } from "./forced-operations.js";
 import { publishHandoverData, receiveHandoverData } from "./handover-data.js";
+import { hastenProbeRequests, probeRequestDeadline, sendProbeRequests } from "./lost-addresses.js";
 import { cancelOperation, executionDeadline, restartMonitors, runDueMonitors, triggerMonitor } from "./operations.js";
 import { initialExecutorState, type NodeState, type StepContext } from "./state.js";
 
@@ -26,6 +27,7 @@ export const EXECUTOR = {
   initialState: (_, disk) => initialExecutorState(disk.activeResources),
   inputs: {
     time: runDueMonitors,
+    "network-changed": hastenProbeRequests,
     // readiness/ passes on the results of the DC's operations, because it may hold a failure back.
     "operation-finished"(context, { correlationId, result }) {
       handleForcedResult(context, correlationId, result);
@@ -45,9 +47,10 @@ export const EXECUTOR = {
   },
   finish(context) {
     probeDeletedResources(context);
+    sendProbeRequests(context);
     updateChecks(context);
   },
-  deadline: (state) => executionDeadline(state.executor.execution),
+  deadline: (state) => Math.min(executionDeadline(state.executor.execution), probeRequestDeadline(state)),
 } as const satisfies Subsystem<NodeState>;
 
 /** Reacts to the exit of a process that the agent of a running resource asked to have watched. */

@@ -13,6 +13,7 @@
  * Never: a node that dropped out of the view has a state other than `lost`, unless it left cleanly or was fenced.
  */
 
+import { mergeHolders } from "../../cib/address-holders.js";
 import { findRevision, isEmptyVersion } from "../../cib/history.js";
 import { confirmedOffNodes } from "../../cib/membership-config.js";
 import {
@@ -206,9 +207,13 @@ function mergeReplicas(
   replicas: readonly ClusterStatus[],
 ): ClusterStatus {
   const fencing = mergeFencingHistory(replicas, context.state.journal.entries, inFlightFencingIds(context));
+  const knownHolders = replicas.find((each) => each.addressHolders)?.addressHolders;
+  const reportedHolders = Object.values(context.dc.reports).flatMap((report) => report.addressHolders ?? []);
+  const addressHolders = mergeHolders(knownHolders, reportedHolders);
   return {
     nodes: startGracePeriods(context, distrustStaleDownStates(context, nodes)),
     ...completeInterruptedFencings(context, replicas[0] ?? EMPTY_STATUS, fencing),
+    ...((knownHolders || addressHolders.length > 0) && { addressHolders }),
     ...(replicas[0]?.requestIds && { requestIds: replicas[0].requestIds }),
     ...(replicas[0]?.tickets && { tickets: mergeReportedTickets(context, replicas[0].tickets) }),
   };

@@ -10,6 +10,7 @@ import { pick } from "../../model/records.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
 import { dropEndedLifetimes } from "../availability/lifetimes.js";
 import { newestRevision } from "../context/queries.js";
+import { ownAddressHolders } from "../executor/lost-addresses.js";
 import { highestCallId, ownOperations } from "../executor/operations.js";
 import { confirmedFencings } from "../fencer/agent-runs.js";
 import { peerExitReports } from "../fencer/restart-grace.js";
@@ -34,6 +35,7 @@ export function reportToDc(context: StepContext, view: View): void {
     damage: context.state.replication.storageDamage,
     nodeStatus,
     highestCallId: highestCallId(context.state.executor.execution),
+    addressHolders: ownAddressHolders(context),
     peerExits: peerExitReports(context.state, context.now.mono),
     confirmedFencings: confirmedFencings(context),
     lastSeen: lastSeenReports(context),

@@ -5,11 +5,14 @@ import { absentNodes, type LastSeen, leaseStatus, mergeClaimEnds } from "../../l
 import { leaseExpiredAt } from "../../lease/timing.js";
 import { memberNames } from "../../membership/view.js";
 import { cause } from "../../model/trace.js";
+import { isInMaintenance } from "../context/queries.js";
 import { witnessClaimsEndAt } from "../quorum/witness-client.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { usesLeases } from "./addresses.js";
 import type { DcState, NodeState, StepContext } from "./state.js";
 import { setLeasesDcState } from "./writer.js";
+
+const REJOIN_TOKENS = 2;
 
 /** Returns the remaining time of each peer's claim, for the join report. */
 export function lastSeenReports({ state, now }: StepContext): readonly LastSeen[] {
@@ -61,5 +64,16 @@ export function leaseExpiryDeadline(state: NodeState, dc: DcState): number {
 function leaseExpiryTime(state: NodeState, dc: DcState): number | undefined {
   const absent = usesLeases(state) ? absentNodes(state.status, dc.view) : [];
   const ends = absent.map((node) => dc.leases.claimEndsAt[node] ?? leaseExpiredAt(dc.installedAt, state.timing.maxMs));
-  return ends.length === 0 ? undefined : Math.max(...ends, witnessClaimsEndAt(state));
+  return ends.length === 0 ? undefined : Math.max(...ends, witnessClaimsEndAt(state), rejoinDeadline(state, dc));
+}
+
+/**
+ * The monotonic time until which a lost holder in maintenance may rejoin and keep its address; -Infinity without one.
+ * After an outage of the whole network, the other nodes may regain quorum a moment before they hear the holder.
+ */
+function rejoinDeadline(state: NodeState, { quorum: { quorateSince } }: DcState): number {
+  const { addressHolders = [], nodes } = state.status;
+  if (quorateSince === undefined) return Number.NEGATIVE_INFINITY;
+  const isAwaited = addressHolders.some(({ node }) => nodes[node]?.state === "lost" && isInMaintenance(state, node));
+  return isAwaited ? quorateSince + REJOIN_TOKENS * state.timing.tokenMs : Number.NEGATIVE_INFINITY;
 }

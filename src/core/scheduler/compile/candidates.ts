@@ -29,11 +29,12 @@ export class Candidates {
   variables(): Variable[] {
     return this.instances.map((instance) => {
       const { observed, current } = instance;
+      const node = current?.node ?? instance.restoreOn;
       return {
         resource: observed.kind === "orphan" ? observed.index : observed.resource.id,
         candidates: this.#candidates(instance),
         priority: observed.resource.priority,
-        current: current && { node: current.node, promoted: current.role === "Promoted" },
+        current: node === undefined ? undefined : { node, promoted: current?.role === "Promoted" },
         fixed: instance.fixed !== undefined,
         stickiness: current ? instance.stickiness : Math.max(0, observed.resource.stickiness),
         anchored: instance.stickiness >= INFINITY,

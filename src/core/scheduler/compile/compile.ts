@@ -11,6 +11,7 @@ import { cloneLimits, cloneScope, groupOrders, groupRelations } from "./collecti
 import { compileColocations } from "./colocations.js";
 import { type CompileContext, groupIn, instanceIndexes, instancesIn, leadsGroup } from "./context.js";
 import { type CompiledInstance, compileInstances } from "./instances.js";
+import { withRestoration } from "./lost-addresses.js";
 import type { Model } from "./model.js";
 import { compileOrders } from "./orders.js";
 import { preferNode, totalOn } from "./preference.js";
@@ -37,9 +38,9 @@ export function compile(
 
   const groups = settings.resources.flatMap((resource) => groupIn(resource) ?? []);
   const clones = settings.resources.filter((resource) => resource.kind === "clone");
-  const policies = compileInstances(context, tickets).map((each, index) =>
-    held[index] && !each.fixed ? { ...each, fixed: held[index] } : each,
-  );
+  const policies = compileInstances(context, tickets)
+    .map((each) => withRestoration(context, each))
+    .map((each, index) => (held[index] && !each.fixed ? { ...each, fixed: held[index] } : each));
   const colocations = compileColocations({ ...context, policies });
   const served = findServedAddresses(context, colocations);
   const ordering = compileOrders({ ...context, policies }, served);

@@ -39,6 +39,10 @@ export interface Model {
 export interface InstancePolicy {
   /** Why the instance is left as it is: it gets no start, stop, promote or demote. */
   readonly fixed: Source | undefined;
+  /** An exception to `fixed`: the node on which a lost address is placed and started again (lost-addresses.ts). */
+  readonly restoreOn?: number;
+  /** An exception to `fixed`: the node that stops its copy of an instance on a node in maintenance (two-node.ts). */
+  readonly duplicateOn?: number;
   /** Why the instance may keep running, but may not be started or promoted, not even as part of a restart. */
   readonly startBlocked: Source | undefined;
   /**

@@ -12,6 +12,7 @@ import type { NodeSettings } from "../resolve/settings.js";
 import type { CompileContext } from "./context.js";
 import { describeHolder } from "./history.js";
 import type { CompiledInstance } from "./instances.js";
+import { effectiveMultipleActive } from "./policy.js";
 import { ban } from "./preference.js";
 import type { Source } from "./source.js";
 
@@ -30,11 +31,29 @@ export function withTwoNodeRules(
 ): readonly CompiledInstance[] {
   const { settings, observation } = context;
   const online = settings.nodes.filter(({ index }) => observation.nodes[index]?.presence === "online");
-  return instances.map((instance) => {
+  return instances.map((each) => {
+    const instance = withHolderInMaintenance(context, each);
     const [first, second] = online;
     if (instance.observed.resource.availability !== "address" || !first) return instance;
     return second ? withPenalty(context, instance, online) : withUseBan(instance, first);
   });
+}
+
+/**
+ * A node takes over from a peer in maintenance that it cannot reach. The peer's instance must not be stopped when they
+ * meet again, so the node gives up its own.
+ */
+function withHolderInMaintenance(
+  { settings, observation }: CompileContext,
+  instance: CompiledInstance,
+): CompiledInstance {
+  const { resource, active, migration } = instance.observed;
+  if (!resource.availability || !resource.managed || migration || instance.fixed?.kind !== "unmanaged") return instance;
+  if (effectiveMultipleActive(settings, resource) !== "stop_unexpected") return instance;
+  const online = active.filter(({ node }) => observation.nodes[node]?.presence === "online");
+  const kept = online.find(({ node, failure }) => observation.nodes[node]?.maintenance && !failure);
+  const duplicate = online.find(({ node }) => !observation.nodes[node]?.maintenance);
+  return kept && duplicate ? { ...instance, current: kept, duplicateOn: duplicate.node } : instance;
 }
 
 function withUseBan(

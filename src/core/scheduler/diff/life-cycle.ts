@@ -32,7 +32,9 @@ const UNFINISHED_MIGRATION: StepCause = { kind: "unfinished-migration" };
 /** The steps of one instance in execution order. None of them is marked as blocked yet. */
 export function lifeCycleSteps(goal: InstanceGoal): LifeCycleStep[] {
   const { model, instance } = goal;
-  const { fixed } = at(model.instances, instance.index);
+  const { fixed, restoreOn, duplicateOn } = at(model.instances, instance.index);
+  if (restoreOn !== undefined) return [buildStep(goal, "start", restoreOn, { kind: "lost-address" })];
+  if (duplicateOn !== undefined) return [buildStep(goal, "stop", duplicateOn, { kind: "multiple-active" })];
   // A migration is cleaned up without a fence device too, or its source could never shut down.
   if (fixed && fixed.kind !== "draining" && fixed.kind !== "no-fence-device") return [];
   const dangling = instance.danglingSources.map((node) => buildStep(goal, "stop", node, { kind: "migration-cleanup" }));

@@ -119,7 +119,7 @@ function stopTolerance(model: Model, order: InstanceOrder, side: OrderSide): Tol
 /** Quorate rule: a group stops before it starts, so a member never starts underneath later members that are active. */
 function groupRestartRules(model: Model, steps: StepsByInstance, order: InstanceOrder): DependencyRule[] {
   if (!isGroupStart(order)) return [];
-  const later = findSteps(steps, order.first.instances, "start");
+  const later = findSteps(steps, order.first.instances, "start").filter(({ cause }) => cause.kind !== "lost-address");
   if (later.length === 0) return [];
   const then = { ...order.then, instances: laterActiveMembers(model).get(at(order.first.instances, 0)) ?? [] };
   const earlier = findSteps(steps, then.instances, "stop").filter(({ implied }) => !implied);
@@ -153,6 +153,9 @@ const laterActiveMembers = memoize((model: Model) => {
 function isStuck(model: Model, order: InstanceOrder, side: OrderSide, index: number): boolean {
   const { fixed } = at(model.instances, index);
   if (!fixed || fixed.kind === "draining") return false;
+  // The stop of a duplicate takes nothing away from the instances on the node in maintenance.
+  const stopsDuplicate = order.then.instances.every((each) => at(model.instances, each).duplicateOn !== undefined);
+  if (stopsDuplicate && order.then.action === "stop" && fixed.kind === "unmanaged") return false;
   const { active, blocked } = instanceAt(model, index);
   return active.some((activity) => {
     if (!isOnSide(side, activity) || (side.action === "demote" && activity.role !== "Promoted")) return false;

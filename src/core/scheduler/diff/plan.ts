@@ -43,6 +43,8 @@ export type StepCause =
   | { readonly kind: "failure"; readonly node: number }
   | { readonly kind: "multiple-active" }
   | { readonly kind: "parameters-changed" }
+  /** The address was lost during maintenance. The resources that depend on it keep running. */
+  | { readonly kind: "lost-address" }
   /** An operator asked for a restart. */
   | { readonly kind: "requested" }
   /** An earlier transition began a live migration and did not finish it. */

@@ -99,7 +99,9 @@ function findDisruption(
   // An instance stays available while it migrates.
   const actions = findStepsOnSide(steps, first).filter(({ operation }) => operation !== "migrate_from");
   const undone = findSteps(steps, first.instances, first.action === "promote" ? "demote" : "stop");
-  const triggers = [...actions, ...unexpectedStops(model, steps, first)];
+  const triggers = [...actions, ...unexpectedStops(model, steps, first)].filter(
+    ({ cause }) => cause.kind !== "lost-address",
+  );
   if (triggers.length === 0) return undefined;
   if (source.kind === "group" && triggers.every((step) => isAddedAddress(model, steps, step))) return undefined;
   const isOutage = countSatisfied(model, steps, first) < needed;

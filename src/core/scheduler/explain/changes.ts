@@ -151,6 +151,8 @@ function describeCause(context: ExplainContext, { instance, node, cause }: LifeC
       const policy = effectiveMultipleActive(context.model.settings, resource);
       return [describeRestriction(context, instance, { kind: "multiple-active", policy })];
     }
+    case "lost-address":
+      return because(publicText`${name} was lost during maintenance, and returns to its last holder`);
     case "parameters-changed":
       return because(publicText`the parameters of ${name} have changed`);
     case "requested":

@@ -1,5 +1,6 @@
 /** Checks that the graph can be executed, and that each instance follows the OCF life cycle. */
 import {
+  isRestoration,
   missingOrdering,
   nodeName,
   type Replay,
@@ -39,7 +40,8 @@ function lifeCycleProblem(
   previous: RoleChange | undefined,
 ): string | undefined {
   const { kind, resource, blocked, active } = timeline.instance;
-  if ((!resource.managed && kind !== "orphan") || blocked || replay.model.observation.nodes[node]?.maintenance)
+  const isUnmanaged = (!resource.managed && kind !== "orphan") || replay.model.observation.nodes[node]?.maintenance;
+  if (blocked || (isUnmanaged && !isRestoration(replay, timeline)))
     return "changes a resource that is unmanaged, blocked or in maintenance";
   const isActive = previous ? previous.effect !== "stop" : active.some((activity) => activity.node === node);
   if ((effect === "promote" || effect === "demote") && !isActive) return "is for an instance that is not active there";

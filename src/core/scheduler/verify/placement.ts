@@ -4,6 +4,7 @@ import type { Source } from "../compile/model.js";
 import type { Capacity, Colocation, Limit, NodeAndRole, Relation, Selector } from "../solve/problem.js";
 import {
   activations,
+  isRestoration,
   nodeName,
   type Replay,
   type Timeline,
@@ -55,6 +56,8 @@ function* reportViolation(
   rule: string,
   excused: boolean,
 ): Iterable<Violation> {
+  // Like any fixed instance, a restored address stays where it was.
+  if (isRestoration(replay, timeline)) return;
   const cause = activations(timeline).findLast((change) => change.node === node);
   if (cause) yield unsafeAction("placement", cause.action, `violates ${rule}`);
   else if (!excused) {

@@ -148,3 +148,15 @@ export function unsafeAction(property: SafetyProperty, action: Action, problem: 
 export function missingOrdering(property: SafetyProperty, first: Action, then: Action): Violation {
   return unsafeAction(property, then, `does not wait for "${describeAction(first)}"`);
 }
+
+/** Returns whether the instance's only change is that a lost address starts on the holder that the status names. */
+export function isRestoration(replay: Replay, { instance, changes }: Timeline): boolean {
+  const [change] = changes;
+  const { instances, input } = replay.model;
+  if (changes.length > 1 || change?.effect !== "start" || instances[instance.index]?.restoreOn !== change.node)
+    return false;
+  return (input.status.addressHolders ?? []).some(
+    ({ resource, node, isTakenDown }) =>
+      resource === instance.historyId && node === nodeName(replay, change.node) && !isTakenDown,
+  );
+}

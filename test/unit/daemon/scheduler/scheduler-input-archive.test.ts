@@ -53,6 +53,7 @@ test("the input of a run that failed verification is saved even if no action rem
     retries: [],
     failedDrains: [],
     repairableFailures: [],
+    addressHolders: [],
     recheckAt: undefined,
     error: "unsafe start",
   };

@@ -1,0 +1,28 @@
+/** The DC's part in restoring addresses during maintenance. See docs/internals/maintenance.md. */
+
+import { type AddressHolder, mergeHolders } from "../../cib/address-holders.js";
+import { forgettingChanges } from "../../cib/migrations.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import { cause } from "../../model/trace.js";
+import { changeStatus } from "../replication/broadcast.js";
+import { abortTransition } from "./abort.js";
+import type { StepContext } from "./state.js";
+
+export function publishAddressHolders(context: StepContext, holders: readonly AddressHolder[]): void {
+  if (deepEqual(holders, context.state.status.addressHolders ?? [])) return;
+  changeStatus(context, [{ kind: "address-holders", holders }], { kind: "nothing" });
+}
+
+/** Clears a node's records of an address, so that the next transition probes it. The node repeats an ignored request. */
+export function handleProbeRequest(context: StepContext, request: AddressHolder): void {
+  if (context.dc.phase !== "ready") return;
+  const { resource, node } = request;
+  const { nodes, addressHolders = [] } = context.state.status;
+  const records = Object.entries(nodes[node]?.operations ?? {}).filter(([, record]) => record.resource === resource);
+  if (records.some(([, { outcome }]) => outcome === "pending")) return;
+  const holders = mergeHolders(addressHolders, [request]);
+  if (records.length === 0 && deepEqual(holders, addressHolders)) return;
+  const cleared = forgettingChanges(nodes, node, { attributes: [], operations: records.map(([key]) => key) });
+  changeStatus(context, [{ kind: "address-holders", holders }, ...cleared], { kind: "nothing" });
+  abortTransition(context, cause("address-changed", [resource, node], `${resource} has changed on ${node}`));
+}
