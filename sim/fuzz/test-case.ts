@@ -1,4 +1,5 @@
 /** Turns a seed into a test case, and a test case into a scenario. */
+
 import { formatDuration, type Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import { Random, type Weighted } from "../random.js";
@@ -8,6 +9,7 @@ import { type DrawnConfiguration, drawConfiguration } from "./configuration.js";
 import { drawEdits } from "./edits.js";
 import { drawForcedQuorum } from "./forced-quorum.js";
 import { drawCheck, drawHealthChanges, drawLastingFault } from "./health-checks.js";
+import { maintenanceCheck } from "./maintenance.js";
 import type { FuzzOptions } from "./options.js";
 import { drawCheckedSetup, drawFailOpenSetups, drawSetups } from "./setups.js";
 import { drawFocus, drawTimeline, type TimedStep } from "./timeline.js";
@@ -41,6 +43,7 @@ const DEFAULT_DURATION_MS: Millis = 20_000;
 const SETUP_SHARE = 0.3;
 const NODE_FILE_SHARE = 0.1;
 const EDITS_SHARE = 0.06;
+const MAINTENANCE_SHARE = 0.04;
 const ASSESSMENT_SHARE = 0.08;
 const FORCED_QUORUM_SHARE = 0.05;
 /** A pair has no majority to decide a split, so it gets most of these seeds. */
@@ -58,6 +61,7 @@ export function drawTestCase({ seed, nodes, minutes }: FuzzOptions): DrawnTestCa
     return returningNodesCheck(random, nodeCount, seed);
   if (nodeCount > 1 && new Random(seed, "removed share").chance(REMOVED_SHARE))
     return removedNodesCheck(random, nodeCount, seed);
+  if (new Random(seed, "maintenance share").chance(MAINTENANCE_SHARE)) return maintenanceCheck(random, nodeCount, seed);
   if (nodeCount > 1 && new Random(seed, "placement share").chance(PLACEMENT_SHARE))
     return placementCheck(random, nodeCount, seed);
   const cables = new Random(seed, "cables share");

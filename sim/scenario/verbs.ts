@@ -81,6 +81,7 @@
  *   fault KIND FIELD=VALUE... [for=5s]        any fault of faults/fault.ts; see faults/fault-step.ts
  *   check convergence                         end all faults, then check S5 and S9; see checks/recovery.ts
  *   check never-fenced                        require that no node was fenced
+ *   check maintenance                         begin a maintenance, drop the address, and require its return
  *   check placement                           fail checks or backends on some nodes and on all, and follow the address
  *   check cables                              pull a cable or fail a switch, and judge the service while that lasts
  *   check assessment                          compare the status with what clients see, before and after a loss
@@ -126,6 +127,7 @@ import { checkAvailability } from "../checks/availability.js";
 import { checkCables } from "../checks/cables.js";
 import { dcStates } from "../checks/convergence.js";
 import { checkLiveness } from "../checks/liveness.js";
+import { checkMaintenance } from "../checks/maintenance.js";
 import { checkNeverFenced } from "../checks/never-fenced.js";
 import { checkPlacement } from "../checks/placement.js";
 import { checkRecovery } from "../checks/recovery.js";
@@ -214,6 +216,7 @@ function injectFault<State>({ world, faults }: Scenario<State>, words: readonly 
 const CHECKS = {
   convergence: checkRecovery,
   "never-fenced": checkNeverFenced,
+  maintenance: checkMaintenance,
   "partial-failure": checkLiveness,
   "service-recovery": checkServiceRecovery,
   "sound-majority": checkSoundMajority,
