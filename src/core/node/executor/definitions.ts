@@ -30,7 +30,7 @@ const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.invalidPara
 const REJECTION_CODES: readonly ExitCode[] = [OcfRc.invalidParameter, OcfRc.notInstalled, OcfRc.notConfigured];
 
 /** Whether the agent is missing, or has refused to work with its parameters. */
-export function isRejection({ kind, rc }: OperationResult): boolean {
+function isRejection({ kind, rc }: OperationResult): boolean {
   return kind !== "timed-out" && REJECTION_CODES.includes(rc);
 }
 
@@ -67,7 +67,8 @@ function nextKind(
   const isActive = result.kind === "exited" && ACTIVE_CODES.includes(result.rc);
   if (STARTS.includes(operation)) {
     const wasStopped = operation === "start" && !getOwn(state.executor.execution.active, spec.resource);
-    return wasStopped && isRejection(result) ? "start-rejected" : "started";
+    if (wasStopped && isRejection(result)) return "start-rejected";
+    return wasStopped && result.kind === "exited" && !isActive ? "start-failed" : "started";
   }
   if (operation === "reload-agent") return isActive ? "started" : undefined;
   if (operation === "stop") {
@@ -81,7 +82,7 @@ function nextKind(
   if (before?.kind === "started") return undefined;
   // A wrong parameter may be what made a stop fail. The probe after the cleanup then brings the corrected one.
   if (isActive || before?.kind === "stop-failed") return "started";
-  if (before?.kind === "start-rejected") return undefined;
+  if (hasFailedToStart(before)) return undefined;
   return "probe-failed";
 }
 
@@ -89,6 +90,31 @@ function isStopQueued({ executor }: NodeState, resource: ResourceId): boolean {
   return Object.values(executor.execution.calls).some(
     ({ spec }) => spec.resource === resource && spec.operation === "stop",
   );
+}
+
+function hasFailedToStart(definition: Definition | undefined): boolean {
+  return definition?.kind === "start-rejected" || definition?.kind === "start-failed";
+}
+
+/**
+ * Whether a probe decides the result of this stop, because it has failed like the start before it. A mistyped parameter
+ * fails both, and would get one node after another fenced. A timeout or an explicit `on-fail` leaves the stop failed.
+ */
+export function needsProbeAfterStop(state: NodeState, spec: OperationSpec, result: OperationResult): boolean {
+  if (spec.operation !== "stop" || spec.params.CRM_meta_on_fail !== undefined) return false;
+  const hasFailed = isRejection(result) || (result.kind === "exited" && result.rc !== OcfRc.ok);
+  return hasFailed && hasFailedToStart(definitionOf(state, spec.resource));
+}
+
+/** Whether that probe shows the resource to be stopped. An agent that rejects every action has started nothing. */
+export function provesStop(
+  state: NodeState,
+  resource: ResourceId,
+  stop: OperationResult,
+  probe: OperationResult,
+): boolean {
+  if (probe.kind === "exited" && probe.rc === OcfRc.notRunning) return true;
+  return definitionOf(state, resource)?.kind === "start-rejected" && isRejection(stop) && isRejection(probe);
 }
 
 function mayHaveStarted(definition: Definition | undefined): boolean {
@@ -143,7 +169,7 @@ function withLastOptions({ revisions }: NodeState, spec: OperationSpec): Operati
 export function probeStartDefinition(state: NodeState, call: Call): Call {
   const { spec } = call;
   const definition = definitionOf(state, spec.resource);
-  if (!isProbe(spec) || (definition?.kind !== "started" && definition?.kind !== "start-rejected")) return call;
+  if (!isProbe(spec) || !definition || (definition.kind !== "started" && !hasFailedToStart(definition))) return call;
   const ignored = operationParameterNames(newestRevision(state), spec.resource);
   const digestOf = ({ params }: OperationSpec) =>
     computeDigest(filterNames(params, (name) => !isMeta(name) && !ignored.includes(name)));

@@ -32,8 +32,9 @@ import { ACTIVE_CODES, recordStart, STARTS, setActive, trackActiveResource } fro
 import {
   definitionOf,
   foundNothing,
-  isRejection,
+  needsProbeAfterStop,
   probeStartDefinition,
+  provesStop,
   setDefinition,
   trackDefinition,
   withStartDefinition,
@@ -225,24 +226,15 @@ export function handleOperationFinished(context: StepContext, correlationId: num
   if (call.configuredProbe && foundNothing(result)) {
     trackResult(context, call.spec, result);
     startCall(context, call.configuredProbe);
-  } else if (call.rejectedStop) {
-    const isStopped = foundNothing(result) || isRejection(result);
-    completeCall(context, call, isStopped ? { ...call.rejectedStop, ...NOTHING_TO_STOP } : call.rejectedStop);
-  } else if (isRejectedLikeItsStart(context, call.spec, result)) {
+  } else if (call.failedStop) {
+    const isStopped = provesStop(context.state, call.spec.resource, call.failedStop, result);
+    completeCall(context, call, isStopped ? { ...call.failedStop, ...NOTHING_TO_STOP } : call.failedStop);
+  } else if (needsProbeAfterStop(context.state, call.spec, result)) {
     const probe = { ...call.spec, operation: "monitor", params: { ...call.spec.params, CRM_meta_name: "monitor" } };
-    startCall(context, { ...call, rejectedStop: result }, probe);
+    startCall(context, { ...call, failedStop: result }, probe);
   } else {
     completeCall(context, call, result);
   }
-}
-
-/**
- * Whether the agent has rejected the parameters of both a start and its stop. Many agents validate them before every
- * action, so nothing may have been started. A probe then decides, unless the stop has an explicit `on-fail`.
- */
-function isRejectedLikeItsStart({ state }: StepContext, spec: OperationSpec, result: OperationResult): boolean {
-  if (spec.operation !== "stop" || spec.params.CRM_meta_on_fail !== undefined) return false;
-  return isRejection(result) && definitionOf(state, spec.resource)?.kind === "start-rejected";
 }
 
 /** See `OperationRecord.neverStarted`. Call it after `trackDefinition`. */

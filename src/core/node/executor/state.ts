@@ -38,11 +38,12 @@ export interface Definition {
   /**
    * - `started`: a start or an incoming migration has begun, or a monitor has found the resource active
    * - `start-rejected`: the resource was stopped, and the agent has rejected the parameters of its start
+   * - `start-failed`: the resource was stopped, and its start has exited with another error
    * - `stop-failed`: the last stop has failed
    * - `not-started`: neither started nor found active since the last stop
    * - `probe-failed`: likewise, but the probe has failed. A stop that the agent rejects leaves it so
    */
-  readonly kind: "started" | "start-rejected" | "stop-failed" | "not-started" | "probe-failed";
+  readonly kind: "started" | "start-rejected" | "start-failed" | "stop-failed" | "not-started" | "probe-failed";
   readonly spec: OperationSpec;
 }
 
@@ -88,8 +89,8 @@ export interface Call {
   readonly isRepeat: boolean;
   /** Set if this probe uses an earlier definition: the DC's probe, which runs next if this one finds nothing. */
   readonly configuredProbe?: Call;
-  /** Set while a probe checks whether this stop was needed: the result with which the agent has rejected the stop. */
-  readonly rejectedStop?: OperationResult;
+  /** Set while a probe checks whether this stop was needed: the result with which the stop has failed. */
+  readonly failedStop?: OperationResult;
   /** Set if the exit of a watched process has triggered this run of a monitor. */
   readonly followsExit?: true;
   /** Set if this is an address repair and not an operation of the DC. `startedAt` is monotonic time. */

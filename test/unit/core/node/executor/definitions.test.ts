@@ -96,7 +96,7 @@ test("a parameter of the start operation does not count as a change", () => {
   assert.equal(record("monitor").digest, "configured");
 });
 
-test("a rejected stop succeeds only after a rejected start, and if a probe finds no instance", () => {
+test("a rejected stop succeeds only after a failed start, and if a probe finds no instance", () => {
   const { ok, error, notConfigured, notRunning } = OcfRc;
   const stopResult = (startRc: number, probeRc: number, meta: Values = {}) => {
     const { run, record } = startExecutor();
@@ -109,8 +109,21 @@ test("a rejected stop succeeds only after a rejected start, and if a probe finds
   assert.equal(stopResult(notConfigured, ok), notConfigured);
   assert.equal(stopResult(notConfigured, error), notConfigured);
   assert.equal(stopResult(ok, notRunning), notConfigured);
-  assert.equal(stopResult(error, notRunning), notConfigured);
+  assert.equal(stopResult(error, notConfigured), notConfigured);
   assert.equal(stopResult(notConfigured, notRunning, { CRM_meta_on_fail: "fence" }), notConfigured);
+});
+
+test("a start and stop that fail with a generic error count as stopped only if a probe says so", () => {
+  const { ok, error, notInstalled, notRunning } = OcfRc;
+  const stopResult = (startRc: number, probeRc: number) => {
+    const { run, record } = startExecutor();
+    run(spec("start", OLD), startRc);
+    run(spec("stop", OLD), error, probeRc);
+    return record("stop").rc;
+  };
+  assert.equal(stopResult(error, notRunning), ok);
+  for (const probeRc of [ok, error, notInstalled]) assert.equal(stopResult(error, probeRc), error);
+  assert.equal(stopResult(ok, notRunning), error);
 });
 
 test("a rejected stop after a failed probe is exempt from fencing only if the node has not started the resource", () => {
