@@ -4,6 +4,7 @@
  * active requires --force.
  */
 
+import { implementsLease } from "../../core/cib/agent-traits.js";
 import { formatAgent, type Primitive, primitivesOf } from "../../core/cib/configuration.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
@@ -33,6 +34,7 @@ export async function runForcedOperation(session: Session, request: ForcedOperat
   const state = await session.state();
   const { id, agent } = requirePrimitive(state, request.resource);
   if (ACTIVATING_OPERATIONS.includes(operation) && !session.options.force) refuseIfActive(state, id);
+  if (operation === "stop" && implementsLease(agent) && !session.options.force) refuseIfHeldElsewhere(state, id);
   const timeoutMs = parseTimeoutMs(request.timeout);
   const { timedOut, rc, reason } = await session.runForcedOperation({
     kind: "force-operation",
@@ -68,6 +70,15 @@ function refuseIfActive(state: ClusterState, id: string): void {
   if (conflicts.length === 0) return;
   const problem = `${id} is active on ${conflicts.join(" ")} already, so this could create a second instance`;
   throw unsafe(`${problem}; use --force to run the operation anyway`);
+}
+
+/** Throws if only other nodes have the address. The stop would succeed, and take nothing down. */
+function refuseIfHeldElsewhere(state: ClusterState, id: string): void {
+  const holders = findActiveNodes(id, state, Date.now());
+  if (holders.length === 0 || holders.includes(state.self)) return;
+  throw unsafe(
+    `${id} is active on ${holders.join(" ")}, not on ${state.self}: run this command there, or use --force to run it here anyway`,
+  );
 }
 
 function parseTimeoutMs(text: string | undefined): number | undefined {

@@ -11,6 +11,7 @@ import { joinPublic, type PublicText, publicText } from "../../model/public-text
 import { getOwn } from "../../model/records.js";
 import { formatScore, INFINITY } from "../../model/score.js";
 import { causeCode } from "../../model/trace.js";
+import { findHolder } from "../compile/lost-addresses.js";
 import type { ReplicaProblem, Source, Term, Unavailability } from "../compile/source.js";
 import { ticketState } from "../input.js";
 import { nodeReports, type OperationHistory } from "../node-reports.js";
@@ -464,6 +465,12 @@ const EXECUTION_ERRORS: Readonly<Record<number, PublicText>> = {
 function describeUnmanaged(context: ExplainContext, instance: number): ExplanationPoint {
   const { resource, active, node } = context.observed(instance);
   const { settings, observation } = context.model;
+  const holder = findHolder(context.model, context.observed(instance))?.holder;
+  if (holder?.isTakenDown && active.length === 0)
+    return {
+      text: publicText`${resource.id} was taken down on ${holder.node} or given to another host, and stays down during the maintenance`,
+      command: `crm maintenance action ${resource.id} start`,
+    };
   if (settings.options["maintenance-mode"]) return describeProperty("maintenance-mode");
   if (resource.maintenance) return describeMeta(context, instance, "maintenance", "true", "maintenance", " off");
   if (resource.orphan)
