@@ -145,8 +145,8 @@ export interface OperationRecord {
   /** The monitor failed because the health check did not pass within a start period of this length. */
   readonly expiredStartPeriodMs?: Millis;
   /**
-   * Set on a failed stop: the agent has rejected its parameters after a failed probe, and the node has neither
-   * started the resource nor seen it active.
+   * Set on a failed stop after a failed probe, if the node has neither started the resource nor seen it active. The
+   * agent has rejected the parameters, or has worked on no node.
    */
   readonly neverStarted?: boolean;
   /** Set on a stop that ran with `on-fail=block`, which a deletion or an undo may remove from the configuration. */

@@ -13,7 +13,7 @@ import { configuredOptions, withTimeoutFrom } from "../../cib/configured-operati
 import { isProbe } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import type { StatusChange } from "../../cib/status-changes.js";
-import type { ResourceId } from "../../model/names.js";
+import { primitiveId, type ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import type { OperationResult } from "../../protocol/host-io.js";
@@ -73,7 +73,10 @@ function nextKind(
   if (operation === "reload-agent") return isActive ? "started" : undefined;
   if (operation === "stop") {
     if (result.kind === "exited" && result.rc === OcfRc.ok) return "not-started";
-    return before?.kind === "probe-failed" && isRejection(result) ? undefined : "stop-failed";
+    if (before?.kind !== "probe-failed") return "stop-failed";
+    const isDefinitionWrong =
+      isRejection(result) || (result.kind === "exited" && !worksOnAnyNode(state, spec.resource));
+    return isDefinitionWrong ? undefined : "stop-failed";
   }
   if (operation !== "monitor") return undefined;
   if (!isProbe(spec)) return isActive && !mayHaveStarted(before) ? "started" : undefined;
@@ -90,6 +93,14 @@ function isStopQueued({ executor }: NodeState, resource: ResourceId): boolean {
   return Object.values(executor.execution.calls).some(
     ({ spec }) => spec.resource === resource && spec.operation === "stop",
   );
+}
+
+/** Whether the status shows a successful operation of the resource, or a probe that has found it stopped. */
+function worksOnAnyNode({ status }: NodeState, resource: ResourceId): boolean {
+  return Object.values(status.nodes)
+    .flatMap(({ operations }) => Object.values(operations))
+    .filter((record) => primitiveId(record.resource) === primitiveId(resource) && record.outcome === "complete")
+    .some(({ rc }) => ACTIVE_CODES.includes(rc) || rc === OcfRc.notRunning);
 }
 
 function hasFailedToStart(definition: Definition | undefined): boolean {

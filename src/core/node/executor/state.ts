@@ -41,7 +41,7 @@ export interface Definition {
    * - `start-failed`: the resource was stopped, and its start has exited with another error
    * - `stop-failed`: the last stop has failed
    * - `not-started`: neither started nor found active since the last stop
-   * - `probe-failed`: likewise, but the probe has failed. A stop that the agent rejects leaves it so
+   * - `probe-failed`: likewise, but the probe has failed. A stop that fails because of the definition leaves it so
    */
   readonly kind: "started" | "start-rejected" | "start-failed" | "stop-failed" | "not-started" | "probe-failed";
   readonly spec: OperationSpec;
