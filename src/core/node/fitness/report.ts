@@ -68,18 +68,24 @@ export function updateReport(context: StepContext): void {
   setFitnessState(context, { report, settlesAt });
 }
 
-function judge({ state, self }: StepContext, service: AddressService, own: OwnStatus): keyof typeof PENALTIES {
-  const { catalog, faulty, bans } = state.fitness;
-  const { parts, addresses, checks, isManaged } = service;
+function judge(context: StepContext, service: AddressService, own: OwnStatus): keyof typeof PENALTIES {
+  const { state, self } = context;
+  const { catalog, faulty } = state.fitness;
+  const { parts, checks, isManaged } = service;
   const isHolder = holdsAddress(service, own);
-  if (!isManaged || isInMaintenance(state, self)) return isHolder ? "none" : "excluded";
-  if (isInStandby(state, self) || addresses.some((id) => bans.addresses.includes(id))) return "excluded";
-  if (parts.some((id) => !isRunning(id, own) && preventsStart(readinessProblem(own.conditions, id)))) return "excluded";
+  // The peer of a node in maintenance would take its services over, so that node must not look worse.
+  if (isManaged && isInMaintenance(state, self)) return isHolder ? "none" : "excluded";
+  if (!(isManaged ? mayStart(context, service, own) : isHolder)) return "excluded";
   if ([...parts, ...checks.map(({ id }) => id)].some((id) => faulty.includes(id))) return "failing";
   // The witness chooses before a check can notice a pulled cable. If that choice is final, the carrier must predict it.
   const hasBackends = backendsIn(own.attributes).some(({ backend }) => parts.some((id) => belongsToProxy(backend, id)));
   const mayFailSoon = (checks.length > 0 || hasBackends) && hasNoCarrier(state);
   return mayFailSoon && !catalog?.allowsVoteTransfer ? "failing" : "none";
+}
+
+function mayStart({ state, self }: StepContext, { parts, addresses }: AddressService, own: OwnStatus): boolean {
+  if (isInStandby(state, self) || addresses.some((id) => state.fitness.bans.addresses.includes(id))) return false;
+  return parts.every((id) => isRunning(id, own) || !preventsStart(readinessProblem(own.conditions, id)));
 }
 
 function findFaulty({ state }: StepContext, { services }: ServiceCatalog, own: OwnStatus): ResourceId[] {
