@@ -1,4 +1,5 @@
 /** Applies the order relations of the model to the planned steps (Pacemaker Explained, "Ordering Properties"). */
+import { implementsLease } from "../../cib/agent-traits.js";
 import { at } from "../../model/collections.js";
 import { memoize } from "../../model/records.js";
 import type { InstanceOrder, Model, OrderSide } from "../compile/model.js";
@@ -130,17 +131,21 @@ function isGroupStart({ source, first }: InstanceOrder): boolean {
   return source.kind === "group" && first.action === "start";
 }
 
-/** By group member: the next member that is active, and all active ones after it that are fixed. */
+/**
+ * By group member: the next member that is active, and all active ones after it that are fixed. One of Quorate's addresses
+ * does not count while it is unmanaged, or a server that a loss of quorum has stopped would stay down beneath it.
+ */
 const laterActiveMembers = memoize((model: Model) => {
   const members = new Map<number, readonly number[]>();
   const isFixed = (index: number) => at(model.instances, index).fixed !== undefined;
+  const counts = (index: number) => {
+    const { active, resource } = instanceAt(model, index);
+    return active.length > 0 && (resource.managed || !implementsLease(resource.agent));
+  };
   for (const { first, then } of model.orders.filter(isGroupStart).reverse()) {
     const next = at(then.instances, 0);
     const rest = members.get(next) ?? [];
-    members.set(
-      at(first.instances, 0),
-      instanceAt(model, next).active.length > 0 ? [next, ...rest.filter(isFixed)] : rest,
-    );
+    members.set(at(first.instances, 0), counts(next) ? [next, ...rest.filter(isFixed)] : rest);
   }
   return members;
 });
