@@ -71,6 +71,12 @@ export function countOutOfViewMembers(
   return updateProbation(counted, now);
 }
 
+/** Returns the state without the node's flaps. */
+export function forgetFlaps(state: MembershipState, node: NodeName): MembershipState {
+  const { [node]: _forgotten, ...flaps } = state.flaps;
+  return updateState(state, { flaps });
+}
+
 /** True if a flap was already counted for the node since the current view was installed. */
 function hasFlappedSinceInstall({ flaps, installedAt }: MembershipState, node: NodeName): boolean {
   return (flaps[node]?.rejoinedAt ?? NEVER) > installedAt;

@@ -18,7 +18,7 @@ import { chainStep } from "../model/step.js";
 import type { Timing } from "../model/timing.js";
 import { isKeptOut } from "./candidate-view.js";
 import { detectFailures, overduePeers, recordHeartbeat, updateRoster } from "./failure-detector.js";
-import { admissionTime, countOutOfViewMembers, updateProbation } from "./flap-damping.js";
+import { admissionTime, countOutOfViewMembers, forgetFlaps, updateProbation } from "./flap-damping.js";
 import type { Heartbeat } from "./heartbeat.js";
 import { checkIncarnation, handleIncarnationPersisted, isIncarnationStale } from "./own-incarnation.js";
 import {
@@ -160,6 +160,8 @@ export function stepMembership(state: MembershipState, input: MembershipInput, n
       return handleStall(state, input.forMs, now);
     case "evict":
       return evict(state, input.member, now);
+    case "forget-flaps":
+      return { state: forgetFlaps(state, input.node), effects: [] };
     case "outranked":
       return proposeAbove(state, input.epoch, now);
     case "all-seen":

@@ -252,6 +252,8 @@ export type MembershipInput =
   | { readonly kind: "stalled"; readonly forMs: number }
   /** The member is known to be gone (it was fenced). Drop it without waiting for a timeout. */
   | { readonly kind: "evict"; readonly member: Member }
+  /** Fencing has hit the node after it had rejoined, so dropping out is not its fault. */
+  | { readonly kind: "forget-flaps"; readonly node: NodeName }
   /** The DC's view needs a higher epoch than this one, as when the quorum device has voted for a view that has it. */
   | { readonly kind: "outranked"; readonly epoch: number }
   /** wait_for_all no longer applies: the node has been in a quorate view, or an administrator cancelled the wait. */

@@ -165,6 +165,8 @@ function handleFencingEnded(context: StepContext, outcome: Extract<FencerEffect,
   const restartedSince =
     context.state.status.nodes[target] && context.state.status.nodes[target].incarnation !== incarnation;
   if (outcome.succeeded) markFenced(context, target, incarnation);
+  // The probation would grow as fast as the delay of the next fencing, so the node would never rejoin in time.
+  if (outcome.succeeded && restartedSince) context.driveMembership({ kind: "forget-flaps", node: target });
   const action = context.runningActions().find((a) => isFencingOf(a, target));
   if (action) context.completeAction(action.id, outcome.succeeded && !restartedSince);
   if (action && restartedSince)
