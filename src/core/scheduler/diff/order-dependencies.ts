@@ -131,21 +131,17 @@ function isGroupStart({ source, first }: InstanceOrder): boolean {
   return source.kind === "group" && first.action === "start";
 }
 
-/**
- * By group member: the next member that is active, and all active ones after it that are fixed. One of Quorate's addresses
- * does not count while it is unmanaged, or a server that a loss of quorum has stopped would stay down beneath it.
- */
+/** By group member: the next member that is active, and all active ones after it that are fixed. */
 const laterActiveMembers = memoize((model: Model) => {
   const members = new Map<number, readonly number[]>();
   const isFixed = (index: number) => at(model.instances, index).fixed !== undefined;
-  const counts = (index: number) => {
-    const { active, resource } = instanceAt(model, index);
-    return active.length > 0 && (resource.managed || !implementsLease(resource.agent));
-  };
   for (const { first, then } of model.orders.filter(isGroupStart).reverse()) {
     const next = at(then.instances, 0);
     const rest = members.get(next) ?? [];
-    members.set(at(first.instances, 0), counts(next) ? [next, ...rest.filter(isFixed)] : rest);
+    members.set(
+      at(first.instances, 0),
+      instanceAt(model, next).active.length > 0 ? [next, ...rest.filter(isFixed)] : rest,
+    );
   }
   return members;
 });
@@ -167,8 +163,22 @@ function isStuck(model: Model, order: InstanceOrder, side: OrderSide, index: num
     const { presence, fence } = at(model.observation.nodes, activity.node);
     if (fence) return false;
     if (blocked || fixed.kind === "migrating" || fixed.kind === "immovable") return true;
-    return !isMinority(model) && (presence === "awaited" || order.source.kind === "group");
+    if (isMinority(model)) return false;
+    return (
+      presence === "awaited" ||
+      (order.source.kind === "group" && !isStrandedAddress(model, order, index, activity.node))
+    );
   });
+}
+
+/**
+ * Whether the instance is one of Quorate's addresses, on a node that lacks the earlier group member of this order. Quorate
+ * rule: such an address lets that member return. A partition would otherwise separate them until the maintenance ends.
+ */
+function isStrandedAddress(model: Model, { first, then }: InstanceOrder, index: number, node: number): boolean {
+  if (!implementsLease(instanceAt(model, index).resource.agent)) return false;
+  const earlier = isActivation(first.action) ? first : then;
+  return earlier.instances.every((member) => instanceAt(model, member).active.every((each) => each.node !== node));
 }
 
 /** How many instances of the side are started or promoted already, and stay so without a step. */
