@@ -65,6 +65,7 @@ function describeLimit(job: Job, timeouts: UnitTimeouts | undefined, params: Val
   const setting = `${name}=${ownMs === Infinity ? "infinity" : formatDuration(ownMs)}`;
   if (configuredMs === undefined) return `${limit} (the default for ${setting})`;
   if (configuredMs >= ownMs) return `${limit} (as configured)`;
-  const consequence = job === "start" ? "a slower start fails" : "a slower stop can get the node fenced or block the unit";
+  const consequence =
+    job === "start" ? "a slower start fails" : "a slower stop can get the node fenced or block the unit";
   return `${limit} (warning: configured below ${setting}, so ${consequence})`;
 }
