@@ -121,11 +121,13 @@ await inLab(import.meta.url, () => {
     await cluster.waitFor("lb1 is back", (model) => isMember(model, "lb1"));
   });
 
-  test("in a partition with fencing, the winner fences the other node and serves", async () => {
+  test("in a partition with fencing, the serving node wins in spite of its id, and fences the other", async () => {
     await cluster.waitUntilSettled();
+    const before = await cluster.waitFor("lb2 serves", (model) => activeNode(model, "web") === "lb2");
     await lab().network.partition([["lb1"], ["lb2"]]);
-    const model = await cluster.waitFor("lb2 is fenced and lb1 serves", (model) => {
-      return model.state.self === "lb1" && fenceCount(model, "lb2") >= 1 && activeNode(model, "web") === "lb1";
+    const model = await cluster.waitFor("lb1 is fenced and lb2 serves", (model) => {
+      const isFenced = fenceCount(model, "lb1") > fenceCount(before, "lb1");
+      return model.state.self === "lb2" && isFenced && activeNode(model, "web") === "lb2";
     });
     assert.ok(model.state.quorate);
     await lab().network.heal();
