@@ -4,6 +4,8 @@
 #   debian-image.sh systemd     Debian 13, which the systemd lab boots
 #   debian-image.sh vm          the same, plus a kernel and the programs that the VM lab's tests use
 #   debian-image.sh pacemaker   the same as systemd, plus Pacemaker, corosync and crmsh, which are not enabled, and Node.js
+#   debian-image.sh services    the same as systemd, plus logrotate, and nginx, Apache, keepalived and PostgreSQL, which are
+#                               not enabled. The packages of the three proxies are in apt's cache
 #   debian-image.sh host-tools  the same as systemd, plus Docker, NetworkManager, firewalld and ufw, which are not enabled.
 #                               apt has downloaded ifupdown2, which conflicts with ifupdown
 #   debian-image.sh arm64       Debian 13 for arm64 with a kernel and Node.js, only unpacked, for the VM lab
@@ -38,6 +40,13 @@ case "$*" in
     packages=corosync,crmsh,nodejs,pacemaker,pacemaker-cli-utils,psmisc,resource-agents
     disabled_units=(corosync pacemaker)
     ;;
+  services)
+    base=$("$0" systemd)
+    suite=${base##*/}
+    packages=apache2,keepalived,logrotate,nginx,postgresql
+    downloads=apache2,haproxy,nginx
+    disabled_units=(apache2 apache-htcacheclean keepalived nginx postgresql)
+    ;;
   host-tools)
     base=$("$0" systemd)
     suite=${base##*/}
@@ -68,7 +77,7 @@ case "$*" in
     [ $suite = bookworm ] || downloads+=,nodejs
     ;;
   *)
-    echo "usage: debian-image.sh systemd|vm|pacemaker|host-tools|ansible|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
+    echo "usage: debian-image.sh systemd|vm|pacemaker|services|host-tools|ansible|arm64|container|minimal|minimal-12|minimal-13|bare" >&2
     exit 64
     ;;
 esac
@@ -123,7 +132,7 @@ extend_image() {
   # Tests install these again.
   find "$image.partial"/var/cache/apt/archives -name '*.deb' -regextype egrep \
     ! -regex '.*/(corosync|crmsh|libnode[0-9]*|nodejs|pacemaker|pacemaker-cli-utils)_.*' -delete
-  [ -z "$downloads" ] || run_apt --download-only "$downloads"
+  [ -z "$downloads" ] || run_apt '--download-only --reinstall' "$downloads"
   rm -r "$image.partial"/var/lib/apt/lists/*
   mv "$image.partial" "$image"
 }

@@ -25,6 +25,7 @@ function whyNodejsUnsuitable(): string | false {
 export type DebianImage =
   | "systemd"
   | "pacemaker"
+  | "services"
   | "host-tools"
   | "ansible"
   | "container"
