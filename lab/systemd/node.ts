@@ -16,14 +16,13 @@ export const PACKAGE_NAME = "quorate.deb";
 const TIMEOUT_MS: Millis = 180_000;
 const POLL_MS: Millis = 100;
 
-/** The lab has no console and no mirror. HAProxy's unit would take the ports of the cluster's instance. */
+/** The lab has no console and no mirror. */
 const MASKED_UNITS = [
   "console-getty.service",
   "getty-static.service",
   "getty@.service",
   "apt-daily.timer",
   "apt-daily-upgrade.timer",
-  "haproxy.service",
 ];
 
 export class SystemdNode extends ClusterNode {

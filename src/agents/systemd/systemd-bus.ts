@@ -41,7 +41,7 @@ export class BusFailure extends Error {
 export interface Method {
   readonly member: string;
   readonly signature?: string;
-  readonly body?: readonly (string | number)[];
+  readonly body?: readonly unknown[];
   /** Defaults to the systemd manager. */
   readonly path?: string;
   readonly interface?: string;

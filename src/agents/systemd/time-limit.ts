@@ -11,6 +11,7 @@ export class TimeLimit {
   deadline: number;
   /** When systemd was last seen to be working on the unit, in `performance.now` time. */
   progressedAt: number | undefined;
+  private isFixed = false;
   private readonly startedAt = performance.now();
 
   constructor(
@@ -18,6 +19,13 @@ export class TimeLimit {
     private readonly onProgress: () => void = () => undefined,
   ) {
     this.deadline = this.startedAt + spec.timeoutMs;
+  }
+
+  /** Returns a limit that no progress extends. `deadline` is in `performance.now` time. */
+  static until(deadline: number): TimeLimit {
+    const limit = new TimeLimit({ timeoutMs: deadline - performance.now(), params: {} });
+    limit.isFixed = true;
+    return limit;
   }
 
   /**
@@ -28,7 +36,7 @@ export class TimeLimit {
     const { timeoutMs, params } = this.spec;
     this.progressedAt = performance.now();
     this.onProgress();
-    if (hasConfiguredTimeout(params)) return;
+    if (this.isFixed || hasConfiguredTimeout(params)) return;
     const restarted = this.progressedAt + Math.max(timeoutMs, MIN_EXTENSION_MS);
     this.deadline = Math.max(this.deadline, Math.min(restarted, this.startedAt + limitMs));
   }

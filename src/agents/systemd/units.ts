@@ -13,6 +13,7 @@ import { jobLimitMs, type UnitTimeouts } from "../../core/cib/unit-timeouts.js";
 import type { Millis } from "../../core/model/duration.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import { DAEMON_UNIT, JobOrder } from "./job-order.js";
+import type { ServiceProperties } from "./service-command.js";
 import { BusFailure, SystemdBus, withDeadline } from "./systemd-bus.js";
 import type { TimeLimit } from "./time-limit.js";
 
@@ -48,6 +49,12 @@ export interface UnitState {
   readonly needsReload: boolean;
   /** When the unit last became active, in microseconds since the boot. A reload does not change it. */
   readonly activatedAt: number;
+}
+
+/** The part of a unit's state that systemd can report without reading a file. */
+export interface UnitSummary extends Pick<UnitState, "path" | "load" | "active" | "sub"> {
+  /** `start`, `stop`, `restart`, `reload`... Empty if there is no job. */
+  readonly jobType: string;
 }
 
 export interface JobOutcome {
@@ -88,6 +95,32 @@ export class SystemdUnits {
 
   close(): void {
     this.bus.close();
+  }
+
+  async summary(unit: string, deadline: number): Promise<UnitSummary> {
+    const rows = await this.bus.call({ member: "ListUnitsByNames", signature: "as", body: [[unit]] }, deadline);
+    const [, , load = "not-found", active = "", sub = "", , path = "", , jobType = ""] = (rows as string[][])[0] ?? [];
+    return { path, load, active, sub, jobType };
+  }
+
+  /** Returns the main process of the service with this object path, or 0. */
+  async mainPid(path: string, deadline: number): Promise<number> {
+    const body = ["org.freedesktop.systemd1.Service", "MainPID"];
+    const method = { member: "Get", interface: "org.freedesktop.DBus.Properties", path, signature: "ss", body };
+    return Number(await this.bus.call(method, deadline));
+  }
+
+  serviceProperties(path: string, deadline: number): Promise<ServiceProperties> {
+    return this.properties(path, "Service", deadline);
+  }
+
+  /** Like `start`, for a unit that keeps its `Restart=`. Lifts its start limit, and waits only for the first attempt. */
+  async startOnce(unit: string, limit: TimeLimit): Promise<JobOutcome> {
+    // systemd refuses this for a unit that it has unloaded, which has no failure to reset.
+    await this.bus
+      .call({ member: "ResetFailedUnit", signature: "s", body: [unit] }, limit.deadline)
+      .catch(() => undefined);
+    return this.wait(unit, (state) => !state.hasJob || this.hasFinishedJob(state, limit), limit, "StartUnit");
   }
 
   async state(unit: string, deadline: number): Promise<UnitState> {

@@ -12,6 +12,8 @@ export interface PrivilegedPath {
   readonly path: string;
   /** The option with which another user would run it. */
   readonly userOption?: string;
+  /** A proxy's configuration. If a unit loads it, the cluster gives its author no new right. Only the agent can tell. */
+  readonly mayBelongToUnit?: boolean;
 }
 
 /** The defaults of the servers' parameter `conf`. */
@@ -54,11 +56,16 @@ function pathsOfAgent(primitive: Primitive, configuration: Configuration): Privi
     command = "",
     check = "",
     directory,
+    unit,
     user,
   } = primitiveValues(primitive, configuration).params;
   const defaults = getOwn(SERVER_FILES, agent.type);
-  // A server writes its pid file as root, and follows links.
-  if (defaults) return [...(conf ? [conf] : defaults), binary, pidfile].map((path) => ({ owner, path }));
+  if (defaults) {
+    const mayBelongToUnit = agent.type !== "lvs" && unit !== "none";
+    const files = (conf ? [conf] : defaults).map((path) => ({ owner, path, mayBelongToUnit }));
+    // A server writes its pid file as root, and follows links.
+    return [...files, { owner, path: binary }, { owner, path: pidfile }];
+  }
   if (agent.type !== "process" || !mayBeRoot(user)) return [];
   return [command, check]
     .flatMap((each) => programsOf(each, directory))

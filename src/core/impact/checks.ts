@@ -127,7 +127,7 @@ function proposalParameters(
     old?.kind === "primitive" && !before.nodes.some((node) => old.parametersOn(node).conf === params.conf);
   return {
     ...(replaced && { CRM_meta_replaces: replaced.agent.type }),
-    ...(!old && traitsOf(agent).role === "proxy" && { CRM_meta_added: "true" }),
+    ...((!old || hasNewFile) && traitsOf(agent).role === "proxy" && { CRM_meta_added: "true" }),
     ...(hasNewFile && { CRM_meta_candidate: "true" }),
   };
 }

@@ -374,6 +374,8 @@ export interface FailureDetails {
   readonly isAddressConflict?: boolean;
   /** The interface or network of an address is absent or down, so another resource may have to provide it. */
   readonly lacksInterface?: boolean;
+  /** See `OperationRecord.notReady`. The core sets it, and so does a proxy whose unit somebody is restarting. */
+  readonly notReady?: boolean;
 }
 
 export interface OperationResult extends FailureDetails {
@@ -394,8 +396,6 @@ export interface OperationResult extends FailureDetails {
    * the operation applied the given parameters.
    */
   readonly restartNames?: readonly string[];
-  /** Set by the core, never by a host. See `OperationRecord.notReady`. */
-  readonly notReady?: boolean;
   /** Set by the core, never by a host. See `OperationRecord.expiredStartPeriodMs`. */
   readonly expiredStartPeriodMs?: Millis;
 }

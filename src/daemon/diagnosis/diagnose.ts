@@ -1,7 +1,10 @@
 /** Runs the host task `diagnose` (core/protocol/diagnosis.ts). Everything that it reads is another user's input. */
 
+import { join } from "node:path";
+import { readIfPresent } from "../../agents/builtin/agent.js";
 import { isBuiltIn } from "../../agents/builtin/built-in-agents.js";
 import { SAFE_FILE } from "../../agents/builtin/programs.js";
+import { parseSavedUnit } from "../../agents/builtin/servers/unit-lookup.js";
 import { unitName } from "../../agents/systemd/unit-name.js";
 import { mayBeUnit } from "../../core/cib/agent-traits.js";
 import { checkAgentType } from "../../core/cib/check-settings.js";
@@ -48,15 +51,17 @@ async function agentExcerpts(subject: DiagnosisSubject, directory: string): Prom
   const { resource, agent, params, failedAt } = subject;
   if (agent.class === "systemd" || agent.class === "service") return unitExcerpts(agent.type, failedAt);
   if (!isBuiltIn(agent)) return [];
+  const unit = parseSavedUnit(readIfPresent(join(directory, `${agent.type}-${resource}.last-unit`)));
+  const journal = async () => (unit ? unitExcerpts(unit.name, failedAt) : []);
   switch (agent.type) {
     case "process":
       return [await processExcerpt(resource, params.logfile)];
     case "nginx":
-      return [await logExcerpt(ERROR_LOGS.nginx)];
+      return [await logExcerpt(ERROR_LOGS.nginx), ...(await journal())];
     case "httpd":
-      return [await logExcerpt(ERROR_LOGS.httpd)];
+      return [await logExcerpt(ERROR_LOGS.httpd), ...(await journal())];
     case "haproxy":
-      return haproxyExcerpts(subject, directory);
+      return haproxyExcerpts(subject, directory, unit);
     default:
       return [];
   }

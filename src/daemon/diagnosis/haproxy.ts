@@ -5,11 +5,13 @@ import { isAbsolute, join } from "node:path";
 import { SEARCH_PATH } from "../../agents/agent-files.js";
 import { listStatements } from "../../agents/builtin/servers/haproxy-configuration.js";
 import { describeDownServers, describeReachedLimits } from "../../agents/builtin/servers/haproxy-replies.js";
+import { masterSocketOf } from "../../agents/builtin/servers/haproxy-states.js";
 import { querySocket } from "../../agents/builtin/servers/requests.js";
+import type { ServerUnit } from "../../agents/builtin/servers/server.js";
 import { isSystemdRunning } from "../../agents/systemd/unit-name.js";
 import type { DiagnosisSubject, Excerpt } from "../../core/protocol/diagnosis.js";
 import { MAX_LINES, readOutput } from "./quoting.js";
-import { journalExcerpt } from "./units.js";
+import { journalExcerpt, unitExcerpts } from "./units.js";
 
 const SHOW_FRONTENDS_AND_SERVERS = "show stat -1 5 -1";
 const LEAD_SECONDS = 60;
@@ -18,10 +20,12 @@ const LEAD_SECONDS = 60;
 export async function haproxyExcerpts(
   { resource, params, failedAt }: DiagnosisSubject,
   directory: string,
+  unit: ServerUnit | undefined,
 ): Promise<Excerpt[]> {
   const stateFile = (key: string) => join(directory, `haproxy-${resource}.${key}`);
+  const socket = (unit && masterSocketOf(unit)) ?? stateFile("sock");
   const ask = async (command: string) => {
-    const reply = await querySocket(stateFile("sock"), `@1 ${command}`, new AbortController().signal);
+    const reply = await querySocket(socket, `@1 ${command}`, new AbortController().signal);
     return reply.kind === "answered" ? reply.text : "";
   };
   const [info, statistics] = await Promise.all([ask("show info"), ask(SHOW_FRONTENDS_AND_SERVERS)]);
@@ -29,6 +33,7 @@ export async function haproxyExcerpts(
   if (lines.length > 0) return [{ source: "HAProxy's checks of its servers", lines, command: "crm backend list" }];
   const limits = describeReachedLimits(info, statistics).slice(0, MAX_LINES);
   if (limits.length > 0) return [{ source: "HAProxy's connection limits", lines: limits, command: "ss -tn" }];
+  if (unit) return unitExcerpts(unit.name, failedAt);
   if (!isSystemdRunning()) return [];
   const configuration = await readFile(stateFile("active"), "latin1").catch(() => "");
   const sender = await senderMatches(params.binary || "haproxy", configuration);

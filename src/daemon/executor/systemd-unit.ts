@@ -12,6 +12,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type AgentResult, syntheticResult } from "../../agents/agent-process.js";
 import { BusFailure } from "../../agents/systemd/systemd-bus.js";
 import { TimeLimit } from "../../agents/systemd/time-limit.js";
+import { addDropIn, hasDropIn, NO_RESTART, removeDropIns, SHUTDOWN_ORDER } from "../../agents/systemd/unit-drop-in.js";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import {
   isIdle,
@@ -26,7 +27,6 @@ import { errorSummary } from "../../core/model/invariant.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { getOwn } from "../../core/model/records.js";
 import { processStartTime } from "../../linux/process-start-time.js";
-import { addDropIn, hasDropIn, NO_RESTART, removeDropIns, SHUTDOWN_ORDER } from "./unit-drop-in.js";
 
 /** With thousands of units, `systemctl daemon-reexec` takes seconds. */
 const RETRY_WINDOW_MS = 10_000;

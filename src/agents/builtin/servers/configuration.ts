@@ -6,16 +6,20 @@
  *   last good   the newest active copy that has served. Persistent, and never written by start
  *   pending     a change that one monitor has seen. The next one validates and reloads it, unless it has changed again
  *   rejected    valid, but the start or reload failed. It is not tried again until the file changes
- * A start that fails with the configuration file is repeated with the last good copy.
+ * A direct start that fails with the configuration file is repeated with the last good copy. A unit reads only its own
+ * files, so a server that runs in one has no last good copy.
  */
 import { readFileSync, rmSync, statSync } from "node:fs";
 import { mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { describeExposures } from "../../path-audit.js";
 import { type AgentCall, AgentFailure, failure, isShortage, replaceRunFile } from "../agent.js";
 import { isTrue } from "../parameters.js";
+import type { ServerProcess } from "../processes.js";
 import { advisory, onDisk, readText, SourceReader, stampOf, statFile } from "./files.js";
+import { findLastLoad } from "./last-load.js";
 import { findPortConflict } from "./ports.js";
-import { type Configuration, problemOf, type Server, trySaveState } from "./server.js";
+import { type Configuration, problemOf, type Server, type ServerRunner, trySaveState } from "./server.js";
 
 const ACTIVE = "active";
 const PENDING = "active.pending";
@@ -29,11 +33,25 @@ export async function readConfiguration(
   const text = await server.kind.render(server, reader).catch((error) => {
     return error instanceof AgentFailure ? undefined : Promise.reject(error);
   });
-  return { file: server.settings.conf, text };
+  const isExposed = server.unit !== undefined && (await describeExposure(server, reader)) !== undefined;
+  return { file: server.settings.conf, text, isExposed };
 }
 
-export async function readLastGood(call: AgentCall): Promise<Configuration> {
-  return { file: lastGoodFile(call), text: await readText(call, lastGoodFile(call)) };
+/** Returns a warning if another user can change a file that `reader` has read, or the command of the server's unit. */
+export async function describeExposure({ call, unit }: Server, reader: SourceReader): Promise<string | undefined> {
+  const ofUnit = unit ? [...unit.command.slice(0, 1), ...unit.environmentFiles, unit.directory] : [];
+  const paths = [...reader.paths(), ...ofUnit].map((path) => ({ owner: unit?.name ?? call.instance, path }));
+  const [exposure] = await onDisk(call, () => describeExposures(paths));
+  return exposure;
+}
+
+/** Returns whether the agent sees the files that the server would read. */
+export function seesFiles({ unit }: Server, isRunning: boolean): boolean {
+  return !unit || unit.filesVisible === "always" || (unit.filesVisible === "while-running" && isRunning);
+}
+
+export async function readLastGood({ call, unit }: Server): Promise<Configuration> {
+  return { file: lastGoodFile(call), text: unit ? undefined : await readText(call, lastGoodFile(call)) };
 }
 
 function lastGoodFile({ environment, stateDirectory, type, instance }: AgentCall): string {
@@ -42,6 +60,11 @@ function lastGoodFile({ environment, stateDirectory, type, instance }: AgentCall
 
 /** Resolves with the reason why the server refuses the configuration, if it does. */
 export async function findInvalidity(server: Server, configuration: Configuration, isRunning: boolean) {
+  // A test loads modules and scripts, as root and outside the unit's sandbox.
+  if (configuration.isExposed || !seesFiles(server, isRunning)) return undefined;
+  // A file that could not be read may hide includes that have not been examined.
+  if (server.unit && configuration.text === undefined)
+    return `cannot read ${configuration.file} or a file that it includes`;
   const problem = await server.kind.test(server, configuration, isRunning);
   return problem && `${configuration.file}: ${problem}`;
 }
@@ -86,6 +109,12 @@ function forgetChanges(call: AgentCall): void {
   for (const key of [PENDING, REJECTED, "fallback"]) writeCopy(call, key, undefined);
 }
 
+/** Records the text that the server has just loaded. */
+export function setActiveCopy(call: AgentCall, text: string | undefined): void {
+  forgetChanges(call);
+  if (!writeCopy(call, ACTIVE, text)) writeCopy(call, ACTIVE, undefined);
+}
+
 function reject(call: AgentCall, text: string | undefined, reason: string): void {
   if (writeCopy(call, REJECTED, text)) trySaveState(call, "rejection", reason);
 }
@@ -96,9 +125,8 @@ function reject(call: AgentCall, text: string | undefined, reason: string): void
  */
 export async function launchWithFallback(server: Server, cleanUp: () => Promise<boolean>): Promise<string> {
   const { call, kind, name } = server;
-  forgetChanges(call);
   const current = await readConfiguration(server);
-  if (!writeCopy(call, ACTIVE, current.text)) writeCopy(call, ACTIVE, undefined);
+  setActiveCopy(call, current.text);
   const launchProblem = await problemOf(kind.launch(server, current));
   if (launchProblem === undefined) return current.text ?? "";
 
@@ -106,7 +134,7 @@ export async function launchWithFallback(server: Server, cleanUp: () => Promise<
   const reason =
     invalidity ??
     `${name} failed to start with ${current.file}: ${(await findPortConflict(server, current.text ?? "")) ?? launchProblem}`;
-  const good = await readLastGood(call);
+  const good = await readLastGood(server);
   if (!good.text || good.text === current.text) throw failure(reason);
   if (await cleanUp()) return current.text ?? "";
   const copy = { file: writeCopy(call, ACTIVE, good.text) ?? good.file, text: good.text };
@@ -120,7 +148,12 @@ export async function launchWithFallback(server: Server, cleanUp: () => Promise<
 }
 
 /** Validates and activates the configuration. Throws an AgentFailure if `previous` remains in force. */
-export async function reloadConfiguration(server: Server, current: Configuration, previous: string): Promise<void> {
+export async function reloadConfiguration(
+  server: Server,
+  runner: ServerRunner,
+  current: Configuration,
+  previous: string,
+): Promise<void> {
   const { call, kind } = server;
   const { file, text } = current;
   writeCopy(call, PENDING, text);
@@ -130,13 +163,14 @@ export async function reloadConfiguration(server: Server, current: Configuration
     throw failure(`${file} changed while it was being checked: try again`);
   requireCopy(call, ACTIVE, text);
   try {
-    await kind.reload(server, text, previous);
+    await runner.reload(server, text, previous);
   } catch (error) {
     writeCopy(call, ACTIVE, previous || undefined);
     if (error instanceof AgentFailure) reject(call, text, error.message);
     throw error;
   }
   forgetChanges(call);
+  await kind.afterLoad?.(server, text);
 }
 
 /** What the monitors of one resource remember, so that they read no file while nothing changes. */
@@ -146,17 +180,30 @@ export class ConfigurationWatch {
   private saved = "";
   /** The administrator's files, when they were last found to equal `text`. */
   private unchanged: { readonly file: string; readonly text: string; readonly sources: SourceReader } | undefined;
+  /** The id of the load that `followLoad` has seen last. */
+  private load = "";
+
+  /** Updates the active copy after somebody else has started or reloaded the unit, unless its files have changed since. */
+  async followLoad(server: Server, main: ServerProcess): Promise<void> {
+    const { id, time } = await findLastLoad(server, main);
+    if (id === this.load) return;
+    const sources = new SourceReader(server.call);
+    const { text } = await readConfiguration(server, sources);
+    if (text !== undefined && sources.isOlderThan(time)) setActiveCopy(server.call, text);
+    this.load = id;
+  }
 
   /** The text that the server has loaded. Without an active copy, the last good one is the best guess. */
-  async activeText(call: AgentCall): Promise<string> {
+  async activeText(server: Server): Promise<string> {
+    const { call } = server;
     const stamp = stampOf(statSync(call.stateFile(ACTIVE), { throwIfNoEntry: false }));
     if (stamp !== this.active.stamp) this.active = { stamp, text: readCopy(call) ?? "" };
     if (stamp) return this.active.text;
-    return (await advisory(call, "read the last good configuration", readLastGood(call)))?.text ?? "";
+    return (await advisory(call, "read the last good configuration", readLastGood(server)))?.text ?? "";
   }
 
   /** Makes the active copy the last good one if it differs and has served. Call after `activeText`. */
-  async saveIfServed(call: AgentCall, hasServed: () => Promise<boolean>): Promise<void> {
+  async saveIfServed({ call, unit }: Server, hasServed: () => Promise<boolean>): Promise<void> {
     const file = lastGoodFile(call);
     const { stamp, text } = this.active;
     const save = async () => {
@@ -164,18 +211,23 @@ export class ConfigurationWatch {
       if (stamps === this.saved || text === (await readText(call, file))) this.saved = stamps;
       else if (await hasServed()) await onDisk(call, () => replaceDurably(file, text));
     };
-    if (text) await advisory(call, `save the last good configuration as ${file}`, save());
+    if (text && !unit) await advisory(call, `save the last good configuration as ${file}`, save());
   }
 
   /** Reloads a configuration that has changed. Resolves with a warning if the server does not run the current one. */
-  async reloadIfChanged(server: Server, active: string): Promise<string | undefined> {
+  async reloadIfChanged(server: Server, runner: ServerRunner, active: string): Promise<string | undefined> {
     const { call, settings } = server;
+    const canCompare = server.unit ? seesFiles(server, true) : active !== "";
     // An edit of a managed file must wait for its rollout, which validates it everywhere and tries the standbys first.
-    if (!isTrue(settings.watch_conf ?? "") || managedFiles(call).includes(settings.conf) || !active)
+    if (!isTrue(settings.watch_conf ?? "") || managedFiles(call).includes(settings.conf) || !canCompare)
       return call.loadState("fallback");
     const current = await advisory(call, `read ${settings.conf}`, this.findChange(server, active));
     if (!current) return undefined;
-    const problem = findRejection(call, current.text) ?? (await problemOf(handleChange(server, current, active)));
+    // A reload would let the other user run code as root at will.
+    if (current.isExposed)
+      return `${current.file} has changed, and another user can edit it: check it, then run 'systemctl reload ${server.unit?.name}'`;
+    const problem =
+      findRejection(call, current.text) ?? (await problemOf(handleChange(server, runner, current, active)));
     return problem && `${problem}; still using the last good configuration`;
   }
 
@@ -194,13 +246,18 @@ export class ConfigurationWatch {
 }
 
 /** A file that is still being written differs from one monitor to the next. */
-async function handleChange(server: Server, current: Configuration, active: string): Promise<void> {
+async function handleChange(
+  server: Server,
+  runner: ServerRunner,
+  current: Configuration,
+  active: string,
+): Promise<void> {
   const { call } = server;
   if (current.text !== undefined && current.text !== readCopy(call, PENDING)) {
     requireCopy(call, PENDING, current.text);
     return call.log(`${current.file} has changed: the next monitor will reload it`);
   }
-  await reloadConfiguration(server, current, active);
+  await reloadConfiguration(server, runner, current, active);
   call.log(`${current.file} has changed: reloaded it`);
 }
 

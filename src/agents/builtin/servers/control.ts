@@ -31,8 +31,7 @@ import { runProgram, SAFE_FILE, safeFile } from "../programs.js";
 import { listDrainedAddresses } from "../vip/handover/routes.js";
 import { listSockets } from "../vip/handover/sockets.js";
 import { statFile } from "./files.js";
-import { errorIn, type Server, trySaveState } from "./server.js";
-import { NO_UNIT_OPTIONS, withLimits } from "./unit-options.js";
+import { errorIn, programNames, type Server, trySaveState } from "./server.js";
 
 /** The time for a server to write its pid file. A short timeout reduces only the first part. */
 const START_MS: Millis = 5000;
@@ -43,7 +42,7 @@ const PID_FILE_REMOVAL_MS: Millis = 1000;
 /** The time for a new main process to install its signal handlers. */
 const SIGNAL_HANDLER_MS: Millis = 1000;
 
-const RELOAD_MS: Millis = 10_000;
+export const RELOAD_MS: Millis = 10_000;
 /** The share of that time to wait after each signal. A main process that has just started may miss the first. */
 const RELOAD_WAIT_SHARES = [0.3, 0.7];
 
@@ -56,7 +55,8 @@ const STOP_SIGNAL_INTERVAL_MS: Millis = 1000;
 const TERMINATE_MS: Millis = 2000;
 const URGENT_TERMINATE_MS: Millis = 500;
 const KILL_MS: Millis = 2000;
-const DRAIN_POLL_MS: Millis = 200;
+/** Below the default RestartSec, so that a unit is stopped before `Restart=always` starts it again. */
+const DRAIN_POLL_MS: Millis = 50;
 /** The kernel keeps sending in these states after the server has closed a socket, but not after a reboot. */
 const FLUSHING_STATES: readonly TcpState[] = ["fin-wait-1", "last-ack", "closing"];
 
@@ -115,15 +115,14 @@ function searchForMain(server: Server): ServerProcess | undefined {
     .find((each) => hasName(server, each) && each.group === each.pid && listWorkers(each).length > 0);
 }
 
-function findSavedMain(server: Server): ServerProcess | undefined {
+export function findSavedMain(server: Server): ServerProcess | undefined {
   const saved = loadMain(server);
   const current = saved && readProcess(saved.pid);
   return current?.startTicks === saved?.startTicks ? current : undefined;
 }
 
-/** `binary` may be a script that executes the server under its usual name. */
-function hasName({ name, kind }: Server, candidate: ServerProcess): boolean {
-  return [name, kind.debianPackage, kind.description.type].includes(candidate.name);
+export function hasName(server: Server, candidate: ServerProcess): boolean {
+  return programNames(server).includes(candidate.name);
 }
 
 export function saveMain({ call }: Server, { pid, group, startTicks }: ServerProcess): void {
@@ -185,19 +184,14 @@ export async function preparePidFile(call: AgentCall, file: string): Promise<boo
 }
 
 /** Runs a command that daemonises, and waits for its pid file. Resolves with what it has printed. */
-export async function startDaemon(
-  server: Server,
-  command: readonly string[],
-  pidFile: string,
-  unit = NO_UNIT_OPTIONS,
-): Promise<string> {
+export async function startDaemon(server: Server, command: readonly string[], pidFile: string): Promise<string> {
   const { call } = server;
   // HAProxy would start without its pid file, and then run unmanaged.
   if (!(await preparePidFile(call, pidFile)))
     throw failure(`cannot write the pid file ${pidFile}: check the free space, or set the parameter pidfile`);
   trySaveState(call, "pidfile", pidFile);
   // The server's workers run as another user, and would inherit the parameters, which may be secrets.
-  const environment = mapValues({ ...call.environment, ...unit.environment }, (value, name) =>
+  const environment = mapValues(call.environment, (value, name) =>
     name.startsWith("OCF_RESKEY_") ? undefined : value,
   );
   const output = createMemoryFile("start-output");
@@ -206,13 +200,12 @@ export async function startDaemon(
   // Without error_log, nginx would go on to write a line to this file for every bad request.
   const limitOutput = () => succeeds(() => forbidGrowth(output));
   try {
-    const { rc } = await runProgram(call, withLimits(unit, command), { outputFile, environment });
+    const { rc } = await runProgram(call, command, { outputFile, environment });
     if (rc !== 0) throw failure(errorIn(server, readOutput()));
     if (!(await waitForMain(server, call.limitToTimeout(START_MS) + EXTRA_START_MS)))
       throw failure(`${pidFile} has no running pid, check the server's log: ${errorIn(server, readOutput())}`);
     if (!limitOutput())
       throw failure(`a process of ${server.name} prevents the limit on its output: check its modules and scripts`);
-    for (const message of readOutput().match(/^prlimit: .*/m) ?? []) call.log(message);
     return readOutput();
   } catch (error) {
     limitOutput();
@@ -258,8 +251,12 @@ export async function replaceWorkers(server: Server, signal: NodeJS.Signals): Pr
 export async function stopServer(server: Server, configuration: string): Promise<void> {
   const { call } = server;
   const main = findMain(server);
-  if (main) await new Shutdown(server, main, configuration).run();
-  else await killOrphans(server);
+  if (main) {
+    const shutdown = new Shutdown(server, main, configuration);
+    await shutdown.finishRequests();
+    await shutdown.terminate();
+    await shutdown.flushSockets();
+  } else await killOrphans(server);
   const pidFile = pidFileOf(server);
   if (dirname(pidFile) === call.stateDirectory) succeeds(() => rmSync(pidFile));
   else if (readPidFile(pidFile))
@@ -267,15 +264,24 @@ export async function stopServer(server: Server, configuration: string): Promise
   for (const key of ["pidfile", "process"]) succeeds(() => call.clearState(key));
 }
 
+/** Returns whether the stop follows a failure. */
+export function isRecovery(call: AgentCall): boolean {
+  return call.parameter("CRM_meta_recovery") === "true";
+}
+
 /**
  * Asks the server to stop, and waits a few seconds for open requests, or as long as the node drains an address. Then
  * sends SIGTERM, and SIGKILL. The scheduler adds the drain to the stop's timeout (docs/internals/handover.md), so that
  * timeout is too long to detect a server that hangs. Only one that is seen to be stopping gets that time.
  */
-class Shutdown {
+export class Shutdown {
   private readonly group: ProcessGroup;
   /** A main process that something else has started may not lead its own group. */
   private readonly processes: readonly ServerProcess[];
+  /** In a recovery, an address may be waiting for this stop. */
+  private readonly isUrgent: boolean;
+  private readonly drainDeadline: Millis;
+  private hasFinishedRequests = false;
 
   constructor(
     private readonly server: Server,
@@ -285,18 +291,36 @@ class Shutdown {
     this.group = new ProcessGroup(main.pid, ({ name }) => name === main.name);
     this.group.rememberMembers();
     this.processes = [main, ...listWorkers(main)];
+    const { call, kind } = server;
+    this.isUrgent = isRecovery(call) && kind.stopSignal !== "SIGTERM";
+    const timeoutMs = Number(call.parameter("CRM_meta_timeout")) || DEFAULT_STOP_TIMEOUT_MS;
+    const elapsedMs = Math.max(0, timeoutMs - call.remainingMs);
+    this.drainDeadline = performance.now() + call.limitToTimeout(timeoutMs) - elapsedMs;
   }
 
-  async run(): Promise<void> {
-    const { call, kind, name } = this.server;
-    // In a recovery, an address may be waiting for this stop.
-    const isUrgent = call.parameter("CRM_meta_recovery") === "true" && kind.stopSignal !== "SIGTERM";
+  /** Never rejects: a failed stop gets the node fenced, so an error in watching the drain only ends the wait. */
+  async finishRequests(): Promise<void> {
     try {
-      if (!isUrgent && (await this.stopGracefully()) === "exited") return;
+      this.hasFinishedRequests = !this.isUrgent && (await this.stopGracefully()) === "exited";
     } catch (error) {
-      // A failed stop gets the node fenced, so an error in watching the drain only ends the wait.
-      call.log(`cannot wait for open requests: ${errorSummary(error)}`);
+      this.server.call.log(`cannot wait for open requests: ${errorSummary(error)}`);
     }
+  }
+
+  /** Waits until the kernel has sent the last responses of a drain. Never rejects. */
+  async flushSockets(): Promise<void> {
+    const { call } = this.server;
+    if (!this.hasFinishedRequests) return;
+    await waitWhileDraining(call, this.drainDeadline, areSocketsFlushed).catch((error) => {
+      call.log(`cannot wait for the last responses: ${errorSummary(error)}`);
+    });
+  }
+
+  /** Ends the processes that are left. */
+  async terminate(): Promise<void> {
+    const { call, name } = this.server;
+    const { isUrgent } = this;
+    if (this.hasFinishedRequests) return;
     call.signal.throwIfAborted();
     if (!this.isSuspended()) {
       if (!isUrgent) call.log(`${name} still has connections: closing them`);
@@ -308,19 +332,15 @@ class Shutdown {
 
   private async stopGracefully(): Promise<ShutdownState> {
     const { call, kind } = this.server;
-    const timeoutMs = Number(call.parameter("CRM_meta_timeout")) || DEFAULT_STOP_TIMEOUT_MS;
-    const drainDeadline = performance.now() + call.limitToTimeout(timeoutMs);
-    const deadline = performance.now() + call.limitToTimeout(GRACEFUL_STOP_MS);
+    const deadline = Math.min(this.drainDeadline, performance.now() + GRACEFUL_STOP_MS);
     const hasEnded = async () => (await this.state()) !== "running";
     await waitUntil(call, SIGNAL_HANDLER_MS, async () => handlesSignal(this.main.pid, kind.stopSignal) || hasEnded());
     while (performance.now() < deadline && !(await hasEnded())) {
       this.signalIfAlive(kind.stopSignal);
       await waitUntil(call, Math.min(STOP_SIGNAL_INTERVAL_MS, deadline - performance.now()), hasEnded);
     }
-    if (!(await hasEnded()) && !this.ignoresStop()) await waitWhileDraining(call, drainDeadline, hasEnded);
-    const state = await this.state();
-    if (state === "exited") await waitWhileDraining(call, drainDeadline, areSocketsFlushed);
-    return state;
+    if (!(await hasEnded()) && !this.ignoresStop()) await waitWhileDraining(call, this.drainDeadline, hasEnded);
+    return this.state();
   }
 
   private async kill(): Promise<void> {

@@ -5,7 +5,11 @@ const conf = (path: string, text: string) => parameter(["conf", "string", path],
 const binary = (name: string, text = `The ${name} program: a name in PATH or an absolute path.`) =>
   parameter(["binary", "string", name], "Program", text);
 const pidFile = (type: string, text: string) =>
-  parameter(["pidfile", "string", type && `$HA_RSCTMP/${type}-$OCF_RESOURCE_INSTANCE.pid`, "unique"], "Pid file", text);
+  parameter(
+    ["pidfile", "string", type && `$HA_RSCTMP/${type}-$OCF_RESOURCE_INSTANCE.pid`, "unique"],
+    "Pid file",
+    type === "lvs" ? text : `${text} Only for a direct start: a unit has its own.`,
+  );
 const url = (text: string) => parameter(["url", "string", "", "reloadable"], "URL to monitor", text);
 const backendWait = (text: string) => parameter(["backend_wait", "time", "5", "reloadable"], "Backend wait time", text);
 
@@ -25,12 +29,12 @@ const maxOldWorkers = (byDefault: string) =>
 are terminated, which closes their connections.`,
   );
 
-const unit = (byDefault: string) =>
+const unit = (names: string) =>
   parameter(
-    ["unit", "string", byDefault, "reloadable"],
-    "Competing systemd unit",
-    `The systemd unit that would otherwise run the service. The resource is degraded while that unit is enabled or active.
-'none' ignores the unit.${byDefault ? "" : " Defaults to the name of the program."}`,
+    ["unit", "string", ""],
+    "systemd unit",
+    `The unit that runs the server on a node with systemd. The default is ${names}, unless that is missing or masked,
+or conf or binary name another instance. In those cases, and with 'none', the agent starts the server directly.`,
   );
 
 const ACTIONS = actions(5, "ready", "reload", "reload-agent");
@@ -43,19 +47,19 @@ const MIGRATION = [
 export const HAPROXY_DESCRIPTION: AgentDescription = {
   type: "haproxy",
   summary: "HAProxy load balancer",
-  description: `Runs HAProxy in master-worker mode, from a copy of its configuration. If HAProxy does not start with that, it is
-started with the last good configuration: the last one that has served on this node. In a chroot, HAProxy can log to
-/dev/log as it does under Debian's haproxy.service.
+  description: `Runs HAProxy in its systemd unit, and adopts a unit that is already running. 'systemctl reload' and 'systemctl restart'
+keep working. Without a unit, the agent starts HAProxy directly, in master-worker mode. If such a start fails, it is
+repeated with the last good configuration: the last one that has served on this node.
 
 The monitor detects changes to the configuration. Once two consecutive monitors see the same change, it is validated
-and reloaded without refusing connections. If it is invalid, HAProxy keeps using the last good configuration, even
-across restarts, and the monitor reports the resource as degraded, with HAProxy's error message. Files that the
+and reloaded without refusing connections. If it is invalid, HAProxy keeps using the last good configuration,
+and the monitor reports the resource as degraded, with HAProxy's error message. Files that the
 configuration refers to, such as certificates and maps, are not watched: reload after changing them. To avoid losing
 requests on keep-alive connections, add 'option idle-close-on-response' to the defaults section.
 
 OCF_CHECK_LEVEL sets the monitor depth: 0 checks the process, 10 also queries the stats socket, and 20 (the default)
-also requires a status below 400 from the url parameter, if set. Unhealthy backends, another process on one of HAProxy's
-ports, and an enabled haproxy.service degrade the resource, but do not fail it.
+also requires a status below 400 from the url parameter, if set. Unhealthy backends and another process on one of HAProxy's
+ports degrade the resource, but do not fail it.
 
 The node attributes servers-up.RESOURCE.BACKEND and servers-down.RESOURCE.BACKEND count
 each backend's available and unavailable (down, in maintenance or draining) servers. crm_mon displays them. The attributes
@@ -77,7 +81,7 @@ fails if HAProxy itself does not respond. In TCP mode, telling the two apart nee
       ["server_states", "string", "", "reloadable"],
       "Server states",
       `Maintained by 'crm backend'. A list of BACKEND/SERVER=drain, BACKEND/SERVER=maint and BACKEND/SERVER=WEIGHT. A
-change is applied without reloading HAProxy, and is in force from the first request after a start or reload.`,
+change is applied without reloading HAProxy, and again after every start and reload.`,
     ),
     backendWait(`Seconds that start waits for any server to pass its first health check, so that an address does not move to a
 proxy without backends. Start succeeds even if the time runs out, and does not wait if no server has a health check. 0
@@ -91,8 +95,8 @@ disables the wait.`),
 export const NGINX_DESCRIPTION: AgentDescription = {
   type: "nginx",
   summary: "nginx web server",
-  description: `Runs nginx. If it does not start with its configuration, it is started with a single-file copy of the last good
-configuration: the last one that has served on this node.
+  description: `Runs nginx in its systemd unit, and adopts a unit that is already running. Without a unit, the agent starts nginx
+directly. If such a start fails, it is repeated with the last good configuration: the last one that has served on this node.
 
 The monitor detects changes to the configuration, including included files. Once two consecutive monitors see the same
 change, it is validated and reloaded without refusing connections. nginx closes idle keep-alive connections on reload,
@@ -102,8 +106,8 @@ If the configuration is invalid, nginx keeps using the last good one, and the mo
 degraded, with nginx's error message.
 
 OCF_CHECK_LEVEL sets the monitor depth: 0 checks the process, 10 also requires any response from the url parameter, if
-set, and 20 (the default) requires a status below 400. Unhealthy backends, another process on one of nginx's ports, and
-an enabled nginx.service degrade the resource, but do not fail it.`,
+set, and 20 (the default) requires a status below 400. Unhealthy backends and another process on one of nginx's ports
+degrade the resource, but do not fail it.`,
   parameters: [
     conf("/etc/nginx/nginx.conf", "Absolute path of the main configuration file."),
     binary("nginx"),
@@ -129,9 +133,9 @@ export const HTTPD_DESCRIPTION: AgentDescription = {
   description: `Runs Apache (apache2 or httpd). Validates the configuration on start and reload, monitors the process and
 optionally a URL, and reloads and stops gracefully.
 
-If Apache does not start with its configuration, it is started with a single-file copy of the last good configuration:
-the last one that has served on this node. That, unhealthy backends, another process on one of Apache's ports, and an
-enabled apache2.service degrade the resource, but do not fail it.`,
+Apache runs in its systemd unit, and a unit that is already running is adopted. Without a unit, the agent starts Apache
+directly. If such a start fails, it is repeated with the last good configuration: the last one that has served on this
+node. That, unhealthy backends, and another process on one of Apache's ports degrade the resource, but do not fail it.`,
   parameters: [
     conf(
       "",
@@ -150,9 +154,9 @@ resource is only degraded. If unset, only the process is monitored.`),
     watchConf(
       "false",
       `a configuration change is reloaded once two consecutive monitors have seen it. Apache exits if it cannot
-apply a valid configuration, and is then restarted with the last good one. If false, changes`,
+apply a valid configuration. If false, changes`,
     ),
-    unit(""),
+    unit("apache2.service or httpd.service"),
   ],
   actions: [...ACTIONS.map((action) => (action.interval ? { ...action, timeout: 10 } : action)), ...MIGRATION],
 };
@@ -184,7 +188,11 @@ cluster node of that name.`,
     watchConf(),
     backendWait(`Seconds that start waits for any real server to enter the kernel's table. With the keyword 'alpha', a server does so
 only after its first health check. Start succeeds even if the time runs out. 0 disables the wait.`),
-    unit("keepalived.service"),
+    parameter(
+      ["unit", "string", "keepalived.service", "reloadable"],
+      "Competing systemd unit",
+      "The resource is degraded while this unit is enabled or active. 'none' ignores it.",
+    ),
   ],
   // keepalived has no connections of its own to drain, so it does not migrate.
   actions: ACTIONS,

@@ -92,6 +92,7 @@ export function advisory<T>(call: AgentCall, description: string, work: Promise<
 export class SourceReader {
   /** By path. Each stamp is taken before the path is read, so that an edit in between counts as a change. */
   private readonly stamps = new Map<string, string>();
+  private changedAt = 0;
   private depth = 0;
   private bytes = 0;
 
@@ -108,9 +109,15 @@ export class SourceReader {
     return false;
   }
 
+  /** Returns whether no file or directory that has been read has changed after `time` (milliseconds since 1970). */
+  isOlderThan(time: number): boolean {
+    return this.changedAt <= time;
+  }
+
   async stat(path: string): Promise<Stats | undefined> {
     const stats = await statFile(this.call, path);
     if (!this.stamps.has(path)) this.stamps.set(path, stampOf(stats));
+    this.changedAt = Math.max(this.changedAt, stats?.ctimeMs ?? 0);
     return stats;
   }
 

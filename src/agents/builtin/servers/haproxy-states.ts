@@ -1,9 +1,9 @@
 /**
  * Applies the `server_states` parameter of the haproxy agent.
  *
- * HAProxy forgets runtime changes at every reload, and serves before a command could repeat them. It therefore reads the
- * launch file, which is the active configuration with the overrides added to the server lines. A running HAProxy is
- * changed through the master CLI, which needs no stats socket, and also reaches the workers from before a reload.
+ * A running HAProxy is changed through the master CLI, which also reaches the workers from before a reload. It forgets
+ * these changes at every reload. A direct start therefore reads the launch file, which is the active configuration with the
+ * overrides added to the server lines. A unit reads its own files, so haproxy-reloads.ts repeats the commands.
  *
  * Monitor and reload enforce the value that the last start, reload-agent or probe has stored, not their own parameter:
  * an operation with the previous parameters may still run after reload-agent.
@@ -11,11 +11,12 @@
 import { existsSync } from "node:fs";
 import { parseServerStates } from "../../../core/cib/server-states.js";
 import type { Millis } from "../../../core/model/duration.js";
+import { optionValues } from "../../host-programs.js";
 import { type AgentCall, waitUntil } from "../agent.js";
-import { configuredSettings, listServers, withOverrides } from "./haproxy-configuration.js";
+import { configuredSettings, listPaths, listServers, withOverrides } from "./haproxy-configuration.js";
 import { type HaproxyServer, parseServerTable } from "./haproxy-replies.js";
 import { querySocket } from "./requests.js";
-import { type Server, trySaveState } from "./server.js";
+import { type Server, type ServerUnit, trySaveState } from "./server.js";
 import { resourceOf } from "./server-attributes.js";
 
 /** The master drops its connections when it executes itself again, shortly after every start and reload. */
@@ -23,6 +24,10 @@ const MASTER_WAIT_MS: Millis = 500;
 /** The bits of srv_admin_state that `set server` controls. */
 const FORCED_MAINTENANCE = 0x01;
 const FORCED_DRAIN = 0x08;
+/** The master CLI's prefix for a command to the newest worker. */
+const CURRENT_WORKER = "@1";
+
+type CommandSocket = { readonly kind: "master" | "stats"; readonly path: string } | { readonly kind: "none" };
 
 export interface Enforcement {
   /** The servers afterwards. Undefined if the master CLI does not answer. */
@@ -56,20 +61,27 @@ export function launchText(server: Server, text: string): string {
 /** Brings the current worker in line with the stored overrides. `configuration` is the active text. */
 export async function enforceStates(server: Server, configuration: string): Promise<Enforcement> {
   const { call } = server;
-  let table = await readServerTable(call);
+  const socket = findCommandSocket(server, configuration);
+  let table = await readServerTable(call, socket);
   if (!storedStates(server) && call.loadState("released") === undefined) return { table, hasChanged: false };
   const commands = table ? planCommands(server, configuration, table) : [];
   let refusal = "";
   for (const command of commands) {
     call.log(command);
-    const reply = await queryMaster(call, `@1 ${command}`);
+    const reply = await queryWorkers(call, socket, command);
     refusal ||= /.+/.exec(reply)?.[0] ?? "";
   }
   const hasChanged = commands.length > 0;
-  if (hasChanged) table = await readServerTable(call);
+  if (hasChanged) table = await readServerTable(call, socket);
+  if (socket.kind === "none")
+    return {
+      table,
+      hasChanged,
+      problem: `add 'stats socket /run/haproxy.sock level admin' to ${server.settings.conf}`,
+    };
   if (!table) {
     const advice = `if this persists, run 'crm resource restart ${resourceOf(call)}'`;
-    return { table, hasChanged, problem: `HAProxy's master socket does not respond: ${advice}` };
+    return { table, hasChanged, problem: `HAProxy's ${socket.kind} socket does not respond: ${advice}` };
   }
   const [refused] = hasChanged ? planCommands(server, configuration, table) : [];
   if (!refused) call.clearState("released");
@@ -98,18 +110,47 @@ function planCommands(server: Server, configuration: string, table: readonly Hap
   });
 }
 
-/** Empty if the master CLI does not answer. */
-export async function queryMaster(call: AgentCall, command: string): Promise<string> {
-  const reply = await querySocket(call.stateFile("sock"), command, call.signal);
+/** Returns the master CLI's commands that give a new worker the stored overrides. */
+export function overrideCommands(server: Server): string[] {
+  return [...parseServerStates(storedStates(server))].flatMap(([name, { state, weight }]) => [
+    ...(state ? [`${CURRENT_WORKER} set server ${name} state ${state}`] : []),
+    ...(weight === undefined ? [] : [`${CURRENT_WORKER} set server ${name} weight ${weight}`]),
+  ]);
+}
+
+/** Returns the path in the unit's option `-S [unix@]PATH[,OPTIONS]`, if it has one. */
+export function masterSocketOf({ command }: ServerUnit): string | undefined {
+  return optionValues(command, ["-S"]).flatMap((value) => /^(?:unix@)?(\/[^,]*)/.exec(value)?.[1] ?? [])[0];
+}
+
+/** Returns the master socket, or the stats socket for a unit without one. `configuration` is the active text. */
+export function findCommandSocket({ call, settings, unit }: Server, configuration: string): CommandSocket {
+  const master = unit ? masterSocketOf(unit) : call.stateFile("sock");
+  if (master) return { kind: "master", path: master };
+  const stats = settings.stats_socket || listPaths(configuration, "stats socket")[0];
+  return stats ? { kind: "stats", path: stats } : { kind: "none" };
+}
+
+/** Returns the replies of the current worker and of `oldWorkers`. Empty if the socket does not answer, or cannot reach them. */
+export async function queryWorkers(
+  call: AgentCall,
+  socket: CommandSocket,
+  command: string,
+  oldWorkers: readonly number[] = [],
+): Promise<string> {
+  if (socket.kind === "none" || (socket.kind === "stats" && oldWorkers.length > 0)) return "";
+  const workers = [CURRENT_WORKER, ...oldWorkers.map((pid) => `@!${pid}`)];
+  const line = socket.kind === "master" ? workers.map((worker) => `${worker} ${command}`).join("; ") : command;
+  const reply = await querySocket(socket.path, line, call.signal);
   return reply.kind === "answered" ? reply.text : "";
 }
 
-/** The servers of the current worker. Undefined if the master CLI does not answer. */
-export async function readServerTable(call: AgentCall): Promise<HaproxyServer[] | undefined> {
-  if (!existsSync(call.stateFile("sock"))) return undefined;
+/** Returns the servers of the current worker, or undefined if the socket does not answer. */
+export async function readServerTable(call: AgentCall, socket: CommandSocket): Promise<HaproxyServer[] | undefined> {
+  if (socket.kind === "none" || !existsSync(socket.path)) return undefined;
   let reply = "";
   const isAnswered = await waitUntil(call, MASTER_WAIT_MS, async () => {
-    reply = await queryMaster(call, "@1 show servers state");
+    reply = await queryWorkers(call, socket, "show servers state");
     return reply.includes("be_name");
   });
   return isAnswered ? parseServerTable(reply) : undefined;

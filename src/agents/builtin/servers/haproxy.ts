@@ -2,15 +2,16 @@
  * HAProxy, in master-worker mode.
  *
  * In that mode the pid survives reloads, and the listening sockets pass to the new worker without extra configuration, so
- * no connection is refused. HAProxy runs from a copy of its configuration, because the master rereads the file at every
- * reload and must read exactly what was validated.
+ * no connection is refused. A direct start runs from a copy of the configuration, because the master rereads the file at
+ * every reload and must read exactly what was validated.
  */
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { dirname, isAbsolute } from "node:path";
+import { dirname, isAbsolute, join } from "node:path";
 import { serverChangeAttribute } from "../../../core/cib/backend-attributes.js";
 import { parseServerStates } from "../../../core/cib/server-states.js";
 import type { Millis } from "../../../core/model/duration.js";
+import { DEFAULT_CONFIGURATIONS, optionValues } from "../../host-programs.js";
 import { type AgentCall, failure, notConfigured, waitUntil } from "../agent.js";
 import type { ServerProcess } from "../processes.js";
 import { runProgram, SAFE_FILE } from "../programs.js";
@@ -20,6 +21,7 @@ import { HAPROXY_DESCRIPTION } from "./descriptions.js";
 import { fromPath, readText, type SourceReader, statFile, toPath } from "./files.js";
 import { listPaths, listStatements } from "./haproxy-configuration.js";
 import { ServerOutageWatch } from "./haproxy-outages.js";
+import { ReloadWatch } from "./haproxy-reloads.js";
 import {
   countSessions,
   countTraffic,
@@ -32,8 +34,11 @@ import {
 import {
   type Enforcement,
   enforceStates,
+  findCommandSocket,
   launchText,
-  queryMaster,
+  masterSocketOf,
+  overrideCommands,
+  queryWorkers,
   readServerTable,
   storedStates,
   storeStates,
@@ -50,20 +55,16 @@ import {
   type Server,
   type ServerHealth,
   type ServerKind,
-  type UnitOptions,
+  unitTestCommand,
 } from "./server.js";
 import { countAttributes, resourceOf, stateAttributes } from "./server-attributes.js";
 import { TrafficLog } from "./traffic-log.js";
-import { readHaproxyArguments } from "./unit-arguments.js";
-import { readUnitOptions, withLimits } from "./unit-options.js";
 
 /** The arguments select all proxies, the types of row (1: frontends, 4: servers), and all servers. */
 const SHOW_SERVERS = "show stat -1 4 -1";
 const SHOW_FRONTENDS_AND_SERVERS = "show stat -1 5 -1";
 /** HAProxy appends a temporary suffix, and the kernel allows 107 bytes. */
 const MAX_SOCKET_PATH = 95;
-/** The master CLI's prefix for a command to the newest worker. */
-const CURRENT_WORKER = "@1";
 /** The time in which the master must confirm that a worker serves, if the stats socket refuses connections. */
 const CONFIRM_SERVING_MS: Millis = 500;
 /** Attributes go to all nodes, and a worker, which is not root, chooses their number and length. */
@@ -103,8 +104,9 @@ export class Haproxy implements ServerKind {
   readonly description = HAPROXY_DESCRIPTION;
   readonly debianPackage = "haproxy";
   readonly stopSignal = "SIGUSR1";
-  readonly readUnitArguments = readHaproxyArguments;
+  readonly units = { names: ["haproxy.service"], defaultFiles: [DEFAULT_CONFIGURATIONS.haproxy], filesIn: listSources };
   readonly traffic = new TrafficLog();
+  private readonly reloads = new ReloadWatch();
   private readonly outages = new ServerOutageWatch();
   /** The stats socket in the latest configuration, which saves parsing it at every monitor. */
   private configured: { readonly text: string; readonly socket: string | undefined } | undefined;
@@ -114,19 +116,19 @@ export class Haproxy implements ServerKind {
       throw notConfigured(`parameter stats_socket: '${socket}' is not the absolute path of a Unix socket`);
   }
 
-  async render(server: Server, reader: SourceReader): Promise<string> {
+  async render({ settings, unit }: Server, reader: SourceReader): Promise<string> {
     let text = "";
-    for (const path of listSources(server, server.settings.conf, await readUnitOptions(server)))
-      text = await appendSource(text, path, reader);
+    for (const path of unit?.files.length ? unit.files : [settings.conf]) text = await appendSource(text, path, reader);
     return text;
   }
 
   async test(server: Server, { file }: Configuration): Promise<string | undefined> {
-    const unit = await readUnitOptions(server);
-    const command = withLimits(unit, [server.settings.binary, "-c", ...sourceOptions(server, file, unit)]);
-    const { call } = server;
+    const { call, settings, unit } = server;
+    // The unit runs a script, which may set variables or name further files.
+    if (unit?.command.length === 0) return undefined;
+    const command = unit ? unitTestCommand(unit, "-c") : [settings.binary, "-c", "-f", file];
     const timeoutMs = call.action === "ready" ? Math.max(REPORT_MS, call.remainingMs - REPORT_MS) : Infinity;
-    const options = { environment: unit.environment, timeoutMs };
+    const options = { environment: unit?.environment ?? {}, timeoutMs };
     const { rc, stdout, stderr, timedOut } = await runProgram(call, command, options);
     // Without an error, the configuration may be valid, so the action times out instead of failing.
     if (timedOut && !this.findError(stderr.split("\n"))) {
@@ -179,16 +181,10 @@ export class Haproxy implements ServerKind {
     call.clearState("sock");
     // Without a writable state directory, serving matters more than server_states. The monitor then reports it.
     const launchFile = text !== undefined && writeCopy(call, "launch", launchText(server, text));
-    const unit = await readUnitOptions(server);
-    const options = launchFile
-      ? ["-f", launchFile, ...masterSocketOptions(call), ...unit.args.flat()]
-      : sourceOptions(server, file, unit);
-    for (const [name, socket = ""] of unit.args)
-      if (name === "-S" && isAbsolute(socket)) await makeDirectory(call, dirname(socket));
+    const options = launchFile ? ["-f", launchFile, ...masterSocketOptions(call)] : ["-f", file];
     const command = [settings.binary, "-W", "-D", ...options, "-p", settings.pidfile];
-    const output = await startDaemon(server, await withLogSocket(call, text ?? "", command), settings.pidfile, unit);
+    const output = await startDaemon(server, await withLogSocket(call, text ?? "", command), settings.pidfile);
     for (const message of output.match(/^cannot mount.*/m) ?? []) call.log(message);
-    await finishStates(server, text ?? "");
   }
 
   backendTest(server: Server, text: string) {
@@ -209,17 +205,30 @@ export class Haproxy implements ServerKind {
       if (previous) writeCopy(call, "launch", launchText(server, previous));
       throw error;
     }
-    await finishStates(server, text);
+  }
+
+  /** Even a launch file leaves work to do: it gives drained servers only a weight of 0. */
+  async afterLoad(server: Server, text: string): Promise<void> {
+    if (["start", "migrate_from"].includes(server.call.action)) storeStates(server);
+    server.call.clearState("released");
+    this.watchReloads(server);
+    if (storedStates(server)) await enforceStates(server, text);
+  }
+
+  close(): void {
+    this.reloads.close();
   }
 
   /** Never fails, because the cluster would then restart HAProxy. The monitor retries, and reports what is not in force. */
   async applySettings(server: Server, text: string): Promise<boolean> {
     if (!updateStates(server, text)) return false;
+    this.watchReloads(server);
     const { problem, needsReload } = await enforceStates(server, text);
     if (problem) server.call.log(problem);
-    if (needsReload && text) {
+    if (needsReload && text && !server.unit) {
       const reloadProblem = await problemOf(this.reload(server, text, text));
       if (reloadProblem) server.call.log(reloadProblem);
+      else await this.afterLoad(server, text);
     }
     return true;
   }
@@ -237,6 +246,7 @@ export class Haproxy implements ServerKind {
     const isResponsive = statistics.kind === "answered";
     if (call.action === "monitor") {
       const { table, hasChanged } = await monitorStates(inspection);
+      this.watchReloads(inspection);
       const current = hasChanged && isResponsive ? await readServers(call, socket) : statistics;
       await publish(inspection, this.outages, current, table);
     }
@@ -249,7 +259,17 @@ export class Haproxy implements ServerKind {
     const { call, configuration } = inspection;
     const statistics = await readServers(call, this.statsSocket(inspection, configuration));
     if (statistics.kind === "answered" || statistics.kind === "not-asked")
-      await publish(inspection, this.outages, statistics, await readServerTable(call));
+      await publish(
+        inspection,
+        this.outages,
+        statistics,
+        await readServerTable(call, findCommandSocket(inspection, configuration)),
+      );
+  }
+
+  private watchReloads(server: Server): void {
+    const path = server.unit && masterSocketOf(server.unit);
+    if (path) this.reloads.update(path, overrideCommands(server));
   }
 
   private statsSocket({ settings }: Server, text: string): string | undefined {
@@ -258,15 +278,11 @@ export class Haproxy implements ServerKind {
   }
 }
 
-/** The unit may name further files beside the administrator's. A copy contains them already. */
-function listSources({ settings }: Server, file: string, unit: UnitOptions): readonly string[] {
-  return file === settings.conf && unit.files.length > 1 ? unit.files : [file];
-}
-
-/** The options for a run without a master socket. */
-function sourceOptions(server: Server, file: string, unit: UnitOptions): string[] {
-  const files = listSources(server, file, unit).map((path) => ["-f", path]);
-  return [...files, ...unit.args.filter(([name]) => name !== "-S")].flat();
+/** Returns the configuration files and directories on a command line (haproxy(1)). */
+function listSources(command: readonly string[]): string[] {
+  const [directory = ""] = optionValues(command, ["-C"]);
+  const listed = command.includes("--") ? command.slice(command.indexOf("--") + 1) : [];
+  return [...optionValues(command, ["-f"]), ...listed].map((file) => (isAbsolute(file) ? file : join(directory, file)));
 }
 
 /** Rewrites `default-path`, so that paths relative to the original file still resolve from the copy. */
@@ -333,14 +349,8 @@ async function withLogSocket(call: AgentCall, text: string, command: string[]): 
 /** Stores changed overrides for a running HAProxy. The launch file gets them for a reload that bypasses the agent. */
 function updateStates(server: Server, text: string): boolean {
   const hasChanged = storeStates(server);
-  if (hasChanged && text) writeCopy(server.call, "launch", launchText(server, text));
+  if (hasChanged && text && !server.unit) writeCopy(server.call, "launch", launchText(server, text));
   return hasChanged;
-}
-
-/** A new worker already has the overrides from its configuration, except that drained servers only have a weight of 0. */
-async function finishStates(server: Server, text: string): Promise<void> {
-  server.call.clearState("released");
-  if (storedStates(server)) await enforceStates(server, text);
 }
 
 /** Enforces `server_states`, and adds a warning for what is not in force. */
@@ -360,11 +370,8 @@ function hasUsableServer(statistics: Statistics): boolean {
 }
 
 /** Throws an AgentFailure if HAProxy hangs. Only adds a warning if it serves, but its statistics cannot be read. */
-async function checkSocket(
-  { call, main, warnings }: Inspection,
-  socket: string,
-  traffic: TrafficLog,
-): Promise<Statistics> {
+async function checkSocket(inspection: Inspection, socket: string, traffic: TrafficLog): Promise<Statistics> {
+  const { call, main, warnings } = inspection;
   const statistics = await readServers(call, socket, traffic);
   if (statistics.kind === "answered") return statistics;
   if (statistics.kind === "too-large") {
@@ -374,15 +381,16 @@ async function checkSocket(
     return statistics;
   }
   // Another HAProxy with the same configuration replaces the socket file, and a reload does not restore it.
-  if (statistics.kind === "refused" && (await waitUntil(call, CONFIRM_SERVING_MS, () => isServing(call)))) {
+  if (statistics.kind === "refused" && (await waitUntil(call, CONFIRM_SERVING_MS, () => isServing(inspection)))) {
     warnings.push(`the stats socket ${socket} was removed or replaced: run 'crm resource restart ${resourceOf(call)}'`);
     return statistics;
   }
   throw failure(`haproxy (pid ${main.pid}) is running, but its stats socket ${socket} did not respond within 1 s`);
 }
 
-async function isServing(call: AgentCall): Promise<boolean> {
-  return /^Stopping: 0$/m.test(await queryMaster(call, `${CURRENT_WORKER} show info`));
+async function isServing(server: Inspection): Promise<boolean> {
+  const socket = findCommandSocket(server, server.configuration);
+  return /^Stopping: 0$/m.test(await queryWorkers(server.call, socket, "show info"));
 }
 
 async function readServers(call: AgentCall, socket: string | undefined, traffic?: TrafficLog): Promise<Statistics> {
@@ -429,7 +437,7 @@ async function publish(
 async function readSessions(inspection: Inspection): Promise<ReadonlyMap<string, number>> {
   const overrides = parseServerStates(storedStates(inspection));
   if (![...overrides.values()].some(({ state }) => state)) return new Map();
-  const workers = [CURRENT_WORKER, ...inspection.oldWorkers.map((pid) => `@!${pid}`)];
-  const request = workers.map((worker) => `${worker} ${SHOW_SERVERS}`).join("; ");
-  return countSessions(overrides, parseStatistics(await queryMaster(inspection.call, request)));
+  const { call, configuration, oldWorkers } = inspection;
+  const reply = await queryWorkers(call, findCommandSocket(inspection, configuration), SHOW_SERVERS, oldWorkers);
+  return countSessions(overrides, parseStatistics(reply));
 }

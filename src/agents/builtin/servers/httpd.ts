@@ -1,20 +1,25 @@
 /**
  * The Apache HTTP Server (apache2 on Debian).
  *
- * The agent sets the pid file with `-c PidFile`, which overrides the configuration, so two instances can share a node.
+ * A direct start sets the pid file with `-c PidFile`, which overrides the configuration, so two instances can share a node.
  * Like apache2ctl, it first sources the environment file that Debian's configuration needs.
  */
 import { existsSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
 import { SEARCH_PATH } from "../../agent-files.js";
+import { optionValues } from "../../host-programs.js";
+import { readPidFile } from "../processes.js";
 import { runProgram, SAFE_FILE } from "../programs.js";
 import { makeDirectory, replaceWorkers, startDaemon } from "./control.js";
 import { HTTPD_DESCRIPTION } from "./descriptions.js";
-import { toPath } from "./files.js";
+import { statFile, toPath } from "./files.js";
 import { parseListener } from "./ports.js";
 import { checkCreatable } from "./readiness.js";
-import { errorIn, type Server, type ServerKind } from "./server.js";
+import { errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
 
+/** Debian's, and Red Hat's. */
+const DEFAULT_FILES = ["/etc/apache2/apache2.conf", "/etc/httpd/conf/httpd.conf"] as const;
+const UNIT_PID_FILES = ["/run/apache2/apache2.pid", "/run/httpd/httpd.pid"];
 /** These directories are gone after a reboot, and Apache does not create them. A test must not either. */
 const DIRECTORIES = ["APACHE_RUN_DIR", "APACHE_LOCK_DIR", "APACHE_LOG_DIR"];
 const PRINT_DIRECTORIES = `printf '\\0%s' ${DIRECTORIES.map((name) => `"$${name}"`).join(" ")}`;
@@ -30,14 +35,18 @@ export const HTTPD: ServerKind = {
   description: HTTPD_DESCRIPTION,
   debianPackage: "apache2",
   stopSignal: "SIGWINCH",
+  units: {
+    names: ["apache2.service", "httpd.service"],
+    defaultFiles: DEFAULT_FILES,
+    filesIn: (command) => optionValues(command, ["-f"]).filter(isAbsolute),
+  },
 
   async defaults({ environment }, { binary, conf }) {
     const directories = `${SEARCH_PATH}:${environment.PATH ?? ""}`.split(":");
     const isInstalled = (name: string) => directories.some((directory) => existsSync(join(directory, name)));
-    const files = ["/etc/apache2/apache2.conf", "/etc/httpd/conf/httpd.conf"] as const;
     return {
       binary: binary || ["apache2", "httpd"].find(isInstalled) || "apache2",
-      conf: conf || files.find(existsSync) || files[0],
+      conf: conf || DEFAULT_FILES.find(existsSync) || DEFAULT_FILES[0],
     };
   },
 
@@ -54,8 +63,10 @@ export const HTTPD: ServerKind = {
   },
 
   async test(server, { file }) {
-    const command = withEnvironment(server, `${AVOID_MISSING_DIRECTORIES}\nexec "$@"`, ...apache(server, file), "-t");
-    const { rc, stdout, stderr } = await runProgram(server.call, command);
+    const { call, unit } = server;
+    const test = unit?.command.length ? unitTestCommand(unit, "-t") : [...apache(server, file), "-t"];
+    const command = withEnvironment(server, `${AVOID_MISSING_DIRECTORIES}\nexec "$@"`, ...test);
+    const { rc, stdout, stderr } = await runProgram(call, command, { environment: unit?.environment ?? {} });
     return rc === 0 ? undefined : errorIn(server, stdout + stderr);
   },
 
@@ -99,6 +110,13 @@ export const HTTPD: ServerKind = {
   },
 
   reload: (server) => replaceWorkers(server, "SIGUSR1"),
+
+  /** Apache writes its pid file again at every reload. */
+  async lastLoad({ call, settings }, main) {
+    const file = [settings.pidfile, ...UNIT_PID_FILES].find((each) => readPidFile(each) === main.pid);
+    const stats = file ? await statFile(call, file) : undefined;
+    return stats && { id: String(stats.mtimeMs), time: stats.mtimeMs };
+  },
 };
 
 function apache({ settings }: Server, file: string): string[] {

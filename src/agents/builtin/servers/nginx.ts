@@ -5,6 +5,7 @@
  * copy, from which it is removed, or if the configuration has none.
  */
 import { dirname, isAbsolute } from "node:path";
+import { DEFAULT_CONFIGURATIONS, optionValues } from "../../host-programs.js";
 import { type AgentCall, failure, notConfigured } from "../agent.js";
 import { readProcessFile } from "../processes.js";
 import { runProgram } from "../programs.js";
@@ -14,30 +15,35 @@ import { NGINX_DESCRIPTION } from "./descriptions.js";
 import { advisory, fromPath, readText, toPath } from "./files.js";
 import { parseListener } from "./ports.js";
 import { requestUrl } from "./requests.js";
-import { type Configuration, errorIn, type Server, type ServerKind } from "./server.js";
-import { readNginxArguments } from "./unit-arguments.js";
-import { readUnitOptions } from "./unit-options.js";
+import { type Configuration, errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
 
 const INCLUDE = /^([^#]*?[;{}])??[ \t]*include[ \t]+([^;{}]+?)[ \t]*;/;
 /** A directive up to its argument, if that is a path relative to the configuration's directory. */
 const RELATIVE_PATH =
   /(^|[ \t;{])(([a-z]+_)?ssl_((client_|trusted_)?certificate(_key)?|crl|dhparam|password_file|session_ticket_key|stapling_file)|auth_basic_user_file)[ \t]+["']?(?![\s"'/$]|[a-z]+:)/g;
+/** To replace its binary, nginx executes the name with which it was started, without searching PATH. */
+const WITH_FULL_PATH = ["/bin/sh", "-c", 'exec "$(command -v -- "$0")" "$@"'];
 const IN_FOREGROUND = "it contains 'daemon off;': remove that line, because nginx must run in the background";
 
 export const NGINX: ServerKind = {
   description: NGINX_DESCRIPTION,
   debianPackage: "nginx",
   stopSignal: "SIGQUIT",
-  readUnitArguments: readNginxArguments,
+  units: {
+    names: ["nginx.service"],
+    defaultFiles: [DEFAULT_CONFIGURATIONS.nginx],
+    filesIn: (command) => optionValues(command, ["-c"]).slice(-1),
+  },
 
   async defaults(call, { conf, pidfile }) {
-    if (pidfile || call.loadState("pidfile")) return {};
+    if (pidfile || call.loadState("pidfile") || call.loadState("unit")) return {};
     const reading = readPidDirective(call, conf);
     const directive = await (call.action === "stop" ? advisory(call, `read ${conf}`, reading) : reading);
     return { pidfile: directive ?? call.stateFile("pid") };
   },
 
-  async validateSettings({ call, settings: { conf } }) {
+  async validateSettings({ call, unit, settings: { conf } }) {
+    if (unit) return;
     const directive = await readPidDirective(call, conf);
     const pidFile = call.parameter("pidfile") || directive || call.stateFile("pid");
     if (!isAbsolute(conf) || !isAbsolute(pidFile))
@@ -68,10 +74,12 @@ export const NGINX: ServerKind = {
   },
 
   async test(server, configuration, isRunning) {
-    if (mainDirective("daemon", configuration.text) === "off") return IN_FOREGROUND;
-    const { command } = await planRun(server, configuration);
-    const { args, environment } = await readUnitOptions(server);
-    const { rc, stdout, stderr } = await runProgram(server.call, [...command, ...args.flat(), "-t"], { environment });
+    const { call, unit } = server;
+    // The test creates logs and directories, which would then belong to root. A script may pass unknown options.
+    if (unit && (!unit.isRoot || unit.command.length === 0)) return undefined;
+    if (!unit && mainDirective("daemon", configuration.text) === "off") return IN_FOREGROUND;
+    const command = unit ? unitTestCommand(unit, "-t") : [...(await planRun(server, configuration)).command, "-t"];
+    const { rc, stdout, stderr } = await runProgram(call, command, { environment: unit?.environment ?? {} });
     const problem = rc === 0 ? undefined : errorIn(server, stdout + stderr);
     // The last step of the test binds the listeners. A standby node does not have the virtual address yet.
     return !isRunning && /^bind\(\) to .*\(99: /.test(problem ?? "") ? undefined : problem;
@@ -97,8 +105,7 @@ export const NGINX: ServerKind = {
       pidFile = call.stateFile("pid");
       command = [server.settings.binary, "-c", call.stateFile("active"), "-g", `pid ${pidFile};`];
     }
-    const unit = await readUnitOptions(server);
-    await startDaemon(server, [...command, ...unit.args.flat()], pidFile, unit);
+    await startDaemon(server, [...WITH_FULL_PATH, ...command], pidFile);
   },
 
   backendTest({ call, settings: { url } }) {

@@ -1,39 +1,42 @@
 /** The `ready` action of the servers, which predicts the outcome of a start (docs/internals/readiness.md). */
 import { constants } from "node:fs";
-import { dirname, join } from "node:path";
-import { unlessThrown } from "../../../core/model/invariant.js";
+import { dirname } from "node:path";
 import { canonicalAddress } from "../../../core/model/ip-address.js";
 import { readSetting } from "../../../linux/sysctl.js";
-import { describeExposures, findExposure } from "../../path-audit.js";
+import { findExposure } from "../../path-audit.js";
 import { type AgentCall, failure, waitUntil } from "../agent.js";
 import { refuseExposedPaths } from "../proposed-paths.js";
-import { checkUnit } from "./competitors.js";
-import { findInvalidity, findRejection, managedFiles, readConfiguration, readLastGood } from "./configuration.js";
-import { findMain } from "./control.js";
-import { advisory, canAccess, listDirectory, onDisk, readText, SourceReader, statFile } from "./files.js";
+import { checkCertificates } from "./certificates.js";
+import { checkUnit, isWantedUnit } from "./competitors.js";
+import {
+  describeExposure,
+  findInvalidity,
+  findRejection,
+  readConfiguration,
+  readLastGood,
+  seesFiles,
+} from "./configuration.js";
+import { advisory, canAccess, onDisk, SourceReader, statFile } from "./files.js";
 import { findPortConflict } from "./ports.js";
-import { type Configuration, problemOf, type Server } from "./server.js";
-import { describeUnsupported, readUnitOptions } from "./unit-options.js";
+import { type Configuration, problemOf, type Server, type ServerRunner } from "./server.js";
+import { refuseSharedUnit } from "./unit-runner.js";
 
-const CERTIFICATE_WARNING_MS = 14 * 86_400_000;
-/** The certificates that could not be read in this time are skipped. */
-const CERTIFICATE_SEARCH_MS = 2000;
-
-/** Throws an AgentFailure if the server could not start, and otherwise adds to its warnings. Changes nothing. */
-export async function checkReadiness(server: Server): Promise<void> {
-  const { call, settings, warnings } = server;
+/** Throws an AgentFailure if the server could not start, and otherwise adds to its warnings. Leaves the server alone. */
+export async function checkReadiness(server: Server, runner: ServerRunner): Promise<void> {
+  const { call, settings, unit, warnings } = server;
   const [isProposed, isCandidate] = ["proposed", "candidate"].map((is) => call.parameter(`CRM_meta_${is}`) === "true");
   // A new service must not depend on the last good configuration, or compete with a systemd unit after the next boot.
   const isTakeover = call.parameter("CRM_meta_takeover") === "true";
-  const unitWarning = isTakeover ? undefined : checkUnit(settings.unit || server.name);
-  const unsupported = describeUnsupported(await readUnitOptions(server));
+  const unitWarning = isTakeover ? undefined : checkStartAtBoot(server);
   const isNew = isProposed || call.parameter("CRM_meta_added") === "true";
-  if (unsupported && isNew) throw failure(unsupported);
-  if (isNew) await refuseExposedPaths(privilegedPaths(call, [settings.binary, settings.conf, settings.pidfile]));
+  if (unit && isNew && call.parameter("CRM_meta_replaces") !== call.type) refuseSharedUnit(call, unit.name);
+  // A unit loads its files as root without the cluster too, so that gives nobody a new right.
+  const needsTrust = isNew && !unit;
+  if (needsTrust) await refuseExposedPaths(privilegedPaths(call, [settings.binary, settings.conf, settings.pidfile]));
   const reader = new SourceReader(call);
   let usable = await readConfiguration(server, reader);
-  if (isNew) await refuseExposedPaths(privilegedPaths(call, reader.paths()));
-  const obstacle = await findObstacle(server, usable);
+  if (needsTrust) await refuseExposedPaths(privilegedPaths(call, reader.paths()));
+  const obstacle = await findObstacle(server, runner, usable);
   const objection = [...warnings, unitWarning ?? obstacle].filter(Boolean).join("; ");
   if (isProposed && objection) throw failure(objection);
   const addresses = call.parameter("CRM_meta_addresses").split(" ").filter(Boolean).map(canonicalAddress);
@@ -42,41 +45,55 @@ export async function checkReadiness(server: Server): Promise<void> {
   if (isCandidate) return void warnings.splice(0);
 
   const rejection = findRejection(call, usable.text);
-  const good = obstacle || rejection ? await readLastGood(call) : undefined;
+  const good = obstacle || rejection ? await readLastGood(server) : undefined;
   // A rejection counts only if there is an alternative: its cause may have passed, and only a start would tell.
   const problem = obstacle ?? (good?.text && good.text !== usable.text ? rejection : undefined);
   if (problem) {
-    if (!good?.text || (await findObstacle({ ...server, warnings: [] }, good))) throw failure(problem);
+    if (!good?.text || (await findObstacle({ ...server, warnings: [] }, runner, good))) throw failure(problem);
     warnings.push(`${problem}; only the last good configuration works`);
     usable = good;
   }
-  const expiry = await advisory(call, "check the certificates", checkCertificates(server, usable.text ?? ""));
-  const exposure = await advisory(call, "check the included files", checkIncludes(server, reader));
-  warnings.push(...[expiry, unitWarning, unsupported, exposure].filter((warning) => warning !== undefined));
+  const main = isNew ? undefined : await runner.findMain(server);
+  const expiry = await advisory(call, "check the certificates", checkCertificates(server, usable.text ?? "", main));
+  const exposure = await advisory(call, "check the included files", checkExposure(server, reader, isNew));
+  warnings.push(...[expiry, unitWarning, exposure].filter((warning) => warning !== undefined));
 }
 
 function privilegedPaths({ instance }: AgentCall, paths: readonly string[]) {
   return paths.map((path) => ({ owner: instance, path }));
 }
 
-/** Warns if another user can change a part of the configuration. The check of the whole node reports the main file. */
-function checkIncludes({ call, settings }: Server, reader: SourceReader): Promise<string | undefined> {
-  const paths = privilegedPaths(call, reader.paths());
-  return onDisk(call, async () =>
-    (await findExposure(settings.conf)) ? undefined : (await describeExposures(paths))[0],
-  );
+/** Returns a warning if systemd would start the server at boot on a node where the cluster does not want it. */
+export function checkStartAtBoot({ call, kind, settings, name, unit }: Server): string | undefined {
+  if (!kind.units) return checkUnit(settings.unit || name);
+  // Only set-ups are proposed, and they clone their proxy.
+  const isClone = call.parameter("CRM_meta_clone_max") !== "" || call.parameter("CRM_meta_proposed") === "true";
+  if (!unit || isClone || !call.isInCluster || !isWantedUnit(unit.name)) return undefined;
+  return `${unit.name} starts at boot, but the resource runs on only one node: clone it, or run 'systemctl disable ${unit.name}'`;
 }
 
-async function findObstacle(server: Server, configuration: Configuration): Promise<string | undefined> {
+/** Warns if another user can change a part of the configuration. Once the resource exists, the node reports the main file. */
+async function checkExposure(server: Server, reader: SourceReader, isNew: boolean): Promise<string | undefined> {
+  const isReported = !isNew && (await onDisk(server.call, () => findExposure(server.settings.conf)));
+  return isReported ? undefined : describeExposure(server, reader);
+}
+
+async function findObstacle(
+  server: Server,
+  runner: ServerRunner,
+  configuration: Configuration,
+): Promise<string | undefined> {
   const { call, kind } = server;
   const { text = "" } = configuration;
+  const main = await runner.findMain(server);
+  if (!seesFiles(server, main !== undefined)) return undefined;
   const problem =
-    (await findInvalidity(server, configuration, findMain(server) !== undefined)) ??
+    (await findInvalidity(server, configuration, main !== undefined)) ??
     (kind.checkHost && (await problemOf(kind.checkHost(server, text))));
-  if (problem || !(await findPortConflict(server, text, findMain(server)))) return problem;
-  // A start may be running at the same time, and a server listens before it writes its pid file.
-  await waitUntil(call, 1000, () => findMain(server) !== undefined);
-  return findPortConflict(server, text, findMain(server));
+  if (problem || !(await findPortConflict(server, text, main))) return problem;
+  // A start may be running at the same time, and a server listens before its main process is known.
+  await waitUntil(call, 1000, async () => (await runner.findMain(server)) !== undefined);
+  return findPortConflict(server, text, await runner.findMain(server));
 }
 
 /** Throws an AgentFailure unless the file and its missing directories could be created. */
@@ -109,33 +126,4 @@ function checkListeners(
 /** The command that turns on a kernel setting permanently. */
 export function enableSetting(name: string): string {
   return `echo ${name}=1 >>/etc/sysctl.d/90-quorate.conf; sysctl -p /etc/sysctl.d/90-quorate.conf`;
-}
-
-/** Warns about the certificate that expires first. The cluster reports managed files itself, once for all nodes. */
-async function checkCertificates(server: Server, text: string): Promise<string | undefined> {
-  const { call, kind } = server;
-  const deadline = performance.now() + CERTIFICATE_SEARCH_MS;
-  let first = { file: "", expiresAt: Date.now() + CERTIFICATE_WARNING_MS };
-  for (const path of new Set(await kind.certificates?.(server, text))) {
-    if (performance.now() > deadline) break;
-    // HAProxy loads files with these extensions only as additions to a certificate.
-    const names = (await listDirectory(call, path)).filter((name) => !/^\.|\.(key|issuer|ocsp|sctl)$/.test(name));
-    for (const file of names.length > 0 ? names.map((name) => join(path, name)) : [path]) {
-      if (performance.now() > deadline || managedFiles(call).includes(file)) continue;
-      const expiresAt = await readExpiry(call, file);
-      if (expiresAt < first.expiresAt) first = { file, expiresAt };
-    }
-  }
-  if (!first.file) return undefined;
-  const date = new Date(first.expiresAt).toISOString().slice(0, 10);
-  return `certificate ${first.file} ${first.expiresAt < Date.now() ? "expired" : "expires"} on ${date}: renew it`;
-}
-
-/** Never, if the file is no certificate: the server's own test reports files that it cannot use. */
-async function readExpiry(call: AgentCall, file: string): Promise<number> {
-  const { X509Certificate } = await import("node:crypto");
-  const text = (await readText(call, file)) ?? "";
-  return (
-    unlessThrown(() => Date.parse(new X509Certificate(Buffer.from(text, "latin1")).validTo)) ?? Number.POSITIVE_INFINITY
-  );
 }

@@ -5,8 +5,8 @@
  * It starts a process only to validate a configuration that has changed.
  */
 import { constants } from "node:fs";
-import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
+import { SystemdUnits } from "../../systemd/units.js";
 import {
   type AgentCall,
   AgentFailure,
@@ -16,40 +16,57 @@ import {
   notInstalled,
   waitUntil,
 } from "../agent.js";
-import { timeToMs } from "../parameters.js";
+import { isTrue, timeToMs } from "../parameters.js";
 import { noteChildren } from "../process-group.js";
 import { readProcess, type ServerProcess, sendSignal } from "../processes.js";
 import { hasProgram } from "../programs.js";
-import { checkUnit } from "./competitors.js";
 import {
   ConfigurationWatch,
   findInvalidity,
-  launchWithFallback,
   readConfiguration,
   readLastGood,
   reloadConfiguration,
+  seesFiles,
 } from "./configuration.js";
-import { findMain, findOrphans, killOrphans, listWorkers, pidFileOf, saveMain, stopServer } from "./control.js";
+import { isRecovery, listWorkers } from "./control.js";
+import { DIRECT_RUNNER } from "./direct-runner.js";
 import { advisory, canAccess } from "./files.js";
 import { checkHealth, FULL_CHECK_LEVEL } from "./health.js";
 import { PortWatch } from "./ports.js";
-import { checkReadiness } from "./readiness.js";
-import { describeServer, type Inspection, problemOf, type Server, type ServerKind, trySaveState } from "./server.js";
-
-/** Some workers exit by themselves shortly after their main process. */
-const WORKER_EXIT_MS: Millis = 100;
+import { checkReadiness, checkStartAtBoot } from "./readiness.js";
+import {
+  describeServer,
+  type Inspection,
+  isRecurring,
+  problemOf,
+  type Server,
+  type ServerKind,
+  type ServerRunner,
+} from "./server.js";
+import { findUnit, withUnit } from "./unit-lookup.js";
+import { UnitRunner } from "./unit-runner.js";
 
 export class ServerAgent implements BuiltInAgent {
   private readonly configuration = new ConfigurationWatch();
   private readonly ports = new PortWatch();
 
-  constructor(private readonly kind: ServerKind) {}
+  constructor(
+    private readonly kind: ServerKind,
+    private readonly systemd = new SystemdUnits(),
+  ) {}
 
   async run(call: AgentCall): Promise<void> {
-    const server = await describeServer(this.kind, call);
+    const described = await describeServer(this.kind, call);
+    const unit = await findUnit(described, this.systemd);
+    const server = unit ? withUnit(described, unit) : described;
     if (call.action !== "monitor" && call.action !== "stop") await validate(server);
     await this.dispatch(server);
     if (server.warnings.length > 0) throw new AgentFailure(OcfRc.degraded, server.warnings.join("; "));
+  }
+
+  close(): void {
+    this.kind.close?.();
+    this.systemd.close();
   }
 
   readTraffic(since: number) {
@@ -76,7 +93,7 @@ export class ServerAgent implements BuiltInAgent {
       case "reload-agent":
         return this.reload(withoutWarnings);
       case "ready":
-        return checkReadiness(server);
+        return checkReadiness(server, this.runnerOf(server));
       case "validate-all": {
         const invalidity = await findInvalidity(server, await readConfiguration(server), false);
         if (invalidity) throw failure(invalidity);
@@ -87,29 +104,48 @@ export class ServerAgent implements BuiltInAgent {
   private async start(server: Server): Promise<void> {
     const { call, kind } = server;
     call.makeStateDirectory();
-    const isRunning = async () => {
-      const main = findMain(server);
-      if (main) refuseSuspended(main);
-      else await killOrphans(server);
-      return main !== undefined;
+    const main = await this.watchMain(server);
+    if (main) {
+      refuseSuspended(main);
+      await this.adopt(server, main);
+      await kind.applySettings?.(server, await this.configuration.activeText(server));
+      return;
+    }
+    const text = await this.runnerOf(server).start(server);
+    await kind.afterLoad?.(server, text);
+    await waitForBackend(server, text);
+    await this.watchMain(server);
+  }
+
+  /**
+   * Takes over a unit that somebody else has started. Debian starts it at installation, before the administrator has
+   * written the configuration, so one that is newer than the server is loaded now.
+   */
+  private async adopt(server: Server, main: ServerProcess): Promise<void> {
+    const { call } = server;
+    const load = async () => {
+      await this.configuration.followLoad(server, main);
+      const mayReload = isManaged(call) && isTrue(call.parameter("watch_conf") || "true");
+      if (!mayReload || (await this.configuration.activeText(server))) return;
+      await reloadConfiguration(server, this.runnerOf(server), await readConfiguration(server), "");
     };
-    if (await isRunning()) await kind.applySettings?.(server, await this.configuration.activeText(call));
-    else await waitForBackend(server, await launchWithFallback(server, isRunning));
-    watchMain(server);
+    if (server.unit && call.isInCluster) await advisory(call, `load ${server.settings.conf}`, load());
   }
 
   private async stop(server: Server): Promise<void> {
-    const { call } = server;
-    const main = findMain(server);
-    const configuration = main ? await this.configuration.activeText(call) : "";
+    const { call, kind } = server;
+    const runner = this.runnerOf(server);
+    const main = await runner.findMain(server);
+    const configuration = main ? await this.configuration.activeText(server) : "";
     // The resource may have no monitor, or be stopped before its next one.
-    if (main && !main.isSuspended && call.parameter("CRM_meta_recovery") !== "true")
-      await this.configuration.saveIfServed(call, async () => {
+    if (main && !main.isSuspended && !isRecovery(call))
+      await this.configuration.saveIfServed(server, async () => {
         const inspection = inspect(server, main, configuration, FULL_CHECK_LEVEL);
         const health = await checkHealth(inspection).catch(() => undefined);
         return server.warnings.length === 0 && (await health?.hasServed()) === true;
       });
-    await stopServer(server, configuration);
+    kind.close?.();
+    await runner.stop(server, configuration);
     call.publishAttributes({});
   }
 
@@ -121,49 +157,76 @@ export class ServerAgent implements BuiltInAgent {
     const { call, kind } = server;
     const isAgentReload = call.action === "reload-agent";
     call.makeStateDirectory();
-    const active = await this.configuration.activeText(call);
-    const isApplied = isAgentReload && findMain(server) && (await kind.applySettings?.(server, active));
+    const runner = this.runnerOf(server);
+    const active = await this.configuration.activeText(server);
+    const isApplied = isAgentReload && (await runner.findMain(server)) && (await kind.applySettings?.(server, active));
     const problem =
-      !isApplied && (await problemOf(reloadConfiguration(server, await readConfiguration(server), active)));
-    const main = watchMain(server);
+      !isApplied && (await problemOf(reloadConfiguration(server, runner, await readConfiguration(server), active)));
+    const main = await this.watchMain(server);
     if (problem && !main) throw new AgentFailure(OcfRc.notRunning, problem);
     if (problem) throw new AgentFailure(OcfRc.degraded, `${problem}; the previous configuration is still active`);
     if (!main) return;
-    const inspection = inspect(server, main, await this.configuration.activeText(call), FULL_CHECK_LEVEL);
+    const inspection = inspect(server, main, await this.configuration.activeText(server), FULL_CHECK_LEVEL);
     limitOldWorkers(inspection);
     if (isAgentReload && kind.report) await advisory(call, "report the servers", kind.report(inspection));
   }
 
   private async monitor(server: Server): Promise<void> {
-    const { call, settings, name, warnings } = server;
+    const { call, warnings } = server;
     const level = readCheckLevel(call);
-    const main = watchMain(server);
-    if (!main) throw await describeExit(server);
-    refuseSuspended(main);
-    // Something else may have started the server.
-    if (call.isProbe) trySaveState(call, "pidfile", pidFileOf(server));
-    const inspection = inspect(server, main, await this.configuration.activeText(call), level);
-    const health = await checkHealth(inspection);
+    await this.runnerOf(server).monitor(server, async (main) => {
+      warnings.splice(0);
+      if (!main) throw new AgentFailure(OcfRc.notRunning, isRecurring(server) ? "the main process has exited" : "");
+      await this.watch(server, main);
+      refuseSuspended(main);
+      if (call.isProbe) await this.adopt(server, main);
+      else if (server.unit) await advisory(call, "look for a reload", this.configuration.followLoad(server, main));
+      await this.check(inspect(server, main, await this.configuration.activeText(server), level));
+    });
+  }
+
+  private async check(server: Inspection): Promise<void> {
+    const { call, warnings } = server;
+    const health = await checkHealth(server);
     if (call.isProbe) return;
-    if (warnings.length === 0) await this.configuration.saveIfServed(call, health.hasServed);
-    const checkHost = async () => [this.ports.check(inspection), checkUnit(settings.unit || name)];
+    if (warnings.length === 0) await this.configuration.saveIfServed(server, health.hasServed);
+    const checkHost = async () => [this.ports.check(server), checkStartAtBoot(server)];
     const competitors = (await advisory(call, "look for competing services", checkHost())) ?? [];
-    const isManaged = call.parameter("CRM_meta_is_managed") !== "false";
-    const configurationProblem = isManaged
-      ? await this.configuration.reloadIfChanged(server, inspection.configuration)
+    const configurationProblem = isManaged(call)
+      ? await this.configuration.reloadIfChanged(server, this.runnerOf(server), server.configuration)
       : call.loadState("fallback");
     warnings.push(...[configurationProblem, ...competitors].filter((problem) => problem !== undefined));
-    if (isManaged) limitOldWorkers(inspection);
+    if (isManaged(call)) limitOldWorkers(server);
   }
+
+  private async watchMain(server: Server): Promise<ServerProcess | undefined> {
+    const main = await this.runnerOf(server).findMain(server);
+    if (main) await this.watch(server, main);
+    return main;
+  }
+
+  private watch(server: Server, main: ServerProcess): Promise<void> {
+    server.call.writeWatchFile([String(main.pid)]);
+    return this.runnerOf(server).track(server, main);
+  }
+
+  private runnerOf({ unit }: Server): ServerRunner {
+    return unit ? new UnitRunner(this.systemd, unit) : DIRECT_RUNNER;
+  }
+}
+
+function isManaged(call: AgentCall): boolean {
+  return call.parameter("CRM_meta_is_managed") !== "false";
 }
 
 async function validate(server: Server): Promise<void> {
   const { call, kind, settings } = server;
+  if (!seesFiles(server, false)) return;
   if (!(await hasProgram(call, settings.binary)))
     throw notInstalled(
       `${settings.binary} was not found on this node: install the package ${kind.debianPackage} or set the parameter binary to its path`,
     );
-  if (!(await canAccess(call, settings.conf, constants.R_OK)) && !(await readLastGood(call)).text)
+  if (!(await canAccess(call, settings.conf, constants.R_OK)) && !(await readLastGood(server)).text)
     throw notInstalled(`parameter conf: cannot read ${settings.conf} on this node`);
   await kind.validateSettings?.(server);
 }
@@ -178,27 +241,8 @@ function inspect(server: Server, main: ServerProcess, configuration: string, lev
   return { ...server, main, level, configuration, oldWorkers };
 }
 
-function watchMain(server: Server): ServerProcess | undefined {
-  const main = findMain(server);
-  if (!main) return undefined;
-  server.call.writeWatchFile([String(main.pid)]);
-  saveMain(server, main);
-  return main;
-}
-
 function refuseSuspended({ name, pid, isSuspended }: ServerProcess): void {
   if (isSuspended) throw failure(`${name} (pid ${pid}) is suspended by a signal: resume it with 'kill -CONT ${pid}'`);
-}
-
-/** Either result of a recurring monitor leads to a recovery, which must not wait for the workers to exit. */
-async function describeExit(server: Server): Promise<AgentFailure> {
-  const { call, name } = server;
-  const orphans = findOrphans(server);
-  if (!orphans || (await orphans.waitUntilGone(call, call.isProbe ? WORKER_EXIT_MS : 0)))
-    return new AgentFailure(OcfRc.notRunning);
-  return failure(
-    `the main process ${orphans.id} of ${name} has exited, but its workers are still running: stop the resource to kill them`,
-  );
 }
 
 /**

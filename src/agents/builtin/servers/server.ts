@@ -1,9 +1,9 @@
 /**
- * What the agents haproxy, nginx, httpd and lvs have in common: a server that daemonises itself, with a main process that
- * writes a pid file and leads a process group of workers. A `ServerKind` describes the rest.
+ * The common model of the agents haproxy, nginx, httpd and lvs: a server whose main process leads a group of workers. A
+ * `ServerKind` describes the program, and a `ServerRunner` starts and stops it.
  */
 import { basename } from "node:path";
-import type { Values } from "../../../core/cib/configuration.js";
+import type { ServiceCommand } from "../../systemd/service-command.js";
 import { type AgentCall, AgentFailure } from "../agent.js";
 import type { AgentDescription } from "../description.js";
 import { readParameters } from "../parameters.js";
@@ -21,6 +21,8 @@ export interface Server {
   readonly settings: Settings;
   /** The name of its processes, which the kernel truncates to 15 characters. */
   readonly name: string;
+  /** Absent if the agent starts the server directly. */
+  readonly unit?: ServerUnit;
   /** Problems that degrade the resource. */
   readonly warnings: string[];
 }
@@ -41,23 +43,44 @@ export interface Configuration {
   readonly file: string;
   /** With all includes expanded, one character per byte. Undefined if it cannot be read. */
   readonly text: string | undefined;
+  /** Set if the server runs in a unit, and another user can change the configuration. Only the unit may then load it. */
+  readonly isExposed?: boolean;
 }
 
-/** The command line with which a systemd unit starts the server. */
-export interface UnitArguments {
-  /** The options to carry over, each with its value. */
-  readonly args: readonly (readonly string[])[];
-  /** The configuration files and directories, in order. */
+/** The settings of a systemd unit that tell the agent which configuration to read, and how to validate it. */
+export interface ServerUnit extends Omit<ServiceCommand, "words"> {
+  readonly name: string;
+  /** The server's program and its arguments. Empty if the unit runs a script, such as apachectl. */
+  readonly command: readonly string[];
+  /** The configuration files and directories that the command names, in order. */
   readonly files: readonly string[];
-  /** Describes what cannot be carried over. */
-  readonly unsupported: readonly string[];
+  readonly isRoot: boolean;
+  /** When a process outside the unit sees the same files. The unit may create them at its start, or mount them. */
+  readonly filesVisible: "always" | "while-running" | "never";
 }
 
-/** See unit-options.ts. */
-export interface UnitOptions extends UnitArguments {
-  readonly environment: Values;
-  /** Options of prlimit(1). */
-  readonly limits: readonly string[];
+/** Starts and stops the processes of a server: through its unit, or directly. A problem is an AgentFailure. */
+export interface ServerRunner {
+  /** Returns the main process, or undefined if the server is not running. Changes nothing. */
+  findMain(server: Server): Promise<ServerProcess | undefined>;
+  /** Records that the running process belongs to the resource. */
+  track(server: Server, main: ServerProcess): Promise<void>;
+  /** Runs `check`, which fails if there is no main process. Repeats it if somebody has restarted the server meanwhile. */
+  monitor(server: Server, check: (main: ServerProcess | undefined) => Promise<void>): Promise<void>;
+  /** Starts a server that is not running, and resolves with the text of its configuration. */
+  start(server: Server): Promise<string>;
+  /** Activates `text`, which is already the active copy, or leaves `previous` in force. */
+  reload(server: Server, text: string, previous: string): Promise<void>;
+  /** Stops the server, whatever its state. `configuration` is the active text. */
+  stop(server: Server, configuration: string): Promise<void>;
+}
+
+/** A start or a reload. */
+export interface Load {
+  /** Differs from that of any other load. */
+  readonly id: string;
+  /** In milliseconds since 1970. */
+  readonly time: number;
 }
 
 /** A TCP listener in a configuration. */
@@ -86,11 +109,18 @@ export interface ServerKind {
   readonly traffic?: TrafficLog;
   /** How long workers get to clean up by themselves after their main process has died. */
   readonly orphanGraceMs?: number;
+  /** Absent if the server never runs in a unit. */
+  readonly units?: {
+    /** The units that distributions ship. */
+    readonly names: readonly string[];
+    /** The configuration of such a unit, if its command line names none. */
+    readonly defaultFiles: readonly string[];
+    /** Returns the configuration files and directories that a command line names. */
+    filesIn(command: readonly string[]): string[];
+  };
 
   /** The defaults that depend on the node. */
   defaults?(call: AgentCall, settings: Settings): Promise<Partial<Settings>>;
-  /** Present if the server gets the options of its systemd unit. */
-  readonly readUnitArguments?: (words: readonly string[]) => UnitArguments;
   validateSettings?(server: Server): Promise<void>;
 
   /** Returns the configuration as a single text, from which the server can run in any directory. */
@@ -112,20 +142,26 @@ export interface ServerKind {
   /** Whether the configuration asks the server to keep accepting connections after the stop signal. */
   delaysStop?(text: string): boolean;
 
-  /** Starts the server with `startDaemon`. */
+  /** Starts the server directly, with `startDaemon`. */
   launch(server: Server, configuration: Configuration): Promise<void>;
   /** Tests whether a backend is up. Undefined if there is no way to tell. */
   backendTest?(server: Server, text: string): (() => Promise<boolean>) | undefined;
-  /** Activates `text`, which is already the active copy, or leaves `previous` in force. */
+  /** `ServerRunner.reload` for a server that was started directly. */
   reload(server: Server, text: string, previous: string): Promise<void>;
+  /** Runs after each start and reload by the agent. */
+  afterLoad?(server: Server, text: string): Promise<void>;
   /** Applies the parameters that need no reload. Resolves with whether any of them has changed. */
   applySettings?(server: Server, text: string): Promise<boolean>;
 
   /** Selects the workers that are draining. `workers` are sorted oldest first. */
   selectOldWorkers?(workers: readonly ServerProcess[]): readonly ServerProcess[];
+  /** Returns the latest load, for a server whose workers come and go without one. */
+  lastLoad?(server: Server, main: ServerProcess): Promise<Load | undefined>;
   check?(inspection: Inspection): Promise<ServerHealth>;
   /** Publishes node attributes after a change of parameters. */
   report?(inspection: Inspection): Promise<void>;
+  /** Ends the work that continues between actions. */
+  close?(): void;
 }
 
 const MAX_PROCESS_NAME = 15;
@@ -136,6 +172,21 @@ export async function describeServer(kind: ServerKind, call: AgentCall): Promise
   const pidfile = call.parameter("pidfile") || (given.pidfile && call.stateFile("pid"));
   const settings = { ...given, pidfile, ...(await kind.defaults?.(call, { ...given, pidfile })) } as Settings;
   return { kind, call, settings, name: basename(settings.binary).slice(0, MAX_PROCESS_NAME), warnings: [] };
+}
+
+/** Returns the names that the server's program may have. `binary` may be a script that executes it under its usual one. */
+export function programNames({ name, kind }: Server): string[] {
+  return [name, kind.debianPackage, kind.description.type];
+}
+
+export function isRecurring({ call }: Server): boolean {
+  return Number(call.parameter("CRM_meta_interval")) > 0;
+}
+
+/** Returns the unit's own command line with the option that only tests the configuration. */
+export function unitTestCommand({ command: [program = "", ...args], directory }: ServerUnit, option: string): string[] {
+  // `-q` would hide the error.
+  return ["/usr/bin/env", `--chdir=${directory}`, program, option, ...args.filter((word) => word !== "-q")];
 }
 
 /** Resolves with the exit reason if the work throws an AgentFailure. */

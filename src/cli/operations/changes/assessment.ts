@@ -4,6 +4,7 @@
  */
 
 import { EXPOSED_PATH_RC, PathAudit } from "../../../agents/path-audit.js";
+import { isSystemdRunning } from "../../../agents/systemd/unit-name.js";
 import { traitsOf } from "../../../core/cib/agent-traits.js";
 import { listPrivilegedPaths } from "../../../core/cib/privileged-paths.js";
 import { haproxyResources, serverStatesOf } from "../../../core/cib/server-states.js";
@@ -90,8 +91,12 @@ async function predict(session: SessionServices, initial: ClusterState, changes:
 
 /** Examines the new paths on this node. The agents of checks and proxies examine them on the other nodes. */
 async function findExposedPaths(before: ClusterState, after: ClusterState): Promise<Impact> {
-  const known = new Set(listPrivilegedPaths(before.revision.configuration).map(({ path }) => path));
-  const added = listPrivilegedPaths(after.revision.configuration).filter(({ path }) => !known.has(path));
+  const pathsOf = ({ revision }: ClusterState) =>
+    listPrivilegedPaths(revision.configuration).filter(
+      ({ mayBelongToUnit }) => !(mayBelongToUnit && isSystemdRunning()),
+    );
+  const known = new Set(pathsOf(before).map(({ path }) => path));
+  const added = pathsOf(after).filter(({ path }) => !known.has(path));
   if (added.length === 0) return [];
   return (await new PathAudit().run(added)).map((reason) => exposedPath(before.self, reason));
 }

@@ -189,9 +189,9 @@ export function startCall(context: StepContext, call: Call, spec = call.spec): v
   });
 }
 
-/** The monitor of an unmanaged proxy keeps running, but must not reload it. */
+/** An unmanaged proxy is still probed and monitored, but neither may reload it. */
 function withManagedState({ state }: StepContext, spec: OperationSpec): OperationSpec {
-  if (spec.interval === 0 || traitsOf(spec.agent).role !== "proxy") return spec;
+  if (spec.operation !== "monitor" || traitsOf(spec.agent).role !== "proxy") return spec;
   const isUnmanaged = unmanagedPrimitives(newestRevision(state).configuration).has(primitiveId(spec.resource));
   return isUnmanaged ? { ...spec, params: { ...spec.params, CRM_meta_is_managed: "false" } } : spec;
 }

@@ -1,8 +1,6 @@
 /** Runs the operations and monitors of resources on this node. */
 
-import { traitsOf } from "../../cib/agent-traits.js";
 import type { ResourceId } from "../../model/names.js";
-import { OcfRc } from "../../model/ocf.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { handleRepairResult } from "./address-repair.js";
 import { forgetCheckResult, handleCheckChanged, updateChecks } from "./checks.js";
@@ -12,14 +10,6 @@ import { publishHandoverData, receiveHandoverData } from "./handover-data.js";
 import { hastenProbeRequests, probeRequestDeadline, sendProbeRequests } from "./lost-addresses.js";
 import { cancelOperation, executionDeadline, restartMonitors, runDueMonitors, triggerMonitor } from "./operations.js";
 import { initialExecutorState, type NodeState, type StepContext } from "./state.js";
-
-const NOT_RUNNING = {
-  kind: "exited",
-  rc: OcfRc.notRunning,
-  exitReason: "the main process has exited",
-  execMs: 0,
-  queueMs: 0,
-} as const;
 
 export const EXECUTOR = {
   name: "executor",
@@ -56,7 +46,6 @@ export const EXECUTOR = {
 /** Reacts to the exit of a process that the agent of a running resource asked to have watched. */
 function handleProcessExit(context: StepContext, resource: ResourceId): void {
   context.trace("warn", "operation.process-exited", { resource }, `a process of ${resource} has exited`);
-  const agent = context.state.executor.execution.active[resource]?.agent;
-  const isConclusive = agent !== undefined && traitsOf(agent).watchesMainProcess;
-  restartMonitors(context, resource, isConclusive ? NOT_RUNNING : undefined);
+  // Only the agent can tell a crash from a restart by the administrator, or from an upgrade of the binary.
+  restartMonitors(context, resource, undefined);
 }

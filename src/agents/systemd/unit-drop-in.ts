@@ -1,8 +1,8 @@
 /** Runtime drop-ins for the units that the cluster manages (systemd.unit(5)). Stopping a unit removes them. */
 import { mkdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { runtimeUnitDirectory } from "../../agents/systemd/unit-name.js";
 import { unlessThrown } from "../../core/model/invariant.js";
+import { runtimeUnitDirectory } from "./unit-name.js";
 
 export interface DropIn {
   readonly name: string;

@@ -1,0 +1,194 @@
+/**
+ * Runs a server in its systemd unit, which stays as the administrator has set it up: enabled or not, and with its own
+ * `Restart=`. Others may reload and restart it at any time.
+ */
+import type { Millis } from "../../../core/model/duration.js";
+import { errorSummary } from "../../../core/model/invariant.js";
+import { OcfRc } from "../../../core/model/ocf.js";
+import { BusFailure } from "../../systemd/systemd-bus.js";
+import { TimeLimit } from "../../systemd/time-limit.js";
+import { addDropIn, hasDropIn, removeDropIns, SHUTDOWN_ORDER } from "../../systemd/unit-drop-in.js";
+import type { JobOutcome, SystemdUnits, UnitSummary } from "../../systemd/units.js";
+import { type AgentCall, AgentFailure, failure, waitUntil } from "../agent.js";
+import { listChildren, readProcess, type ServerProcess } from "../processes.js";
+import { findInvalidity, readConfiguration, setActiveCopy } from "./configuration.js";
+import { findSavedMain, hasName, isRecovery, killOrphans, RELOAD_MS, Shutdown, saveMain } from "./control.js";
+import { findPortConflict } from "./ports.js";
+import { isRecurring, type Server, type ServerRunner, type ServerUnit } from "./server.js";
+import { askSystemd, findOtherOwner, readUnit, saveUnit } from "./unit-lookup.js";
+
+/** A restart that takes longer moves the address. */
+const RESTART_MS: Millis = 2000;
+/** The time for systemd to notice an exit, and to find the new main process after nginx has replaced its binary. */
+const EXIT_NOTICE_MS: Millis = 1000;
+/** The time for a resource that this one replaces to stop the unit. */
+const RELEASE_MS: Millis = 10_000;
+const RUNNING = ["active", "reloading", "refreshing"];
+
+export class UnitRunner implements ServerRunner {
+  constructor(
+    private readonly systemd: SystemdUnits,
+    private readonly unit: ServerUnit,
+  ) {}
+
+  async findMain(server: Server): Promise<ServerProcess | undefined> {
+    const { call } = server;
+    // A readiness check may ask about another unit than the one that is running.
+    let main = call.action === "ready" ? undefined : findSavedMain(server);
+    if (main || findOtherOwner(call, this.unit.name)) return main;
+    await waitUntil(call, EXIT_NOTICE_MS, async () => {
+      const { active, path } = await this.summary(call);
+      if (!RUNNING.includes(active)) return true;
+      main = findServerProcess(server, await askSystemd(call, (deadline) => this.systemd.mainPid(path, deadline)));
+      return main !== undefined;
+    });
+    return main;
+  }
+
+  async track(server: Server, main: ServerProcess): Promise<void> {
+    const { call } = server;
+    if (findSavedMain(server)?.pid !== main.pid) {
+      // A restart from outside may have changed the command line.
+      saveUnit(call, (await readUnit(server, this.systemd, this.unit.name)) ?? this.unit);
+      saveMain(server, main);
+    }
+    // This takes a daemon-reload, for which neither a start nor the detection of a crash may wait.
+    if (call.action === "monitor" && call.isInCluster) void this.addShutdownOrder(call).catch(() => undefined);
+  }
+
+  async monitor(server: Server, check: (main: ServerProcess | undefined) => Promise<void>): Promise<void> {
+    // After a crash, clients wait for this result, so it takes only one request.
+    if (!findSavedMain(server) && isDown(await this.summary(server.call))) return check(undefined);
+    const main = await this.findMain(server);
+    try {
+      return await check(main);
+    } catch (error) {
+      if (!(error instanceof AgentFailure)) throw error;
+      await this.requireEndOfRestart(server);
+      if ((await this.findMain(server))?.pid === main?.pid) throw error;
+    }
+    await this.monitor(server, check);
+  }
+
+  async start(server: Server): Promise<string> {
+    const { call } = server;
+    const { name } = this.unit;
+    await waitUntil(call, call.limitToTimeout(RELEASE_MS), () => !findOtherOwner(call, name));
+    refuseSharedUnit(call, name);
+    saveUnit(call, this.unit);
+    const { finished } = await this.runJob(call, (limit) => this.systemd.startOnce(name, limit));
+    if (!finished) throw failure(`${name} is still starting: see 'journalctl -u ${name}', or raise the start timeout`);
+    // The unit may generate its configuration.
+    const current = await readConfiguration(server);
+    if (!(await this.findMain(server))) {
+      const cause =
+        (await findInvalidity(server, current, false)) ?? (await findPortConflict(server, current.text ?? ""));
+      throw failure(`${name} failed to start: ${cause ?? `see 'journalctl -u ${name}'`}`);
+    }
+    setActiveCopy(call, current.text);
+    return current.text ?? "";
+  }
+
+  async reload(server: Server): Promise<void> {
+    const { call } = server;
+    const { name } = this.unit;
+    const main = await this.findMain(server);
+    if (!main) throw failure(`${name} is not running: start the resource instead`);
+    const oldWorkers = listChildren(main.pid);
+    const { finished, result = "done" } = await this.runJob(call, (limit) => this.systemd.reload(name, limit));
+    // ExecReload= usually only sends a signal, so its success does not show that the server has loaded anything.
+    const hasReloaded = () =>
+      oldWorkers.length === 0 || listChildren(main.pid).some((pid) => !oldWorkers.includes(pid));
+    const limitMs = Math.min(RELOAD_MS, call.remainingMs / 2);
+    if (!finished || result !== "done" || !(await waitUntil(call, limitMs, hasReloaded)))
+      throw failure(`${name} failed to reload: see 'journalctl -u ${name}'`);
+  }
+
+  /** The unit's own stop would close the connections of a drain, so it comes after the server has finished them. */
+  async stop(server: Server, configuration: string): Promise<void> {
+    const { call } = server;
+    const { name } = this.unit;
+    if (findOtherOwner(call, name)) return;
+    const report = (error: unknown) => void call.log(`while stopping ${name}: ${errorSummary(error)}`);
+    // A stop job would cancel a restart, and so fail the package upgrade or the playbook that waits for it.
+    if (!findSavedMain(server)) await this.awaitRestart(call, call.remainingMs / 2);
+    const main = await this.findMain(server);
+    const shutdown = main && new Shutdown(server, main, configuration);
+    await shutdown?.finishRequests();
+    // A failed stop gets the node fenced. So once the processes are gone, a slow ExecStopPost= or a busy systemd is only logged.
+    const job = this.runJob(call, (limit) => this.systemd.stop(name, limit)).catch(report);
+    await (shutdown ? shutdown.terminate() : killOrphans(server));
+    if (!(await job)?.finished) call.log(`${name} has not finished stopping`);
+    if (!isRecovery(call)) await this.removeShutdownOrder(call).catch(report);
+    await shutdown?.flushSockets();
+    for (const key of ["process", "unit", "active"]) call.tryTo(`forget the ${key}`, () => call.clearState(key));
+  }
+
+  /** Waits for a start or restart that somebody else has requested. One that is slow is reported, but not counted. */
+  private async requireEndOfRestart(server: Server): Promise<void> {
+    const { call } = server;
+    // Another `on-fail` could fence the node for planned work.
+    const mayMove = isRecurring(server) && ["", "restart"].includes(call.parameter("CRM_meta_on_fail"));
+    if (await this.awaitRestart(call, Math.min(mayMove ? RESTART_MS : Infinity, call.remainingMs / 2))) return;
+    const reason = `${this.unit.name} is being restarted`;
+    if (mayMove) throw new AgentFailure(OcfRc.notRunning, reason, { notReady: true });
+    throw new AgentFailure(call.isProbe ? OcfRc.notRunning : OcfRc.degraded, reason);
+  }
+
+  /** Resolves with false on timeout. */
+  private awaitRestart(call: AgentCall, limitMs: Millis): Promise<boolean> {
+    return waitUntil(call, limitMs, async () => !isRestarting(await this.summary(call)));
+  }
+
+  private summary(call: AgentCall) {
+    return askSystemd(call, (deadline) => this.systemd.summary(this.unit.name, deadline));
+  }
+
+  private runJob(call: AgentCall, job: (limit: TimeLimit) => Promise<JobOutcome>): Promise<JobOutcome> {
+    return askSystemd(call, (deadline) => job(TimeLimit.until(deadline))).catch((error) => {
+      throw error instanceof BusFailure ? failure(`${this.unit.name}: ${error.message}`) : error;
+    });
+  }
+
+  private addShutdownOrder(call: AgentCall): Promise<void> {
+    const { systemd, unit } = this;
+    return askSystemd(call, async (deadline) => {
+      // After a restart of the daemon, the probe opens the connection that the report of a crash needs.
+      if (call.isProbe) await systemd.summary(unit.name, deadline);
+      if (hasDropIn(unit.name, SHUTDOWN_ORDER)) return;
+      if (await systemd.isAfterDaemon(await systemd.state(unit.name, deadline), deadline)) return;
+      if (call.loadState("unit") === undefined) return;
+      addDropIn(unit.name, SHUTDOWN_ORDER);
+      await systemd.reloadIfNeeded(unit.name, deadline);
+    });
+  }
+
+  private async removeShutdownOrder(call: AgentCall): Promise<void> {
+    const { name } = this.unit;
+    if (removeDropIns(name)) await askSystemd(call, (deadline) => this.systemd.reloadIfNeeded(name, deadline));
+  }
+}
+
+/** Throws an AgentFailure if another resource runs in the unit. A stop of either would end both. */
+export function refuseSharedUnit(call: AgentCall, unit: string): void {
+  const owner = findOtherOwner(call, unit);
+  if (owner)
+    throw failure(`${owner} already runs ${unit}: add the address to that service, or use another configuration file`);
+}
+
+/** An automatic restart does not count, because it follows a crash. */
+function isRestarting({ jobType, sub }: UnitSummary): boolean {
+  return ["start", "restart"].includes(jobType) && !sub.includes("auto-restart");
+}
+
+function isDown(summary: UnitSummary): boolean {
+  return !RUNNING.includes(summary.active) && !isRestarting(summary);
+}
+
+/** The unit's main process may be a script that has started the server. */
+function findServerProcess(server: Server, mainPid: number): ServerProcess | undefined {
+  const main = readProcess(mainPid);
+  if (!main || hasName(server, main)) return main;
+  const children = listChildren(mainPid).flatMap((pid) => readProcess(pid) ?? []);
+  return children.find((child) => hasName(server, child)) ?? main;
+}
