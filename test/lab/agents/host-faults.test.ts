@@ -85,10 +85,6 @@ await inLab(import.meta.url, () => {
       createCertificate(certificate, 90);
       await expect(subject, "ready", 0);
     });
-
-    serverTest(kind, "an enabled or active unit degrades the resource", (subject) =>
-      checkCompetingUnit(subject, kind.agent === "httpd" ? "apache2" : kind.agent),
-    );
   }
 
   const [haproxy, nginx, httpd] = SERVERS;

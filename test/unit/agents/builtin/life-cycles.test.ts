@@ -1,9 +1,9 @@
 // Tags: long
 /** The server and process agents, with shell scripts as their programs. */
 import assert from "node:assert/strict";
-import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type TestContext, test } from "node:test";
+import { describe, type TestContext, test } from "node:test";
 import { type BuiltInAgent, failure, readIfPresent } from "../../../../src/agents/builtin/agent.js";
 import { PROCESS_AGENT } from "../../../../src/agents/builtin/process/process-agent.js";
 import { readProcess } from "../../../../src/agents/builtin/processes.js";
@@ -13,17 +13,22 @@ import type { ServerKind } from "../../../../src/agents/builtin/servers/server.j
 import { ServerAgent } from "../../../../src/agents/builtin/servers/server-agent.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import { eventually } from "../../../lab/support/eventually.js";
+import { makeCertificate } from "../../daemon/files/certificate.js";
 import { temporaryDirectory } from "../../daemon/temporary-directory.js";
 import { agentCall, outcomeOf } from "./agent-call.js";
+import { ScriptedUnit } from "./scripted-unit.js";
 
-/** Has one child, and records its environment and the signal that ends it. */
+const RECURRING = { CRM_meta_interval: "2000" };
+
+/** Has one child, which SIGHUP replaces, and records its environment and the signal that ends it. */
 const PROGRAM = `cd "$1"
 sleep 120 &
-for signal in USR1 TERM; do trap "echo $signal >signal; kill -9 $!; wait; exit" $signal; done
+for signal in USR1 TERM; do trap "echo $signal >signal; "'kill -9 $!; wait; exit' $signal; done
+trap 'kill -9 $!; sleep 120 & echo $! >child' HUP
 export -p >environment
 echo $! >child
 echo $$ >"$2"
-wait`;
+until wait; do :; done`;
 
 function resourceOf(context: TestContext, agent: BuiltInAgent, paramsIn: (directory: string) => Values) {
   // Hooks run in order, and the stop needs the directory.
@@ -35,6 +40,7 @@ function resourceOf(context: TestContext, agent: BuiltInAgent, paramsIn: (direct
   writeFileSync(path("program"), PROGRAM);
 
   async function expect(action: string, outcome: RegExp, params: Values = {}): Promise<void> {
+    process.env.QUORATE_SYSTEMD_RUN = paramsIn(directory).unit === "" ? directory : path("no-systemd");
     const call = agentCall(action, { unit: "none", ...paramsIn(directory), ...params }, environment);
     assert.match(await outcomeOf(agent.run(call)), outcome);
   }
@@ -51,11 +57,16 @@ function resourceOf(context: TestContext, agent: BuiltInAgent, paramsIn: (direct
 }
 
 /** The server's test refuses the configuration `invalid`. `unusable` passes the test, but cannot be loaded. */
-function serverOf(context: TestContext) {
+function serverOf(context: TestContext, runner: "direct start" | "unit" = "direct start") {
+  const tested: string[] = [];
+  let loadedAt = 0;
   const loaded: string[] = [];
   const load = (text = "") => {
     loaded.push(text);
     if (text === "invalid" || text === "unusable") throw failure("cannot load");
+    // The clock of a file system is coarse, so a later edit must wait for its next tick.
+    loadedAt = Date.now() + 1;
+    while (Date.now() < loadedAt + 11);
   };
   const kind: ServerKind = {
     description: NGINX.description,
@@ -64,7 +75,13 @@ function serverOf(context: TestContext) {
     listeners: NGINX.listeners,
     findError: () => undefined,
     render: ({ settings }, reader) => reader.read(settings.conf),
-    test: async (_server, { text }) => (text === "invalid" ? "syntax error" : undefined),
+    units: { names: ["web.service"], defaultFiles: [], filesIn: (command) => command.slice(1) },
+    certificates: async () => [resource.path("pem")],
+    lastLoad: async () => ({ id: String(loadedAt), time: loadedAt }),
+    async test(_server, { text = "" }) {
+      tested.push(text);
+      return text === "invalid" ? "syntax error" : undefined;
+    },
     reload: async (_server, text) => load(text),
     async launch(server, { text }) {
       load(text);
@@ -77,7 +94,9 @@ function serverOf(context: TestContext) {
       );
     },
   };
-  const resource = resourceOf(context, new ServerAgent(kind), (directory) => ({
+  const unit = new ScriptedUnit((name) => resource.path(name), load);
+  const resource: ReturnType<typeof resourceOf> = resourceOf(context, new ServerAgent(kind, unit), (directory) => ({
+    unit: runner === "unit" ? "" : "none",
     binary: "/bin/sh",
     conf: join(directory, "conf"),
     pidfile: join(directory, "pid"),
@@ -85,82 +104,161 @@ function serverOf(context: TestContext) {
   }));
   const configure = (text: string) => writeFileSync(resource.path("conf"), text);
   configure("good");
-  return { ...resource, loaded, configure };
+  return { ...resource, unit, loaded, tested, configure };
 }
 
-test("a server starts once, without the parameters in its environment, and stops gracefully", async (context) => {
-  const { expect, loaded, read, path, isAlive } = serverOf(context);
-  await expect("monitor", /^notRunning/);
-  await expect("start", /^ok$/);
-  await expect("start", /^ok$/);
-  assert.deepEqual(loaded, ["good"]);
-  assert.equal(read("watch"), read("pid"));
-  assert.doesNotMatch(read("environment"), /OCF_RESKEY/);
-  await expect("stop", /^ok$/);
-  assert.equal(read("signal"), "USR1");
-  assert.ok(!isAlive("watch"));
-  assert.ok(!existsSync(path("pid")));
+// The contract of a ServerRunner.
+for (const runner of ["direct start", "unit"] as const) {
+  describe(runner, () => {
+    test("a server starts once, without the parameters in its environment, and stops gracefully", async (context) => {
+      const { expect, loaded, read, path, isAlive } = serverOf(context, runner);
+      await expect("monitor", /^notRunning/);
+      await expect("start", /^ok$/);
+      await expect("start", /^ok$/);
+      assert.deepEqual(loaded, ["good"]);
+      assert.equal(read("watch"), read("pid"));
+      assert.doesNotMatch(read("environment"), /OCF_RESKEY/);
+      await expect("stop", /^ok$/);
+      assert.equal(read("signal"), "USR1");
+      assert.ok(!isAlive("watch"));
+      assert.ok(!existsSync(path("pid")));
+      await expect("monitor", /^notRunning/);
+    });
+
+    test("a server is found without its pid file, and a recovery skips the graceful stop", async (context) => {
+      const { expect, read, path, isAlive } = serverOf(context, runner);
+      await expect("start", /^ok$/);
+      rmSync(path("pid"));
+      await expect("monitor", /^ok$/);
+      await expect("stop", /^ok$/, { CRM_meta_recovery: "true" });
+      assert.notEqual(read("signal"), "USR1");
+      assert.ok(!isAlive("watch"));
+    });
+
+    test("a suspended server has failed, and is killed", async (context) => {
+      const { expect, signal, isAlive } = serverOf(context, runner);
+      await expect("start", /^ok$/);
+      await signal("SIGSTOP");
+      await expect("monitor", /^error: .*suspended/);
+      await expect("stop", /^ok$/);
+      assert.ok(!isAlive("watch"));
+    });
+
+    test("the second monitor reloads a change, and a bad one only degrades the server", async (context) => {
+      const { expect, configure, loaded } = serverOf(context, runner);
+      await expect("start", /^ok$/);
+      for (const [text, outcome, attempts] of [
+        ["good", /^ok$/, []],
+        ["half", /^ok$/, []],
+        ["better", /^ok$/, []],
+        ["better", /^ok$/, ["better"]],
+        ["invalid", /^ok$/, []],
+        ["invalid", /^degraded: .*syntax error/, []],
+        ["unusable", /^ok$/, []],
+        ["unusable", /^degraded: (cannot load|web.service failed to reload)/, ["unusable"]],
+        ["unusable", /^degraded: (cannot load|web.service failed to reload)/, []],
+        ["better", /^ok$/, []],
+      ] as const) {
+        const before = loaded.length;
+        configure(text);
+        await expect("monitor", outcome);
+        assert.deepEqual(loaded.slice(before), attempts, text);
+      }
+      configure("invalid");
+      await expect("reload", /^degraded: .*previous configuration is still active/);
+      await expect("monitor", /^ok$/, { watch_conf: "false" });
+      await expect("monitor", /^ok$/, { CRM_meta_interval: "0" });
+    });
+
+    test("the monitors of an unmanaged server do not reload it", async (context) => {
+      const { expect, configure, loaded } = serverOf(context, runner);
+      await expect("start", /^ok$/);
+      configure("edited");
+      for (let run = 0; run < 3; run++) await expect("monitor", /^ok$/, { CRM_meta_is_managed: "false" });
+      assert.ok(!loaded.includes("edited"));
+      for (let run = 0; run < 2; run++) await expect("monitor", /^ok$/);
+      assert.ok(loaded.includes("edited"));
+    });
+
+    test("a crash is reported at once, and a recovery starts the server again", async (context) => {
+      const { expect, signal, read, isAlive } = serverOf(context, runner);
+      await expect("start", /^ok$/);
+      const child = Number(read("child"));
+      await signal("SIGKILL");
+      await expect("monitor", /^notRunning: the main process has exited/, RECURRING).finally(() => process.kill(child));
+      await expect("stop", /^ok$/, { CRM_meta_recovery: "true" });
+      await expect("start", /^ok$/);
+      assert.ok(isAlive("watch"));
+    });
+
+    test("the warning about a certificate stays until the server has loaded the new one", async (context) => {
+      const { expect, path } = serverOf(context, runner);
+      writeFileSync(path("pem"), makeCertificate("old", 2).certificate);
+      await expect("start", /^ok$/);
+      await expect("ready", /^degraded: certificate .* renew it/);
+      writeFileSync(path("pem"), makeCertificate("new", 90).certificate);
+      await expect("ready", /^degraded: .*still serves the old certificate/);
+      await expect("reload", /^ok$/);
+      await expect("ready", /^ok$/);
+    });
+  });
+}
+
+test("a running unit is adopted, and reloaded only if its file is newer and it is managed", async (context) => {
+  for (const [edit, isManaged, expected] of [
+    [undefined, "true", ["good"]],
+    ["edited", "true", ["good", "edited"]],
+    ["edited", "false", ["good"]],
+  ] as const) {
+    const { expect, unit, configure, loaded, read } = serverOf(context, "unit");
+    await unit.run();
+    const pid = read("pid");
+    if (edit) configure(edit);
+    await expect("monitor", /^ok$/, { CRM_meta_timeout: "20000", CRM_meta_is_managed: isManaged });
+    assert.deepEqual(loaded, expected);
+    assert.equal(read("watch"), pid);
+  }
 });
 
-test("a server is found without its pid file, and a recovery skips the graceful stop", async (context) => {
-  const { expect, read, path, isAlive } = serverOf(context);
+test("a reload from outside is not repeated, and a restart is no failure", async (context) => {
+  const { expect, unit, configure, loaded, read } = serverOf(context, "unit");
   await expect("start", /^ok$/);
-  rmSync(path("pid"));
+  configure("edited");
+  await unit.reload();
+  for (let run = 0; run < 3; run++) await expect("monitor", /^ok$/);
+  assert.deepEqual(loaded, ["good", "edited"]);
+  await unit.beginRestart();
   await expect("monitor", /^ok$/);
-  await expect("stop", /^ok$/, { CRM_meta_recovery: "true" });
-  assert.notEqual(read("signal"), "USR1");
-  assert.ok(!isAlive("watch"));
+  assert.equal(read("watch"), read("pid"));
+});
+
+test("only the unit loads a configuration that another user can change", async (context) => {
+  const { expect, configure, path, loaded, tested } = serverOf(context, "unit");
+  chmodSync(path("conf"), 0o666);
+  await expect("ready", /^degraded: .*chmod go-w/, { CRM_meta_proposed: "true" });
+  await expect("ready", /^invalidParameter/, { CRM_meta_proposed: "true", unit: "none" });
+  await expect("start", /^ok$/);
+  await expect("monitor", /^ok$/);
+  configure("hostile");
+  for (let run = 0; run < 2; run++) await expect("monitor", /^degraded: .*another user can edit it/);
+  assert.deepEqual(loaded, ["good"]);
+  assert.deepEqual(tested, []);
+});
+
+test("a resource with another configuration is a second instance, which leaves the unit alone", async (context) => {
+  const { expect, unit, path } = serverOf(context, "unit");
+  await unit.run();
+  const second = { conf: path("program"), pidfile: path("second-pid") };
+  await expect("monitor", /^notRunning/, second);
+  await expect("start", /^notInstalled: parameter unit: web.service does not read/, { ...second, unit: "web" });
+  await expect("stop", /^ok$/, { ...second, unit: "web" });
+  await expect("monitor", /^ok$/);
 });
 
 test("another program in the pid file is not the server", async (context) => {
   const { expect, path } = serverOf(context);
   writeFileSync(path("pid"), `${process.pid}\n`);
   await expect("monitor", /^notRunning/).finally(() => rmSync(path("pid")));
-});
-
-test("a suspended server has failed, and is killed", async (context) => {
-  const { expect, signal, isAlive } = serverOf(context);
-  await expect("start", /^ok$/);
-  await signal("SIGSTOP");
-  await expect("monitor", /^error: .*suspended/);
-  await expect("stop", /^ok$/);
-  assert.ok(!isAlive("watch"));
-});
-
-test("the second monitor reloads a change, and a bad one only degrades the server", async (context) => {
-  const { expect, configure, loaded } = serverOf(context);
-  await expect("start", /^ok$/);
-  for (const [text, outcome, attempts] of [
-    ["good", /^ok$/, []],
-    ["half", /^ok$/, []],
-    ["better", /^ok$/, []],
-    ["better", /^ok$/, ["better"]],
-    ["invalid", /^ok$/, []],
-    ["invalid", /^degraded: .*syntax error/, []],
-    ["unusable", /^ok$/, []],
-    ["unusable", /^degraded: cannot load/, ["unusable"]],
-    ["unusable", /^degraded: cannot load/, []],
-    ["better", /^ok$/, []],
-  ] as const) {
-    const before = loaded.length;
-    configure(text);
-    await expect("monitor", outcome);
-    assert.deepEqual(loaded.slice(before), attempts, text);
-  }
-  configure("invalid");
-  await expect("reload", /^degraded: .*previous configuration is still active/);
-  await expect("monitor", /^ok$/, { watch_conf: "false" });
-  await expect("monitor", /^ok$/, { CRM_meta_interval: "0" });
-});
-
-test("the monitors of an unmanaged server do not reload it", async (context) => {
-  const { expect, configure, loaded } = serverOf(context);
-  await expect("start", /^ok$/);
-  configure("edited");
-  for (let run = 0; run < 3; run++) await expect("monitor", /^ok$/, { CRM_meta_is_managed: "false" });
-  assert.ok(!loaded.includes("edited"));
-  for (let run = 0; run < 2; run++) await expect("monitor", /^ok$/);
-  assert.ok(loaded.includes("edited"));
 });
 
 test("a start falls back on the configuration that has served, but a proposal or rollout may not", async (context) => {
