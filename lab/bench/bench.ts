@@ -25,6 +25,8 @@ export interface Bench {
   readonly settings: Settings;
   /** Whether `--publish` can write the report to the section of benchmarks/README.md with the benchmark's name. */
   readonly publishable?: boolean;
+  /** Runs before the lab is entered, while a mirror can still be reached. */
+  prepare?(): Promise<void>;
   run(lab: Lab, values: Readonly<Record<string, readonly number[]>>, log: Log): Promise<BenchResult>;
 }
 

@@ -27,6 +27,7 @@ import { routed } from "./routed.js";
 import { formatTable, summarize } from "./series.js";
 import { sites } from "./sites.js";
 import { soak } from "./soak.js";
+import { unit } from "./unit.js";
 
 const BENCHES: Readonly<Record<string, Bench>> = {
   detection,
@@ -35,6 +36,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   leaks,
   sites,
   restart,
+  unit,
   resources,
   routed,
   heartbeat,
@@ -50,6 +52,7 @@ async function launch(options: BenchOptions): Promise<number> {
     console.error(`cannot create a lab: ${reason}`);
     return 1;
   }
+  await options.bench.prepare?.();
   const directory = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   const env = { [DIRECTORY_VARIABLE]: directory };
   const code = await runIsolated(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
