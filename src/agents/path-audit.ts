@@ -1,9 +1,10 @@
 /** Reports the files through which another user could become root. A change is refused for them, but nothing is stopped. */
 import { join, resolve } from "node:path";
+import { ALERT_USER } from "../core/cib/alert-users.js";
 import type { PrivilegedPath } from "../core/cib/privileged-paths.js";
 import type { Millis } from "../core/model/duration.js";
 import { OcfRc } from "../core/model/ocf.js";
-import { PACKAGE_ROOT } from "./agent-files.js";
+import { PACKAGE_ROOT, SEARCH_PATH } from "./agent-files.js";
 import { describeUntrusted, examinePath } from "./trusted-path.js";
 
 /** The exit code with which a built-in agent refuses to try a proposed resource that has such a file. */
@@ -20,16 +21,36 @@ export async function findExposure(path: string) {
 /** One message for each entry that needs a repair. */
 export async function describeExposures(paths: readonly PrivilegedPath[]): Promise<string[]> {
   const messages = new Map<string, string>();
-  for (const { owner, path, userOption } of paths) {
+  const sharedAccountMessages = new Map<string, string>();
+  for (const { owner, path, userOption, alertUser } of paths) {
     const entry = await findExposure(path);
     if (!entry || messages.has(entry.path)) continue;
+    if (alertUser === ALERT_USER) {
+      const risk = `${owner} gives the secrets of other alerts to whoever can change ${path}`;
+      sharedAccountMessages.set(
+        entry.path,
+        `${risk} (set \`${userOption}\` to run it as its owner); ${describeUntrusted(entry)}`,
+      );
+      continue;
+    }
+    if (alertUser !== undefined && (await isOrdinaryUser(alertUser))) continue;
     const alternative = userOption ? ` (set \`${userOption}\` if it does not need root)` : "";
     messages.set(
       entry.path,
       `${owner} gives root access to whoever can change ${path}${alternative}; ${describeUntrusted(entry)}`,
     );
   }
-  return [...messages.values()];
+  // Where both apply to an entry, root access is the one to report.
+  return [...new Map([...sharedAccountMessages, ...messages]).values()];
+}
+
+/** Returns true if the account exists, and can neither act as root nor open the socket that changes the cluster. */
+async function isOrdinaryUser(user: string): Promise<boolean> {
+  const environment = { PATH: SEARCH_PATH, LC_ALL: "C" };
+  const { runAgent } = await import("./agent-process.js");
+  const result = await runAgent({ path: "id", args: ["--", user], environment, input: "", timeoutMs: WAIT_MS / 2 });
+  // POSIX specifies the output: uid=103(hacluster) gid=106(haclient) groups=106(haclient)
+  return result.kind === "exited" && result.rc === 0 && !/^uid=0\b|\((root|hacluster|haclient)\)/.test(result.stdout);
 }
 
 /** A file system that does not answer occupies only one thread, and the previous result stands meanwhile. */

@@ -90,9 +90,10 @@ test("the status has the errors", async () => {
 });
 
 test("crm alert test shows each result, and fails if an alert does", async () => {
-  const answer = (result: object) => doneResponse(JSON.stringify([{ alert: "pager", recipient: "me", ...result }]));
+  const answer = (result: object) => doneResponse(JSON.stringify([{ label: "pager", user: "nobody", ...result }]));
   const failed = await crm("alert test pager lb2", answer({ error: "no route" }));
-  assert.deepEqual([failed.stdout, failed.exitCode], ["lb2: pager to me: FAILED: no route\n", 1]);
+  assert.deepEqual([failed.stdout, failed.exitCode], ["lb2: pager: FAILED: no route\n", 1]);
+  assert.match(failed.stderr, /runs as nobody.*meta user=NAME/);
   const sent = await crm("alert test", answer({}));
   assert.deepEqual([sent.stdout.match(/: ok$/gm)?.length, sent.exitCode], [3, 0]);
   assert.match((await crm("alert test pagr")).stderr, /did you mean "pager"/);

@@ -103,10 +103,17 @@ test("a privileged program that other users can create needs --force, once", asy
   const refused = await crm("--yes configure alert page /tmp/absent/page");
   assert.equal(refused.exitCode, 107, refused.stderr);
   assert.match(refused.stderr, /use a directory that is not shared/);
-  const { exitCode, stderr } = await crm("--force configure alert page /tmp/absent/page");
+  const { exitCode, stderr } = await crm("--force configure alert page /tmp/absent/page meta user=root");
   assert.equal(exitCode, 0, stderr);
   assert.equal(stderr.match(/page gives root access to whoever can change/g)?.length, 1);
   assert.doesNotMatch((await crm("configure property batch-limit=7")).stderr, /root access/);
+});
+
+test("another user's notify script is accepted only while the alert names an ordinary account", async () => {
+  const define = "--yes configure alert note /srv/notify attributes any=/tmp/missing/script";
+  assert.match((await crm(define)).stderr, /ERROR.*secrets of other alerts/);
+  assert.equal((await crm(`${define} meta user=daemon`)).exitCode, 0);
+  assert.match((await crm("--yes configure set note.user root")).stderr, /ERROR.*note gives root access/);
 });
 
 test("an import warns root of an include that other users can change", {

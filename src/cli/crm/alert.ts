@@ -1,5 +1,5 @@
 /** `crm alert test`: runs the alert agents on the nodes, as for a real event, and prints their results. */
-import type { AlertResult } from "../../core/alerts/failures.js";
+import type { AlertTestResult } from "../../core/alerts/failures.js";
 import { memberNames } from "../../core/membership/view.js";
 import { commandFailed, noSuchObject } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -22,7 +22,7 @@ async function testCommand({ args: [id, nodeName], session }: Invocation): Promi
   const answers = await Promise.all(
     nodes.map(async (node) => {
       const answer = await session.request({ kind: "inspect-host", node, task: "test-alert", subject: id ?? "" });
-      return (JSON.parse(answer) as AlertResult[]).map((result) => ({ ...result, node }));
+      return (JSON.parse(answer) as AlertTestResult[]).map((result) => ({ ...result, node }));
     }),
   );
   const results = answers.flat();
@@ -31,9 +31,10 @@ async function testCommand({ args: [id, nodeName], session }: Invocation): Promi
   if (ids.length === 0) throw noSuchObject("the cluster has no alert: add one with `crm configure alert`");
   if (results.length === 0) throw commandFailed(`nothing was sent, because ${id ?? "every alert"} has enabled=false`);
   session.print(
-    results.map(({ node, alert, recipient, error }) => {
-      return `${node}: ${alert}${recipient && ` to ${recipient}`}: ${error === undefined ? "ok" : `FAILED: ${error}`}`;
-    }),
+    results.map(({ node, label, error }) => `${node}: ${label}: ${error === undefined ? "ok" : `FAILED: ${error}`}`),
   );
-  return results.every(({ error }) => error === undefined) ? ExitCode.ok : ExitCode.error;
+  const failures = results.filter(({ error }) => error !== undefined);
+  for (const user of new Set(failures.map((failure) => failure.user)))
+    session.info(`a failed alert runs as ${user}; if it needs other rights, define it with \`meta user=NAME\``);
+  return failures.length === 0 ? ExitCode.ok : ExitCode.error;
 }

@@ -9,6 +9,7 @@
 
 import type { Permission } from "../cib/acl/permission.js";
 import { type CibElement, selects } from "../cib/acl/xpath.js";
+import { ALERT_USER } from "../cib/alert-users.js";
 import { isCliConstraintId, isCliConstraintOf } from "../cib/cli-constraints.js";
 import type { Values } from "../cib/configuration.js";
 import { failureAttributeResource } from "../cib/failure-attributes.js";
@@ -143,10 +144,19 @@ function isPrivilegedElement(element: CibElement): boolean {
   const { tag, attributes } = element;
   const { id = "", rsc } = attributes;
   if (tag === "fencing-level" || tag === "rsc_ticket") return true;
+  if (tag === "alert") return namesUser(element);
   if (!["rsc_location", "rsc_colocation", "rsc_order"].includes(tag)) return false;
   // `write ref:cli-prefer-db` must not reach other resources.
   if (isCliConstraintId(id) && (tag !== "rsc_location" || !isCliConstraintOf(id, rsc ?? ""))) return true;
   return (tag === "rsc_location" && rsc === undefined) || limitsProbes(element) || readsResource(element);
+}
+
+/** Whoever can change the path, a variable or a recipient of an alert can act as its user. */
+function namesUser(alert: CibElement): boolean {
+  return alert.children
+    .filter(({ tag }) => tag === "meta_attributes")
+    .flatMap(({ children }) => children)
+    .some(({ attributes }) => attributes.name === "user" && attributes.value !== ALERT_USER);
 }
 
 /** The cluster does not notice a resource that is active where it does not probe. */

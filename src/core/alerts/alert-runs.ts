@@ -27,7 +27,11 @@ export type AlertEvent =
 
 export interface AlertRun {
   readonly alert: string;
+  /** A secret, because it can be the URL of a webhook. Messages use `label`. */
   readonly recipient: string;
+  /** The alert's id and the recipient's position, as in "pager to recipient 2". */
+  readonly label: string;
+  readonly user: string;
   /** The same for events that an agent can be expected to treat alike. */
   readonly topic: string;
   readonly path: string;
@@ -81,14 +85,16 @@ export function testAlertRuns(alerts: readonly Alert[], node: NodeName, context:
 /** An alert without recipients has one whose value is empty. */
 export function enabledRecipients(alert: Alert) {
   return (alert.recipients.length > 0 ? alert.recipients : [NO_RECIPIENT])
-    .map((recipient) => ({ alert, recipient, meta: { ...alert.meta, ...recipient.meta } }))
+    .map((recipient, index) => ({ alert, recipient, position: index + 1, meta: { ...alert.meta, ...recipient.meta } }))
     .filter(({ meta }) => readOption(ALERT_META, meta, "enabled"));
 }
 
 function buildRuns(alerts: readonly Alert[], fields: Values, topic: string, context: AlertContext): AlertRun[] {
-  return alerts.flatMap(enabledRecipients).map(({ alert, recipient, meta }, index) => ({
+  return alerts.flatMap(enabledRecipients).map(({ alert, recipient, position, meta }, index) => ({
     alert: alert.id,
     recipient: recipient.value,
+    label: recipient === NO_RECIPIENT ? alert.id : `${alert.id} to recipient ${position}`,
+    user: readOption(ALERT_META, alert.meta, "user"),
     topic,
     path: alert.path,
     timeoutMs: readOption(ALERT_META, meta, "timeout"),

@@ -16,6 +16,9 @@ export interface AlertResult extends Pick<AlertRun, "alert" | "recipient" | "top
   readonly error?: string;
 }
 
+/** A result for `crm alert test`. `user` is the account that the node has chosen. */
+export type AlertTestResult = Pick<AlertRun, "label" | "user"> & Pick<AlertResult, "error">;
+
 interface FailingRecipient {
   readonly recipient: string;
   readonly reason: string;

@@ -1,8 +1,9 @@
 /** The files of a configuration whose author can act as root: root's programs, servers' configurations and alert agents. */
 import { getOwn, memoize } from "../model/records.js";
 import { programsOf } from "../model/shell-programs.js";
+import { ALERT_USER } from "./alert-users.js";
 import { type ConfiguredCheck, listChecks } from "./checks.js";
-import { type Configuration, type Primitive, primitivesOf } from "./configuration.js";
+import { type Alert, type Configuration, type Primitive, primitivesOf } from "./configuration.js";
 import { primitiveValues } from "./options/attribute-sets.js";
 
 export interface PrivilegedPath {
@@ -14,6 +15,8 @@ export interface PrivilegedPath {
   readonly userOption?: string;
   /** A proxy's configuration. If a unit loads it, the cluster gives its author no new right. Only the agent can tell. */
   readonly mayBelongToUnit?: boolean;
+  /** The user of the alert that runs it. Only a node can tell which rights that user has. */
+  readonly alertUser?: string;
 }
 
 /** The defaults of the servers' parameter `conf`. */
@@ -29,8 +32,7 @@ export const listPrivilegedPaths = memoize((configuration: Configuration): reado
   [
     ...listChecks(configuration).flatMap(pathsOfCheck),
     ...configuration.resources.flatMap(primitivesOf).flatMap((each) => pathsOfAgent(each, configuration)),
-    // Alert agents run as hacluster, who may change the whole configuration.
-    ...(configuration.alerts ?? []).map(({ id, path }) => ({ owner: id, path })),
+    ...(configuration.alerts ?? []).flatMap(pathsOfAlert),
   ].filter(({ path }) => path.startsWith("/")),
 );
 
@@ -70,6 +72,18 @@ function pathsOfAgent(primitive: Primitive, configuration: Configuration): Privi
   return [command, check]
     .flatMap((each) => programsOf(each, directory))
     .map((path) => ({ owner, path, userOption: "user" }));
+}
+
+/** The attributes that alert-agents/notify runs as commands. */
+const NOTIFY_COMMANDS = ["master", "backup", "fault", "any"];
+
+function pathsOfAlert({ id, path, attributes, meta, recipients }: Alert): PrivilegedPath[] {
+  const sets = [attributes, ...recipients.map((recipient) => recipient.attributes)];
+  // A copy or link can have another name, but needs `service` too.
+  const isNotify = path.endsWith("/notify") || sets.some((set) => set.service !== undefined);
+  const commands = isNotify ? sets.flatMap((set) => NOTIFY_COMMANDS.flatMap((name) => set[name] ?? [])) : [];
+  const paths = [path, ...commands.flatMap((command) => programsOf(command))];
+  return paths.map((each) => ({ owner: id, path: each, userOption: "meta user", alertUser: meta.user ?? ALERT_USER }));
 }
 
 /** `users` are alternatives of the form USER[:GROUP], separated by spaces. */

@@ -42,7 +42,7 @@ export const HOST_CHANGES = ["retire", "restore", "announce"] as const;
  * | `find-listeners`  | The origin of a URL       | The names or uids of the local users who listen there        |
  * | `run-check`       | The id of a health check  | A `CheckAttempt`                                             |
  * | `diagnose`        | `PRIMITIVE [FAILED_AT]`   | A list of `Excerpt`                                          |
- * | `test-alert`      | An alert's id, or nothing | A list of `AlertResult`                                      |
+ * | `test-alert`      | An alert's id, or nothing | A list of `AlertTestResult`                                  |
  * | `retire`          | A `HostProgram`           | Records how it runs, and then stops and disables it          |
  * | `restore`         | A `HostProgram`           | Runs it as recorded. Does nothing if it has not been retired |
  * | `announce`        | Addresses, between spaces | Announces those that the node has                            |

@@ -2,21 +2,21 @@
  * Runs alert agents in the background.
  *
  * Runs for the same alert and recipient are serialised in event order, and at most eight run concurrently. If the queue
- * overflows, the oldest entries are dropped and their number is logged. As in Pacemaker, agents run as `hacluster`,
- * provided that the user exists and the daemon is root.
+ * overflows, the oldest entries are dropped and their number is logged. An agent runs as the user of its alert,
+ * or not at all.
  */
 
-import { readFileSync } from "node:fs";
 import { AGENT_PATH } from "../../agents/agent-files.js";
 import { type AgentResult, runAgent } from "../../agents/agent-process.js";
+import { findDefaultAlertUser } from "../../agents/alert-user.js";
 import { asUser, type User } from "../../agents/as-user.js";
 import { CREDENTIAL_NAME, valueMask } from "../../core/access/secret-masking.js";
 import { type AlertRun, alertVariables } from "../../core/alerts/alert-runs.js";
-import type { AlertResult } from "../../core/alerts/failures.js";
-import { unlessCode } from "../../linux/errors.js";
+import type { AlertResult, AlertTestResult } from "../../core/alerts/failures.js";
+import { ALERT_USER } from "../../core/cib/alert-users.js";
 import { quoteLine } from "../diagnosis/quoting.js";
 import type { WorkerLogger } from "../log.js";
-import { CLUSTER_USER, userIds } from "../system/accounts.js";
+import { userIds } from "../system/accounts.js";
 import { exitReason } from "./exit-reason.js";
 
 const MAX_CONCURRENT = 8;
@@ -43,23 +43,23 @@ export class AlertRunner {
   }
 
   /** Bypasses the queue. Never rejects. */
-  async runNow(run: AlertRun): Promise<AlertResult> {
-    const { alert, recipient, topic } = run;
-    const error = describeFailure(await runAlertAgent(run), run);
-    if (error !== undefined) this.logger.warn({ alert, recipient }, `alert ${formatAlert(run)} failed: ${error}`);
-    const result = { alert, recipient, topic, ...(error !== undefined && { error }) };
-    this.report(result);
-    return result;
+  async runNow(run: AlertRun): Promise<AlertTestResult> {
+    const { alert, recipient, topic, label } = run;
+    const { user, error } = await attempt(run);
+    if (error !== undefined) this.logger.warn({ alert, user }, `alert ${label} failed: ${error}`);
+    const failure = error === undefined ? {} : { error };
+    this.report({ alert, recipient, topic, ...failure });
+    return { label, user, ...failure };
   }
 
   private startQueued(): void {
     while (this.busyRecipients.size < MAX_CONCURRENT) {
-      const next = this.queue.find((run) => !this.busyRecipients.has(formatAlert(run)));
+      const next = this.queue.find((run) => !this.busyRecipients.has(queueKey(run)));
       if (!next) return;
       this.queue = this.queue.filter((run) => run !== next);
-      this.busyRecipients.add(formatAlert(next));
+      this.busyRecipients.add(queueKey(next));
       void this.execute(next).then(() => {
-        this.busyRecipients.delete(formatAlert(next));
+        this.busyRecipients.delete(queueKey(next));
         this.startQueued();
       });
     }
@@ -82,39 +82,47 @@ function describeFailure(result: AgentResult, { timeoutMs, environment }: AlertR
   return `exit code ${result.rc}${lastLine ? `: ${quoteLine(lastLine, secrets)}` : ""}`;
 }
 
-function formatAlert({ alert, recipient }: AlertRun): string {
-  return recipient === "" ? alert : `${alert} to ${recipient}`;
+function queueKey({ alert, recipient }: AlertRun): string {
+  return `${alert} ${recipient}`;
 }
 
-async function runAlertAgent({ path, timeoutMs, time, timestampFormat, environment }: AlertRun): Promise<AgentResult> {
+async function attempt(run: AlertRun): Promise<{ readonly user: string; readonly error: string | undefined }> {
+  const user = await findAlertUser(run.user).catch((error: Error) => error);
+  // A failed lookup must not make the program run as root.
+  if (user instanceof Error) return { user: run.user, error: user.message };
+  return {
+    user: user?.name ?? `uid ${process.getuid?.()}`,
+    error: describeFailure(await runAlertAgent(run, user), run),
+  };
+}
+
+async function runAlertAgent(
+  { path, timeoutMs, time, timestampFormat, environment }: AlertRun,
+  user: User | undefined,
+): Promise<AgentResult> {
   const timestamps = alertVariables({
     timestamp: await formatTimestamp(time, timestampFormat),
     timestamp_epoch: String(Math.floor(time / 1000)),
     timestamp_usec: String(Math.round((time % 1000) * 1000)),
   });
   const variables = { PATH: AGENT_PATH, LC_ALL: "C", ...environment, ...timestamps };
-  const user = await findAlertUser().catch((error: Error) => error);
-  // A failed lookup must not make the program run as root.
-  if (user instanceof Error) return { kind: "not-run", code: "EAGAIN", reason: user.message };
   const own = { command: [path], environment: variables };
   const program = user ? asUser(user, own) : own;
   const [executable = "", ...args] = program.command;
   return runAgent({ path: executable, args, environment: program.environment, input: "", timeoutMs });
 }
 
-/** Undefined if the daemon is not root, or if its user namespace has no such user. */
-async function findAlertUser(): Promise<User | undefined> {
-  const account = process.getuid?.() === 0 ? await userIds(CLUSTER_USER) : undefined;
-  if (!account || !isMappedUser(account.uid)) return undefined;
-  return { name: CLUSTER_USER, uid: account.uid, group: String(account.gid), home: account.home };
+/** Returns undefined if the agent runs as the daemon's own user. Rejects if the account cannot be found. */
+async function findAlertUser(name: string): Promise<User | undefined> {
+  if (name === ALERT_USER) return findDefaultAlertUser(lookUpUser);
+  const user = await lookUpUser(name);
+  if (!user) throw new Error(`user ${name} does not exist`);
+  return user.uid === process.getuid?.() ? undefined : user;
 }
 
-/** See user_namespaces(7). A kernel without them has no map. */
-function isMappedUser(uid: number): boolean {
-  const map = unlessCode(["ENOENT"], () => readFileSync("/proc/self/uid_map", "utf8"));
-  if (map === undefined) return true;
-  const ranges = [...map.matchAll(/(\d+) +\d+ +(\d+)/g)];
-  return ranges.some(([, first, count]) => uid >= Number(first) && uid < Number(first) + Number(count));
+async function lookUpUser(name: string): Promise<User | undefined> {
+  const account = await userIds(name);
+  return account && { name, uid: account.uid, group: String(account.gid), home: account.home };
 }
 
 /** Formats with date(1), since `timestamp-format` uses its syntax. */

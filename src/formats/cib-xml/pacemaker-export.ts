@@ -1,5 +1,6 @@
 /** Prints a configuration for Pacemaker 2.1. What only Quorate has is translated or dropped, with a warning. */
 
+import { ALERT_USER } from "../../core/cib/alert-users.js";
 import { allResources, type Configuration } from "../../core/cib/configuration.js";
 import { findOption } from "../../core/cib/options/option.js";
 import { CLUSTER_PROPERTIES } from "../../core/cib/options/registry.js";
@@ -16,8 +17,10 @@ export function exportForPacemaker(
   configuration: Configuration,
   context: PrintContext,
 ): { readonly text: string; readonly warnings: readonly string[] } {
-  const warnings = agentWarnings(configuration);
-  const section = translate(configurationElement(configuration, context), "", (message) => warnings.push(message));
+  const warnings = [...agentWarnings(configuration), ...alertUserWarnings(configuration)];
+  const section = translate(configurationElement(withoutAlertUsers(configuration), context), "", (message) =>
+    warnings.push(message),
+  );
   const version = { admin_epoch: 0, epoch: context.version?.epoch ?? 1, num_updates: 0, "validate-with": CIB_SCHEMA };
   return { text: printXml(element("cib", version, [section, element("status")])), warnings };
 }
@@ -32,6 +35,18 @@ function agentWarnings(configuration: Configuration): string[] {
     path.includes("/alert-agents/") ? `${id}: the agent ${path}` : [],
   );
   return [...resources, ...alerts].map((subject) => `${subject} is removed with Quorate's package: replace it first`);
+}
+
+function alertUserWarnings({ alerts = [] }: Configuration): string[] {
+  return alerts.flatMap(({ id, meta: { user = ALERT_USER } }) => {
+    const option = findQuorateOption("user", user, "alert");
+    return option ? `${id}: dropped user=${user}: ${option.consequence}` : [];
+  });
+}
+
+function withoutAlertUsers(configuration: Configuration): Configuration {
+  const alerts = (configuration.alerts ?? []).map(({ meta: { user: _, ...meta }, ...alert }) => ({ ...alert, meta }));
+  return { ...configuration, alerts };
 }
 
 /** `outerOwner` names the enclosing object in warnings. */

@@ -1,4 +1,6 @@
 /** The options that Quorate acts on and Pacemaker ignores. An export drops them, and an import reports them. */
+
+import { PACEMAKER_ALERT_USER } from "../../core/cib/alert-users.js";
 import type { Configuration } from "../../core/cib/configuration.js";
 import { SETUP_META } from "../../core/cib/setup-owner.js";
 import { getOwn } from "../../core/model/records.js";
@@ -36,7 +38,14 @@ const OPTIONS: Readonly<Record<string, QuorateOption>> = {
   timeouts: TOLERANCE,
 };
 
-export function findQuorateOption(name: string, value: string): QuorateOption | undefined {
+const ALERT_USER_OPTION: QuorateOption = {
+  consequence: `the alert runs as ${PACEMAKER_ALERT_USER}, who may change the whole cluster`,
+  actsAsRoot: true,
+};
+
+/** `ownerTag` is the tag of the element that has the option. */
+export function findQuorateOption(name: string, value: string, ownerTag = ""): QuorateOption | undefined {
+  if (ownerTag === "alert" && name === "user") return value === PACEMAKER_ALERT_USER ? undefined : ALERT_USER_OPTION;
   return getOwn(OPTIONS, /^check[-_]/.test(name) ? "check" : name) ?? getOwn(OPTIONS, `${name}=${value.toLowerCase()}`);
 }
 
@@ -60,7 +69,7 @@ function settingsIn(parent: XmlElement): QuorateSetting[] {
     ...sets.flatMap((set) => set.children.map((pair) => [pair.attributes.name, pair.attributes.value])),
   ];
   const own = pairs.flatMap(([name = "", value = ""]) => {
-    const option = findQuorateOption(name, value);
+    const option = findQuorateOption(name, value, tag);
     return option ? { ...option, owner: attributes.id ?? tag, name, value } : [];
   });
   return [...own, ...children.flatMap(settingsIn)];

@@ -1,7 +1,7 @@
 /**
  * Translates notify scripts to promotable clones of ocf:quorate:notify, and e-mail notifications to alerts.
  *
- * Scripts become resources because alerts are unprivileged and cluster-wide, and cannot tell BACKUP from FAULT.
+ * Scripts become resources because alerts are cluster-wide, and cannot tell BACKUP from FAULT.
  */
 import type { Primitive, Values } from "../../core/cib/configuration.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
@@ -84,7 +84,7 @@ function faultConditions(unit: FailoverUnit, placement: Placement, node: NodeNam
 function notifyParams(owner: Instance | SyncGroup, checks: string): Values {
   const commands = owner.notify.flatMap(({ event, command, user }) => [
     [event, shellCommand(command)],
-    ...(user === "root" ? [] : [[`${event}_user`, user]]),
+    [`${event}_user`, user],
   ]);
   const argumentParams =
     "priority" in owner
@@ -135,8 +135,9 @@ export function addMailAlert(
   const attributes: Values = defined({ service: address, email_sender: sender, smtp_server: server });
   const recipients = to.map(({ keyword: value }) => ({ value, attributes: {}, meta: {} }));
   const id = builder.uniqueId(`${unit.name}-mail`);
+  // keepalived sends its mail as root, whatever `script_user` says.
   builder.addAlert(
-    { id, path: `${alertAgents}/mail`, select: ["resources"], attributes, meta: {}, recipients },
+    { id, path: `${alertAgents}/mail`, select: ["resources"], attributes, meta: { user: "root" }, recipients },
     first.from,
   );
   builder.addDifference(

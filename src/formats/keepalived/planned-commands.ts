@@ -1,4 +1,6 @@
 /** Lists the commands in an imported configuration, so that a plan can show them before root runs them. */
+
+import { ALERT_USER } from "../../core/cib/alert-users.js";
 import { type Configuration, primitivesOf, type Values } from "../../core/cib/configuration.js";
 import type { ImportedFile } from "./lvs.js";
 
@@ -12,7 +14,10 @@ const COMMANDS: Readonly<Record<string, Values>> = {
 const LVS_SCRIPT = /^(@\S+)?\s*(misc_path|notify_(up|down)|quorum_(up|down)|lvs_notify_fifo_script)\s/;
 
 /** One line for each command, with its resource and user. Of several users, the first that exists on a node applies. */
-export function describeCommands({ resources }: Configuration, files: readonly ImportedFile[] = []): string[] {
+export function describeCommands(
+  { resources, alerts = [] }: Configuration,
+  files: readonly ImportedFile[] = [],
+): string[] {
   const ofResources = resources.flatMap(primitivesOf).flatMap(({ id, agent, params = [] }) =>
     params.flatMap(({ values }) =>
       Object.entries(COMMANDS[agent.type] ?? {}).flatMap(([name, userName]) => {
@@ -26,5 +31,6 @@ export function describeCommands({ resources }: Configuration, files: readonly I
   const ofFiles = files.flatMap(({ path, text }) =>
     text.split("\n").flatMap((line) => (LVS_SCRIPT.test(line) ? `${path}: ${line.trim()}` : [])),
   );
-  return [...new Set([...ofResources, ...ofFiles])];
+  const ofAlerts = alerts.map(({ id, path, meta }) => `${id}, as ${meta.user ?? ALERT_USER}: ${path}`);
+  return [...new Set([...ofResources, ...ofAlerts, ...ofFiles])];
 }

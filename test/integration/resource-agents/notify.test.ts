@@ -12,7 +12,12 @@ let script: string;
 let log: string;
 
 beforeEach(() => {
-  agent = new AgentUnderTest("notify");
+  agent = new AgentUnderTest("notify", {
+    master_user: "root",
+    backup_user: "root",
+    fault_user: "root",
+    any_user: "root",
+  });
   script = join(agent.directory, "script");
   log = join(agent.directory, "log");
   writeFileSync(script, `#!/bin/sh\necho "$*" >>${log}\nexit 1\n`, { mode: 0o755 });
@@ -62,6 +67,12 @@ test("a command runs as the first user that exists", { skip }, async () => {
   chmodSync(agent.directory, 0o1777);
   await agent.run("start", { backup: `id -un >${log}`, backup_user: "no-such-user nobody root" });
   assert.deepEqual(logLines(), ["nobody"]);
+});
+
+test("a command without a user does not run as root", { skip }, async () => {
+  chmodSync(agent.directory, 0o1777);
+  await exitCodes("start stop", { stop: `id -un >${log}` });
+  assert.match(logLines().join(), /^(quorate-alert|nobody)$/);
 });
 
 test("a script that another user can modify is not run as root", { skip }, async () => {

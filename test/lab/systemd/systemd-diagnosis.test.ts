@@ -44,7 +44,7 @@ await inSystemdLab(import.meta.url, () => {
       await lb2.sh("grep 'test alert' /var/log/cluster-alerts.log; chown root /var/log/cluster-alerts.log");
       await expectOutput("crm alert test", /lb1: .*: ok\nlb2: .*FAILED: .*Permission denied/);
       await expectOutput("crm_mon -s", /failing alert: log on lb2/);
-      await lb2.sh("chown hacluster /var/log/cluster-alerts.log; crm alert test");
+      await lb2.sh("chown quorate-alert /var/log/cluster-alerts.log; crm alert test");
       await expectOutput("crm_mon -s", /^CLUSTER (?!.*alert)/);
     });
 

@@ -69,7 +69,14 @@ async function groupsOfAlert(context: TestContext): Promise<string> {
   const { script, output } = createRecorder(context);
   const event = { alert: "pager", recipient: "", topic: "test", time: 0, timestampFormat: "%s" } as const;
   const runner = new AlertRunner(logLines().logger, () => undefined);
-  await runner.runNow({ ...event, path: script, timeoutMs: 60_000, environment: {} });
+  await runner.runNow({
+    ...event,
+    label: "pager",
+    user: CLUSTER_USER,
+    path: script,
+    timeoutMs: 60_000,
+    environment: {},
+  });
   return readFileSync(output, "utf8");
 }
 

@@ -3,7 +3,8 @@ import { type AgentDescription, actions, parameter } from "../description.js";
 const text = (name: string, summary: string, description: string, byDefault = "") =>
   parameter([name, "string", byDefault, "reloadable"], summary, description);
 
-const USERS = "USER or USER:GROUP. Of several, separated by spaces, the first that exists is used. Defaults to root.";
+const USERS =
+  "USER or USER:GROUP. Of several, separated by spaces, the first that exists is used. Defaults to quorate-alert, or else nobody.";
 
 export const NOTIFY_DESCRIPTION: AgentDescription = {
   type: "notify",

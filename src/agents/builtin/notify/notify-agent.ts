@@ -9,6 +9,7 @@ import { join } from "node:path";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
+import { findDefaultAlertUser } from "../../alert-user.js";
 import type { User } from "../../as-user.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, readIfPresent, waitUntil } from "../agent.js";
 import { findUnprotected } from "../checks/local-probes.js";
@@ -90,9 +91,10 @@ async function startCommand(call: AgentCall, event: string, args: readonly strin
   return startDetached(call, shell, { user, environment });
 }
 
-/** The first of the users that exists. Undefined stands for root. */
+/** The first of the users that exists. Undefined stands for the agent's own user. */
 async function selectUser(call: AgentCall, users: string): Promise<User | undefined> {
-  for (const name of words(users || "root")) {
+  if (!users) return findDefaultAlertUser((name) => findUser(call, name));
+  for (const name of words(users)) {
     const user = name === "root" ? undefined : await findUser(call, name);
     if (user || name === "root") return user;
   }

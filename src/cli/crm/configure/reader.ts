@@ -1,5 +1,6 @@
 /** Parses and validates a configuration in any supported format, reporting all errors with their source positions. */
 
+import { ALERT_USER, fillAlertUsers, keepAlertUsers, PACEMAKER_ALERT_USER } from "../../../core/cib/alert-users.js";
 import type { DeclaredFile } from "../../../core/cib/applied-file/declarations.js";
 import { mergeFile } from "../../../core/cib/applied-file/merge.js";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
@@ -78,13 +79,16 @@ export async function readConfiguration(
   const result = parse(text, file === "-" ? "stdin" : (file ?? ""), context);
   if (result.kind === "problems")
     throw problemsError(result.problems, formatter, result.wrongFormat ? ExitCode.data : undefined);
-  const loaded = withKeptParts(method, base, result.configuration);
+  const policy = options.importPolicy ?? (comesFromPacemaker(result.configuration, base) ? "warn" : undefined);
+  // A YAML file can have Pacemaker's version from an import, but its alerts are written for Quorate.
+  const isImport = policy !== undefined && detectFormat(text) !== "yaml";
+  const withUsers = completeAlertUsers(state, result.configuration, options, isImport);
+  const loaded = withKeptParts(method, base, withUsers.configuration);
   const { configuration, warnings: stateWarnings } = mergeOperatingState(state, loaded, options);
   const issues = checkAgents ? await findAgentIssues(changedResources(configuration, base), configuration) : [];
   const errors = issues.filter(({ severity }) => severity === "error");
   if (errors.length > 0) throw problemsError(errors.map(result.locate), formatter);
   const warnings = [...result.warnings, ...issues.map(result.locate)];
-  const policy = options.importPolicy ?? (comesFromPacemaker(result.configuration, base) ? "warn" : undefined);
   const importWarnings = policy
     ? (await import("./import-review.js")).reviewImport(text, result.configuration, policy)
     : [];
@@ -92,9 +96,34 @@ export async function readConfiguration(
   return {
     configuration,
     declared: result.declared,
-    warnings: [...sortedProblems(warnings).map(formatter), ...importWarnings, ...stateWarnings],
+    warnings: [...sortedProblems(warnings).map(formatter), ...importWarnings, ...withUsers.warnings, ...stateWarnings],
     locate,
   };
+}
+
+/** Returns the configuration in which alerts keep the user that they had, here or under Pacemaker, and a warning for each. */
+function completeAlertUsers(
+  { revision }: ClusterState,
+  loaded: Configuration,
+  options: ReadOptions,
+  isImport: boolean,
+) {
+  const { method, isEdited, importPolicy } = options;
+  const base = revision.configuration;
+  const previous = method === "update" ? undefined : revision.applied;
+  const kept = isEdited || method === "prune" ? loaded : keepAlertUsers(base, loaded, previous);
+  // A plain load can contain the cluster's own alerts, which must not gain rights.
+  const ownIds = new Set(importPolicy ? [] : base.alerts?.map(({ id }) => id));
+  const configuration = fillAlertUsers(kept, ({ id }) =>
+    isImport && !ownIds.has(id) ? PACEMAKER_ALERT_USER : undefined,
+  );
+  const warnings = (configuration.alerts ?? [])
+    .filter(({ meta }, index) => meta.user !== loaded.alerts?.[index]?.meta.user && meta.user !== ALERT_USER)
+    .map(
+      ({ id, meta }) =>
+        `the alert ${id} keeps running as ${meta.user}; unless it needs that user's rights, give it meta user=${ALERT_USER}`,
+    );
+  return { configuration, warnings };
 }
 
 function withKeptParts(method: ReadOptions["method"], base: Configuration, loaded: Configuration): Configuration {

@@ -121,7 +121,8 @@ function withTemplateValue(template: Template, components: readonly string[], va
 /** A name other than `path` or a meta-attribute is an attribute for the alert agent. */
 function withAlertValue(alert: Alert, name: string, value: string): Alert {
   if (name === "path") return { ...alert, path: value };
-  const section = findOption(ALERT_META, name) ? "meta" : "attributes";
+  // An agent can have its own attribute `user`, such as the login for a mail server.
+  const section = findOption(ALERT_META, name) && !Object.hasOwn(alert.attributes, name) ? "meta" : "attributes";
   return { ...alert, [section]: { ...alert[section], [name]: value } };
 }
 

@@ -6,7 +6,7 @@
 import { EXPOSED_PATH_RC, PathAudit } from "../../../agents/path-audit.js";
 import { isSystemdRunning } from "../../../agents/systemd/unit-name.js";
 import { traitsOf } from "../../../core/cib/agent-traits.js";
-import { listPrivilegedPaths } from "../../../core/cib/privileged-paths.js";
+import { listPrivilegedPaths, type PrivilegedPath } from "../../../core/cib/privileged-paths.js";
 import { haproxyResources, serverStatesOf } from "../../../core/cib/server-states.js";
 import { listSetups } from "../../../core/cib/setups.js";
 import type { Change } from "../../../core/impact/change.js";
@@ -95,8 +95,9 @@ async function findExposedPaths(before: ClusterState, after: ClusterState): Prom
     listPrivilegedPaths(revision.configuration).filter(
       ({ mayBelongToUnit }) => !(mayBelongToUnit && isSystemdRunning()),
     );
-  const known = new Set(pathsOf(before).map(({ path }) => path));
-  const added = pathsOf(after).filter(({ path }) => !known.has(path));
+  const keyOf = ({ path, alertUser = "root" }: PrivilegedPath) => `${alertUser} ${path}`;
+  const known = new Set(pathsOf(before).map(keyOf));
+  const added = pathsOf(after).filter((each) => !known.has(keyOf(each)));
   if (added.length === 0) return [];
   return (await new PathAudit().run(added)).map((reason) => exposedPath(before.self, reason));
 }

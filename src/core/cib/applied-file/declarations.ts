@@ -2,6 +2,8 @@
  * Names the parts of a configuration that a file can own, with keys such as `resources/vip/params/ip`. Revisions store
  * these keys, so their form must not change. A key holds no value that could be a password.
  */
+
+import { alertUserKey } from "../alert-users.js";
 import {
   type AttributeSet,
   allResources,
@@ -37,6 +39,7 @@ export function declarationKeys(configuration: Configuration): string[] {
     ]),
     ...allResources(configuration).flatMap(resourceKeys),
     ...LIST_SECTIONS.flatMap((section) => (configuration[section] ?? []).map(({ id }) => `${section}/${id}`)),
+    ...(configuration.alerts ?? []).filter(({ meta }) => meta.user !== undefined).map(alertUserKey),
     ...configuration.fencingTopology.map(levelKey),
     ...operatingStateKeys(configuration),
   ];

@@ -7,6 +7,7 @@
  * Never: applying the same file again changes the result.
  */
 import { getOwn } from "../../model/records.js";
+import { keepAlertUsers } from "../alert-users.js";
 import { allResources, type Configuration, type NodeConfig } from "../configuration.js";
 import { rewriteReferences } from "../editing/references.js";
 import { withoutEmptyLists } from "../editing/removal.js";
@@ -19,7 +20,7 @@ import { mergeResources } from "./merge-resources.js";
 /** The result has only the file's operating state; `keepOperatingState` adds the cluster's. The caller validates it. */
 export function mergeFile(cluster: Configuration, applied: AppliedFile | undefined, file: DeclaredFile): Configuration {
   const ownership = { previous: new Set(applied?.declared), defaults: new Set(file.defaults) };
-  const wanted = file.configuration;
+  const wanted = keepAlertUsers(cluster, file.configuration, applied);
   const stateless = withoutOperatingState(cluster);
   const mergeObjects = <T extends { readonly id: string }>(
     section: ListSection,

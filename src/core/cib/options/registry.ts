@@ -7,6 +7,7 @@
  * (cib/legacy). Any other name is the administrator's own: it is kept, with a warning if it resembles one of these.
  */
 
+import { ALERT_USER } from "../alert-users.js";
 import type { Configuration, Values } from "../configuration.js";
 import { SETUP_META } from "../setup-owner.js";
 import { LIMITS } from "../validation/limits.js";
@@ -659,6 +660,12 @@ export const ALERT_META = [
   option("enabled", BOOLEAN, "true", "Whether the alert is sent."),
   option("timeout", TIMEOUT, "30s", "Time after which the alert agent is killed."),
   option("timestamp-format", TEXT, "%H:%M:%S.%06N", "Format of the event's timestamp, as for date(1)."),
+  option(
+    "user",
+    TEXT,
+    ALERT_USER,
+    "The user that runs the alert agent. The default has no rights in the cluster; where it does not exist, nobody is used. A recipient cannot have its own.",
+  ),
 ];
 
 /** Node attributes that the cluster interprets. Administrators may add others. */

@@ -224,10 +224,18 @@ function checkAlert(issues: Issues, alert: Alert): void {
     issues.error([...path, "select"], "attribute names are listed, but the alert does not select attributes");
   for (const name of selectAttributes) checkName(issues, [...path, "select"], name);
   checkAlertOptions(issues, path, alert);
+  const { user } = alert.meta;
+  if (user !== undefined && !/^\w[\w.@$-]*$/.test(user))
+    issues.error([...path, "meta", "user"], `user is ${quoteInput(user)}, but must be the name of one account`);
   for (const [index, recipient] of recipients.entries()) {
     const itemPath = [...path, "recipients", String(index)];
     checkText(issues, itemPath, "a recipient", recipient.value);
     checkAlertOptions(issues, itemPath, recipient);
+    if (recipient.meta.user !== undefined)
+      issues.error(
+        [...itemPath, "meta", "user"],
+        "a recipient cannot have a user: set it on the alert, before the recipients",
+      );
   }
 }
 

@@ -12,6 +12,8 @@ import { temporaryDirectory } from "../temporary-directory.js";
 const RUN: AlertRun = {
   alert: "a",
   recipient: "x",
+  label: "a to recipient 1",
+  user: "quorate-alert",
   topic: "test",
   path: "/nowhere/alert",
   timeoutMs: 20_000,
@@ -45,7 +47,7 @@ test("alerts for one recipient run in order and get the event's timestamp", asyn
   run("1", "0.2", "0");
   run("2", "0", "0");
   run("3", "0", "3");
-  assert.match((await lines.take()).msg, /^alert a to x failed: /);
+  assert.match((await lines.take()).msg, /^alert a to recipient 1 failed: /);
   assert.equal(readFileSync(log, "utf8"), "1 1.500000\n2 1.500000\n3 1.500000\n");
 });
 
@@ -55,10 +57,10 @@ test("a hanging alert agent is killed and does not delay other recipients", asyn
   const runner = new AlertRunner(logger, () => undefined);
   const expire = holdTimeout(context, 300);
   runner.run({ ...RUN, path, timeoutMs: 300 });
-  runner.run({ ...RUN, recipient: "y" });
-  assert.match((await lines.take()).msg, /^alert a to y failed: .*(ENOENT|No such file)/);
+  runner.run({ ...RUN, recipient: "y", label: "a to recipient 2" });
+  assert.match((await lines.take()).msg, /^alert a to recipient 2 failed: .*(ENOENT|No such file)/);
   await expire();
-  assert.equal((await lines.take()).msg, "alert a to x failed: killed after 300 ms");
+  assert.equal((await lines.take()).msg, "alert a to recipient 1 failed: killed after 300 ms");
 });
 
 test("alerts are dropped and counted when the queue overflows", async () => {
@@ -73,5 +75,16 @@ test("the log does not quote an alert's password", async (context) => {
   const { logger, lines } = logLines();
   const { path } = createAlertAgent(context, 'echo "$password is wrong"; exit 1');
   await new AlertRunner(logger, () => undefined).runNow({ ...RUN, path, environment: { password: "hunter2" } });
-  assert.equal((await lines.take()).msg, "alert a to x failed: exit code 1: ****** is wrong");
+  assert.equal((await lines.take()).msg, "alert a to recipient 1 failed: exit code 1: ****** is wrong");
+});
+
+test("an agent runs as its user, or not at all", {
+  skip: process.getuid?.() !== 0 && "needs root",
+}, async (context) => {
+  const { path } = createAlertAgent(context, "id -un; exit 1");
+  const runner = new AlertRunner(logLines().logger, () => undefined);
+  const errorAs = async (user: string) => (await runner.runNow({ ...RUN, path, user })).error ?? "";
+  assert.match(await errorAs(RUN.user), /^exit code 1: (quorate-alert|nobody)$/);
+  assert.equal(await errorAs("root"), "exit code 1: root");
+  assert.equal(await errorAs("no-such-user"), "user no-such-user does not exist");
 });

@@ -27,6 +27,7 @@ location versions /^(w).*/ rule 100: version-%1 eq meta{version}
 location probed lb2 resource-discovery=never rule -inf: #site-name eq east
 colocation near inf: web dbs node-attribute=room
 rsc_ticket only-here east: web
+alert page /srv/page attributes level=1 meta user=hacluster to oncall
 fencing_topology attr:pdu=a power
 rsc_defaults rule rack eq 1 resource-stickiness=1
 op_defaults timeout=30s
@@ -212,4 +213,13 @@ test("a role that names a privileged option is warned about", () => {
       ["warning", "1"],
     ],
   );
+});
+
+test("a permission for alerts does not reach another user's account", () => {
+  const alice = withRole("write xpath://alerts");
+  assert.equal(alice.add("alert new /bin/true"), "allowed");
+  assert.equal(alice.add("alert new /bin/true meta user=root"), "write cib");
+  assert.equal(alice.replace("/srv/page", "/bin/sh"), "write cib");
+  assert.equal(alice.replace("level=1", "LD_PRELOAD=/tmp/x"), "write cib");
+  assert.equal(alice.replace("oncall", "/etc/passwd"), "write cib");
 });

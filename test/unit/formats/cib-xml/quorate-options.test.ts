@@ -26,7 +26,7 @@ test("every option is either Pacemaker's, or reported by an import", () => {
   const names: string[] = entries.flatMap((entry) => entry.name ?? []);
   assert.ok(names.includes("check"));
   const isPacemakers = (name: string) => PACEMAKER_OPTIONS.includes(name) || name.startsWith("pcmk_");
-  const isReported = (name: string) => findQuorateOption(name, "") !== undefined;
+  const isReported = (name: string) => findQuorateOption(name, "", "alert") !== undefined;
   assert.deepEqual(
     names.filter((name) => isPacemakers(name) === isReported(name)),
     [],
