@@ -6,6 +6,7 @@
  */
 
 import { type DestinationStream, type Logger, pino } from "pino";
+import { obscureUrlPasswords } from "../core/cib/url-secrets.js";
 import { unlessThrown } from "../core/model/invariant.js";
 import { printable } from "../core/model/printable.js";
 import { isJournal, toJournalLines } from "./system/journald.js";
@@ -44,7 +45,15 @@ export function createLogger(
   destination: DestinationStream,
 ): Logger {
   const formatters = { level: (label: string) => ({ level: label }) };
-  return pino({ level, base, formatters, timestamp: pino.stdTimeFunctions.isoTime }, destination);
+  const output = { write: (record: string) => destination.write(withoutUrlPasswords(record)) };
+  return pino({ level, base, formatters, timestamp: pino.stdTimeFunctions.isoTime }, output);
+}
+
+/** Masks each string by itself, so that the record stays valid JSON. */
+function withoutUrlPasswords(record: string): string {
+  if (!record.includes("://")) return record;
+  const mask = (_key: string, value: unknown) => (typeof value === "string" ? obscureUrlPasswords(value) : value);
+  return `${JSON.stringify(JSON.parse(record), mask)}\n`;
 }
 
 interface Subject {

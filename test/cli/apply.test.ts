@@ -12,6 +12,7 @@ import {
   OTHER_UNIT,
   open,
   run,
+  runner,
   WRONG_PORT,
 } from "./support/applied-cluster.js";
 import { CommandRunner } from "./support/command-runner.js";
@@ -78,4 +79,21 @@ test("a change that takes a service down is undone, with its record and its fail
   assert.deepEqual(configuration(), original.configuration);
   assert.deepEqual(cluster.state.revision.applied, original.applied);
   assert.match(await crm("resource status app-unit"), /is running/);
+});
+
+test("plans and the history contain no recipient and no password of a URL", async () => {
+  const outputOf = async (line: string) => {
+    const { exitCode, stdout, stderr } = await runner.run("crm", line.split(" "));
+    assert.equal(exitCode, 0, stderr);
+    return stdout + stderr;
+  };
+  for (const line of [
+    "--dry-run configure alert hook /bin/true attributes url=https://host/SECRET to SECRET@example.com",
+    "configure alert hook /bin/true to SECRET@example.com to { https://host/SECRET meta timeout=5s }",
+    "configure set hook.url https://host/other/SECRET",
+    "node attribute lb1 set url http://me:SECRET@host/",
+    "configure history",
+    "history show live",
+  ])
+    assert.doesNotMatch(await outputOf(line), /SECRET/, line);
 });

@@ -51,10 +51,10 @@ $ crm configure node lb1 attributes rack=r2
 test("an alert can be defined, and its path must be absolute", async () => {
   await expectTranscript(`
 $ crm configure alert log /srv/alert.sh select nodes attributes { standby } to /var/log/cluster-alerts.log
-> crm configure alert log /srv/alert.sh select nodes attributes { standby } to /var/log/cluster-alerts.log
+> crm configure alert log /srv/alert.sh select nodes attributes { standby } to ******
 > + alert log: /srv/alert.sh
 > + alert log: select: nodes attributes standby
-> + alert log: recipient: /var/log/cluster-alerts.log
+> + alert log: recipient 1: ******
 $ crm configure alert log alert.sh
 ! ERROR: configure.alert: path is "alert.sh", but must be an absolute path, such as /srv/alert.sh
 exit 78

@@ -1,6 +1,7 @@
 /** The standard streams of a command. */
 
 import { isatty } from "node:tty";
+import { obscureUrlPasswords } from "../../core/cib/url-secrets.js";
 import { formatOutput, type Output } from "./output.js";
 
 export interface Terminal {
@@ -63,7 +64,7 @@ export function processTerminal(): Terminal {
       // A file or a pipe may receive data, which must not change.
       process.stdout.write(process.stdout.isTTY ? withProgramName(text) : text);
     },
-    printError: (line) => void process.stderr.write(withProgramName(formatOutput(line))),
+    printError: (line) => void process.stderr.write(withProgramName(formatOutput(obscureUrlPasswords(line)))),
     prompt: promptOnTerminal,
     promptSecret: promptWithoutEcho,
   };

@@ -5,6 +5,7 @@ import type { Edit } from "../../core/cib/editing/edits.js";
 import { currentMetaName } from "../../core/cib/legacy/options.js";
 import { definedNames } from "../../core/cib/options/attribute-sets.js";
 import { isSecretName, OBSCURED } from "../../core/cib/passwords.js";
+import { obscureUrlPasswords } from "../../core/cib/url-secrets.js";
 import { getOwn } from "../../core/model/records.js";
 import { type ClusterState, confirmationRequest } from "../../core/protocol/client-api.js";
 import { makeXmlId } from "../../formats/cib-xml/ids.js";
@@ -77,7 +78,9 @@ export async function changeValue(session: Session, change: ValueChange, comment
   const setId = makeXmlId(id, FIELDS_BY_KIND[kind].set);
   const option = `'${id}' option: id=${makeXmlId(setId, name)}`;
   if (value === undefined) return [`Deleted ${option} name=${name}`];
-  return [`Set ${option} set=${setId} name=${name} value=${isSecretName(name) ? OBSCURED : value}`];
+  return [
+    `Set ${option} set=${setId} name=${name} value=${isSecretName(name) ? OBSCURED : obscureUrlPasswords(value)}`,
+  ];
 }
 
 /** Masks a secret value, because the configuration history is readable by unprivileged users. */

@@ -10,6 +10,7 @@
  */
 
 import type { Socket } from "node:net";
+import { obscureUrlPasswords } from "../../core/cib/url-secrets.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { formatOutput } from "../common/output.js";
 import type { Terminal } from "../common/terminal.js";
@@ -69,7 +70,7 @@ async function handleRequest(request: string, connection: Socket): Promise<void>
   const terminal: Terminal = {
     isTty: false,
     print: (output) => sendFrame("1", formatOutput(output)),
-    printError: (line) => sendFrame("2", formatOutput(line)),
+    printError: (line) => sendFrame("2", formatOutput(obscureUrlPasswords(line))),
     prompt: async () => undefined,
   };
   const run = TOOLS.get(name);

@@ -27,6 +27,7 @@ import { OBSCURED } from "./passwords.js";
 import { SECRET_PLACEHOLDER } from "./secret-values.js";
 import { KEEPALIVED_TAG } from "./setup-owner.js";
 import { findSetup, setupOf } from "./setups.js";
+import { obscureUrlPasswords } from "./url-secrets.js";
 
 export interface ConfiguredCheck {
   /** The id of the primitive, which is the key of its results in `NodeConditions.checks`. */
@@ -137,7 +138,7 @@ function describe(owner: CheckOwner, { target, command, host_list: hosts }: Valu
   const shown = (text: string | undefined) => (text === OBSCURED || text === SECRET_PLACEHOLDER ? "" : (text ?? ""));
   const withoutPassword = shown(target).replace(/\/\/[^/]*@/, "//");
   const text = owner === "ping" ? `ping ${shown(hosts)}` : command ? `command ${shown(command)}` : withoutPassword;
-  const line = text.replace(/\s+/g, " ").trim() || "health check";
+  const line = obscureUrlPasswords(text).replace(/\s+/g, " ").trim() || "health check";
   return line.length > MAX_DESCRIPTION ? `${line.slice(0, MAX_DESCRIPTION - 1)}…` : line;
 }
 

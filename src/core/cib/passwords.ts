@@ -16,7 +16,9 @@ export function isSecretName(name: string): boolean {
 
 /** Whether the configuration contains masked values, as in a report or the output for an unprivileged user. */
 export function isRedacted(configuration: Configuration): boolean {
-  return JSON.stringify(configuration).includes(`:"${OBSCURED}"`);
+  const text = JSON.stringify(configuration);
+  // A whole value, the password of a URL, and the path of a webhook.
+  return [`:"${OBSCURED}"`, `:${OBSCURED}@`, `/${OBSCURED}"`].some((form) => text.includes(form));
 }
 
 /** Obscures the parameters whose names satisfy `isSecret`. */
@@ -50,6 +52,11 @@ export function mapParams(configuration: Configuration, replace: ParamReplacer):
     ...(templates ? { templates: templates.map((template) => mapOwnParams(template, replace)) } : {}),
     ...(alerts ? { alerts: alerts.map((alert) => mapAlert(alert, replace)) } : {}),
   };
+}
+
+/** Returns an owner from `mapParams` for a message. That of a recipient's attribute contains the secret recipient. */
+export function describeParamOwner(owner: string): string {
+  return owner.replace(/^(\S+) to .*/s, "a recipient of $1");
 }
 
 function mapResource(resource: Resource, replace: ParamReplacer): Resource {

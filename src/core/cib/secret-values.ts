@@ -13,8 +13,9 @@ import { getOwn } from "../model/records.js";
 import { allResources, type Configuration, type Values } from "./configuration.js";
 import { applyEdit } from "./editing/edits.js";
 import { definedNames, effectiveValues, possibleValues } from "./options/attribute-sets.js";
-import { isSecretName, mapParams, OBSCURED } from "./passwords.js";
+import { describeParamOwner, isSecretName, mapParams, OBSCURED } from "./passwords.js";
 import type { Revision, SecretValues } from "./revision.js";
+import { urlPasswords } from "./url-secrets.js";
 import { LIMITS, utf8Length } from "./validation/limits.js";
 
 export const SECRET_PLACEHOLDER = "lrm://";
@@ -59,7 +60,7 @@ export function referencedSecrets(
   let missing: string | undefined;
   for (const { owner, name } of secretParameters(configuration)) {
     const secret = lookUpSecret(secrets, owner, name);
-    if (secret === undefined) missing ??= `${name} of ${owner}`;
+    if (secret === undefined) missing ??= `${name} of ${describeParamOwner(owner)}`;
     else usedSecrets[owner] = { ...usedSecrets[owner], [name]: secret };
   }
   return {
@@ -119,5 +120,5 @@ export function containsPassword(part: unknown, name = ""): boolean {
   if (typeof part === "object" && part !== null)
     return Object.entries(part).some(([key, value]) => containsPassword(value, key));
   if (typeof part !== "string" || part === "" || part === OBSCURED || part === SECRET_PLACEHOLDER) return false;
-  return (isSecretName(name) && !/(script|file)$/.test(name)) || /:\/\/[^\s/:]*:[^\s/]+@/.test(part);
+  return (isSecretName(name) && !/(script|file)$/.test(name)) || urlPasswords(part).length > 0;
 }

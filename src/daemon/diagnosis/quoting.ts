@@ -17,12 +17,11 @@ const MAX_OUTPUT_BYTES = 256 * 1024;
 const MAX_EXAMINED_LENGTH = 2048;
 const ASSIGNED_CREDENTIAL =
   /((?:passw|secret|token|api[_-]?key)[\w-]{0,32}(?:=|": ?)|password: |Bearer )(?:"[^"]*"|'[^']*'|\S+)/gi;
-const URL_PASSWORD = /(:\/\/[^\s/:@]*:)[^\s/@]+(?=@)/g;
 
 /** Returns one line of bounded length, without control characters, `secrets`, or what looks like a password. */
 export function quoteLine(text: string, secrets: readonly string[] = []): string {
   const plain = stripVTControlCharacters(valueMask(secrets)(text).slice(0, MAX_EXAMINED_LENGTH));
-  return oneLine(plain.replace(ASSIGNED_CREDENTIAL, `$1${OBSCURED}`).replace(URL_PASSWORD, `$1${OBSCURED}`));
+  return oneLine(plain.replace(ASSIGNED_CREDENTIAL, `$1${OBSCURED}`));
 }
 
 /** Returns the standard output of a program, within limits of time and size. Throws an Error if the program fails. */

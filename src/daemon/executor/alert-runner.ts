@@ -10,7 +10,7 @@ import { AGENT_PATH } from "../../agents/agent-files.js";
 import { type AgentResult, runAgent } from "../../agents/agent-process.js";
 import { findDefaultAlertUser } from "../../agents/alert-user.js";
 import { asUser, type User } from "../../agents/as-user.js";
-import { CREDENTIAL_NAME, valueMask } from "../../core/access/secret-masking.js";
+import { alertRunSecrets, valueMask } from "../../core/access/secret-masking.js";
 import { type AlertRun, alertVariables } from "../../core/alerts/alert-runs.js";
 import type { AlertResult, AlertTestResult } from "../../core/alerts/failures.js";
 import { ALERT_USER } from "../../core/cib/alert-users.js";
@@ -74,9 +74,12 @@ export class AlertRunner {
 }
 
 /** Undefined after a success. The exit codes are not those of OCF: curl's 7, for example, is an error. */
-function describeFailure(result: AgentResult, { timeoutMs, environment }: AlertRun): string | undefined {
-  const secrets = Object.entries(environment).flatMap(([name, value]) => (CREDENTIAL_NAME.test(name) ? value : []));
-  if (result.kind !== "exited") return valueMask(secrets)(exitReason(result, timeoutMs));
+function describeFailure(result: AgentResult, run: AlertRun): string | undefined {
+  if (result.kind === "not-run") return exitReason(result, run.timeoutMs);
+  const secrets = alertRunSecrets(run);
+  // Masking comes first, because the part of a secret that a truncation leaves would not be recognised.
+  if (result.kind !== "exited")
+    return exitReason({ ...result, stderr: valueMask(secrets)(result.stderr) }, run.timeoutMs);
   if (result.rc === 0) return undefined;
   const lastLine = (result.stderr.trim() || result.stdout.trim()).split("\n").at(-1);
   return `exit code ${result.rc}${lastLine ? `: ${quoteLine(lastLine, secrets)}` : ""}`;

@@ -6,6 +6,7 @@
  */
 
 import type { AgentOutput, AgentResult } from "../../agents/agent-process.js";
+import { obscureUrlPasswords } from "../../core/cib/url-secrets.js";
 import { OcfRc } from "../../core/model/ocf.js";
 
 const MAX_LENGTH = 300;
@@ -30,9 +31,11 @@ export function exitReason(result: AgentResult, timeoutMs: number): string {
   }
 }
 
-/** Truncates text to one line and removes control characters. */
+/** Truncates text to one line, and removes control characters and the passwords of URLs. */
 export function oneLine(text: string): string {
-  const line = text.replace(/[\s\p{Cc}\p{Cf}]+/gu, " ").trim();
+  const line = obscureUrlPasswords(text)
+    .replace(/[\s\p{Cc}\p{Cf}]+/gu, " ")
+    .trim();
   return line.length > MAX_LENGTH ? `${line.slice(0, MAX_LENGTH - 1)}…` : line;
 }
 

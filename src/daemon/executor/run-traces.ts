@@ -15,6 +15,7 @@ import { join } from "node:path";
 import { type AgentResult, type AgentRun, runAgent } from "../../agents/agent-process.js";
 import { withPinnedPath } from "../../agents/safe-path.js";
 import { isSecretName, OBSCURED } from "../../core/cib/passwords.js";
+import { obscureUrlPasswords } from "../../core/cib/url-secrets.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { OperationRun } from "../../core/protocol/host-io.js";
@@ -116,5 +117,5 @@ function withoutSecrets(text: string, environment: AgentRun["environment"], hidd
     .filter(([name, value]) => isSecret(name.replace(/^OCF_RESKEY_/, "")) && value !== "")
     .map(([, value]) => value);
   const completeLines = text.replace(/(?<![^\n])[^\n]*(\n\[\d+ bytes left out\]\n)[^\n]*/g, "$1");
-  return secrets.reduce((rest, secret) => rest.replaceAll(secret, OBSCURED), completeLines);
+  return obscureUrlPasswords(secrets.reduce((rest, secret) => rest.replaceAll(secret, OBSCURED), completeLines));
 }

@@ -26,7 +26,7 @@ import {
   UNRESTRICTED_USERS,
   userPermissions,
 } from "../../core/access/rules.js";
-import { credentialMask, withoutStashedValues } from "../../core/access/secret-masking.js";
+import { credentialMask, maskComment, withoutStashedValues } from "../../core/access/secret-masking.js";
 import { visibleStatus } from "../../core/access/visible-status.js";
 import type { Permission } from "../../core/cib/acl/permission.js";
 import type { CibElement } from "../../core/cib/acl/xpath.js";
@@ -86,8 +86,7 @@ export class AccessControl {
   constructor(private readonly state: () => ClusterState) {}
 
   authorize(caller: Caller, original: Request): AccessDecision {
-    const request =
-      "comment" in original ? { ...original, comment: truncate(original.comment, PERMITTED_LIMITS.text) } : original;
+    const request = withStorableComment(original);
     const user = this.restrictedUser(caller);
     // The cheap checks come first, because the work of the others depends on the request.
     const isWrite = request.kind === "replace-configuration" || request.kind === "edit";
@@ -345,6 +344,18 @@ export class AccessControl {
     }
     return visible;
   }
+}
+
+/** Bounds the work of masking. Far less of a comment is kept. */
+const MAX_EXAMINED_COMMENT = 16 * 1024;
+
+/** A comment quotes a command line, and goes into the history and the journal even if the request is refused. */
+function withStorableComment(request: Request): Request {
+  if (!("comment" in request)) return request;
+  const comment = request.comment.slice(0, MAX_EXAMINED_COMMENT);
+  const alerts = "configuration" in request ? request.configuration.alerts : [];
+  const masked = comment.includes("://") ? maskComment(comment, alerts) : comment;
+  return { ...request, comment: truncate(masked, PERMITTED_LIMITS.text) };
 }
 
 function toCib(configuration: Configuration): XmlElement {

@@ -4,6 +4,8 @@
  * Parsers collect problems and continue, so that one run reports them all. The list is capped, because a binary file
  * that is read by accident would produce millions.
  */
+import { obscureUrlPasswords } from "../../core/cib/url-secrets.js";
+
 export interface Position {
   /** 1-based. */
   readonly line: number;
@@ -54,7 +56,8 @@ export function sortedProblems(problems: readonly Problem[]): Problem[] {
 }
 
 /** Quotes, escapes and truncates user input for a message. */
-export function quoted(text: string): string {
+export function quoted(input: string): string {
+  const text = obscureUrlPasswords(input);
   const truncated = text.length > 60 ? `${text.slice(0, 60)}...` : text;
   return JSON.stringify(truncated);
 }

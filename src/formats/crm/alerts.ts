@@ -10,9 +10,10 @@
 
 import { ALERT_SUBJECTS, type Alert, type AlertRecipient, type AlertSubject } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
+import { obscureWebhooks } from "../../core/cib/url-secrets.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
-import { quoted } from "../common/problem.js";
+import { quoted, type ReportProblem } from "../common/problem.js";
 import type { RelativePosition } from "../common/source-map.js";
 import type { Word } from "./lexer.js";
 import { pairPositions } from "./options.js";
@@ -36,7 +37,12 @@ export interface ParsedAlert {
 }
 
 /** Parses the words after the keyword. Reports a problem and returns undefined if the id or path is missing. */
-export function readAlert(alertKeyword: Word, words: readonly Word[], report: Reporter): ParsedAlert | undefined {
+export function readAlert(
+  alertKeyword: Word,
+  words: readonly Word[],
+  reportProblem: Reporter,
+): ParsedAlert | undefined {
+  const report = withoutWebhooks(reportProblem);
   const [id, program, ...rest] = words;
   if (!expectWord(id, alertKeyword, "an id", report) || !expectWord(program, id, "the path of a program", report))
     return undefined;
@@ -55,6 +61,12 @@ export function readAlert(alertKeyword: Word, words: readonly Word[], report: Re
   };
   const positions = [{ path: ["path"], at: program.at }, ...options.positions];
   return { alert, positions: [...positions, ...recipients.flatMap((clause) => clause?.positions ?? [])] };
+}
+
+/** Returns a reporter whose errors quote no webhook, because a misplaced word can be a recipient. */
+function withoutWebhooks(report: Reporter): Reporter {
+  const reportError: ReportProblem = (at, message, hint) => report(at, obscureWebhooks(message), hint);
+  return Object.assign(reportError, { warning: report.warning });
 }
 
 /** Each `to` starts a recipient. The words after a recipient's closing brace belong to the alert again. */
@@ -77,7 +89,7 @@ function readRecipient(alertKeyword: Word, words: readonly Word[], path: Path, r
   const hasClosingBrace = hasOpeningBrace && isWord(words.at(-1), "}");
   const [value, ...rest] = hasOpeningBrace ? words.slice(1, hasClosingBrace ? -1 : undefined) : words;
   if (!expectWord(value, alertKeyword, "a recipient after to", report)) return undefined;
-  if (hasOpeningBrace && !hasClosingBrace) report(value.at, `missing } after recipient ${quoted(value.text)}`);
+  if (hasOpeningBrace && !hasClosingBrace) report(value.at, "missing } after the recipient");
   const { parts: fields, positions } = readAlertOptions(rest, path, report);
   const recipient: AlertRecipient = { value: value.text, ...fields };
   return { recipient, positions: [{ path, at: value.at }, ...positions] };

@@ -2,6 +2,7 @@
 
 import { ALERT_USER } from "../../core/cib/alert-users.js";
 import { type Configuration, primitivesOf, type Values } from "../../core/cib/configuration.js";
+import { obscureUrlPasswords } from "../../core/cib/url-secrets.js";
 import type { ImportedFile } from "./lvs.js";
 
 /** By agent, the parameters that are commands, each with the parameter that names its user. */
@@ -32,5 +33,5 @@ export function describeCommands(
     text.split("\n").flatMap((line) => (LVS_SCRIPT.test(line) ? `${path}: ${line.trim()}` : [])),
   );
   const ofAlerts = alerts.map(({ id, path, meta }) => `${id}, as ${meta.user ?? ALERT_USER}: ${path}`);
-  return [...new Set([...ofResources, ...ofAlerts, ...ofFiles])];
+  return [...new Set([...ofResources, ...ofAlerts, ...ofFiles])].map(obscureUrlPasswords);
 }

@@ -2,6 +2,7 @@
 import type { CheckAttempt } from "../../../core/cib/check-results.js";
 import type { CheckTarget } from "../../../core/cib/check-settings.js";
 import { OBSCURED } from "../../../core/cib/passwords.js";
+import { obscureUrlPasswords } from "../../../core/cib/url-secrets.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import type { Name } from "../../../core/model/names.js";
@@ -119,7 +120,7 @@ function describeError(error: unknown): CheckAttempt {
 /** The last lines as one, without secrets, colours or control characters. */
 function cleanOutput(text: string, secrets: readonly string[]): string {
   const masked = secrets.filter(Boolean).reduce((rest, secret) => rest.replaceAll(secret, OBSCURED), text);
-  const lines = masked
+  const lines = obscureUrlPasswords(masked)
     .replace(/\p{Cc}\[[\d;]*m/gu, "")
     .split("\n")
     .map((line) => line.replace(/[\s\p{Cc}\p{Cf}]+/gu, " ").trim());

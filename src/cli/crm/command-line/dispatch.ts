@@ -103,7 +103,7 @@ async function runCommand(
   session.beginCommand({ ...options, isQuery: isQuery(level, name) });
   // Child processes and `configure edit` find the editor in VISUAL.
   process.env.VISUAL = preference("editor") || process.env.VISUAL || "";
-  const line = session.options.comment ?? joinMasked([fullName, ...rest]);
+  const line = session.options.comment ?? joinMasked(fullName, rest);
   const call = { args: parsed.args, written: parsed.written, line, options: parsed.commandOptions, session, isStaged };
   return session.runCommand(async () => {
     const run = async () => (await command.run(call)) ?? ExitCode.ok;

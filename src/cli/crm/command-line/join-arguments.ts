@@ -1,5 +1,6 @@
 /** Joins command arguments back into a line, either for the crm syntax parser or for the configuration history. */
 import { isSecretName, OBSCURED } from "../../../core/cib/passwords.js";
+import { obscureWebhooks } from "../../../core/cib/url-secrets.js";
 
 /** Restores the quotes that the user's shell removed. In `name=value`, only the value is quoted. */
 export function joinAsCrmSyntax(words: readonly string[]): string {
@@ -13,9 +14,19 @@ function quoteArgument(word: string): string {
   return `${name}"${value.replace(/["\\]/g, "\\$&")}"`;
 }
 
-/** Masks passwords, because everyone who can read the configuration can read its history. */
-export function joinMasked(words: readonly string[]): string {
-  return words.map((word, index) => (isSecretNameArgument(words[index - 1]) ? OBSCURED : maskSecret(word))).join(" ");
+/**
+ * Returns the line without passwords and recipients, because it goes into the history and the journal. `command` is the
+ * full name, such as `crm configure alert`. The daemon masks the URLs of other commands.
+ */
+export function joinMasked(command: string, args: readonly string[]): string {
+  const words = args.map((word, index) => (isSecretNameArgument(args[index - 1]) ? OBSCURED : maskSecret(word)));
+  return [command, ...(command === "crm configure alert" ? words.map(maskAlertArgument) : words)].join(" ");
+}
+
+/** A recipient follows `to` or `to {`. */
+function maskAlertArgument(word: string, index: number, words: readonly string[]): string {
+  const keyword = words[index - 1] === "{" ? words[index - 2] : words[index - 1];
+  return keyword?.toLowerCase() === "to" && word !== "{" ? OBSCURED : obscureWebhooks(word);
 }
 
 /**

@@ -5,7 +5,7 @@ import { allResources, type Configuration, descendantsOf } from "../../../core/c
 import { filterSections, sectionIds } from "../../../core/cib/editing/removal.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import { describeOperatingState } from "../../../core/cib/operating-state.js";
-import { isSecretName, mapParams, obscureSecrets } from "../../../core/cib/passwords.js";
+import { describeParamOwner, isSecretName, mapParams, obscureSecrets } from "../../../core/cib/passwords.js";
 import { formatPath, type Path } from "../../../core/cib/path.js";
 import type { Revision } from "../../../core/cib/revision.js";
 import { SECRET_PLACEHOLDER } from "../../../core/cib/secret-values.js";
@@ -52,8 +52,8 @@ export async function exportCib({ args: [file = ""], session }: Invocation): Pro
 function warnAboutOmissions(session: Session, { configuration, files }: Revision, file: string): void {
   const omitted: string[] = [];
   mapParams(configuration, (owner, name, value) => {
-    if (value === SECRET_PLACEHOLDER) omitted.push(`the secret ${name} of ${owner}`);
-    else if (file === "-" && isSecretName(name)) omitted.push(`the parameter ${name} of ${owner}`);
+    if (value === SECRET_PLACEHOLDER) omitted.push(`the secret ${name} of ${describeParamOwner(owner)}`);
+    else if (file === "-" && isSecretName(name)) omitted.push(`the parameter ${name} of ${describeParamOwner(owner)}`);
     return value;
   });
   omitted.push(...(files?.current ?? []).map(({ path }) => `the managed file ${path}`));

@@ -3,9 +3,11 @@
  * identifies the revision, and the daemon stores the newest hundred.
  */
 
+import { obscureAlerts } from "../../../core/access/secret-masking.js";
 import { findRevision, isEmptyVersion } from "../../../core/cib/history.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import { compareVersions, formatVersion, type Revision } from "../../../core/cib/revision.js";
+import { obscureUrlPasswords } from "../../../core/cib/url-secrets.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
 import { escapeText } from "../../../formats/xml/printer.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
@@ -55,7 +57,8 @@ export async function showConfiguration(call: Invocation): Promise<void> {
   const { printCrmText } = await import("../../../formats/crm/printer.js");
   const { membership } = await session.liveState();
   session.info(`revision ${formatVersion(revision.version)} by ${revision.author}: ${revision.comment}`);
-  session.print(printCrmText(revision.configuration, nodeIdsByName(membership)).trimEnd().split("\n"));
+  const text = printCrmText(obscureAlerts(revision.configuration), nodeIdsByName(membership));
+  session.print(obscureUrlPasswords(text).trimEnd().split("\n"));
 }
 
 /** `diff A B [status] [html]`, where A and B are transitions or `live`. `status` adds the operations in between. */

@@ -10,6 +10,7 @@ import {
   type Resource,
 } from "../../../core/cib/configuration.js";
 import { addressesOf } from "../../../core/cib/setups.js";
+import { obscureUrlPasswords } from "../../../core/cib/url-secrets.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorMessage } from "../../../core/model/invariant.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../../core/model/names.js";
@@ -217,7 +218,7 @@ export function addressesIn(resources: readonly Resource[]): string[] {
 }
 
 export function section(title: string, lines: readonly string[]): string[] {
-  return [title, ...lines.map((line) => `  ${line}`), ""];
+  return [title, ...lines.map((line) => `  ${obscureUrlPasswords(line)}`), ""];
 }
 
 function viewsOf(state: ClusterState, id: ResourceId) {

@@ -1,4 +1,4 @@
-/** Describes the differences between two configurations, one line for each. Passwords are obscured. */
+/** Describes the differences between two configurations, one line for each. Passwords and recipients are obscured. */
 import { formatDuration } from "../../model/duration.js";
 import { formatScore } from "../../model/score.js";
 import {
@@ -18,6 +18,7 @@ import {
 } from "../configuration.js";
 import { isPlain } from "../options/attribute-sets.js";
 import { isSecretName, OBSCURED } from "../passwords.js";
+import { obscureUrlPasswords, obscureWebhooks } from "../url-secrets.js";
 
 /** Formatters for rules and complex constraints, which the core cannot print in crm syntax. The default is JSON. */
 interface DiffFormatters {
@@ -42,7 +43,8 @@ export function diffConfigurations(
     ...diffResources(before, after, formatters),
     ...diffEntries(constraintEntries(before, formatters), constraintEntries(after, formatters)),
     ...diffEntries(topologyEntries(before), topologyEntries(after)),
-    ...diffEntries(alertEntries(before), alertEntries(after)),
+    ...diffEntries(alertEntries(before), alertEntries(after)).map(obscureWebhooks),
+    ...diffEntries(recipientEntries(before), recipientEntries(after), () => OBSCURED),
     ...diffEntries(aclEntries(before), aclEntries(after)),
   ];
 }
@@ -50,22 +52,21 @@ export function diffConfigurations(
 /** A flattened part of a configuration: values by a descriptive label. */
 type LabelledValues = ReadonlyMap<string, string>;
 
-function diffEntries(before: LabelledValues, after: LabelledValues): string[] {
+function diffEntries(before: LabelledValues, after: LabelledValues, display = displayValue): string[] {
   const lines: string[] = [];
   for (const [name, value] of before) {
     const newValue = after.get(name);
-    if (newValue === undefined) lines.push(`- ${name}: ${displayValue(name, value)}`);
-    else if (newValue !== value)
-      lines.push(`~ ${name}: ${displayValue(name, value)} -> ${displayValue(name, newValue)}`);
+    if (newValue === undefined) lines.push(`- ${name}: ${display(name, value)}`);
+    else if (newValue !== value) lines.push(`~ ${name}: ${display(name, value)} -> ${display(name, newValue)}`);
   }
-  for (const [name, value] of after) if (!before.has(name)) lines.push(`+ ${name}: ${displayValue(name, value)}`);
+  for (const [name, value] of after) if (!before.has(name)) lines.push(`+ ${name}: ${display(name, value)}`);
   return lines;
 }
 
 /** A changed password is reported, but its value is not, even in a URL. */
 function displayValue(name: string, value: string): string {
   if (isSecretName(name.split(" ").at(-1) ?? "")) return OBSCURED;
-  return value.replace(/(:\/\/[^\s/:]*:)[^\s/]+@/g, `$1${OBSCURED}@`);
+  return obscureUrlPasswords(value);
 }
 
 function valueEntries(label: string, values: Values): LabelledValues {
@@ -223,11 +224,18 @@ function flattenAlert({ id, path, select, selectAttributes = [], recipients, ...
     [`alert ${id}`, path] as const,
     ...selectEntries,
     ...alertOptionEntries(`alert ${id}:`, options),
-    ...recipients.flatMap(({ value, ...recipientOptions }) => [
-      [`alert ${id}: recipient`, value] as const,
-      ...alertOptionEntries(`alert ${id} to ${value}:`, recipientOptions),
-    ]),
+    ...recipients.flatMap((recipient, index) =>
+      alertOptionEntries(`alert ${id} to recipient ${index + 1}:`, recipient),
+    ),
   ];
+}
+
+function recipientEntries({ alerts = [] }: Configuration): LabelledValues {
+  return new Map(
+    alerts.flatMap(({ id, recipients }) =>
+      recipients.map(({ value }, index) => [`alert ${id}: recipient ${index + 1}`, value] as const),
+    ),
+  );
 }
 
 function alertOptionEntries(label: string, { attributes, meta }: Pick<Alert, "attributes" | "meta">) {

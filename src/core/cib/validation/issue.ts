@@ -1,6 +1,7 @@
 /** Validation issues. An error causes a configuration to be refused; a warning does not. */
 import { nearestName } from "../../model/nearest-name.js";
 import type { Path } from "../path.js";
+import { obscureUrlPasswords } from "../url-secrets.js";
 
 export interface Issue {
   readonly severity: "error" | "warning";
@@ -42,7 +43,8 @@ export class Issues {
 }
 
 /** Quotes, escapes and truncates user input for use in a message. */
-export function quoteInput(text: string): string {
+export function quoteInput(input: string): string {
+  const text = obscureUrlPasswords(input);
   return JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}...` : text);
 }
 

@@ -88,3 +88,14 @@ test("an agent runs as its user, or not at all", {
   assert.equal(await errorAs("root"), "exit code 1: root");
   assert.equal(await errorAs("no-such-user"), "user no-such-user does not exist");
 });
+
+test("the log quotes neither a recipient nor the token in it", async (context) => {
+  const { logger, lines } = logLines();
+  const { path } = createAlertAgent(context, 'echo "$CRM_alert_recipient: no hook XXXXXXXXXXXX"; exit 1');
+  const recipient = "https://chat.example/hooks/XXXXXXXXXXXX";
+  const run = { ...RUN, path, recipient, environment: { CRM_alert_recipient: recipient } };
+  await new AlertRunner(logger, () => undefined).runNow(run);
+  const line = await lines.take();
+  assert.match(line.msg, /no hook/);
+  assert.doesNotMatch(JSON.stringify(line), /XXX/);
+});

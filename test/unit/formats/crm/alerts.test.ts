@@ -105,7 +105,7 @@ test("reports syntax errors with their position", () => {
   assert.deepEqual(problems("alert a /x meta timout=3s to x\n"), [
     'c.crm:1:17: unknown meta attribute of an alert "timout" (did you mean "timeout"?)',
   ]);
-  assert.deepEqual(problems("alert a /x to { x attributes a=b\n"), ['c.crm:1:17: missing } after recipient "x"']);
+  assert.deepEqual(problems("alert a /x to { x attributes a=b\n"), ["c.crm:1:17: missing } after the recipient"]);
   assert.deepEqual(problems("alert a /x to\n"), ["c.crm:1:1: alert: a recipient after to is missing"]);
   assert.deepEqual(problems("alert a /x select attributes { b\n"), ["c.crm:1:30: this { is not closed"]);
 });
