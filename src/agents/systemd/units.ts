@@ -9,6 +9,7 @@
  * (systemd.service(5)). So the total cannot be computed. Instead, a wait tells its TimeLimit while systemd works on the unit.
  */
 import { EventEmitter } from "node:events";
+import { basename } from "node:path";
 import { jobLimitMs, type UnitTimeouts } from "../../core/cib/unit-timeouts.js";
 import type { Millis } from "../../core/model/duration.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
@@ -16,6 +17,7 @@ import { DAEMON_UNIT, JobOrder } from "./job-order.js";
 import type { ServiceProperties } from "./service-command.js";
 import { BusFailure, SystemdBus, withDeadline } from "./systemd-bus.js";
 import type { TimeLimit } from "./time-limit.js";
+import { parseRelations, type UnitRelations } from "./unit-relations.js";
 
 const POLL_INTERVAL_MS = 1000;
 /** Enough for a machine with thousands of units. */
@@ -24,6 +26,9 @@ const RELOAD_TIMEOUT_MS = 90_000;
 const MAX_RELOADS = 3;
 /** The substates in which the unit has had its time, or has failed already. */
 const GIVEN_UP = /sigkill|auto-restart/;
+/** Columns in the reply to ListUnitsByPatterns. */
+const LISTED_STATE = 3;
+const LISTED_JOB = 7;
 const INFINITE_MICROSECONDS = 2n ** 64n - 1n;
 
 export interface UnitState {
@@ -49,6 +54,9 @@ export interface UnitState {
   readonly needsReload: boolean;
   /** When the unit last became active, in microseconds since the boot. A reload does not change it. */
   readonly activatedAt: number;
+  /** The result of the unit's Condition settings at its last start. `untested` if systemd has not tried to start it. */
+  readonly conditions: "met" | "unmet" | "untested";
+  readonly relations: UnitRelations;
 }
 
 /** The part of a unit's state that systemd can report without reading a file. */
@@ -74,11 +82,21 @@ export interface ServiceState {
   /** A stop is meant to leave other processes than the main one running (KillMode). */
   readonly leavesProcesses: boolean;
   readonly timeouts?: UnitTimeouts;
+  /**
+   * A `daemon` keeps running. A `task` has Type=oneshot, and a `script` also has RemainAfterExit. An `empty` service
+   * remains active after it has run nothing but `true`.
+   */
+  readonly kind?: "daemon" | "task" | "script" | "empty";
 }
 
 /** Whether the unit is neither activating nor deactivating. A job may still be queued. */
 function isSteady({ active }: UnitState): boolean {
   return active !== "activating" && active !== "deactivating";
+}
+
+/** Returns whether the unit is not running. A job may still be queued. */
+export function isDown({ active }: UnitState): boolean {
+  return active === "inactive" || active === "failed" || active === "maintenance";
 }
 
 export function isIdle(state: UnitState): boolean {
@@ -143,6 +161,8 @@ export class SystemdUnits {
       dependents: ["RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf"].flatMap(list),
       needsReload: properties.NeedDaemonReload === true,
       activatedAt: Number(properties.ActiveEnterTimestampMonotonic ?? 0),
+      conditions: parseConditions(properties),
+      relations: parseRelations(properties),
     };
   }
 
@@ -156,7 +176,24 @@ export class SystemdUnits {
       result: String(properties.Result ?? ""),
       leavesProcesses: properties.KillMode === "process" || properties.KillMode === "none",
       timeouts: { ...(declaresStart && { startMs }), stopMs: toMillis(properties.TimeoutStopUSec) },
+      kind: parseServiceKind(properties),
     };
+  }
+
+  /** Returns whether the socket unit starts an instance for each connection (Accept=yes). */
+  async acceptsConnections({ path }: UnitState, deadline: number): Promise<boolean> {
+    return (await this.properties(path, "Socket", deadline)).Accept === true;
+  }
+
+  /** Returns the names of the units that match the glob `pattern`, and that run or have a job. */
+  async listActive(pattern: string, deadline: number): Promise<readonly string[]> {
+    // Failed instances stay loaded, so clients can cause any number of them.
+    const states = ["active", "reloading", "activating", "deactivating", "inactive"];
+    const method = { member: "ListUnitsByPatterns", signature: "asas", body: [states, [pattern]] };
+    const rows = (await this.bus.call(method, deadline)) as unknown[][];
+    return rows
+      .filter((row) => row[LISTED_STATE] !== "inactive" || row[LISTED_JOB] !== 0)
+      .map(([name]) => String(name));
   }
 
   /** The pids in the unit's control group. */
@@ -176,6 +213,11 @@ export class SystemdUnits {
     const isFinished = (state: UnitState) =>
       state.active === "inactive" || state.active === "failed" ? this.hasFinishedJob(state, limit) : isSteady(state);
     return this.wait(unit, isFinished, limit);
+  }
+
+  /** Waits for a job that systemd has queued by itself, such as a stop that another unit has passed on. */
+  awaitJob(unit: string, limit: TimeLimit): Promise<JobOutcome> {
+    return this.wait(unit, (state) => this.hasFinishedJob(state, limit), limit);
   }
 
   /** Waits until the job finishes or the deadline passes. Like `systemctl start`, replaces a conflicting job. */
@@ -285,6 +327,19 @@ export class SystemdUnits {
     const method = { member: "GetAll", interface: "org.freedesktop.DBus.Properties", path, signature: "s", body };
     return Object(await this.bus.call(method, deadline));
   }
+}
+
+function parseConditions(properties: Readonly<Record<string, unknown>>): UnitState["conditions"] {
+  if (properties.ConditionResult === true) return "met";
+  return Number(properties.ConditionTimestampMonotonic ?? 0) > 0 ? "unmet" : "untested";
+}
+
+function parseServiceKind(properties: Readonly<Record<string, unknown>>): NonNullable<ServiceState["kind"]> {
+  const commands = ["ExecStart", "ExecStop"].flatMap((name) => (properties[name] ?? []) as [program: string][]);
+  const remains = properties.RemainAfterExit === true;
+  if (remains && commands.every(([program]) => basename(program) === "true")) return "empty";
+  if (properties.Type !== "oneshot") return "daemon";
+  return remains ? "script" : "task";
 }
 
 function toMillis(microseconds: unknown): Millis {

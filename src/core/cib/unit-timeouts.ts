@@ -34,6 +34,18 @@ export function jobLimitMs(job: Job, timeouts: UnitTimeouts | undefined): Millis
   return ownMs === Infinity ? MIN_LIMIT_MS : Math.max(MIN_LIMIT_MS, STEPS_PER_JOB * ownMs);
 }
 
+/** Returns, for each job, the timeout that gives the longest limit among the units of a service. Undefined without any. */
+export function longestTimeouts(all: readonly UnitTimeouts[]): UnitTimeouts | undefined {
+  if (all.length === 0) return undefined;
+  const longest = (job: Job) =>
+    all.reduce((best, each) => {
+      const gainMs = jobLimitMs(job, each) - jobLimitMs(job, best);
+      const isLonger = gainMs === 0 ? (each[`${job}Ms`] ?? 0) > (best[`${job}Ms`] ?? 0) : gainMs > 0;
+      return isLonger ? each : best;
+    });
+  return { ...longest("start"), stopMs: longest("stop").stopMs };
+}
+
 /** Returns the variable that tells the executor whether the `options` of a unit's operation set its timeout. */
 export function timeoutOriginVariable(agent: AgentName, options: Values): Values {
   return mayBeUnit(agent) ? { CRM_meta_timeout_configured: String(options.timeout !== undefined) } : {};

@@ -5,24 +5,30 @@
  * stopped, and transitional states are awaited (time-limit.ts). A missing, inactive unit is "not installed" (5), but
  * stopping it succeeds. A start job that times out keeps running until the cluster's stop replaces it.
  *
+ * A resource includes the parts and triggers of its unit (agents/systemd/unit-parts.ts). It is stopped only if they all are.
+ *
  * D-Bus and systemd can both be restarted, so an operation is retried for a while if the connection fails. Every step
  * must therefore be idempotent.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { type AgentResult, syntheticResult } from "../../agents/agent-process.js";
+import { ServiceStop } from "../../agents/systemd/service-stop.js";
 import { BusFailure } from "../../agents/systemd/systemd-bus.js";
 import { TimeLimit } from "../../agents/systemd/time-limit.js";
 import { addDropIn, hasDropIn, NO_RESTART, removeDropIns, SHUTDOWN_ORDER } from "../../agents/systemd/unit-drop-in.js";
-import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import {
-  isIdle,
-  type JobOutcome,
-  type ServiceState,
-  SystemdUnits,
-  type UnitState,
-} from "../../agents/systemd/units.js";
+  findActivePart,
+  findBootUnit,
+  findLeftRunning,
+  listUnits,
+  whyUnstoppable,
+} from "../../agents/systemd/unit-hazards.js";
+import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
+import { isTrigger, type Unit, UnitGraph, type UnitParts } from "../../agents/systemd/unit-parts.js";
+import { isDown, type JobOutcome, SystemdUnits, type UnitState } from "../../agents/systemd/units.js";
+import type { Values } from "../../core/cib/configuration.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
-import { describeTimeouts } from "../../core/cib/unit-timeouts.js";
+import { describeTimeouts, longestTimeouts } from "../../core/cib/unit-timeouts.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { getOwn } from "../../core/model/records.js";
@@ -33,29 +39,27 @@ const RETRY_WINDOW_MS = 10_000;
 const RETRY_INTERVAL_MS = 100;
 /** How long systemd may take to notice a process exit that the kernel has already reported to us. */
 const EXIT_NOTICE_MS = 2000;
-const SURVIVOR_POLL_MS = 500;
 const RUNNING: readonly string[] = ["active", "reloading", "refreshing"];
-const NOT_RUNNING: readonly string[] = ["inactive", "failed", "maintenance"];
 
 export interface UnitResult {
   readonly result: AgentResult;
-  /** The main process of a running unit, to be watched. */
+  /** The main processes of a running unit and its essential parts, to be watched. */
   readonly pids: readonly number[];
   /** A monitor has found that somebody else has restarted the unit. */
   readonly wasRestarted?: boolean;
 }
 
-type UnitAction = (unit: string, limit: TimeLimit, params: OperationSpec["params"]) => Promise<UnitResult>;
+type UnitAction = (unit: string, limit: TimeLimit, params: Values) => Promise<UnitResult>;
 
 export class SystemdExecutor {
   private readonly units = new SystemdUnits();
-  /** The `activatedAt` of each unit when it was last started or monitored. */
+  /** The latest `activatedAt` among each unit and its essential parts when it was last started or monitored. */
   private readonly activations = new Map<string, number>();
   private readonly actions: Readonly<Record<string, UnitAction>> = {
-    start: (unit, limit) => this.start(unit, limit),
-    stop: (unit, limit) => this.stop(unit, limit),
-    monitor: (unit, limit) => this.monitor(unit, limit),
-    reload: (unit, limit) => this.reload(unit, limit),
+    start: (unit, limit, params) => this.start(unit, limit, params),
+    stop: (unit, limit, params) => this.stop(unit, limit, params),
+    monitor: (unit, limit, params) => this.monitor(unit, limit, params),
+    reload: (unit, limit, params) => this.reload(unit, limit, params),
     ready: (unit, limit, params) => this.ready(unit, limit.deadline, params),
   };
 
@@ -79,11 +83,12 @@ export class SystemdExecutor {
   }
 
   /** A unit that runs or is enabled outside the cluster causes a warning on a standby, and an error if it is proposed. */
-  private async ready(unit: string, deadline: number, params: OperationSpec["params"]): Promise<UnitResult> {
+  private async ready(unit: string, deadline: number, params: Values): Promise<UnitResult> {
     const isProposed = params.CRM_meta_proposed === "true";
     const objection = isProposed ? OcfRc.error : OcfRc.degraded;
-    const state = await this.units.state(unit, deadline);
-    const { load, fileState, active } = state;
+    const graph = this.graph(params, deadline);
+    const service = await graph.findParts(unit);
+    const { load, active } = service.main.state;
     if (load === "not-found")
       return missingUnitResult(
         "ready",
@@ -92,32 +97,74 @@ export class SystemdExecutor {
     if (load === "masked") return exited(OcfRc.notInstalled, `${unit} is masked: run 'systemctl unmask ${unit}'`);
     if (load !== "loaded")
       return exited(OcfRc.error, `${unit} cannot be loaded (${load}): see 'systemctl status ${unit}'`);
-    if ((isProposed || params.CRM_meta_standby === "true") && RUNNING.includes(active)) {
-      const command = `systemctl ${fileState === "enabled" ? "disable --now" : "stop"} ${unit}`;
-      return exited(objection, `${unit} is running outside the cluster's control: run '${command}'`);
+    const refusal = await whyUnstoppable(graph, service);
+    if (refusal) return exited(OcfRc.error, refusal);
+    const bootUnit = await findBootUnit(graph, service);
+    const running = RUNNING.includes(active) ? service.main : findActivePart(graph, service);
+    if (running && (isProposed || params.CRM_meta_standby === "true")) {
+      const command = `systemctl ${running === bootUnit ? "disable --now" : "stop"} ${running.name}`;
+      return exited(objection, `${running.name} is running outside the cluster's control: run '${command}'`);
     }
-    if (fileState !== "enabled")
-      return exited(OcfRc.ok, describeTimeouts(unit, (await this.units.service(state, deadline)).timeouts, params));
-    return exited(
-      objection,
-      `${unit} is enabled, so it starts at boot outside the cluster's control: run 'systemctl disable ${unit}'`,
-    );
+    if (bootUnit) return exited(objection, describeBootUnit(bootUnit, service));
+    return exited(OcfRc.ok, await describeService(graph, service, params));
   }
 
-  private async monitor(unit: string, limit: TimeLimit): Promise<UnitResult> {
+  private graph(params: Values, deadline: number): UnitGraph {
+    return new UnitGraph(this.units, otherUnits(params), deadline);
+  }
+
+  private async monitor(unit: string, limit: TimeLimit, params: Values): Promise<UnitResult> {
     const { state, finished, pids } = await this.readState(unit, limit);
-    const { deadline } = limit;
     if (!finished) return stillPending(unit, state);
-    if (RUNNING.includes(state.active)) {
-      await this.adoptUnit(unit, state, deadline);
-      const wasRestarted = (this.activations.get(unit) ?? state.activatedAt) !== state.activatedAt;
-      this.activations.set(unit, state.activatedAt);
-      return { ...exited(OcfRc.ok), pids, wasRestarted };
+    const isRunning = RUNNING.includes(state.active);
+    if (!isRunning && state.load === "not-found") return missingUnitResult("monitor", `unit ${unit} not found`);
+    const graph = this.graph(params, limit.deadline);
+    const service = await graph.findParts(unit);
+    if (isRunning) {
+      await this.adoptUnits(service, limit.deadline);
+      return this.checkParts("monitor", service, { state, pids }, limit);
     }
-    if (state.load === "not-found") return missingUnitResult("monitor", `unit ${unit} not found`);
-    if (!NOT_RUNNING.includes(state.active)) return exited(OcfRc.error, `${unit} is ${state.active}`);
-    const reason = state.active === "inactive" ? "" : await this.describe(unit, state, deadline);
-    return exited(OcfRc.notRunning, reason);
+    if (!isDown(state)) return exited(OcfRc.error, `${unit} is ${state.active}`);
+    const reason = await this.describe(unit, state, limit.deadline);
+    const part = findActivePart(graph, service);
+    // After "not running", the cluster would start the service elsewhere without a stop here.
+    if (part) return exited(OcfRc.error, `${reason}, but ${part.name} is ${part.state.active}`);
+    return exited(OcfRc.notRunning, state.active === "inactive" ? "" : reason);
+  }
+
+  /** Returns the result for a service whose main unit runs. An umbrella stays active whatever happens to its parts. */
+  private async checkParts(
+    operation: "start" | "monitor" | "reload",
+    { main, essential }: UnitParts,
+    running: Pick<JobOutcome, "state"> & Pick<UnitResult, "pids">,
+    limit: TimeLimit,
+  ): Promise<UnitResult> {
+    const pids = [...running.pids];
+    let { activatedAt } = running.state;
+    for (const { name } of essential) {
+      const { state, finished, pids: partPids } = await this.readState(name, limit);
+      if (!finished) return stillPending(name, state);
+      if (isDown(state) && !(await this.mayBeDown(state, operation === "start", limit.deadline))) {
+        const reason = `${await this.describe(name, state, limit.deadline)}, and is a part of ${main.name}`;
+        return exited(OcfRc.error, `${reason}: see 'journalctl -u ${name}'`);
+      }
+      pids.push(...partPids);
+      activatedAt = Math.max(activatedAt, state.activatedAt);
+    }
+    const wasRestarted = (this.activations.get(main.name) ?? activatedAt) < activatedAt;
+    if (operation !== "reload") this.activations.set(main.name, activatedAt);
+    return { ...exited(OcfRc.ok), pids, ...(operation === "monitor" && { wasRestarted }) };
+  }
+
+  /** Returns whether a part was skipped by a condition, has been added since the start, or waits for its trigger. */
+  private async mayBeDown(state: UnitState, isStart: boolean, deadline: number): Promise<boolean> {
+    if (state.active === "failed") return false;
+    if (state.conditions === "unmet") return true;
+    if (state.conditions === "untested") return !isStart;
+    if ((await this.units.service(state, deadline)).result === "exec-condition") return true;
+    for (const trigger of state.relations.triggeredBy)
+      if (!isDown(await this.units.state(trigger, deadline))) return true;
+    return false;
   }
 
   /** Reads the unit's state and main pid. Reads again if that process has exited, possibly between the two calls. */
@@ -138,69 +185,66 @@ export class SystemdExecutor {
     }
   }
 
-  private async start(unit: string, limit: TimeLimit): Promise<UnitResult> {
-    const state = await this.units.state(unit, limit.deadline);
-    if (state.load === "not-found") return missingUnitResult("start", `unit ${unit} not found`);
-    await this.addDropIns(unit, state, limit.deadline);
+  private async start(unit: string, limit: TimeLimit, params: Values): Promise<UnitResult> {
+    const graph = this.graph(params, limit.deadline);
+    const service = await graph.findParts(unit);
+    if (service.main.state.load === "not-found") return missingUnitResult("start", `unit ${unit} not found`);
+    const refusal = await whyUnstoppable(graph, service);
+    if (refusal) return exited(OcfRc.error, refusal);
+    await this.addDropIns(service, limit.deadline);
+    if (isDown(service.main.state)) await this.startEnabledTriggers(service, limit);
     const outcome = await this.units.start(unit, limit);
     if (!outcome.finished) return stillPending(unit, outcome.state);
-    this.activations.set(unit, outcome.state.activatedAt);
-    if (RUNNING.includes(outcome.state.active)) return this.runningResult(outcome.state, limit.deadline);
+    if (RUNNING.includes(outcome.state.active)) return this.runningResult("start", unit, outcome.state, limit, params);
     return exited(
       OcfRc.error,
       `${await this.describe(unit, outcome.state, limit.deadline)} after start${formatJobResult(outcome)}`,
     );
   }
 
-  private async stop(unit: string, limit: TimeLimit): Promise<UnitResult> {
-    const initialState = await this.units.state(unit, limit.deadline);
-    const service = await this.units.service(initialState, limit.deadline);
-    const isStopped = isIdle(initialState) && NOT_RUNNING.includes(initialState.active);
-    const outcome = isStopped
-      ? { state: initialState, finished: true, result: undefined }
-      : await this.units.stop(unit, limit);
-    if (!outcome.finished) return stillPending(unit, outcome.state);
-    if (!NOT_RUNNING.includes(outcome.state.active))
-      return exited(OcfRc.error, `${unit} is ${outcome.state.active} after stop${formatJobResult(outcome)}`);
-    const survivor = outcome.state.active === "failed" ? await this.findSurvivor(unit, service, limit) : undefined;
-    if (survivor)
-      return timedOut(`systemd has given up stopping ${unit}, but its process ${survivor} is still running`);
-    await this.releaseUnit(unit, limit.deadline);
-    return exited(OcfRc.ok);
+  /** Undoes an earlier stop. A service may rely on its enabled socket without requiring it. */
+  private async startEnabledTriggers({ main, parts }: UnitParts, limit: TimeLimit): Promise<void> {
+    const startedBySystemd = [main, ...parts].flatMap(({ state }) => state.relations.starts);
+    for (const { name, state } of parts) {
+      if (!isTrigger(name) || state.fileState !== "enabled" || startedBySystemd.includes(name)) continue;
+      await this.units.start(name, limit);
+    }
   }
 
-  /**
-   * A unit also counts as failed if its processes outlive the stop, as with SendSIGKILL=no or a hung disk. Waits for them,
-   * and returns the pid of one that remains at the deadline. `before` is from before the stop.
-   */
-  private async findSurvivor(unit: string, before: ServiceState, { deadline }: TimeLimit): Promise<number | undefined> {
-    for (;;) {
-      const pids = await this.units.processes(unit, deadline);
-      const survivor = pids.find((pid) => !before.leavesProcesses || pid === before.mainPid);
-      if (survivor === undefined || performance.now() + 2 * SURVIVOR_POLL_MS >= deadline) return survivor;
-      await delay(SURVIVOR_POLL_MS);
+  private async stop(unit: string, limit: TimeLimit, params: Values): Promise<UnitResult> {
+    const result = await new ServiceStop(this.units, otherUnits(params), limit).run(unit);
+    switch (result.kind) {
+      case "pending":
+        return stillPending(result.unit, result.state);
+      case "active":
+        return exited(OcfRc.error, `${result.unit} is ${result.state.active} after stop`);
+      case "survivor":
+        return timedOut(`systemd has given up stopping ${result.unit}, but its process ${result.pid} is still running`);
+      case "stopped":
+        await this.releaseUnits(result.units, limit.deadline);
+        return exited(OcfRc.ok);
     }
   }
 
   /** A unit stays active if its reload fails, so only the job's result tells. */
-  private async reload(unit: string, limit: TimeLimit): Promise<UnitResult> {
+  private async reload(unit: string, limit: TimeLimit, params: Values): Promise<UnitResult> {
     const { state: before } = await this.units.settle(unit, limit);
     if (!RUNNING.includes(before.active)) return exited(OcfRc.notRunning, `${unit} is ${before.active}`);
     const outcome = await this.units.reload(unit, limit);
     if (!outcome.finished) return stillPending(unit, outcome.state);
     if (!RUNNING.includes(outcome.state.active))
       return exited(OcfRc.error, `${await this.describe(unit, outcome.state, limit.deadline)} after reload`);
-    const running = await this.runningResult(outcome.state, limit.deadline);
+    const running = await this.runningResult("reload", unit, outcome.state, limit, params);
     if (formatJobResult(outcome) === "") return running;
     return { ...exited(OcfRc.error, `${unit} failed to reload: see 'journalctl -u ${unit}'`), pids: running.pids };
   }
 
   /** Adds the drop-ins. The unit can run without them, so a full or read-only /run must not prevent the start. */
-  private async addDropIns(unit: string, state: UnitState, deadline: number): Promise<void> {
+  private async addDropIns({ main, parts, essential }: UnitParts, deadline: number): Promise<void> {
     try {
-      if (unit.endsWith(".service")) addDropIn(unit, NO_RESTART);
-      await this.addShutdownOrder(unit, state, deadline);
-      await this.units.reloadIfNeeded(unit, deadline);
+      for (const { name } of [main, ...essential]) if (name.endsWith(".service")) addDropIn(name, NO_RESTART);
+      for (const unit of [main, ...parts]) await this.addShutdownOrder(unit, deadline);
+      for (const { name } of [main, ...parts]) await this.units.reloadIfNeeded(name, deadline);
     } catch (error) {
       // The last text is systemd's, which refuses to reload if /run is nearly full.
       if (!/ENOSPC|EROFS|not enough space/i.test(errorSummary(error))) throw error;
@@ -209,41 +253,76 @@ export class SystemdExecutor {
 
   /**
    * Returns whether the drop-in was added. A unit that is ordered after the daemon gets none: systemd would break the
-   * resulting cycle by dropping an arbitrary stop job.
+   * resulting cycle by dropping an arbitrary stop job. Nor does a unit that refuses our stop, which would wait for the daemon.
    */
-  private async addShutdownOrder(unit: string, state: UnitState, deadline: number): Promise<boolean> {
+  private async addShutdownOrder({ name: unit, state }: Unit, deadline: number): Promise<boolean> {
+    if (state.relations.refusesManualStop) return false;
     if (hasDropIn(unit, SHUTDOWN_ORDER) || (await this.units.isAfterDaemon(state, deadline))) return false;
     addDropIn(unit, SHUTDOWN_ORDER);
     return true;
   }
 
-  /** Orders a running unit that the cluster did not start. Errors are ignored, because the unit itself is healthy. */
-  private async adoptUnit(unit: string, state: UnitState, deadline: number): Promise<void> {
+  /** Orders the units that the cluster did not start. Errors are ignored, because the service itself is healthy. */
+  private async adoptUnits({ main, parts }: UnitParts, deadline: number): Promise<void> {
     try {
-      if (await this.addShutdownOrder(unit, state, deadline)) await this.units.reloadIfNeeded(unit, deadline);
+      const changed: string[] = [];
+      for (const unit of [main, ...parts]) if (await this.addShutdownOrder(unit, deadline)) changed.push(unit.name);
+      for (const unit of changed) await this.units.reloadIfNeeded(unit, deadline);
     } catch {
       // At worst, systemd stops the unit at shutdown without waiting for the cluster.
     }
   }
 
   /** Removes the drop-ins. Errors are ignored, because the stop itself has succeeded. */
-  private async releaseUnit(unit: string, deadline: number): Promise<void> {
+  private async releaseUnits(units: readonly string[], deadline: number): Promise<void> {
     try {
-      if (removeDropIns(unit)) await this.units.reloadIfNeeded(unit, deadline);
+      const changed = units.filter((unit) => removeDropIns(unit));
+      for (const unit of changed) await this.units.reloadIfNeeded(unit, deadline);
     } catch {
       // A leftover drop-in only keeps systemd from restarting the unit automatically.
     }
   }
 
-  private async runningResult(state: UnitState, deadline: number): Promise<UnitResult> {
-    const { mainPid } = await this.units.service(state, deadline);
-    return { ...exited(OcfRc.ok), pids: mainPid > 0 ? [mainPid] : [] };
+  /** Finds the parts anew, because a `daemon-reload` runs the generators, which may add instances. */
+  private async runningResult(
+    operation: "start" | "reload",
+    unit: string,
+    state: UnitState,
+    limit: TimeLimit,
+    params: Values,
+  ): Promise<UnitResult> {
+    const service = await this.graph(params, limit.deadline).findParts(unit);
+    const { mainPid } = service.main.service;
+    return this.checkParts(operation, service, { state, pids: mainPid > 0 ? [mainPid] : [] }, limit);
   }
 
   private async describe(unit: string, state: UnitState, deadline: number): Promise<string> {
     const { result } = await this.units.service(state, deadline);
     return `${unit} is ${state.active}${result && result !== "success" ? ` (${result})` : ""}`;
   }
+}
+
+/** See core/node/executor/other-units.ts. */
+function otherUnits(params: Values): string[] {
+  return (params.CRM_meta_other_units ?? "").split(" ").flatMap((type) => unitName(type) ?? []);
+}
+
+function describeBootUnit(unit: Unit, { main, parts }: UnitParts): string {
+  const remedy = `run 'systemctl disable ${unit.name}'`;
+  if (unit === main || parts.includes(unit))
+    return `${unit.name} is enabled, so it starts at boot outside the cluster's control: ${remedy}`;
+  return `${unit.name} is enabled, and starts ${main.name} outside the cluster's control: ${remedy}, or remove that dependency`;
+}
+
+/** Returns a clause for the plan of a change. */
+async function describeService(graph: UnitGraph, service: UnitParts, params: Values): Promise<string> {
+  const { main, parts, followers } = service;
+  const others = [...parts, ...followers];
+  const subject = others.length > 0 ? `${main.name} (with ${listUnits(others)})` : main.name;
+  const timeouts = longestTimeouts([main, ...others].flatMap((unit) => unit.service.timeouts ?? []));
+  const limits = describeTimeouts(subject, timeouts, params);
+  const left = await findLeftRunning(graph, service, main);
+  return left.length > 0 ? `${limits}; its stop leaves ${listUnits(left)} running` : limits;
 }
 
 function formatJobResult({ result }: JobOutcome): string {

@@ -18,6 +18,7 @@ import { newestRevision } from "../context/queries.js";
 import { journalLocalCommand, summariseCommand } from "../journal/dc-events.js";
 import { setActive } from "./active-resources.js";
 import { isAddressInMaintenance, reportManualChange } from "./lost-addresses.js";
+import { withOtherUnits } from "./other-units.js";
 import type { StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
@@ -47,7 +48,7 @@ export function runForcedOperation(
   setExecutorState(context, {
     forcedOperations: { ...context.state.executor.forcedOperations, [correlationId]: { requestId, spec } },
   });
-  context.emit({ kind: "run-operation", correlationId, operation: spec });
+  context.emit({ kind: "run-operation", correlationId, operation: withOtherUnits(context.state, spec) });
 }
 
 function notFoundMessage({ resource }: ForceRequest): string {

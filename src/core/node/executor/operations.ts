@@ -42,6 +42,7 @@ import {
 import { logOperationResult } from "./local-log.js";
 import { endProbeRequest, trackRestoration } from "./lost-addresses.js";
 import { checkFailure, NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
+import { withOtherUnits } from "./other-units.js";
 import type { Call, ExecutionState, RecurringOperation, StepContext } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
@@ -182,10 +183,11 @@ export function startCall(context: StepContext, call: Call, spec = call.spec): v
   const correlationId = addCall(context, call);
   recordStart(context, spec);
   if (STARTS.includes(spec.operation)) setDefinition(context, spec.resource, { kind: "started", spec });
+  const current = withCurrentLease(context, withManagedState(context, spec));
   context.emit({
     kind: "run-operation",
     correlationId,
-    operation: withTrace(context, withCurrentLease(context, withManagedState(context, spec))),
+    operation: withTrace(context, withOtherUnits(context.state, current)),
   });
 }
 

@@ -16,6 +16,7 @@ import { newestRevision } from "../context/queries.js";
 import { computePlan } from "../context/takeover-plan.js";
 import { ACTIVE_CODES } from "../executor/active-resources.js";
 import { CANCELS_MONITORS } from "../executor/operations.js";
+import { withOtherUnits } from "../executor/other-units.js";
 import type { NodeState, Reload, StepContext } from "./state.js";
 import { setFilesState } from "./writer.js";
 
@@ -71,7 +72,8 @@ type Step = NonNullable<Reload["running"]>["step"];
 function run(context: StepContext, reload: Reload, step: Step, spec: OperationSpec): void {
   const correlationId = context.allocateCorrelationId();
   replaceFirst(context, { ...reload, running: { step, correlationId, spec } });
-  context.emit({ kind: "run-operation", correlationId, operation: buildOperation(context.state, step, spec) });
+  const operation = withOtherUnits(context.state, buildOperation(context.state, step, spec));
+  context.emit({ kind: "run-operation", correlationId, operation });
 }
 
 function buildOperation(state: NodeState, step: Step, spec: OperationSpec): OperationSpec {

@@ -14,6 +14,7 @@ import { primitiveId, type ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { answersReliably } from "../availability/gateway.js";
 import { newestRevision } from "../context/queries.js";
+import { withOtherUnits } from "../executor/other-units.js";
 import type { Check, StepContext } from "./state.js";
 import { activeResources } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
@@ -125,7 +126,7 @@ export function startCheck(context: StepContext, resource: ResourceId): void {
   const operation = isStandby ? { ...spec, params: { ...spec.params, CRM_meta_standby: "true" } } : spec;
   updateCheck(context, resource, { running: correlationId, due: Infinity });
   const subject = operation
-    ? { operation }
+    ? { operation: withOtherUnits(context.state, operation) }
     : { paths: listPrivilegedPaths(newestRevision(context.state).configuration) };
   context.emit({ kind: "check-readiness", correlationId, ...subject });
 }

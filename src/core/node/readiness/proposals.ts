@@ -7,6 +7,7 @@ import type { Refusal } from "../../model/refusal.js";
 import type { RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import type { ReadinessResult } from "../../protocol/host-io.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
+import { withOtherUnits } from "../executor/other-units.js";
 import type { StepContext } from "./state.js";
 import { setReadinessState } from "./writer.js";
 
@@ -42,7 +43,7 @@ export function startResourceCheck(
   }
   const correlationId = context.allocateCorrelationId();
   setReadinessState(context, { resourceChecks: [...resourceChecks, { correlationId, view, client: { node, id } }] });
-  context.emit({ kind: "check-readiness", correlationId, operation });
+  context.emit({ kind: "check-readiness", correlationId, operation: withOtherUnits(context.state, operation) });
 }
 
 /** Ignores the results of other checks. */

@@ -105,6 +105,7 @@ export class FakeSystemd {
     this.bus.exportInterface(unit, unit.path, { name: `${SYSTEMD}.Unit`, properties } as never);
     const service = { MainPID: "u", Result: "s", Type: "s", TimeoutStartUSec: "t", TimeoutStopUSec: "t" };
     this.bus.exportInterface(unit, unit.path, { name: `${SYSTEMD}.Service`, properties: service } as never);
+    this.bus.exportInterface(unit, unit.path, { name: `${SYSTEMD}.Socket`, properties: { Accept: "b" } } as never);
   }
 
   private queue(action: "start" | "stop" | "reload", name: string): string {
@@ -123,6 +124,7 @@ class FakeUnit {
   SubState = "dead";
   Result = "success";
   ActiveEnterTimestampMonotonic = 0;
+  readonly Accept = false;
   readonly TimeoutStartUSec = 2n ** 64n - 1n;
   readonly TimeoutStopUSec = 900_000_000;
   private job = 0;

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { parseRelations } from "../../../../src/agents/systemd/unit-relations.js";
 import { SystemdUnits, type UnitState } from "../../../../src/agents/systemd/units.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import { OcfRc } from "../../../../src/core/model/ocf.js";
@@ -24,7 +25,14 @@ function unitIn(context: TestContext, situation: Situation) {
   const { afterJob, jobResult = "done", isUnfinished, survivors = [], params = {} } = situation;
   const directory = temporaryDirectory(context);
   process.env.QUORATE_SYSTEMD_RUN = directory;
-  let state = { load: "loaded", fileState: "disabled", active: "inactive", ...situation.state };
+  let state: Partial<UnitState> = {
+    load: "loaded",
+    fileState: "disabled",
+    active: "inactive",
+    before: [],
+    relations: parseRelations({}),
+    ...situation.state,
+  };
   const outcome = async () => ({ state, finished: !isUnfinished, result: jobResult });
   const job = (intended: string) => () => {
     state = { ...state, active: afterJob ?? intended };

@@ -1,0 +1,68 @@
+/** Finds the ways in which a service could run on a node where the cluster has not started it. */
+import { isInstanceOf, isUmbrella, type Unit, type UnitGraph, type UnitParts } from "./unit-parts.js";
+import { isDown } from "./units.js";
+
+/** An exit reason has room for 300 characters. */
+const MAX_LISTED = 3;
+
+export function listUnits(units: readonly Unit[]): string {
+  const names = units.slice(0, MAX_LISTED).map(({ name }) => name);
+  return names.join(", ") + (units.length > MAX_LISTED ? ` and ${units.length - MAX_LISTED} more` : "");
+}
+
+/** Returns a part or trigger that must not be active while the main unit is stopped, but is. */
+export function findActivePart(graph: UnitGraph, { parts }: UnitParts): Unit | undefined {
+  return parts.find((part) => !isDown(part.state) && part.service.kind !== "task" && !graph.isShared(part));
+}
+
+/** Returns why the cluster could not stop the service, and the remedy. Undefined if it can. */
+export async function whyUnstoppable(graph: UnitGraph, service: UnitParts): Promise<string | undefined> {
+  const { main, parts, essential, followers } = service;
+  const propagated = [main, ...parts, ...followers].flatMap(({ state }) => state.relations.stops);
+  const refusing = parts.find(
+    ({ name, state: { relations } }) =>
+      relations.refusesManualStop && !relations.stopsWhenUnneeded && !propagated.includes(name),
+  );
+  if (refusing) return `${refusing.name} has RefuseManualStop=yes: add PartOf=${main.name} to it`;
+  for (const umbrella of [main, ...essential]) {
+    const { name, state } = umbrella;
+    const isEmpty = name.endsWith(".target") || umbrella.service.kind === "empty";
+    if (!isEmpty || essential.some((part) => state.relations.starts.includes(part.name))) continue;
+    const left = await findLeftRunning(graph, service, umbrella);
+    if (left.length > 0)
+      return `${name} starts ${listUnits(left)} but stops nothing: add PartOf=${name} to each, or manage each instead`;
+    const instances = followers.filter((unit) => isInstanceOf(umbrella, unit.name) && !graph.isOtherResource(unit));
+    if (umbrella === main && instances.length > 0)
+      return `${name} starts nothing: manage ${listUnits(instances)} instead`;
+  }
+  return undefined;
+}
+
+/** Returns the units that `unit` starts as an umbrella, and that nothing stops. The host's basic units are left out. */
+export async function findLeftRunning(graph: UnitGraph, { main, parts }: UnitParts, unit: Unit): Promise<Unit[]> {
+  if (!isUmbrella(unit)) return [];
+  const names = unit.state.relations.starts.filter((name) => /\.(?:service|target|socket|timer|path)$/.test(name));
+  return (await graph.readAll(names)).filter((each) => {
+    const { load, relations } = each.state;
+    const isBasic = relations.isSpecial || !relations.hasDefaultDependencies;
+    const isManaged = each === main || parts.includes(each) || graph.isOtherResource(each);
+    return load === "loaded" && each.service.kind !== "task" && !isBasic && !isManaged;
+  });
+}
+
+/**
+ * Returns an enabled unit that starts the service or a part of it after a boot, directly or through other units. A part
+ * that is enabled only for its umbrella does not count.
+ */
+export async function findBootUnit(graph: UnitGraph, { main, parts }: UnitParts): Promise<Unit | undefined> {
+  if (main.state.fileState === "enabled") return main;
+  const reached = new Set([main, ...parts]);
+  for (const unit of reached) {
+    const { startedBy, triggeredBy } = unit.state.relations;
+    for (const starter of await graph.readAll([...startedBy, ...triggeredBy])) {
+      if (!starter.state.relations.isSpecial) reached.add(starter);
+      else if (unit.state.fileState === "enabled") return unit;
+    }
+  }
+  return undefined;
+}

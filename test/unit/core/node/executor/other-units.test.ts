@@ -1,0 +1,28 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { withOtherUnits } from "../../../../../src/core/node/executor/other-units.js";
+import type { NodeState } from "../../../../../src/core/node/executor/state.js";
+import { stateOf } from "../../impact/watch-states.js";
+
+test("a monitor learns of all other units, and a stop of those that may run here", () => {
+  const primitives = ["own", "running", "starting", "stopped"].map((id) => `primitive ${id} systemd:${id}`);
+  const { revision } = stateOf([...primitives, "primitive free service:free meta is-managed=false"].join("\n"));
+  const execution = {
+    active: { "running:0": {} },
+    calls: { 1: { spec: { resource: "starting", operation: "start" } } },
+  };
+  const state = { revisions: [revision], executor: { execution } } as unknown as NodeState;
+  const spec = {
+    resource: "own",
+    agent: { class: "systemd", type: "own" },
+    interval: 0,
+    timeoutMs: 1,
+    params: {},
+  } as const;
+  const othersOf = (operation: string) =>
+    withOtherUnits(state, { ...spec, operation })
+      .params.CRM_meta_other_units?.split(" ")
+      .sort();
+  assert.deepEqual(othersOf("monitor"), ["free", "running", "starting", "stopped"]);
+  assert.deepEqual(othersOf("stop"), ["free", "running", "starting"]);
+});

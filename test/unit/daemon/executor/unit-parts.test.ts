@@ -1,0 +1,148 @@
+/** Operations on a service of several units. The lab test of this name runs real systemd. */
+import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
+import { type TestContext, test } from "node:test";
+import { SystemdBus } from "../../../../src/agents/systemd/systemd-bus.js";
+import type { Values } from "../../../../src/core/cib/configuration.js";
+import { exitReason } from "../../../../src/daemon/executor/exit-reason.js";
+import { SystemdExecutor } from "../../../../src/daemon/executor/systemd-unit.js";
+import { temporaryDirectory } from "../temporary-directory.js";
+
+/** The properties of each unit, by their names in org.freedesktop.systemd1(5). The first unit is the resource's. */
+type Units = Record<string, object>;
+
+const DEFAULTS = {
+  LoadState: "loaded",
+  ActiveState: "active",
+  ConditionResult: true,
+  TimeoutStartUSec: 90e6,
+  TimeoutStopUSec: 90e6,
+};
+const DOWN = { ActiveState: "inactive" };
+const FAILED = { ActiveState: "failed" };
+const HUNG = { ActiveState: "deactivating", SubState: "stop-sigkill" };
+const SPECIAL = { Documentation: ["man:systemd.special(7)"] };
+const ENABLED = { ...DOWN, UnitFileState: "enabled", WantedBy: ["multi-user.target"] };
+const EMPTY = { Type: "oneshot", RemainAfterExit: true, ExecStart: [["/bin/true"]] };
+
+const database = (instance = {}, umbrella = {}): Units => ({
+  "db.service": { ...EMPTY, Wants: ["db@a.service", "shared.service"], ConsistsOf: ["db@a.service"], ...umbrella },
+  "db@a.service": { WantedBy: ["db.service"], ...instance },
+});
+const activated = (service = {}, socket = {}): Units => ({
+  "app.service": { TriggeredBy: ["app.socket"], ...service },
+  "app.socket": { Triggers: ["app.service"], ...socket },
+});
+const managing = (unit: string) => ({ CRM_meta_other_units: unit });
+
+/** Jobs finish at once and affect only their own unit. With `isStuck`, a unit keeps its state. */
+async function run(context: TestContext, operation: string, initial: Units, params: Values = {}) {
+  const directory = temporaryDirectory(context);
+  process.env.QUORATE_SYSTEMD_RUN = directory;
+  const units: Units = { ...initial, "multi-user.target": SPECIAL };
+  const jobs: string[] = [];
+  const reply: SystemdBus["call"] = async ({ member, path = "", body = [] }) => {
+    const name = member === "GetAll" ? path.replace("_2e", ".") : String(body[0]);
+    const unit = units[name] ?? {};
+    if (member === "LoadUnit") return name.replace(".", "_2e");
+    if (member === "GetAll") return { ...DEFAULTS, Names: [name], ...unit };
+    if (member === "ListUnitsByPatterns") return [["app@0.service"]];
+    if (member !== "StartUnit" && member !== "StopUnit") return [];
+    jobs.push(name);
+    if (!("isStuck" in unit)) units[name] = { ...unit, ActiveState: member === "StartUnit" ? "active" : "inactive" };
+    return "/";
+  };
+  context.mock.method(SystemdBus.prototype, "call", reply);
+  const agent = { class: "systemd", type: Object.keys(initial)[0] ?? "" } as const;
+  const spec = { resource: "r", agent, operation, interval: 0, timeoutMs: 1, params };
+  const { result, pids } = await new SystemdExecutor().run(spec);
+  const outcome = `${result.kind === "exited" ? result.rc : result.kind} ${exitReason(result, 1)}`.trim();
+  return { outcome, jobs: [...new Set(jobs)].join(" "), pids, directory };
+}
+
+/** In both tables, the first word of the title is the operation. */
+const JOBS: readonly (readonly [title: string, Units, jobs: string, params?: Values])[] = [
+  ["stop includes a part, but no shared unit", database(), "db.service db@a.service"],
+  ["stop includes an instance that is only wanted", database({}, { ConsistsOf: [] }), "db.service db@a.service"],
+  [
+    "stop includes nested parts, in order",
+    database({ Wants: ["b.service"], PropagatesStopTo: ["b.service"], Before: ["b.service"] }),
+    "db.service b.service db@a.service",
+  ],
+  ["stop spares another resource", database(), "db.service", managing("db@a")],
+  ["stop begins with the trigger", activated(), "app.socket app.service"],
+  [
+    "stop tolerates an activation by another resource",
+    activated({ isStuck: true }),
+    "app.service",
+    managing("app.socket"),
+  ],
+  ["stop of a socket includes its service", { "app.socket": {}, ...activated() }, "app.socket app.service"],
+  ["stop of a socket includes its connections", { "app.socket": { Accept: true } }, "app.socket app@0.service"],
+  [
+    "stop of a timer spares a unit of the host",
+    { "a.timer": { Triggers: ["b.service"] }, "b.service": { WantedBy: ["multi-user.target"] } },
+    "a.timer",
+  ],
+  ["start restores an enabled socket", activated(DOWN, ENABLED), "app.socket app.service"],
+  ["start leaves a disabled socket closed", activated(DOWN, DOWN), "app.service"],
+];
+
+for (const [title, units, expected, params] of JOBS) {
+  test(title, async (context) => {
+    const { outcome, jobs } = await run(context, title.split(" ")[0] ?? "", units, params);
+    assert.deepEqual([outcome, jobs], ["0", expected]);
+  });
+}
+
+const UNTRIED = { ...DOWN, ConditionResult: false };
+const OUTCOMES: readonly (readonly [title: string, Units, RegExp, params?: Values])[] = [
+  ["stop with a hung part", database({ ...HUNG, isStuck: true }), /^timed-out db@a.service is still/],
+  [
+    "stop with a hung unit that is only bound",
+    { "a.service": { BoundBy: ["b.service"] }, "b.service": HUNG },
+    /^timed-out b/,
+  ],
+  ["stop with a part that comes back", database({ isStuck: true }), /^1 db@a.service is active after stop/],
+  ["start with a part that is never tried", database(UNTRIED), /^1 db@a.service is inactive/],
+  ["start of an umbrella that stops nothing", { "a.target": { Wants: ["b.service"] } }, /^1 a.target starts b.service/],
+  ["start with a socket that refuses to stop", activated({}, { RefuseManualStop: true }), /^1 app.socket has Refuse/],
+  ["monitor with a failed instance", database(FAILED), /^1 db@a.service is failed/],
+  ["monitor with a stopped instance", database(DOWN), /^1 db@a.service is inactive/],
+  ["monitor with a new instance", database(UNTRIED), /^0$/],
+  ["monitor with a finished task", database({ ...DOWN, Type: "oneshot" }), /^0$/],
+  ["monitor of a daemon with a failed helper", database(FAILED, { Type: "simple", RemainAfterExit: false }), /^0$/],
+  ["monitor with only the instance active", database({}, DOWN), /^1 .* but db@a.service is active/],
+  ["monitor with only the socket active", activated(DOWN), /^1 .* but app.socket is active/],
+  ["monitor with a socket that is a resource", activated(DOWN), /^7$/, managing("app.socket")],
+  ["ready with an enabled socket", activated(DOWN, ENABLED), /^190 app.socket is enabled/],
+  [
+    "ready with an instance on a standby",
+    database({}, DOWN),
+    /^190 db@a.service is running/,
+    { CRM_meta_standby: "true" },
+  ],
+  [
+    "ready for an instance of an enabled umbrella",
+    { "db@a.service": {}, ...database(DOWN, ENABLED) },
+    /^190 db.service is/,
+  ],
+  ["ready for an umbrella that starts nothing", database({}, { Wants: [] }), /^1 .*manage db@a.service instead/],
+  [
+    "ready with a slow part that is enabled for its umbrella",
+    database({ UnitFileState: "enabled", TimeoutStopUSec: 3600e6 }),
+    /^0 db.service \(with db@a.service\).*TimeoutStopSec=(1h|3600s).*leaves shared.service running/,
+  ],
+];
+
+for (const [title, units, expected, params] of OUTCOMES) {
+  test(title, async (context) => {
+    assert.match((await run(context, title.split(" ")[0] ?? "", units, params)).outcome, expected);
+  });
+}
+
+test("an umbrella's instance is watched, and gets both drop-ins", async (context) => {
+  const { pids, directory } = await run(context, "start", database({ MainPID: process.pid }));
+  assert.deepEqual(pids, [process.pid]);
+  assert.equal(readdirSync(`${directory}/db@a.service.d`).length, 2);
+});
