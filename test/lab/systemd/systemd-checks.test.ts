@@ -6,6 +6,7 @@ import { SystemdCluster } from "../../../lab/systemd/cluster.js";
 import { eventually } from "../support/eventually.js";
 import { openLabForFile } from "../support/in-lab.js";
 import { inSystemdLab } from "../support/in-systemd-lab.js";
+import { assertNoFencing } from "../support/safety-assertions.js";
 
 const HAPROXY_CONFIG = `frontend page
   mode http
@@ -52,8 +53,9 @@ await inSystemdLab(import.meta.url, () => {
 
     await expectReason("proxy", "HTTP status 200");
     assert.doesNotMatch(await node.sh("crm status full || true"), /outside the cluster's control/);
+    // Only systemd kills the hung proxy, so its TimeoutStopSec must be below the timeout of the stop.
     await node.sh(`mkdir -p /etc/systemd/system/haproxy.service.d
-      printf '[Service]\\nExecStartPre=/bin/sleep 2\\n' >/etc/systemd/system/haproxy.service.d/slow.conf
+      printf '[Service]\\nExecStartPre=/bin/sleep 2\\nTimeoutStopSec=3\\n' >/etc/systemd/system/haproxy.service.d/slow.conf
       systemctl daemon-reload && systemctl restart haproxy`);
     await expectReason("proxy", "HTTP status 200");
     assert.doesNotMatch(await node.sh("crm status full || true"), /Failed Resource Actions/);
@@ -68,5 +70,6 @@ await inSystemdLab(import.meta.url, () => {
     await eventually("the warning ends", async () =>
       assert.doesNotMatch(await node.sh("crm status full || true"), /outside/),
     );
+    assertNoFencing(lab().powerSwitch.history);
   });
 });
