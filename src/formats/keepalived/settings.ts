@@ -17,6 +17,7 @@ export interface NodeSettings {
   readonly mail: MailSettings;
   /** The node's own address, from `unicast_src_ip` or `mcast_src_ip`. */
   readonly address?: string;
+  /** The keyword of each is an address without a prefix length. */
   readonly peers: readonly Statement[];
 }
 
@@ -151,8 +152,8 @@ class SettingsReader {
     const sourceAddress = lastStatement(blocks, "unicast_src_ip") ?? lastStatement(blocks, "mcast_src_ip");
     return {
       node,
-      ...defined({ address: sourceAddress?.values[0] }),
-      peers: listItems(blocks, "unicast_peer"),
+      ...defined({ address: sourceAddress?.values.map(withoutSuffix)[0] }),
+      peers: listItems(blocks, "unicast_peer").map((peer) => ({ ...peer, keyword: withoutSuffix(peer.keyword) })),
       instances: this.findAll("vrrp_instance").map((statement) => this.readInstance(statement)),
       groups: this.findAll("vrrp_sync_group").map((statement) => this.readGroup(statement)),
       mail: {
@@ -422,6 +423,12 @@ export function lastStatement(block: readonly Statement[], keyword: string): Sta
 
 function listItems(block: readonly Statement[], keyword: string): readonly Statement[] {
   return block.flatMap((statement) => (statement.keyword === keyword ? (statement.block ?? []) : []));
+}
+
+/** keepalived accepts a prefix length or a range after the address of a host (observed with `--config-test`). */
+function withoutSuffix(text: string): string {
+  const address = text.replace(/[/-].*/, "");
+  return parseIpAddress(address) ? address : text;
 }
 
 function wordAfter({ values }: Statement, word: string): string | undefined {
