@@ -6,7 +6,7 @@ services:
     network_mode: host
     cap_drop: [ALL]
     # The last two keep heartbeats on time when the host is short of CPU time or memory.
-    cap_add: [NET_ADMIN, NET_RAW, NET_BIND_SERVICE, SYS_NICE, IPC_LOCK]
+    cap_add: [NET_ADMIN, NET_RAW, NET_BIND_SERVICE, SETUID, SETGID, KILL, SYS_NICE, IPC_LOCK]
     security_opt: ["no-new-privileges"]
     read_only: true
     tmpfs: [/run, /tmp]

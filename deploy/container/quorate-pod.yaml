@@ -23,7 +23,7 @@ spec:
         capabilities:
           drop: [ALL]
           # The last two keep heartbeats on time when the host is short of CPU time or memory.
-          add: [NET_ADMIN, NET_RAW, NET_BIND_SERVICE, SYS_NICE, IPC_LOCK]
+          add: [NET_ADMIN, NET_RAW, NET_BIND_SERVICE, SETUID, SETGID, KILL, SYS_NICE, IPC_LOCK]
       volumeMounts:
         - { name: config, mountPath: /etc/quorate }
         - { name: state, mountPath: /var/lib/quorate }

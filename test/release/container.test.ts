@@ -104,8 +104,12 @@ await inLab(import.meta.url, () => {
     await lb1.runOrFail(["podman", "run", "--detach", ...composeArguments()]);
     for (const node of [lb2, lb3]) await sh(node, `grep -v kubernetes-ca ${POD} | podman kube play -`);
     await servedBy("lb1");
-    // NET_BIND_SERVICE, NET_ADMIN, NET_RAW, IPC_LOCK and SYS_NICE.
-    for (const node of [lb1, lb2]) assert.match(await inContainer(node, "cat /proc/1/status"), /^CapEff:\s+0+807400$/m);
+    // KILL, SETGID, SETUID, NET_BIND_SERVICE, NET_ADMIN, NET_RAW, IPC_LOCK and SYS_NICE.
+    for (const node of [lb1, lb2]) assert.match(await inContainer(node, "cat /proc/1/status"), /^CapEff:\s+0+8074e0$/m);
+    for (const user of ["quorate-check", "quorate-alert"]) {
+      const groups = await inContainer(lb1, `setpriv --reuid ${user} --regid ${user} --init-groups id -Gn`);
+      assert.equal(groups.trim(), user);
+    }
 
     await sh(lb1, "kill $(cat /run/health.pid)");
     await servedBy("lb2", "lb3");
