@@ -155,10 +155,11 @@ export async function setPromotionScore(call: AgentCall, ...change: readonly str
     call.log("cannot change the promotion score");
 }
 
-/** Looks up `USER[:GROUP]`. Undefined if the user does not exist. */
+/** Looks up `USER[:GROUP]`. Undefined if the user does not exist. Rejects if the lookup times out. */
 export async function findUser(caller: Caller, specification: string): Promise<User | undefined> {
   const [user = "", group] = specification.split(":");
-  const { stdout } = await runProgram(caller, ["getent", "passwd", "--", user]);
+  const { stdout, timedOut } = await runProgram(caller, ["getent", "passwd", "--", user]);
+  if (timedOut) throw Object.assign(new Error(`the lookup of the user ${user} timed out`), { code: "ETIMEDOUT" });
   const [name, , uid, gid = "", , home = "/"] = stdout.split(":");
   return name ? { name, uid: Number(uid), group: group || gid, home } : undefined;
 }
