@@ -18,6 +18,7 @@ resources:
         meta: { requires: quorum }
         op: { monitor: { interval: 1s, timeout: 10s } }
   # Maintenance flag: `touch /etc/quorate/down` on a node moves its address to the other node.
+  # The command runs as quorate-check, which must be able to enter the directory.
   maintenance:
     clone:
       up:

@@ -134,7 +134,7 @@ test("a command in an option that Pacemaker ignores is not applied", async () =>
   await expectTranscript(
     `
 $ crm --yes configure import - --apply
-! ERROR: configure.import: ip: Pacemaker ignores check=command:id, but Quorate acts on it as root
+! ERROR: configure.import: ip: Pacemaker ignores check=command:id, but Quorate acts on it, possibly as root
 ! ERROR: configure.import: nothing was changed; remove that from Pacemaker's configuration, or accept it with --force
 exit 107
 `,

@@ -2,6 +2,7 @@
 import { getOwn, memoize } from "../model/records.js";
 import { programsOf } from "../model/shell-programs.js";
 import { ALERT_USER } from "./alert-users.js";
+import { commandOf, namesRoot, userOptionOf } from "./check-users.js";
 import { type ConfiguredCheck, listChecks } from "./checks.js";
 import { type Alert, type Configuration, type Primitive, primitivesOf } from "./configuration.js";
 import { primitiveValues } from "./options/attribute-sets.js";
@@ -42,10 +43,9 @@ export function pathsOfCheck({
   owner,
   params,
 }: Pick<ConfiguredCheck, "id" | "owner" | "params">): PrivilegedPath[] {
-  if (!mayBeRoot(params.user)) return [];
-  const command = params.command || /^command:(.*)/s.exec(params.target ?? "")?.[1];
-  const userOption = owner === "resource" ? "check-user" : "user";
-  return programsOf(command ?? "").map((path) => ({ owner: id, path, userOption }));
+  if (!namesRoot(params.user)) return [];
+  const userOption = userOptionOf(owner);
+  return programsOf(commandOf(params) ?? "").map((path) => ({ owner: id, path, userOption }));
 }
 
 function pathsOfAgent(primitive: Primitive, configuration: Configuration): PrivilegedPath[] {
@@ -68,7 +68,7 @@ function pathsOfAgent(primitive: Primitive, configuration: Configuration): Privi
     // A server writes its pid file as root, and follows links.
     return [...files, { owner, path: binary }, { owner, path: pidfile }];
   }
-  if (agent.type !== "process" || !mayBeRoot(user)) return [];
+  if (agent.type !== "process" || (user && !namesRoot(user))) return [];
   return [command, check]
     .flatMap((each) => programsOf(each, directory))
     .map((path) => ({ owner, path, userOption: "user" }));
@@ -84,9 +84,4 @@ function pathsOfAlert({ id, path, attributes, meta, recipients }: Alert): Privil
   const commands = isNotify ? sets.flatMap((set) => NOTIFY_COMMANDS.flatMap((name) => set[name] ?? [])) : [];
   const paths = [path, ...commands.flatMap((command) => programsOf(command))];
   return paths.map((each) => ({ owner: id, path: each, userOption: "meta user", alertUser: meta.user ?? ALERT_USER }));
-}
-
-/** `users` are alternatives of the form USER[:GROUP], separated by spaces. */
-function mayBeRoot(users: string | undefined): boolean {
-  return !users || users.split(" ").some((user) => /^(root|0)(:|$)/.test(user));
 }

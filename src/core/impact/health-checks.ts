@@ -87,10 +87,12 @@ function needs(view: ClusterView, { parts }: Service, check: ConfiguredCheck): b
 function attemptOf(check: ConfiguredCheck, spec: OperationSpec): OperationSpec | undefined {
   const proposal = { CRM_meta_proposed: "true", CRM_meta_timeout: String(spec.timeoutMs) };
   if (check.owner !== "resource") return { ...spec, params: { ...spec.params, ...proposal } };
-  // A command may read the parameters of its resource, which the check agent does not have.
+  // A command of root may read the parameters of its resource, which the check agent does not have.
   const parsed = parseCheck(check.owner, check.id, check.params);
-  if (!parsed.ok || (parsed.settings.target.kind === "command" && spec.agent.class === "ocf")) return undefined;
-  return { ...spec, agent: CHECK_AGENT, params: { ...check.params, ...proposal } };
+  if (!parsed.ok) return undefined;
+  const { target } = parsed.settings;
+  if (target.kind === "command" && target.user === "root" && spec.agent.class === "ocf") return undefined;
+  return { ...spec, agent: CHECK_AGENT, params: { ...check.params, ...proposal, CRM_meta_check_owner: check.owner } };
 }
 
 /** The state in which `checks` pass on every member, except for the `failures`. */

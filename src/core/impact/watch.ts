@@ -1,5 +1,6 @@
 /** Judges a committed change by the services that were up before it. See docs/internals/changes.md. */
 import { parseCheck } from "../cib/check-settings.js";
+import { userAdvice } from "../cib/check-users.js";
 import { type ConfiguredCheck, findCheck } from "../cib/checks.js";
 import { isFailedOperation } from "../cib/operation-result.js";
 import { deepEqual } from "../model/deep-equal.js";
@@ -99,20 +100,29 @@ function judgeService(
 ): Verdict {
   const isDown = service.state === "down";
   const failure = newFailures(before, state).find(({ resource }) => includesAny(service, [resource]));
-  if (isDown && failure) return { kind: "failed", reason: `${service.id} is down: ${failure.description}` };
+  const advice = adviseOnUsers(service, state, run);
+  if (isDown && failure) return { kind: "failed", reason: `${service.id} is down: ${failure.description}${advice}` };
   const work = describeWork(
     run,
     [...service.parts, ...checksOf(observedView(run), service.parts)].map(({ id }) => id),
   );
   if (work) return { kind: "pending", reason: work };
   if (!isDown && service.state !== "unknown") return { kind: "up" };
-  const reason = `${service.id} is down: ${service.cause}`;
+  const reason = `${service.id} is down: ${service.cause}${advice}`;
   // The scheduler shows no action while it waits for the lease of a lost node, or for a promotion score.
   const hasLostNode = Object.entries(state.status.nodes).some(
     ([name, node]) => node.state === "lost" && getOwn(before.status.nodes, name)?.state === "member",
   );
   const mayRecover = !isDown || hasLostNode || service.faults.some(({ kind }) => kind === "unpromoted");
   return { kind: mayRecover || awaitsConfirmation(service, run) ? "pending" : "down", reason };
+}
+
+/** Returns a clause to append if a command without a user fails. The checks of a new unit or proxy have had no trial. */
+function adviseOnUsers({ parts }: Service, { status }: ClusterState, run: SchedulerRun): string {
+  const fails = ({ id }: ConfiguredCheck) =>
+    Object.values(status.nodes).some(({ conditions }) => getOwn(conditions?.checks, id)?.state === "failing");
+  const advice = checksOf(observedView(run), parts).filter(fails).map(userAdvice).find(Boolean);
+  return advice ? `; ${advice}` : "";
 }
 
 /** Whether the service will move as soon as a standby is confirmed to be better. */

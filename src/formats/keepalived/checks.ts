@@ -137,7 +137,8 @@ function checkParams(check: Check): Values {
     fall: fall > 1 ? String(fall) : undefined,
     // Without `timeout`, keepalived terminates a script after its interval, which is at least a second.
     command_timeout: probe.kind === "command" ? (timeout ?? String(Math.max(1, Number(interval)))) : undefined,
-    user: user === "root" ? undefined : user,
+    // keepalived itself tracks processes, as root. Only root may read the executables of other users' processes.
+    user: probe.kind === "program" && !isPlainProcess(check) ? "root" : user,
     secure: isSecure ? "true" : undefined,
   });
 }

@@ -1,6 +1,7 @@
-/** Lists the commands in an imported configuration, so that a plan can show them before root runs them. */
+/** Lists the commands in an imported configuration, so that a plan can show them before they run. */
 
 import { ALERT_USER } from "../../core/cib/alert-users.js";
+import { CHECK_USER } from "../../core/cib/check-users.js";
 import { type Configuration, primitivesOf, type Values } from "../../core/cib/configuration.js";
 import { obscureUrlPasswords } from "../../core/cib/url-secrets.js";
 import type { ImportedFile } from "./lvs.js";
@@ -22,8 +23,9 @@ export function describeCommands(
   const ofResources = resources.flatMap(primitivesOf).flatMap(({ id, agent, params = [] }) =>
     params.flatMap(({ values }) =>
       Object.entries(COMMANDS[agent.type] ?? {}).flatMap(([name, userName]) => {
+        const defaultUser = agent.type === "check" ? CHECK_USER : ALERT_USER;
         // A set for one node may leave the user to the common set.
-        const users = values[userName] ?? params.find(({ rule }) => !rule)?.values[userName] ?? "root";
+        const users = values[userName] ?? params.find(({ rule }) => !rule)?.values[userName] ?? defaultUser;
         const subject = name === "command" ? id : `${id} (${name})`;
         return values[name] ? `${subject}, as ${users.split(" ").join(" or else ")}: ${values[name]}` : [];
       }),

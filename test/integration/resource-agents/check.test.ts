@@ -20,7 +20,7 @@ beforeEach(() => {
   writeFileSync(join(tools, "attrd_updater"), `#!/bin/sh\necho "$*" >>"${updaterLog}"\n`);
   chmodSync(join(tools, "attrd_updater"), 0o755);
   const plain = check.environment.bind(check);
-  const environment = (params: Params = {}) => plain({ command: `[ -e ${flagFile} ]`, ...params });
+  const environment = (params: Params = {}) => plain({ command: `[ -e ${flagFile} ]`, user: "root", ...params });
   check.environment = (params) => ({
     ...environment(params),
     PATH: `${tools}:${process.env.PATH}`,
@@ -69,6 +69,13 @@ const needsRoot = { skip: process.getuid?.() === 0 ? false : "needs root" };
 
 test("the command runs as the first user that exists", needsRoot, async () => {
   assert.equal(await publishedValues("1", { command: '[ "$(id -un)" = nobody ]', user: "no-such-user nobody" }), "1");
+});
+
+test("a failed trial names the option user, unless it is set", async () => {
+  const trial = async (user: string) =>
+    (await check.run("validate-all", { command: "false", user, CRM_meta_proposed: "true" })).stderr;
+  assert.match(await trial(""), /exit code 1; .* add user=NAME or user=root/);
+  assert.match(await trial("root"), /exit code 1$/m);
 });
 
 test("with secure, a program that another user can modify counts as failed", needsRoot, async () => {

@@ -45,6 +45,7 @@ await inLab(import.meta.url, () => {
       "ocf:quorate:check",
       "params",
       `command=${command}`,
+      "user=root",
       "interval=200ms",
     );
     await cluster.crm("configure", "clone", "apps", "app");

@@ -9,7 +9,7 @@ const CONFIGURATION = `property stonith-enabled=false
 primitive web ocf:quorate:Dummy
 primitive uplink ocf:quorate:check params target=interface:eth1 interval=1h
 primitive flag ocf:quorate:check params command="! ls /run/broken" interval=200ms
-primitive slow ocf:quorate:check params command="if rm /run/hang; then sleep 60; fi" timeout=90s fall=9
+primitive slow ocf:quorate:check params command="if rm /run/hang; then sleep 60; fi" user=root timeout=90s fall=9
 clone slows slow
 clone uplinks uplink
 clone flags flag

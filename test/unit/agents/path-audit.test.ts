@@ -48,10 +48,11 @@ test("a command's programs and scripts are told from its data", () => {
 });
 
 test("only what runs with root's rights is listed", () => {
-  const text = `primitive a ocf:quorate:check params target=command:/a
+  const text = `primitive a ocf:quorate:check params target=command:/a user=root
+primitive unprivileged ocf:quorate:check params command=/no
 primitive b ocf:quorate:check params command=/no user=app
 primitive c ocf:quorate:process params command=./run check=/c directory=/app
-primitive d ocf:quorate:process params command=/no user=app meta check=command:/d op monitor interval=5s
+primitive d ocf:quorate:process params command=/no user=app meta check=command:/d check-user="absent root" op monitor interval=5s
 primitive e ocf:quorate:nginx params binary=/e pidfile=/pid
 alert f /f`;
   const parsed = parseCrmText(text, "test", { nodeIds: {} });
@@ -97,10 +98,10 @@ test("root is warned of an input file that another user can change", {
   assert.equal(warn.mock.callCount(), 1);
 });
 
-test("the trial of a check does not run a script that another user can change", async (context) => {
+test("the trial of root's check does not run a script that another user can change", async (context) => {
   const { safe, open } = makeDirectories(context);
   writeFileSync(`${open}/file`, `touch ${safe}/ran`);
-  const call = agentCall("validate-all", { command: `sh ${open}/file`, CRM_meta_proposed: "true" });
+  const call = agentCall("validate-all", { command: `sh ${open}/file`, user: "root", CRM_meta_proposed: "true" });
   assert.match(await outcomeOf(CHECK_AGENT.run(call)), /^invalidParameter: .*chmod go-w/);
   assert.ok(!existsSync(`${safe}/ran`));
 });

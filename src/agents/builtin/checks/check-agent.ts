@@ -5,6 +5,8 @@
 import { join } from "node:path";
 import { applyAttempt, type CheckAttempt, type CheckProgress } from "../../../core/cib/check-results.js";
 import { type CheckSettings, type CheckTarget, parseCheck } from "../../../core/cib/check-settings.js";
+import { userAdvice } from "../../../core/cib/check-users.js";
+import type { Values } from "../../../core/cib/configuration.js";
 import { pathsOfCheck } from "../../../core/cib/privileged-paths.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
@@ -98,15 +100,15 @@ async function stop(call: AgentCall): Promise<void> {
 
 /** A failed attempt is only a warning, because the check may pass on other nodes. */
 async function tryProposal(call: AgentCall, settings: CheckSettings): Promise<void> {
-  if (settings.target.kind === "command") {
-    const { command, user = "" } = settings.target;
-    await refuseExposedPaths(
-      pathsOfCheck({ id: primitiveId(call.instance), owner: "check", params: { command, user } }),
-    );
-  }
+  const { target } = settings;
+  const owner = call.parameter("CRM_meta_check_owner") === "resource" ? "resource" : "check";
+  const params: Values = target.kind === "command" ? { command: target.command, user: target.user ?? "" } : {};
+  await refuseExposedPaths(pathsOfCheck({ id: primitiveId(call.instance), owner, params }));
   const { hasPassed, reason, output } = await probeOnce(call, settings);
-  const subject = `${call.instance} (${settings.target.kind}) fails`;
-  if (!hasPassed) throw new AgentFailure(OcfRc.degraded, [subject, reason, output].filter(Boolean).join(": "));
+  if (hasPassed) return;
+  const problem = [`${call.instance} (${target.kind}) fails`, reason, output].filter(Boolean).join(": ");
+  const advice = userAdvice({ owner, params });
+  throw new AgentFailure(OcfRc.degraded, advice ? `${problem}; ${advice}` : problem);
 }
 
 function probeOnce(call: AgentCall, { target, timeoutMs }: CheckSettings): Promise<CheckAttempt> {

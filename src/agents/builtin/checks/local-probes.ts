@@ -19,6 +19,7 @@ import { unitName } from "../../systemd/unit-name.js";
 import type { AttemptLimit } from "../attempt-limit.js";
 import { readProcessFile } from "../processes.js";
 import { type Caller, findUser, runProgram, safeFile } from "../programs.js";
+import { commandUserLookup } from "./command-user.js";
 import {
   failed,
   misconfigured,
@@ -195,19 +196,19 @@ function isProgram(pid: number, program: string, isUser: (uid: number) => boolea
 export function commandProbe({ command, user, isSecure }: Target<"command">, context: ProbeContext): Probe {
   const { timeoutMs } = context;
   const caller = callerOf(context);
-  const hasUser = user !== undefined && user !== "root";
-  const users = userLookup(hasUser ? user : undefined, context);
+  const findCommandUser = commandUserLookup(user, (names) => userLookup(names, context));
   return {
     limitMs: timeoutMs + EXIT_MS,
     async attempt() {
-      const found = await users();
-      if (hasUser && found.length === 0) return misconfigured(NO_SUCH_USER, `user ${user} does not exist`);
-      const unsafe = isSecure && !found[0]?.uid ? await findUnprotected(caller, command) : undefined;
+      const found = await findCommandUser();
+      if (found.kind === "missing") return misconfigured(NO_SUCH_USER, `user ${found.name} does not exist`);
+      const otherUser = found.kind === "other" ? found.user : undefined;
+      const unsafe = isSecure && !otherUser?.uid ? await findUnprotected(caller, command) : undefined;
       if (unsafe) return misconfigured(UNPROTECTED, `check 'namei -l ${unsafe}'`);
       // The command is not an argument, because a `pgrep -f` or `ps | grep` in it would find it there.
       const shell = ["sh", "-c", 'exec 2>&1; eval "$QUORATE_COMMAND"'];
       const environment = { QUORATE_COMMAND: command, LC_ALL: context.environment.LC_ALL };
-      const options = { timeoutMs, environment, user: found[0], limitsLeftovers: true };
+      const options = { timeoutMs, environment, user: otherUser, limitsLeftovers: true };
       const { rc, stdout, stderr, timedOut: isLate } = await runProgram(caller, shell, options);
       if (isLate) return timedOut(timeoutMs, stdout);
       return rc === 0 ? passed(publicText`exit code 0`) : failed(publicText`exit code ${rc}`, stdout + stderr);

@@ -13,7 +13,7 @@ export function reviewImport(text: string, configuration: Configuration, policy:
   const xml = readXml(text, { lenient: true });
   const findings = [
     ...listQuorateSettings(configuration).map(({ owner, name, value, actsAsRoot }) => ({
-      message: `${owner}: Pacemaker ignores ${name}=${value}, but Quorate acts on it${actsAsRoot ? " as root" : ""}`,
+      message: `${owner}: Pacemaker ignores ${name}=${value}, but Quorate acts on it${actsAsRoot ? ", possibly as root" : ""}`,
       grantsRights: actsAsRoot,
     })),
     ...(xml.kind === "ok" ? findIgnoredDenials(xml.root) : []).map(({ group, role }) => ({

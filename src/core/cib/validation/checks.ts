@@ -2,6 +2,7 @@
 
 import { parseBoolean } from "../../model/boolean.js";
 import { checkMetaName, parseCheck, passwordOrigin } from "../check-settings.js";
+import { userOptionOf } from "../check-users.js";
 import { type ConfiguredCheck, findCheck } from "../checks.js";
 import type { Configuration, Primitive, Values } from "../configuration.js";
 import { primitiveValues } from "../options/attribute-sets.js";
@@ -34,7 +35,7 @@ function warnOfExposedPassword(issues: Issues, path: Path, { id, owner, params }
   const { protocol, hostname, port } = new URL(origin);
   const isVerified = protocol === "https:" && parseBoolean(params.verify ?? "") !== false;
   if (isVerified || !LOOPBACK.test(hostname) || Number(port) < FIRST_UNPRIVILEGED_PORT) return;
-  const name = owner === "resource" ? checkMetaName("user") : "user";
+  const name = userOptionOf(owner);
   issues.warning(
     path,
     `${id} sends its password to any user who listens on port ${port}: set ${name} to the service's user`,

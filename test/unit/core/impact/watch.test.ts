@@ -206,3 +206,13 @@ for (const [title, before, after, found] of FAILURES) {
     assert.match(failure?.description ?? "", found);
   });
 }
+
+test("the verdict names the option user if a command without one fails", () => {
+  const verdictWith = (params: string) => {
+    const text = BASE.replace("systemd:shop", `systemd:shop meta check=command:false ${params}`);
+    const state = cluster(text, { lb1: { checks: { ...PORT_PASSES, app: FAILING } } });
+    return JSON.stringify(judgeServices(watchOf({ text }), state, NOW));
+  };
+  assert.match(verdictWith(""), /its check fails.*add user=NAME or user=root/);
+  assert.doesNotMatch(verdictWith("check-user=app"), /user=/);
+});

@@ -338,6 +338,15 @@ test("DNS asks the server at every attempt, whatever the lifetime of the answer"
   assert.equal(await attempt({ target, timeout: "200ms" }), "failed: timed out after 0.2 s");
 });
 
+test("a command runs as root only if it says so", { skip: OWN_UID !== "0" && "needs root" }, async (context) => {
+  const { attempt } = setUp(context);
+  const command = "id -un; false";
+  assert.match(await attempt({ command }), /\[(quorate-check|nobody)\]$/);
+  assert.match(await attempt({ command, user: "quorate-check" }), /\[(quorate-check|nobody)\]$/);
+  assert.match(await attempt({ command, user: "root" }), /\[root\]$/);
+  assert.match(await attempt({ command, user: "no-such-user" }), /not run: the user does not exist/);
+});
+
 test("a command's output is bounded, and has no secrets or control characters", async (context) => {
   const { attempt } = setUp(context);
   const command = String.raw`printf 'one\ntwo\n\033[31mhunter2\033[0m\a\n' >&2; echo last; exit 3`;
@@ -350,6 +359,7 @@ test("a command's output is bounded, and has no secrets or control characters", 
 
 test("a hung command delays no other check, and its whole process group is killed", async (context) => {
   const { attempt, stateDirectory } = setUp(context);
+  chmodSync(stateDirectory, 0o1777);
   const expire = holdTimeout(context, 77_000);
   const file = join(stateDirectory, "pid");
   const hung = attempt({ command: `(trap '' TERM; exec sleep 600) & echo $! >${file}; wait`, timeout: "77s" });
@@ -365,6 +375,7 @@ test("a hung command delays no other check, and its whole process group is kille
 
 test("the processes that a command leaves behind lose their output if they flood it, or are too many", async (context) => {
   const { attempt, stateDirectory } = setUp(context);
+  chmodSync(stateDirectory, 0o1777);
   const flooder = join(stateDirectory, "flooder");
   await attempt({ command: `yes & echo $! >${flooder}` });
   await eventually("the flood has ended", () => assert.ok(!alive(Number(readFileSync(flooder, "utf8")))));

@@ -75,8 +75,8 @@ describe("translated without a difference", () => {
     [
       "a script's own user",
       `global_defs {\nscript_user www\n}\n${tracked("/srv/ok.sh", "user root")}`,
-      /ok.sh/,
-      /user:/,
+      /user: root/,
+      /www/,
     ],
     [
       "the default prefix and a label",

@@ -37,3 +37,16 @@ test("every command of an import is listed with its user, even if only one node 
     "alive, as www-data: /srv/alive now",
   ]);
 });
+
+test("a check keeps the user that keepalived used", () => {
+  const describeCheck = (text: string) =>
+    describeCommands(runImport([{ node: "lb1", file: "k.conf", text }]).configuration).find((line) =>
+      line.startsWith("alive"),
+    ) ?? "";
+  const withoutUser = TEXT.replace("user www-data", "");
+  const process = withoutUser.replaceAll("_script", "_process").replace("vrrp_process", "vrrp_track_process");
+  assert.match(describeCheck(TEXT.replace("www-data", "root")), /^alive, as root:/);
+  assert.match(describeCheck(withoutUser), /^alive, as keepalived_script or else root:/);
+  assert.match(describeCheck(`global_defs {\nscript_user root\n}\n${withoutUser}`), /^alive, as root:/);
+  assert.match(describeCheck(process.replace('script "/srv/alive now"', "process java -jar")), /^alive, as root:/);
+});
