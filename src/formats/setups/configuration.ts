@@ -1,4 +1,6 @@
 /** Adds a set-up to a configuration, changes it there, or removes it. Never touches what belongs to something else. */
+
+import { CHECK_USER, commandOf, namesRoot } from "../../core/cib/check-users.js";
 import { listChecks } from "../../core/cib/checks.js";
 import {
   allResources,
@@ -8,6 +10,7 @@ import {
   childResources,
   descendantsOf,
   type Resource,
+  type Values,
 } from "../../core/cib/configuration.js";
 import { constraintReferences } from "../../core/cib/editing/references.js";
 import { removeObjects } from "../../core/cib/editing/removal.js";
@@ -18,12 +21,13 @@ import { addressesOf, findSetup, preferenceId, type StoredSetup, setupOf } from 
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { buildObjects, type SetupObjects, versionOf, vipId } from "./objects.js";
 import type { Setup } from "./options.js";
+import { readSetup } from "./stored.js";
 
 export interface SetupPlan extends Pick<SetupObjects, "vips" | "checks" | "server"> {
   readonly configuration: Configuration;
 }
 
-/** An id, an address or a unit belongs to something else. The message ends with the cure. */
+/** An id, an address, a unit or the user of a check belongs to something else. The message ends with the cure. */
 export class SetupConflict extends Error {}
 
 /**
@@ -34,7 +38,7 @@ export function applySetup(current: Configuration, setup: Setup): SetupPlan {
   const stored = findSetup(current, setup.name);
   if (stored) refuseCopies(stored);
   const existing = stored?.resources ?? [];
-  const { resources, constraints, ...parts } = buildObjects(setup, stored);
+  const { resources, constraints, ...parts } = buildObjects(stored ? withStoredUsers(setup, stored) : setup, stored);
   const wanted = resources.flatMap((resource) => [resource, ...descendantsOf(resource)]);
   refuseForeignResources(current, setup, existing, wanted);
   const preference = current.constraints.filter(({ id }) => id === preferenceId(setup.name));
@@ -70,6 +74,40 @@ export function removeSetup(current: Configuration, name: string): Configuration
     );
   }
   return withoutResources(current, stored.resources, []);
+}
+
+/** Returns the set-up with the stored user for each command that names none. */
+function withStoredUsers(setup: Setup, stored: StoredSetup): Setup {
+  const current = readSetup(stored);
+  const checks = inheritUsers(setup.checks, current.checks);
+  if (setup.kind !== "service" || !setup.unitCheck || !current.unitCheck) return { ...setup, checks };
+  const [unitCheck] = inheritUsers([setup.unitCheck], [current.unitCheck]);
+  return { ...setup, checks, unitCheck };
+}
+
+/**
+ * A command keeps its user in any position, and a new command gets the user of the one that it replaces. Throws
+ * SetupConflict if that is ambiguous, or root: the administrator has trusted only the old command with root.
+ */
+function inheritUsers(wanted: readonly Values[], existing: readonly Values[]): Values[] {
+  const commandsMissingFrom = (others: readonly Values[], checks: readonly Values[]) =>
+    checks.filter((check) => commandOf(check) && !others.some((other) => commandOf(other) === commandOf(check)));
+  const replaced = commandsMissingFrom(wanted, existing);
+  const added = commandsMissingFrom(existing, wanted);
+  return wanted.map((params, index) => {
+    const command = commandOf(params);
+    if (command === undefined || params.user) return params;
+    const same = [existing[index], ...existing].find((check) => check && commandOf(check) === command);
+    const user = same ? same.user : replaced.find((check) => check.user)?.user;
+    if (!user) return params;
+    const isAmbiguous = added.length > replaced.length || replaced.some((check) => check.user !== user);
+    if (!same && (isAmbiguous || namesRoot(user)))
+      throw new SetupConflict(
+        `a command that runs as ${user.split(" ").join(" or else ")} is replaced: ` +
+          `add user=NAME after each new command, such as user=root, or user=${CHECK_USER} for no privileges`,
+      );
+    return { ...params, user };
+  });
 }
 
 /** Whether a constraint with another id ties the same objects together, as after a rename or a takeover. */

@@ -11,6 +11,7 @@
  * monitor interval or another id, survive another run.
  */
 import { checkMetaName } from "../../core/cib/check-settings.js";
+import { commandOf } from "../../core/cib/check-users.js";
 import type {
   AgentName,
   Clone,
@@ -40,7 +41,7 @@ import {
 
 /** Exceeds the stickiness of the addresses, so that they return to the preferred node. */
 const PREFERENCE: Score = 1000;
-const COMMAND_PARAMETERS = ["user", "secure", "command_timeout"];
+const COMMAND_PARAMETERS = ["secure", "command_timeout"];
 
 export interface SetupObjects {
   /** The top-level resources. */
@@ -122,10 +123,16 @@ function buildChecks(owner: Owner, wanted: readonly Values[]): Primitive[] {
     const base =
       existing[index] ?? newPrimitive(owner, at(freeIds, index - existing.length), ownAgent("check"), initial);
     // A check that changes its position takes its timing along.
-    const sameTarget = existing.filter((check) => effectiveValues(check.params).target === params.target);
+    const sameTarget = existing.filter((check) => targetOf(effectiveValues(check.params)) === targetOf(params));
     const { params: previous } = sameTarget.includes(base) ? base : (sameTarget[0] ?? base);
     return { ...base, params: withValues(previous, { command: undefined, ...checkChanges(params) }) };
   });
+}
+
+/** An imported check has the parameter `command` instead of a target. */
+function targetOf(params: Values): string | undefined {
+  const command = commandOf(params);
+  return command === undefined ? params.target : `command:${command}`;
 }
 
 /** No other node can take the address of a primary, so one slow answer must not stop it. */
@@ -133,7 +140,7 @@ export function defaultCheckTiming(params: Values): Values {
   return isPrimaryCheck(params) ? { interval: "1s", fall: "3" } : { interval: "1s", fall: "2", rise: "2" };
 }
 
-/** Removes what the check no longer tests, but keeps its timing. A command has no options, so it keeps its user too. */
+/** Removes what the check no longer tests, but keeps its timing. A command also keeps what no option can set. */
 function checkChanges(params: Values | undefined): Readonly<Record<string, string | undefined>> {
   const kept = params?.target?.startsWith("command:") ? COMMAND_PARAMETERS : [];
   const names = ["target", "passes_on", ...CHECK_CRITERIA, ...COMMAND_PARAMETERS];

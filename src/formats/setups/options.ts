@@ -4,6 +4,7 @@ import type { Values } from "../../core/cib/configuration.js";
 import type { SetupKind } from "../../core/cib/setup-owner.js";
 import { type IpAddress, isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
 import type { NodeName } from "../../core/model/names.js";
+import { splitCommandOption } from "./command-option.js";
 
 const COMMON_OPTIONS = ["name", "vip", "nic", "prefer"] as const;
 
@@ -184,10 +185,10 @@ export function checkWords(owner: CheckOwner): string[] {
   ];
 }
 
-/** Reads `TARGET [NAME=VALUE...]`. A command extends to the end. Errors quote no target, which may have a password. */
+/** Reads `TARGET [NAME=VALUE...]`. Errors quote no target, which may have a password. */
 function parseCheckOption(option: "check" | "primary-check", text: string, owner: CheckOwner = "check"): Values {
   const names = checkWords(owner);
-  const [target = "", ...words] = text.startsWith("command:") ? [text] : text.trim().split(/\s+/);
+  const { target, words } = splitCheckOption(text.trimStart());
   const params: Record<string, string> = { target, ...(option === "primary-check" && { passes_on: "one" }) };
   for (const word of words) {
     const [, name = "", value = ""] = /^(\w+)=(.+)$/.exec(word) ?? [];
@@ -198,6 +199,12 @@ function parseCheckOption(option: "check" | "primary-check", text: string, owner
   const parsed = parseCheck(owner, "check", params);
   if (!parsed.ok) throw new SetupOptionError(option, `is invalid: ${parsed.parameter} ${parsed.problem}`);
   return params;
+}
+
+function splitCheckOption(text: string) {
+  if (text.startsWith("command:")) return splitCommandOption(text);
+  const [target = "", ...words] = text.trimEnd().split(/\s+/);
+  return { target, words };
 }
 
 function parseFamilies(texts: readonly string[]): Omit<AddressFamily, "nic">[] {

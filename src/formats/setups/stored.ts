@@ -1,9 +1,11 @@
 /** Reads the options of a set-up from its resources, and prints them as an entry of quorate.yaml. */
 import { type CheckOwner, checkParameters } from "../../core/cib/check-settings.js";
+import { commandOf } from "../../core/cib/check-users.js";
 import type { Primitive, Values } from "../../core/cib/configuration.js";
 import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { addressesOf, type StoredSetup } from "../../core/cib/setups.js";
 import { mappingTree, printYaml } from "../common/yaml-printer.js";
+import { formatCommandOption } from "./command-option.js";
 import { defaultCheckTiming, versionOf } from "./objects.js";
 import {
   type AddressFamily,
@@ -47,12 +49,15 @@ function formatNodeCheck(params: Values): string {
   return formatCheck("check", params, defaultCheckTiming(params));
 }
 
-/** Leaves out what the option cannot express: the parameters of a command, and values with spaces. */
+/** Leaves out what the option cannot express: values with spaces, except after a command. */
 function formatCheck(owner: CheckOwner, params: Values, defaults: Values): string {
-  const { target = `command:${params.command}` } = params;
-  if (target.startsWith("command:")) return target;
-  const names = checkWords(owner).filter((name) => /^\S+$/.test(params[name] ?? "") && params[name] !== defaults[name]);
-  return [target, ...names.map((name) => `${name}=${params[name]}`)].join(" ");
+  const entries = checkWords(owner)
+    .map((name) => [name, params[name] ?? ""] as const)
+    .filter(([name, value]) => value !== "" && value !== defaults[name]);
+  const command = commandOf(params);
+  if (command !== undefined) return formatCommandOption(command, Object.fromEntries(entries));
+  const words = entries.filter(([, value]) => !/\s/.test(value)).map(([name, value]) => `${name}=${value}`);
+  return [params.target, ...words].join(" ");
 }
 
 /** Prints the key `setup` of quorate.yaml, with one entry for each set-up. */

@@ -3,6 +3,7 @@
 import { ALERT_USER, fillAlertUsers, keepAlertUsers, PACEMAKER_ALERT_USER } from "../../../core/cib/alert-users.js";
 import type { DeclaredFile } from "../../../core/cib/applied-file/declarations.js";
 import { mergeFile } from "../../../core/cib/applied-file/merge.js";
+import { findUserChanges } from "../../../core/cib/check-users.js";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import { describeOperatingState, keepOperatingState } from "../../../core/cib/operating-state.js";
@@ -85,6 +86,7 @@ export async function readConfiguration(
   const withUsers = completeAlertUsers(state, result.configuration, options, isImport);
   const loaded = withKeptParts(method, base, withUsers.configuration);
   const { configuration, warnings: stateWarnings } = mergeOperatingState(state, loaded, options);
+  const userWarnings = [...withUsers.warnings, ...reviewCheckUsers(base, configuration, result.declared, options)];
   const issues = checkAgents ? await findAgentIssues(changedResources(configuration, base), configuration) : [];
   const errors = issues.filter(({ severity }) => severity === "error");
   if (errors.length > 0) throw problemsError(errors.map(result.locate), formatter);
@@ -96,7 +98,7 @@ export async function readConfiguration(
   return {
     configuration,
     declared: result.declared,
-    warnings: [...sortedProblems(warnings).map(formatter), ...importWarnings, ...withUsers.warnings, ...stateWarnings],
+    warnings: [...sortedProblems(warnings).map(formatter), ...importWarnings, ...stateWarnings, ...userWarnings],
     locate,
   };
 }
@@ -124,6 +126,21 @@ function completeAlertUsers(
         `the alert ${id} keeps running as ${meta.user}; unless it needs that user's rights, give it meta user=${ALERT_USER}`,
     );
   return { configuration, warnings };
+}
+
+/** Returns a warning for each check that loses its user. Throws CommandError if the merge of `apply` misplaces a user. */
+function reviewCheckUsers(
+  base: Configuration,
+  loaded: Configuration,
+  declared: DeclaredFile,
+  options: ReadOptions,
+): string[] {
+  if (options.isEdited) return [];
+  const changes = findUserChanges(base, loaded, declared.configuration);
+  const errors = options.method === "apply" ? changes.filter(({ kind }) => kind === "misplaced") : [];
+  if (errors.length > 0)
+    throw new CommandError(ExitCode.invalidConfiguration, errors.map(({ message }) => message).join("\n"));
+  return changes.map(({ message }) => message);
 }
 
 function withKeptParts(method: ReadOptions["method"], base: Configuration, loaded: Configuration): Configuration {

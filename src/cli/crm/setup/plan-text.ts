@@ -1,5 +1,6 @@
 /** Describes the change of a set-up in the words of its options, without the resources that implement it. */
 import { isDeepStrictEqual } from "node:util";
+import { CHECK_USER } from "../../../core/cib/check-users.js";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { constraintReferences } from "../../../core/cib/editing/references.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
@@ -9,6 +10,7 @@ import { initialConfiguration } from "../../../core/joining/initial-configuratio
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { outageLines } from "../../../core/scheduler/explain/outages.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
+import { splitCommandOption } from "../../../formats/setups/command-option.js";
 import type { SetupOption } from "../../../formats/setups/options.js";
 import { readSetup } from "../../../formats/setups/stored.js";
 import { section } from "./steps.js";
@@ -22,9 +24,15 @@ const PHRASES: Partial<Record<SetupOption, (value: string) => string>> = {
   config: (path) => `configure the proxy from ${path}`,
   unit: (unit) => `run the unit ${unit} on the node that has the address`,
   "may-run-twice": () => "accept that the unit may run twice when a node is lost",
-  check: (target) => `check ${target}`,
-  "primary-check": (target) => `follow the one node that passes ${target}`,
+  check: (target) => `check ${withDefaultUser(target)}`,
+  "primary-check": (target) => `follow the one node that passes ${withDefaultUser(target)}`,
 };
+
+function withDefaultUser(option: string): string {
+  if (!option.startsWith("command:")) return option;
+  const hasUser = splitCommandOption(option).words.some((word) => word.startsWith("user="));
+  return hasUser ? option : `${option} (as ${CHECK_USER})`;
+}
 
 /** `+` marks what the cluster will do from now on, and `-` what it will no longer do. */
 export function describeSetupChange(name: string, before: Configuration, after: Configuration): string[] {
