@@ -1,6 +1,7 @@
 /** Reports the files through which another user could become root. A change is refused for them, but nothing is stopped. */
 import { join, resolve } from "node:path";
 import { ALERT_USER } from "../core/cib/alert-users.js";
+import { CHECK_USER } from "../core/cib/check-users.js";
 import type { PrivilegedPath } from "../core/cib/privileged-paths.js";
 import type { Millis } from "../core/model/duration.js";
 import { OcfRc } from "../core/model/ocf.js";
@@ -9,6 +10,12 @@ import { describeUntrusted, examinePath } from "./trusted-path.js";
 
 /** The exit code with which a built-in agent refuses to try a proposed resource that has such a file. */
 export const EXPOSED_PATH_RC = OcfRc.invalidParameter;
+
+/** The default accounts, each with the gain for a user who can act as it. */
+const SHARED_ACCOUNTS = new Map([
+  [ALERT_USER, "the secrets of other alerts"],
+  [CHECK_USER, "control over other checks"],
+]);
 
 const WAIT_MS: Millis = 2000;
 
@@ -22,18 +29,19 @@ export async function findExposure(path: string) {
 export async function describeExposures(paths: readonly PrivilegedPath[]): Promise<string[]> {
   const messages = new Map<string, string>();
   const sharedAccountMessages = new Map<string, string>();
-  for (const { owner, path, userOption, alertUser } of paths) {
+  for (const { owner, path, userOption, user } of paths) {
     const entry = await findExposure(path);
     if (!entry || messages.has(entry.path)) continue;
-    if (alertUser === ALERT_USER) {
-      const risk = `${owner} gives the secrets of other alerts to whoever can change ${path}`;
+    const gain = SHARED_ACCOUNTS.get(user ?? "");
+    if (gain) {
+      const risk = `${owner} gives ${gain} to whoever can change ${path}`;
       sharedAccountMessages.set(
         entry.path,
         `${risk} (set \`${userOption}\` to run it as its owner); ${describeUntrusted(entry)}`,
       );
       continue;
     }
-    if (alertUser !== undefined && (await isOrdinaryUser(alertUser))) continue;
+    if (user !== undefined && (await isOrdinaryUser(user))) continue;
     const alternative = userOption ? ` (set \`${userOption}\` if it does not need root)` : "";
     messages.set(
       entry.path,

@@ -2,7 +2,7 @@
 import { getOwn, memoize } from "../model/records.js";
 import { programsOf } from "../model/shell-programs.js";
 import { ALERT_USER } from "./alert-users.js";
-import { commandOf, namesRoot, userOptionOf } from "./check-users.js";
+import { CHECK_USER, commandOf, namesRoot, userOptionOf } from "./check-users.js";
 import { type ConfiguredCheck, listChecks } from "./checks.js";
 import { type Alert, type Configuration, type Primitive, primitivesOf } from "./configuration.js";
 import { primitiveValues } from "./options/attribute-sets.js";
@@ -16,8 +16,8 @@ export interface PrivilegedPath {
   readonly userOption?: string;
   /** A proxy's configuration. If a unit loads it, the cluster gives its author no new right. Only the agent can tell. */
   readonly mayBelongToUnit?: boolean;
-  /** The user of the alert that runs it. Only a node can tell which rights that user has. */
-  readonly alertUser?: string;
+  /** The user that runs it, if that may not be root. Only a node can tell which rights that user has. */
+  readonly user?: string;
 }
 
 /** The defaults of the servers' parameter `conf`. */
@@ -37,15 +37,21 @@ export const listPrivilegedPaths = memoize((configuration: Configuration): reado
   ].filter(({ path }) => path.startsWith("/")),
 );
 
-/** The programs and scripts that a check runs as root. */
+/** Returns the programs and scripts that a check runs as root, or as the account that all checks share. */
 export function pathsOfCheck({
   id,
   owner,
   params,
 }: Pick<ConfiguredCheck, "id" | "owner" | "params">): PrivilegedPath[] {
-  if (!namesRoot(params.user)) return [];
+  const isShared = !params.user || params.user === CHECK_USER;
+  if (!isShared && !namesRoot(params.user)) return [];
   const userOption = userOptionOf(owner);
-  return programsOf(commandOf(params) ?? "").map((path) => ({ owner: id, path, userOption }));
+  return programsOf(commandOf(params) ?? "").map((path) => ({
+    owner: id,
+    path,
+    userOption,
+    ...(isShared && { user: CHECK_USER }),
+  }));
 }
 
 function pathsOfAgent(primitive: Primitive, configuration: Configuration): PrivilegedPath[] {
@@ -83,5 +89,5 @@ function pathsOfAlert({ id, path, attributes, meta, recipients }: Alert): Privil
   const isNotify = path.endsWith("/notify") || sets.some((set) => set.service !== undefined);
   const commands = isNotify ? sets.flatMap((set) => NOTIFY_COMMANDS.flatMap((name) => set[name] ?? [])) : [];
   const paths = [path, ...commands.flatMap((command) => programsOf(command))];
-  return paths.map((each) => ({ owner: id, path: each, userOption: "meta user", alertUser: meta.user ?? ALERT_USER }));
+  return paths.map((each) => ({ owner: id, path: each, userOption: "meta user", user: meta.user ?? ALERT_USER }));
 }

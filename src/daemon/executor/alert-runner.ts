@@ -8,8 +8,8 @@
 
 import { AGENT_PATH } from "../../agents/agent-files.js";
 import { type AgentResult, runAgent } from "../../agents/agent-process.js";
-import { findDefaultAlertUser } from "../../agents/alert-user.js";
 import { asUser, type User } from "../../agents/as-user.js";
+import { findDefaultUser } from "../../agents/default-user.js";
 import { alertRunSecrets, valueMask } from "../../core/access/secret-masking.js";
 import { type AlertRun, alertVariables } from "../../core/alerts/alert-runs.js";
 import type { AlertResult, AlertTestResult } from "../../core/alerts/failures.js";
@@ -117,7 +117,7 @@ async function runAlertAgent(
 
 /** Returns undefined if the agent runs as the daemon's own user. Rejects if the account cannot be found. */
 async function findAlertUser(name: string): Promise<User | undefined> {
-  if (name === ALERT_USER) return findDefaultAlertUser(lookUpUser);
+  if (name === ALERT_USER) return findDefaultUser(ALERT_USER, lookUpUser);
   const user = await lookUpUser(name);
   if (!user) throw new Error(`user ${name} does not exist`);
   return user.uid === process.getuid?.() ? undefined : user;

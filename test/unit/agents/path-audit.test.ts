@@ -47,9 +47,9 @@ test("a command's programs and scripts are told from its data", () => {
   for (const [command, paths] of Object.entries(cases)) assert.deepEqual(programsOf(command), paths, command);
 });
 
-test("only what runs with root's rights is listed", () => {
+test("only what runs as root or a shared account is listed", () => {
   const text = `primitive a ocf:quorate:check params target=command:/a user=root
-primitive unprivileged ocf:quorate:check params command=/no
+primitive shared ocf:quorate:check params command=/shared
 primitive b ocf:quorate:check params command=/no user=app
 primitive c ocf:quorate:process params command=./run check=/c directory=/app
 primitive d ocf:quorate:process params command=/no user=app meta check=command:/d check-user="absent root" op monitor interval=5s
@@ -59,7 +59,7 @@ alert f /f`;
   assert.equal(parsed.kind, "ok");
   assert.deepEqual(
     listPrivilegedPaths(parsed.configuration).map(({ owner, path }) => `${owner} ${path}`),
-    ["a /a", "d /d", "c /app/run", "c /c", "e /etc/nginx/nginx.conf", "e /e", "e /pid", "f /f"],
+    ["a /a", "shared /shared", "d /d", "c /app/run", "c /c", "e /etc/nginx/nginx.conf", "e /e", "e /pid", "f /f"],
   );
 });
 

@@ -6,11 +6,12 @@
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { ALERT_USER } from "../../../core/cib/alert-users.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
-import { findDefaultAlertUser } from "../../alert-user.js";
 import type { User } from "../../as-user.js";
+import { findDefaultUser } from "../../default-user.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, readIfPresent, waitUntil } from "../agent.js";
 import { findUnprotected } from "../checks/local-probes.js";
 import { readParameters } from "../parameters.js";
@@ -93,7 +94,7 @@ async function startCommand(call: AgentCall, event: string, args: readonly strin
 
 /** The first of the users that exists. Undefined stands for the agent's own user. */
 async function selectUser(call: AgentCall, users: string): Promise<User | undefined> {
-  if (!users) return findDefaultAlertUser((name) => findUser(call, name));
+  if (!users) return findDefaultUser(ALERT_USER, (name) => findUser(call, name));
   for (const name of words(users)) {
     const user = name === "root" ? undefined : await findUser(call, name);
     if (user || name === "root") return user;

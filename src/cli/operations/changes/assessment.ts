@@ -95,7 +95,7 @@ async function findExposedPaths(before: ClusterState, after: ClusterState): Prom
     listPrivilegedPaths(revision.configuration).filter(
       ({ mayBelongToUnit }) => !(mayBelongToUnit && isSystemdRunning()),
     );
-  const keyOf = ({ path, alertUser = "root" }: PrivilegedPath) => `${alertUser} ${path}`;
+  const keyOf = ({ path, user = "root" }: PrivilegedPath) => `${user} ${path}`;
   const known = new Set(pathsOf(before).map(keyOf));
   const added = pathsOf(after).filter((each) => !known.has(keyOf(each)));
   if (added.length === 0) return [];
