@@ -3,6 +3,9 @@
  *
  * The launcher starts with the first agent, and exits when idle. If it dies, the process groups of its agents are killed so that none runs
  * unobserved, and the next agent gets a new launcher.
+ *
+ * Under systemd, a program can ask for a scope (systemd/scopes.ts). One that may start a service is held until it is in a new
+ * scope. That would be too costly for monitors and alerts, so they inherit the scope of a launcher that serves only them.
  */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Socket } from "node:net";
@@ -14,6 +17,7 @@ import type { Millis } from "../core/model/duration.js";
 import { FrameReader, frame } from "../wire/framing.js";
 import { PACKAGE_ROOT } from "./agent-files.js";
 import { sendSignal } from "./builtin/processes.js";
+import { type Scope, scopeMover, scopePrefix } from "./systemd/scopes.js";
 import { trySpawn } from "./try-spawn.js";
 
 const PROGRAM = join(PACKAGE_ROOT, "bin", "agent-launcher");
@@ -21,6 +25,11 @@ const PROGRAM = join(PACKAGE_ROOT, "bin", "agent-launcher");
 const START_TIMEOUT_MS: Millis = 10_000;
 /** Longer than the interval of readiness checks, so that a standby node keeps it if its agents are programs. */
 const IDLE_MS: Millis = 65_000;
+/** Longer than the usual intervals of monitors, because each new scope has a new task limit. */
+const SCOPED_IDLE_MS: Millis = 65 * 60_000;
+/** Bounds the memory of the launchers. Further monitors and alerts share one scope, whose owner is not a valid id. */
+const MAX_LAUNCHERS = 32;
+const OVERFLOW_SCOPE: Scope = { kind: "monitor", owner: ".shared" };
 /** The limits of `limitsLeftovers`: the programs whose output stays open after their exit, and the bytes from each. */
 const MAX_LEFTOVERS = 16;
 const MAX_LEFTOVER_BYTES = 16 * 1024 * 1024;
@@ -37,6 +46,10 @@ export interface LaunchRequest {
    * that runs again and again could otherwise use up the launcher's descriptors or time, and then no stop could run.
    */
   readonly limitsLeftovers?: boolean | undefined;
+  /** Without it, the program runs in the caller's unit. */
+  readonly scope?: Scope | undefined;
+  /** Bounds the wait for the scope. The caller enforces the timeout itself. */
+  readonly timeoutMs: Millis;
 }
 
 export type ExitStatus = { readonly rc: number } | { readonly signal: NodeJS.Signals; readonly launcherDied?: true };
@@ -55,17 +68,32 @@ export interface LaunchEvents {
 
 /** Starts the program. All outcomes, including a failure to start, are reported through `events`. */
 export function launch(request: LaunchRequest, events: LaunchEvents): void {
-  const current = ensureLauncher();
+  const current = ensureLauncher(launcherScope(request), request.timeoutMs);
   if (current instanceof Error) events.failed(current.code ?? "EUNKNOWN");
   else current.start(request, events);
 }
 
-function ensureLauncher(): Launcher | NodeJS.ErrnoException {
-  if (launcher) return launcher;
-  const args = lockFile === undefined ? [] : [lockFile];
+/** Returns the scope of the launcher that serves the request, or undefined for the main launcher. */
+function launcherScope({ scope }: LaunchRequest): Scope | undefined {
+  if (!scope || scope.kind === "resource" || !scopeMover()) return undefined;
+  return launchers.has(scopePrefix(scope)) || launchers.size < MAX_LAUNCHERS ? scope : OVERFLOW_SCOPE;
+}
+
+function ensureLauncher(scope: Scope | undefined, timeoutMs: Millis): Launcher | NodeJS.ErrnoException {
+  const key = scope ? scopePrefix(scope) : "main";
+  const existing = launchers.get(key);
+  if (existing) return existing;
+  // Only the main launcher runs the operations that change a resource, so the others need no lock.
+  const args = scope || lockFile === undefined ? [] : [lockFile];
   const child = trySpawn(() => spawn(PROGRAM, args, { detached: true, stdio: ["pipe", "pipe", "inherit"] }));
   if (child instanceof Error) return child;
-  launcher = new Launcher(child);
+  const mover = scopeMover();
+  if (scope && mover && child.pid !== undefined) {
+    child.stdin.cork();
+    void mover.move(child.pid, scope, timeoutMs).then(() => child.stdin.uncork());
+  }
+  const launcher = new Launcher(child, key, scope ? SCOPED_IDLE_MS : IDLE_MS);
+  launchers.set(key, launcher);
   return launcher;
 }
 
@@ -77,12 +105,14 @@ export function setLauncherLockFile(file: string): void {
   lockFile = file;
 }
 
-let launcher: Launcher | undefined;
+const launchers = new Map<string, Launcher>();
 let lockFile: string | undefined;
 
 interface Run {
   readonly events: LaunchEvents;
   readonly limitsLeftovers: boolean;
+  /** If set, the launcher holds the new process until this has resolved. */
+  moveToScope?: (pid: number) => Promise<void>;
   /** The process group, while the agent runs. */
   group?: number;
   isClosed?: true;
@@ -97,9 +127,14 @@ class Launcher {
   private lastId = 0;
   private runningCount = 0;
   private readonly frames = new FrameReader();
-  private readonly idleTimer = setTimeout(() => this.exitIfIdle(), IDLE_MS).unref();
+  private readonly idleTimer: NodeJS.Timeout;
 
-  constructor(private readonly child: ChildProcessByStdio<Writable, Readable, null>) {
+  constructor(
+    private readonly child: ChildProcessByStdio<Writable, Readable, null>,
+    private readonly key: string,
+    idleMs: Millis,
+  ) {
+    this.idleTimer = setTimeout(() => this.exitIfIdle(), idleMs).unref();
     this.child.on("error", ({ code = "EUNKNOWN" }: NodeJS.ErrnoException) => this.handleLauncherExit(code));
     this.child.on("exit", () => this.handleLauncherExit("ECHILD"));
     // The `exit` handler covers pipe errors.
@@ -111,18 +146,21 @@ class Launcher {
   }
 
   start(
-    { path, args, environment, input, descriptors, limitsLeftovers = false }: LaunchRequest,
+    { path, args, environment, input, descriptors, limitsLeftovers = false, scope, timeoutMs }: LaunchRequest,
     events: LaunchEvents,
   ): void {
     const id = ++this.lastId;
     const run: Run = { events, limitsLeftovers };
+    const mover = scopeMover();
+    if (mover && scope?.kind === "resource") run.moveToScope = (pid) => mover.move(pid, scope, timeoutMs);
     // Deferred, so that a daemon that was paused first reads the events that arrived in the meantime.
     const killLauncher = () => setImmediate(() => run.startTimer && this.child.kill("SIGKILL"));
     run.startTimer = setTimeout(killLauncher, START_TIMEOUT_MS).unref();
     this.runs.set(id, run);
     this.runningCount++;
     const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-    this.send([id, path, input, descriptors, variables.length, ...variables, ...args]);
+    const hold = run.moveToScope ? 1 : 0;
+    this.send([id, path, input, descriptors, hold, variables.length, ...variables, ...args]);
     this.keepAlive();
   }
 
@@ -140,8 +178,8 @@ class Launcher {
 
   /** A daemon that an agent has left behind may still write to its pipes, and would get SIGPIPE. */
   private exitIfIdle(): void {
-    if (this.runs.size > 0 || launcher !== this) return;
-    launcher = undefined;
+    if (this.runs.size > 0 || launchers.get(this.key) !== this) return;
+    launchers.delete(this.key);
     this.child.stdin.end();
   }
 
@@ -162,7 +200,8 @@ class Launcher {
     switch (type) {
       case "p":
         run.group = content.readUInt32BE(0);
-        events.started(run.group);
+        if (run.moveToScope) void run.moveToScope(run.group).then(() => this.release(id));
+        else events.started(run.group);
         return;
       case "f":
         this.runningCount--;
@@ -188,6 +227,13 @@ class Launcher {
     }
   }
 
+  /** The agent's timeout begins only now. A process that was killed while it was held has never started. */
+  private release(id: number): void {
+    this.send([id, "release"]);
+    const run = this.runs.get(id);
+    if (run?.group !== undefined) run.events.started(run.group);
+  }
+
   private addLeftover(id: number): void {
     const [oldest] = this.leftovers.keys();
     if (oldest !== undefined && this.leftovers.size >= MAX_LEFTOVERS) this.closeOutput(oldest);
@@ -207,7 +253,7 @@ class Launcher {
   }
 
   private handleLauncherExit(code: string): void {
-    if (launcher === this) launcher = undefined;
+    if (launchers.get(this.key) === this) launchers.delete(this.key);
     const lostRuns = [...this.runs.values()];
     this.runs.clear();
     for (const { events, group, startTimer } of lostRuns) {

@@ -18,7 +18,7 @@ const DRAIN_MS = 50;
 /** Bytes kept from each end of a shell trace. */
 const TRACE_BYTES = 128 * 1024;
 
-export interface AgentRun extends Pick<LaunchRequest, "limitsLeftovers"> {
+export interface AgentRun extends Pick<LaunchRequest, "limitsLeftovers" | "scope"> {
   readonly path: string;
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
@@ -87,8 +87,7 @@ function shouldRetry({ args }: AgentRun, result: AgentResult): boolean {
 }
 
 function runOnce(run: AgentRun): Promise<AgentResult> {
-  const { path, args, environment, input, limitsLeftovers, captureTrace } = run;
-  const request = { path, args, environment, input, limitsLeftovers, descriptors: captureTrace ? 3 : 2 };
+  const request = { ...run, descriptors: run.captureTrace ? 3 : 2 };
   return new Promise((resolve) => launch(request, new RunningAgent(run, resolve)));
 }
 

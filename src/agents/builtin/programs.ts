@@ -14,6 +14,7 @@ import { timerDelay } from "../../core/model/timer-delay.js";
 import { PACKAGE_ROOT, SEARCH_PATH } from "../agent-files.js";
 import { type AgentResult, runAgent } from "../agent-process.js";
 import { asUser, type Program, type User } from "../as-user.js";
+import { type Scope, scopeMover } from "../systemd/scopes.js";
 import { trySpawn } from "../try-spawn.js";
 import type { AgentCall, Environment } from "./agent.js";
 
@@ -58,6 +59,8 @@ export interface ProgramOptions extends StartOptions {
   readonly keptBytes?: number;
   /** See `LaunchRequest`. */
   readonly limitsLeftovers?: boolean;
+  /** Runs the program in a scope of the caller's resource. Set it for a server and for a user's command. */
+  readonly scope?: Scope["kind"];
 }
 
 export interface ProgramResult {
@@ -85,7 +88,8 @@ export async function runProgram(
     ? ["/bin/sh", "-c", 'umask go-w; exec "$@" >"$0" 2>&1', outputFile, ...program.command]
     : program.command;
   const timeoutMs = Math.ceil(Math.min(limitMs, caller.remainingMs));
-  const run = { path, args, input, timeoutMs, environment: program.environment };
+  const scope = options.scope && scopeOf(caller, options.scope);
+  const run = { path, args, input, timeoutMs, scope, environment: program.environment };
   const result = await new Promise<AgentResult>((resolve) => {
     const abandon = () => resolve({ kind: "timed-out", stdout: "", stderr: "" });
     const timer = setTimeout(() => setImmediate(abandon), timerDelay(timeoutMs + ABANDON_MS));
@@ -103,7 +107,7 @@ export async function runProgram(
 }
 
 /**
- * Starts a foreground program in its own session, where it outlives quorated. It has no standard streams.
+ * Starts a foreground program in its own session and scope, where it outlives quorated. It has no standard streams.
  *
  * The program runs only after `record` has returned, so that a crash cannot leave it running unknown. Its exit code is
  * undefined while it runs.
@@ -124,7 +128,8 @@ export async function startDetached(
   child.stdin.on("error", () => undefined);
   try {
     await once(child, "spawn");
-    await record?.(child.pid as number);
+    const pid = child.pid as number;
+    await Promise.all([scopeMover()?.move(pid, scopeOf(caller, "resource"), caller.remainingMs), record?.(pid)]);
     await new Promise((resolve) => child.stdin.write("\n", resolve));
   } finally {
     child.stdin.destroy();
@@ -162,6 +167,10 @@ export async function findUser(caller: Caller, specification: string): Promise<U
   if (timedOut) throw Object.assign(new Error(`the lookup of the user ${user} timed out`), { code: "ETIMEDOUT" });
   const [name, , uid, gid = "", , home = "/"] = stdout.split(":");
   return name ? { name, uid: Number(uid), group: group || gid, home } : undefined;
+}
+
+function scopeOf({ environment }: Caller, kind: Scope["kind"]): Scope {
+  return { kind, owner: environment.OCF_RESOURCE_INSTANCE || "default" };
 }
 
 function prepare(

@@ -97,7 +97,7 @@ async function inspectPort(target: CheckTarget): Promise<LocalPort | undefined> 
   };
 }
 
-/** The programs that agents start share the daemon's unit, whose journal is not theirs. */
+/** A program that got no scope shares the daemon's unit, whose journal is not its own. */
 function listeningUnit({ listener }: LocalPort): string | undefined {
   const unit = listener?.pid === undefined ? undefined : unitOf(listener.pid);
   return unit === unitOf(process.pid) ? undefined : unit;

@@ -8,6 +8,7 @@ import { describeDownServers, describeReachedLimits } from "../../agents/builtin
 import { masterSocketOf } from "../../agents/builtin/servers/haproxy-states.js";
 import { querySocket } from "../../agents/builtin/servers/requests.js";
 import type { ServerUnit } from "../../agents/builtin/servers/server.js";
+import { scopePrefix } from "../../agents/systemd/scopes.js";
 import { isSystemdRunning } from "../../agents/systemd/unit-name.js";
 import type { DiagnosisSubject, Excerpt } from "../../core/protocol/diagnosis.js";
 import { MAX_LINES, readOutput } from "./quoting.js";
@@ -38,14 +39,17 @@ export async function haproxyExcerpts(
   const configuration = await readFile(stateFile("active"), "latin1").catch(() => "");
   const sender = await senderMatches(params.binary || "haproxy", configuration);
   if (!sender) return [];
-  // All runs of HAProxy share the daemon's unit, so only the time tells them apart.
+  // The units match all runs of HAProxy, so only the time tells them apart.
   const since = `--since=@${Math.floor((failedAt ?? Date.now()) / 1000) - LEAD_SECONDS}`;
-  const matches = ["-p", "warning", "_SYSTEMD_UNIT=quorated.service", ...sender, since];
+  // The command is also shown to the user, whose shell would remove a backslash.
+  const scopes = `${scopePrefix({ kind: "resource", owner: resource })}*.scope`.replaceAll("\\", "?");
+  const units = ["quorated.service", scopes];
+  const matches = ["-p", "warning", ...units.map((unit) => `--unit=${unit}`), ...sender, since];
   return [await journalExcerpt("HAProxy's last warnings", matches, failedAt)];
 }
 
 /**
- * The journal fields that identify HAProxy, or undefined if it is not installed. Other users' programs share the daemon's
+ * The journal fields that identify HAProxy, or undefined if it is not installed. Other users' programs may share its
  * unit, and can take any name, so only the executable and the user count. Matches of one field are alternatives.
  */
 export async function senderMatches(binary: string, configuration: string): Promise<string[] | undefined> {

@@ -100,7 +100,7 @@ async function attempt(run: AlertRun): Promise<{ readonly user: string; readonly
 }
 
 async function runAlertAgent(
-  { path, timeoutMs, time, timestampFormat, environment }: AlertRun,
+  { alert, path, timeoutMs, time, timestampFormat, environment }: AlertRun,
   user: User | undefined,
 ): Promise<AgentResult> {
   const timestamps = alertVariables({
@@ -112,7 +112,8 @@ async function runAlertAgent(
   const own = { command: [path], environment: variables };
   const program = user ? asUser(user, own) : own;
   const [executable = "", ...args] = program.command;
-  return runAgent({ path: executable, args, environment: program.environment, input: "", timeoutMs });
+  const scope = { kind: "alert", owner: alert } as const;
+  return runAgent({ path: executable, args, environment: program.environment, input: "", timeoutMs, scope });
 }
 
 /** Returns undefined if the agent runs as the daemon's own user. Rejects if the account cannot be found. */

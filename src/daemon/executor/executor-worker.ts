@@ -1,11 +1,14 @@
 /** The worker that runs agents. Looking them up, parsing their meta-data and starting processes can all block. */
 
 import { join } from "node:path";
+import { DAEMON_UNIT } from "../../agents/systemd/job-order.js";
+import { SystemdScopes, setScopeMover } from "../../agents/systemd/scopes.js";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
 import type { AlertResult } from "../../core/alerts/failures.js";
 import type { ResourceId } from "../../core/model/names.js";
 import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks.js";
 import { closeDescriptorsOnExec } from "../../linux/process.js";
+import { unitOf } from "../../linux/programs.js";
 import { connectToMain } from "../workers/worker-process.js";
 import { AlertRunner } from "./alert-runner.js";
 import { Executor, type ExecutorCallbacks, type ExecutorPaths } from "./executor.js";
@@ -33,9 +36,12 @@ export function runExecutorWorker(): void {
   closeDescriptorsOnExec();
   let executor: Executor;
   let tools: ToolProcess | undefined;
+  let scopes: SystemdScopes | undefined;
   const prober = new NetworkProber();
   const service: ExecutorService = {
     open: (paths, activeDevices) => {
+      if (unitOf(process.pid) === DAEMON_UNIT) scopes = new SystemdScopes(events.warn);
+      setScopeMover(scopes);
       tools = new ToolProcess(join(paths.runDirectory, "tools"), paths.socket, logger);
       executor = new Executor({ ...paths, tools }, events, activeDevices);
     },
@@ -59,6 +65,7 @@ export function runExecutorWorker(): void {
     close: () => {
       executor?.close();
       tools?.close();
+      scopes?.close();
     },
   };
   const { main, logger } = connectToMain<ExecutorEvents>(service);

@@ -68,6 +68,7 @@ import { HandoverFiles } from "./handover-files.js";
 import { HealthChecks } from "./health-checks.js";
 import { runInitScript } from "./init-script.js";
 import { type AgentDirectories, ocfEnvironment, watchFile } from "./ocf-environment.js";
+import { operationScope } from "./operation-scope.js";
 import { toOutcome } from "./outcome.js";
 import { ProcessWatch } from "./process-watch.js";
 import { checkMethod, checkWholeNode, notInstalled, UNCHECKED } from "./readiness.js";
@@ -384,7 +385,8 @@ export class Executor {
     if (!environment.ok) return notRun(environment.reason);
     this.tools?.ensureListening();
     const { timeoutMs, operation } = spec;
-    const run = { path, args: [operation], environment: environment.variables, input: "", timeoutMs };
+    const scope = operationScope(spec);
+    const run = { path, args: [operation], environment: environment.variables, input: "", timeoutMs, scope };
     const result = await (inView || !isBuiltIn(spec.agent)
       ? this.traces.run(inView?.(run) ?? run, spec)
       : this.traces.run(run, spec, (traced) => this.runBuiltIn(spec, traced)));
@@ -406,7 +408,7 @@ export class Executor {
   }
 
   private runScript(spec: OperationRun): Promise<AgentResult> {
-    return runInitScript(spec, (run) => this.traces.run(run, spec));
+    return runInitScript(spec, (run) => this.traces.run({ ...run, scope: operationScope(spec) }, spec));
   }
 
   private async runUnitOperation(spec: OperationSpec): Promise<AgentResult> {

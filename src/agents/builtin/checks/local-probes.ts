@@ -208,7 +208,7 @@ export function commandProbe({ command, user, isSecure }: Target<"command">, con
       // The command is not an argument, because a `pgrep -f` or `ps | grep` in it would find it there.
       const shell = ["sh", "-c", 'exec 2>&1; eval "$QUORATE_COMMAND"'];
       const environment = { QUORATE_COMMAND: command, LC_ALL: context.environment.LC_ALL };
-      const options = { timeoutMs, environment, user: otherUser, limitsLeftovers: true };
+      const options = { timeoutMs, environment, user: otherUser, limitsLeftovers: true, scope: "monitor" as const };
       const { rc, stdout, stderr, timedOut: isLate } = await runProgram(caller, shell, options);
       if (isLate) return timedOut(timeoutMs, stdout);
       return rc === 0 ? passed(publicText`exit code 0`) : failed(publicText`exit code ${rc}`, stdout + stderr);

@@ -113,7 +113,7 @@ async function monitor(call: AgentCall, settings: Settings): Promise<void> {
   noteChildren(pid, listChildren(pid));
   if (settings.check) {
     const { command, options } = await shell(call, settings, settings.check);
-    const { rc, stdout } = await runProgram(call, command, options);
+    const { rc, stdout } = await runProgram(call, command, { ...options, scope: "monitor" });
     if (rc !== 0) throw failure(`the check failed with exit code ${rc}: ${lastLine(stdout)}`);
   }
   if (!call.isProbe) warnOfCompetingUnit(settings);

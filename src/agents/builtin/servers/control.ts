@@ -200,7 +200,7 @@ export async function startDaemon(server: Server, command: readonly string[], pi
   // Without error_log, nginx would go on to write a line to this file for every bad request.
   const limitOutput = () => succeeds(() => forbidGrowth(output));
   try {
-    const { rc } = await runProgram(call, command, { outputFile, environment });
+    const { rc } = await runProgram(call, command, { outputFile, environment, scope: "resource" });
     if (rc !== 0) throw failure(errorIn(server, readOutput()));
     if (!(await waitForMain(server, call.limitToTimeout(START_MS) + EXTRA_START_MS)))
       throw failure(`${pidFile} has no running pid, check the server's log: ${errorIn(server, readOutput())}`);

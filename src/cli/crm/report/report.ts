@@ -198,7 +198,9 @@ async function collectVersions(): Promise<string> {
 
 function daemonLog({ from, to }: TimeRange): string {
   const rangeArgs = ["--since", from.replace("T", " "), "--until", to.replace("T", " ")];
-  return runProgram("journalctl", ["--unit", "quorated", "--no-pager", "--output", "short-iso-precise", ...rangeArgs]);
+  // Agents log from their scopes.
+  const units = ["--unit", "quorated", "--unit", "quorate-*.scope"];
+  return runProgram("journalctl", [...units, "--no-pager", "--output", "short-iso-precise", ...rangeArgs]);
 }
 
 const MAX_OUTPUT_BYTES = 256 * 1024 * 1024;
