@@ -7,17 +7,28 @@ import {
   FROM_PACEMAKER,
   FROM_PRIMARY,
   FROM_PROXY,
+  FROM_UNIT,
   PAIR,
   sweep,
   THREE,
   TO_PACEMAKER,
   TO_PRIMARY,
   TO_PROXY,
+  TO_UNIT,
 } from "./support/takeover/sweep.js";
 
 const faults = isSampleRun() ? (["fails", "interrupted"] as const) : FAULTS;
 
-for (const direction of [FROM_PACEMAKER, TO_PACEMAKER, FROM_PROXY, TO_PROXY, FROM_PRIMARY, TO_PRIMARY])
+for (const direction of [
+  FROM_PACEMAKER,
+  TO_PACEMAKER,
+  FROM_PROXY,
+  TO_PROXY,
+  FROM_UNIT,
+  TO_UNIT,
+  FROM_PRIMARY,
+  TO_PRIMARY,
+])
   for (const fault of faults)
     for (const nodes of fault === "node-lost" ? [PAIR, THREE] : [PAIR])
       test(`${direction.name}, ${nodes.length} nodes: ${fault}`, async (context) => {

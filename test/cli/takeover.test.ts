@@ -13,11 +13,13 @@ import {
   FROM_PACEMAKER,
   FROM_PRIMARY,
   FROM_PROXY,
+  FROM_UNIT,
   PAIR,
   sweep,
   TO_PACEMAKER,
   TO_PRIMARY,
   TO_PROXY,
+  TO_UNIT,
 } from "./support/takeover/sweep.js";
 
 type Change<M> = (model: M) => unknown;
@@ -254,6 +256,16 @@ testRefusals(
   ],
   { proxy: "haproxy" },
 );
+
+test("a proxy's unit runs throughout the takeover and the way back", async () => {
+  const model = await FROM_UNIT.prepare(PAIR);
+  const { error, output } = await model.run(FROM_UNIT.command);
+  assert.equal(error, undefined);
+  assert.match(output, /Adopt edge.service on lb1/);
+  assert.match(JSON.stringify(model.quorate.configuration), /edge.service/);
+  assert.equal((await model.run(TO_UNIT.command)).error, undefined);
+  assert.deepEqual([...model.violations], []);
+});
 
 testRollbacks(FROM_PROXY, [
   [

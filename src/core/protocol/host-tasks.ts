@@ -86,6 +86,8 @@ export interface ProgramReport {
   readonly commands: readonly (readonly string[])[];
   /** The configuration files that these commands read. An empty directory is left out. */
   readonly configurations: readonly string[];
+  /** The systemd unit of the first of these processes. Absent if it has none of its own. */
+  readonly unit?: string | undefined;
   /** The systemd unit of that name starts at boot. */
   readonly isEnabled: boolean;
   /** Present while the program is retired: the command line that it ran with. */

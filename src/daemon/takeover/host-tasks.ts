@@ -35,6 +35,7 @@ import { socketsOf } from "../../linux/programs.js";
 import { userName } from "../system/accounts.js";
 import {
   type Directories,
+  findOwnUnit,
   findUnmanaged,
   isUnitEnabled,
   readRecord,
@@ -133,10 +134,12 @@ async function report(directories: Directories): Promise<HostReport> {
   const describe = async (program: HostProgram): Promise<ProgramReport> => {
     const inodes = new Set(findHostProcesses(program).flatMap((pid) => [...socketsOf(pid)]));
     const listeners = sockets.filter(({ inode }) => inodes.has(inode));
-    const commands = findUnmanaged(program, directories).map(readCommand);
+    const pids = findUnmanaged(program, directories);
+    const commands = pids.map(readCommand);
     const paths = commands.flatMap((each) => configurationPaths(program, each));
     return {
       commands,
+      unit: pids[0] === undefined ? undefined : await findOwnUnit(program, pids[0]),
       configurations: paths.filter((path) => !isEmptyDirectory(path)),
       untrustedPath: paths.filter(isAbsolute).flatMap(withEntries).map(findUntrustedComponent).find(Boolean),
       restoreCommand: await restoreCommand(program, directories),

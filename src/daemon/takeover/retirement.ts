@@ -22,7 +22,7 @@ import { findHostProcesses, findMainProcesses, readCommand } from "../../agents/
 import { pacemakerSecretPath } from "../../agents/pacemaker-secrets.js";
 import type { SecretValues } from "../../core/cib/revision.js";
 import type { Millis } from "../../core/model/duration.js";
-import type { HostProgram } from "../../core/protocol/host-tasks.js";
+import { HOST_PROXIES, type HostProgram } from "../../core/protocol/host-tasks.js";
 import { unitOf } from "../../linux/programs.js";
 import type { AgentDirectories } from "../executor/ocf-environment.js";
 import { replaceFile } from "../store/durable-file.js";
@@ -112,16 +112,23 @@ export async function restoreCommand(program: HostProgram, directories: Director
   return record?.unit ? ["systemctl", "start", record.unit] : record?.command;
 }
 
-async function describeProcess(program: HostProgram, pid: number): Promise<Retirement> {
+/** Returns the unit that runs the process, unless that is another program's, such as cron's. */
+export async function findOwnUnit(program: HostProgram, pid: number): Promise<string | undefined> {
   const owner = unitOf(pid);
   const isOwner = async (unit: string) =>
     unit === `${program}.service` || Number(await systemctl("show", "--value", "--property=MainPID", unit)) === pid;
-  const unit = owner !== undefined && hasSystemd() && (await isOwner(owner)) ? owner : undefined;
+  return owner !== undefined && hasSystemd() && (await isOwner(owner)) ? owner : undefined;
+}
+
+async function describeProcess(program: HostProgram, pid: number): Promise<Retirement> {
+  const unit = await findOwnUnit(program, pid);
+  // A proxy is retired only if it runs outside a unit, and the cluster may then use the unit.
+  const isProxy = HOST_PROXIES.some((proxy) => proxy === program);
   return {
     command: readCommand(pid),
     cwd: readlinkSync(`/proc/${pid}/cwd`),
     unit,
-    enabledUnits: [...new Set([unit ?? [], `${program}.service`].flat())].filter(isUnitEnabled),
+    enabledUnits: isProxy ? [] : [...new Set([unit ?? [], `${program}.service`].flat())].filter(isUnitEnabled),
   };
 }
 

@@ -64,9 +64,9 @@ cp keepalived /usr/sbin
 cp keepalived.service /usr/lib/systemd/system
 for library in lib*; do ldconfig -p | grep -q "$library " || cp "$library" /usr/local/lib; done
 ldconfig
-rm /etc/systemd/system/haproxy.service
 systemctl daemon-reload
-systemctl enable --now haproxy keepalived`;
+systemctl restart haproxy
+systemctl enable --now keepalived`;
 
 function copyKeepalived(directory: string): void {
   const libraries = execFileSync("ldd", [KEEPALIVED], { encoding: "utf8" }).match(/(?<==> )\/\S+/g) ?? [];
@@ -84,6 +84,7 @@ await inSystemdLab(import.meta.url, () => {
   const crm = (line: string) => cluster.node("lb2").machine.run(["crm", ...line.split(" ")], { timeoutMs: 240_000 });
   const holders = async () => (await onBoth(`ip -o address | grep -c 'eth0 *inet ${ADDRESS}/' || :`)).join(" ");
   const units = () => onBoth("for verb in is-enabled is-active; do systemctl $verb keepalived haproxy | xargs; done");
+  const proxyPids = () => onBoth("pgrep --oldest --exact haproxy");
 
   async function expectCrm(line: string, code: number, output: RegExp): Promise<void> {
     const result = await crm(line);
@@ -101,6 +102,7 @@ await inSystemdLab(import.meta.url, () => {
 
   async function underLoad(context: TestContext, limits: typeof TAKEOVER, steps: () => Promise<void>): Promise<void> {
     const { maxFailures, timeoutMs } = limits;
+    const pids = await proxyPids();
     const stop = startLoad({ machine: client, host: ADDRESS, port: 80, rate: 20, keepAlive: 0, timeoutMs });
     const result = await steps().then(stop, async (error) => {
       await stop();
@@ -108,6 +110,7 @@ await inSystemdLab(import.meta.url, () => {
     });
     context.diagnostic(JSON.stringify(result));
     assert.ok(result.sent > 0 && result.failed <= maxFailures, JSON.stringify(result));
+    assert.deepEqual(await proxyPids(), pids, "the proxies keep running");
   }
 
   describe("a pair with keepalived and HAProxy", { skip }, () => {
@@ -152,7 +155,7 @@ await inSystemdLab(import.meta.url, () => {
       const lb1 = cluster.node("lb1");
       const plan = "setup from-keepalived --dry-run";
       await lb1.sh("chown nobody /etc/haproxy/haproxy.cfg");
-      await expectCrm(plan, 0, /another user can change \/etc\/haproxy\/haproxy.cfg on lb1, so the cluster will not/);
+      await expectCrm(plan, 0, /lb1: warning: .*haproxy.cfg.*Adopt haproxy.service on lb1/s);
       await lb1.sh("chown root /etc/haproxy/haproxy.cfg");
       await expectCrm(
         `${plan} --proxy none`,
@@ -195,18 +198,34 @@ await inSystemdLab(import.meta.url, () => {
 
     test("the takeover fails no request, and ends in the set-up of `crm setup load-balancer`", async (context) => {
       await underLoad(context, TAKEOVER, () => expectCrm("setup from-keepalived --yes", 0, /lb1 serves 198.18.0.100/));
-      assert.deepEqual(await units(), Array(2).fill("disabled disabled\ninactive inactive"));
+      assert.deepEqual(await units(), Array(2).fill("disabled enabled\ninactive active"));
       await expectCrm(`setup load-balancer --vip ${ADDRESS}/24 --nic eth0 --proxy haproxy`, 0, /already up to date/);
       await expectCrm("file add /etc/haproxy/haproxy.cfg --resource lb-proxy --yes", 0, /./);
       await expectCrm("backend disable app/one --force", 0, /./);
     });
 
-    test("the way back restores both units", async (context) => {
+    test("the way back restores keepalived", async (context) => {
       await expectCrm("setup to-keepalived --dry-run", 0, /- primitive lb-vip.*dry run/s);
       await underLoad(context, WAY_BACK, async () => {
         await expectCrm("setup to-keepalived --yes", 0, /keepalived has 198.18.0.100 on/);
         await expectKeepalived();
       });
+    });
+
+    test("a unit with another name and two files is adopted", async (context) => {
+      await onBoth(`systemctl disable --now haproxy
+        echo 'backend more' >/etc/haproxy/more.cfg
+        sed '/^ExecStart=/s|$| -f /etc/haproxy/more.cfg|' /usr/lib/systemd/system/haproxy.service >/etc/systemd/system/edge.service
+        sed -i 's|script ".*"|script "/usr/bin/pgrep haproxy"|' /etc/keepalived/conf.d/site.conf
+        systemctl daemon-reload; systemctl enable --now edge; systemctl restart keepalived`);
+      await eventually("keepalived has elected lb1", async () => assert.equal(await holders(), "1 0"));
+      await underLoad(context, TAKEOVER, () => expectCrm("setup from-keepalived --yes", 0, /Adopt edge.service/));
+    });
+
+    test("the way back starts the unit on a node in standby", async () => {
+      await expectCrm("--wait --yes node standby lb2", 0, /^/);
+      await expectCrm("setup to-keepalived --yes", 0, /keepalived has 198.18.0.100 on/);
+      assert.deepEqual(await onBoth("systemctl is-active edge"), ["active", "active"]);
     });
   });
 });

@@ -118,3 +118,35 @@ export class KeepalivedModel extends Model {
       : active.has("haproxy") || programs.get("haproxy") === "running";
   }
 }
+
+/** HAProxy runs in an enabled unit, which nothing may stop. */
+export class KeepalivedUnitModel extends KeepalivedModel {
+  constructor(nodes: readonly string[]) {
+    super(nodes, "proxy");
+    for (const machine of this.machines) {
+      machine.programs.delete("haproxy");
+      this.runOutsideCluster(machine);
+    }
+  }
+
+  override setPower(name: string, isOn: boolean): void {
+    super.setPower(name, isOn);
+    if (isOn) this.runOutsideCluster(this.machine(name));
+  }
+
+  protected override runAgent(action: ResourceAction): number | undefined {
+    if (action.agent.type !== "haproxy") return super.runAgent(action);
+    const machine = this.machine(action.node);
+    machine.programReports.haproxy = {};
+    if (action.operation !== "stop") return super.runAgent(action);
+    if (this.quorate.configuration.resources.some(({ id }) => id === "lb-proxies"))
+      this.violations.add(`the unit is stopped on ${action.node}`);
+    this.runOutsideCluster(machine);
+    return undefined;
+  }
+
+  private runOutsideCluster({ active, programReports }: Machine): void {
+    active.add("haproxy");
+    programReports.haproxy = { commands: [["haproxy"]], configurations: ["/a.cfg", "/b.cfg"], unit: "edge.service" };
+  }
+}

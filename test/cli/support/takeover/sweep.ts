@@ -5,7 +5,7 @@ import { takeOver as fromKeepalived } from "../../../../src/cli/crm/setup/keepal
 import { returnToPacemaker } from "../../../../src/cli/crm/setup/pacemaker/give-back.js";
 import { takeOver as fromPacemaker } from "../../../../src/cli/crm/setup/pacemaker/take-over.js";
 import { errorMessage } from "../../../../src/core/model/invariant.js";
-import { KeepalivedModel } from "./keepalived.js";
+import { KeepalivedModel, KeepalivedUnitModel } from "./keepalived.js";
 import type { Command, Injector, Model, Result } from "./model.js";
 import { PacemakerModel } from "./pacemaker.js";
 
@@ -45,6 +45,11 @@ export const FROM_PROXY: Direction<KeepalivedModel> = {
   successor: "the cluster",
   repair: "crm --force setup to-keepalived",
 };
+export const FROM_UNIT: Direction<KeepalivedModel> = {
+  ...FROM_PROXY,
+  name: "from-keepalived with a proxy in a unit",
+  prepare: async (nodes) => new KeepalivedUnitModel(nodes),
+};
 export const FROM_PRIMARY: Direction<KeepalivedModel> = {
   ...FROM_PROXY,
   name: "from-keepalived with a primary",
@@ -52,6 +57,7 @@ export const FROM_PRIMARY: Direction<KeepalivedModel> = {
 };
 export const TO_PACEMAKER = wayBack(FROM_PACEMAKER, returnToPacemaker, "Pacemaker");
 export const TO_PROXY = wayBack(FROM_PROXY, returnToKeepalived, "keepalived");
+export const TO_UNIT = wayBack(FROM_UNIT, returnToKeepalived, "keepalived");
 export const TO_PRIMARY = wayBack(FROM_PRIMARY, returnToKeepalived, "keepalived");
 
 export const FAULTS = [

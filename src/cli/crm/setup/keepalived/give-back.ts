@@ -60,6 +60,8 @@ export async function returnToKeepalived(
   const restart = (list: readonly Host[]) =>
     `Start and enable ${retired.toReversed().join(" and ")} on ${nodesOf(list).join(", ")}.`;
   const configuration = withoutTakeover(current);
+  const hasProxy = taggedResources(current).some(isProxy);
+  const adopted = hosts.filter((host) => hasProxy && usesKeepalived(host) && !hasRetiredProxy(host));
   const restores = hosts.flatMap((host) =>
     describeRestores(
       [host],
@@ -77,6 +79,7 @@ export async function returnToKeepalived(
           ]
         : ["No other node can serve all addresses, so they are unavailable until keepalived has claimed them."]),
       "Stop the remaining resources, and delete them.",
+      ...(adopted.length > 0 ? [`The proxy's unit keeps running on ${nodesOf(adopted).join(", ")}.`] : []),
       restart(hosts.filter((host) => usesKeepalived(host) && !receivers.includes(host))),
     ]),
     ...section("Commands that the nodes will run:", restores),
@@ -137,22 +140,26 @@ async function withdraw(steps: Steps, places: readonly Place[], { mayInterrupt }
   const hosts = await inspectHosts(session, state);
   const { last, others, receivers } = splitHosts(state, hosts, places);
   const resources = taggedResources(state.revision.configuration);
-  const ids = resources.map(({ id }) => id);
   const units = resources.filter(({ kind }) => kind !== "clone").map(({ id }) => id);
-  // A probe would take a proxy that has not been retired for the cluster's own.
-  const unprobed = {
-    kind: "ban",
-    resources: resources.filter(isProxy).map(({ id }) => id),
-    nodes: nodesOf(hosts.filter(({ programs }) => !HOST_PROXIES.some((program) => programs[program].retiredCommand))),
-  } as const;
+  const proxies = resources.filter(isProxy).map(({ id }) => id);
+  const rest = resources.map(({ id }) => id).filter((id) => !proxies.includes(id));
+  const untouched = hosts.filter((host) => proxies.some((id) => isOutsideCluster(state, id, host)));
+  const unprobed = { kind: "ban", resources: proxies, nodes: nodesOf(untouched) } as const;
+  // A ban would stop an adopted unit, whereas the deletion leaves it running.
   const banOn = (list: readonly Host[]) =>
-    steps.restrict({ kind: "ban", resources: ids, nodes: nodesOf(list) }, unprobed);
+    steps.restrict(
+      { kind: "ban", resources: rest, nodes: nodesOf(list) },
+      { kind: "ban", resources: proxies, nodes: nodesOf(list.filter(hasRetiredProxy)) },
+      unprobed,
+    );
+  const waitForStop = (list: readonly Host[]) =>
+    steps.settle((now) => haveStopped(rest, list)(now) ?? haveStopped(proxies, list.filter(hasRetiredProxy))(now));
 
   if (isRetired(last) && receivers.length > 0) {
     session.info(`moving the addresses to ${last.node}`);
     await attempt(steps.evacuate(units, nodesOf(others), unprobed));
     await banOn(others);
-    await steps.settle(haveStopped(ids, others));
+    await waitForStop(others);
   }
   if (receivers.some(isRetired)) session.info(`starting keepalived on ${nodesOf(receivers).join(", ")}`);
   await attempt(restoreAll(steps, receivers));
@@ -163,11 +170,11 @@ async function withdraw(steps: Steps, places: readonly Place[], { mayInterrupt }
   // The cluster may have announced an address after keepalived did.
   if (isRetired(last))
     await attempt(steps.changeHosts(nodesOf(receivers), "announce", places.map(({ address }) => address).join(" ")));
-  await steps.settle(haveStopped(ids, hosts));
+  await waitForStop(hosts);
   return hosts;
 }
 
-/** Follows `withdraw`. The resources are banned from all hosts, so keepalived can start even if they cannot be deleted. */
+/** Follows `withdraw`. The addresses are banned from all hosts, so keepalived can start even if they cannot be deleted. */
 async function completeReturn(steps: Steps, hosts: readonly Host[], places: readonly Place[]): Promise<void> {
   await deleteResources(steps).finally(() => startKeepalived(steps, hosts, places));
   for (const node of offlineNodes(await steps.session.state()))
@@ -262,16 +269,25 @@ async function releaseFiles(steps: Steps): Promise<void> {
  * `last` has the most addresses, and keeps serving until keepalived does on one of the `receivers`. No address may move
  * to a node that fails a check which its holder passes: that may be the replica of a database.
  */
-export function splitHosts({ revision, status }: ClusterState, hosts: readonly Host[], places: readonly Place[]) {
+export function splitHosts(state: ClusterState, hosts: readonly Host[], places: readonly Place[]) {
+  const { revision, status } = state;
   const count = (host: Host) => places.filter((place) => holdersOf([host], place).length > 0).length;
-  const last = hosts.reduce((best, host) => (count(host) > count(best) ? host : best));
+  // After an interrupted return, keepalived may hold the same addresses on another node.
+  const serving = hosts.filter((host) => isRetired(host) && count(host) > 0);
+  const last = (serving.length > 0 ? serving : hosts).reduce((best, host) => (count(host) > count(best) ? host : best));
   const others = hosts.filter((host) => host !== last);
   const result = ({ node }: Host, id: string) => status.nodes[node]?.conditions?.checks[id]?.state;
   const ids = idsIn(taggedResources(revision.configuration));
   const canMove = (from: Host, to: Host) =>
     !ids.some((id) => result(from, id) === "passing" && result(to, id) === "failing");
   const canGather = others.every((host) => count(host) === 0 || canMove(host, last));
-  return { last, others, receivers: others.filter((host) => canGather && usesKeepalived(host) && canMove(last, host)) };
+  // An adopted unit that the cluster has stopped, as in standby, starts only when its resource is deleted.
+  const hasProxy = (host: Host) =>
+    taggedResources(revision.configuration)
+      .filter(isProxy)
+      .every(({ id }) => hasRetiredProxy(host) || runsOwnProxy(host) || runningNodes(state, id).includes(host.node));
+  const receivers = others.filter((host) => canGather && usesKeepalived(host) && canMove(last, host) && hasProxy(host));
+  return { last, others, receivers };
 }
 
 function taggedResources({ tags, resources }: Configuration): Resource[] {
@@ -288,6 +304,27 @@ function withoutTakeover(current: Configuration): Configuration {
 
 function isProxy(resource: Resource): boolean {
   return primitivesOf(resource).some(({ agent }) => HOST_PROXIES.some((program) => program === agent.type));
+}
+
+/** Returns whether the takeover has not reached the host's proxy, or has given it back. A probe would then claim it. */
+function isOutsideCluster(state: ClusterState, proxy: string, host: Host): boolean {
+  if (hasRetiredProxy(host) || runningNodes(state, proxy).includes(host.node)) return false;
+  const isUnprobed = state.revision.configuration.constraints.some(
+    (each) =>
+      each.kind === "location" && each.resource === proxy && each.node === host.node && each.discovery === "never",
+  );
+  // Without that constraint, a probe may be adopting a unit at this moment.
+  return (
+    isUnprobed || HOST_PROXIES.some((each) => host.programs[each].commands.length > 0 && !host.programs[each].unit)
+  );
+}
+
+function hasRetiredProxy({ programs }: Host): boolean {
+  return HOST_PROXIES.some((program) => programs[program].retiredCommand);
+}
+
+function runsOwnProxy({ programs }: Host): boolean {
+  return HOST_PROXIES.some((program) => programs[program].commands.length > 0);
 }
 
 function isRetired({ programs }: Host): boolean {

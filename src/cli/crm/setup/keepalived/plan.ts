@@ -53,6 +53,8 @@ export interface ProxyTakeover {
   readonly served: readonly string[];
   /** The ids of the constraints that say so. */
   readonly ties: readonly string[];
+  /** The nodes on which it runs outside a systemd unit, and so cannot be adopted. */
+  readonly restarted: readonly NodeName[];
 }
 
 /** `choice` is the option `--proxy`. Throws CommandError if a takeover is not possible. */
@@ -157,17 +159,38 @@ async function chooseProxy(
 }
 
 function findProxyObstacle(hosts: readonly Host[], program: HostProxy): string | undefined {
-  if (hosts.length === 1) return `no other node can serve while ${program} restarts`;
   for (const { node, programs } of hosts) {
     const { length } = programs[program].commands;
-    const { untrustedPath } = programs[program];
-    if (untrustedPath) return `another user can change ${untrustedPath} on ${node}`;
+    const { untrustedPath, unit } = programs[program];
+    if (untrustedPath && !unit) return `another user can change ${untrustedPath} on ${node}`;
     if (length !== 1)
       return `${program} has ${length === 0 ? "no" : "more than one"} master process of root on ${node}`;
   }
+  const units = proxyUnits(hosts, program);
+  if (units.length > 1) return `${program} does not run in the same unit on all nodes, but in ${units.join(", ")}`;
+  if (hosts.every(({ programs }) => programs[program].unit)) return undefined;
+  if (hosts.length === 1) return `no other node can serve while ${program} restarts`;
   const paths = proxyPaths(hosts, program);
   if (paths.length === 1 && paths[0]?.startsWith("/")) return undefined;
   return `${program} does not read one absolute path on all nodes, but ${paths.join(", ")}`;
+}
+
+function proxyUnits(hosts: readonly Host[], program: HostProxy): string[] {
+  return [...new Set(hosts.flatMap(({ programs }) => programs[program].unit ?? []))];
+}
+
+/** Returns the clone and its constraints, with the parameters by which the agent finds the proxy that runs now. */
+function buildRunningProxy(hosts: readonly Host[], program: HostProxy, served: readonly string[]) {
+  const [path = ""] = proxyPaths(hosts, program);
+  const isCommon = path.startsWith("/") && hosts.every(({ programs }) => programs[program].configurations[0] === path);
+  const config = isCommon && path !== DEFAULT_CONFIGURATIONS[program] ? path : undefined;
+  const owner = { kind: "load-balancer", name: DEFAULT_NAMES["load-balancer"] } as const;
+  const { clone, constraints } = buildProxy(owner, { proxy: program, config }, served);
+  const [unit] = proxyUnits(hosts, program);
+  // With only `conf`, the agent would take a unit that runs a script for that of another instance.
+  if (!unit || (unit === `${program}.service` && !config)) return { clone, constraints };
+  const params = changeOptions(clone.child.params, { set: { unit }, remove: [] });
+  return { clone: { ...clone, child: { ...clone.child, params } }, constraints };
 }
 
 function proxyPaths(hosts: readonly Host[], program: HostProxy): string[] {
@@ -184,10 +207,7 @@ function buildTakeover(
   const isUnit = ({ id }: Resource) => imported.units.some((unit) => unit.id === id);
   const served = imported.units.flatMap(({ id, usesProxy }) => (usesProxy ? id : []));
   const others = all.filter((host) => !hosts.includes(host)).map(({ node }) => node);
-  const [path] = program ? proxyPaths(hosts, program) : [];
-  const owner = { kind: "load-balancer", name: DEFAULT_NAMES["load-balancer"] } as const;
-  const config = program && path !== DEFAULT_CONFIGURATIONS[program] ? path : undefined;
-  const proxy = program && buildProxy(owner, { proxy: program, config }, served);
+  const proxy = program && buildRunningProxy(hosts, program, served);
   const resources = [
     ...(proxy ? [proxy.clone] : []),
     ...configuration.resources.map((each) =>
@@ -206,7 +226,9 @@ function buildTakeover(
   };
   const takeover = { hosts, imported, additions, units: resources.filter(isUnit) };
   if (!proxy) return takeover;
-  return { ...takeover, proxy: { program, clone: proxy.clone, served, ties: proxy.constraints.map(({ id }) => id) } };
+  const ties = proxy.constraints.map(({ id }) => id);
+  const restarted = hosts.filter(({ programs }) => !programs[program].unit).map(({ node }) => node);
+  return { ...takeover, proxy: { program, clone: proxy.clone, served, ties, restarted } };
 }
 
 function ban(resource: string, node: NodeName) {

@@ -9,6 +9,7 @@ import type { Millis } from "../../../../core/model/duration.js";
 import { primitiveId } from "../../../../core/model/names.js";
 import { OcfRc } from "../../../../core/model/ocf.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
+import type { HostProgram } from "../../../../core/protocol/host-tasks.js";
 import { formatImportNotes } from "../../../../formats/common/import-notes.js";
 import { problemText } from "../../../../formats/common/problem.js";
 import { TAKEOVER_LVS_FILE } from "../../../../formats/keepalived/lvs.js";
@@ -23,6 +24,7 @@ import { distributeImportedFiles, registerImportedFiles } from "../../configure/
 import { runHostChecks } from "../host-checks.js";
 import {
   describeRestores,
+  type Host,
   inspectHost,
   inspectHosts,
   refuseMaintenance,
@@ -65,7 +67,7 @@ export async function takeOver(call: Invocation, surroundings = THIS_MACHINE): P
     ...section("Steps:", describeSteps(takeover)),
     ...section("Commands that the nodes will run:", [
       ...describeCommands(takeover.additions, takeover.imported.files),
-      ...describeRestores(takeover.hosts, ["keepalived", ...(takeover.proxy ? [takeover.proxy.program] : [])]),
+      ...takeover.hosts.flatMap((host) => describeRestores([host], programsToRetire(takeover, host))),
     ]),
   ]);
   const send = await session.approveSteps(
@@ -110,13 +112,21 @@ function describeSteps({ hosts, units, proxy, additions, imported }: Takeover): 
     ...(usingAgent(additions.resources, "notify").length > 0
       ? ["Run the notify scripts as at a start of keepalived: BACKUP on every node, and then MASTER on the holder."]
       : []),
-    ...(proxy
-      ? [
-          `On one node at a time: move the addresses away, disable and stop ${proxy.program}, and start it as a resource.`,
-        ]
-      : []),
+    ...(proxy ? describeProxySteps(hosts, proxy) : []),
     "If a step fails, restore keepalived.",
   ];
+}
+
+function describeProxySteps(hosts: readonly Host[], { program, restarted }: ProxyTakeover): string[] {
+  return hosts.map(({ node, programs }) =>
+    restarted.includes(node)
+      ? `Move the addresses away from ${node}, stop ${program} there, and start it as a resource.`
+      : `Adopt ${programs[program].unit} on ${node}. It keeps running, and is reloaded if its configuration has changed.`,
+  );
+}
+
+function programsToRetire({ proxy }: Takeover, { node }: Host): HostProgram[] {
+  return proxy?.restarted.includes(node) ? ["keepalived", proxy.program] : ["keepalived"];
 }
 
 /** The agents must not take keepalived's addresses, or the proxy that runs now, for those of a stranger. */
@@ -124,18 +134,17 @@ async function checkHosts(session: Session, state: ClusterState, takeover: Takeo
   const { proxy, units } = takeover;
   const configuration = withTakeover(state.revision.configuration, takeover);
   const checked = [...units, ...(proxy ? [proxy.clone] : [])].flatMap(primitivesOf);
-  const proxyParams = {
+  const proxyParams = (node: string) => ({
     CRM_meta_proposed: "true",
-    CRM_meta_replaces: proxy?.program ?? "",
+    CRM_meta_replaces: proxy?.restarted.includes(node) ? proxy.program : "",
     CRM_meta_addresses: addressesIn(units.filter(({ id }) => proxy?.served.includes(id))).join(" "),
-    CRM_meta_takeover: "true",
-  };
+  });
   const checks = proposedChecks(state, { ...state, revision: { ...state.revision, configuration } }, Date.now());
   await runHostChecks(session, state, (node) =>
     checks.flatMap(({ node: target, operation }) => {
       const primitive = checked.find(({ id }) => id === primitiveId(operation.resource));
       if (target !== node || primitive?.agent.provider !== "quorate") return [];
-      const params = primitive === proxy?.clone.child ? proxyParams : { CRM_meta_new_addresses: "" };
+      const params = primitive === proxy?.clone.child ? proxyParams(node) : { CRM_meta_new_addresses: "" };
       return { ...primitive, params: optionsOf({ ...operation.params, ...params }) };
     }),
   );
@@ -187,19 +196,23 @@ async function clearProbeFailures(steps: Steps, units: readonly Resource[]): Pro
 }
 
 /** The nodes without addresses go first, which saves a move. */
-async function takeOverProxy(steps: Steps, takeover: Takeover, { program, clone, served, ties }: ProxyTakeover) {
+async function takeOverProxy(steps: Steps, takeover: Takeover, proxy: ProxyTakeover) {
+  const { program, clone, served, ties, restarted } = proxy;
   const { session } = steps;
   const initial = await session.state();
   const load = (node: string) => served.filter((id) => runningNodes(initial, id).includes(node)).length;
   const nodes = takeover.hosts.map(({ node }) => node).sort((a, b) => load(a) - load(b));
   for (const [index, node] of nodes.entries()) {
     const banFrom = (first: number) => ({ kind: "ban", resources: [clone.id], nodes: nodes.slice(first) }) as const;
-    session.info(`restarting ${program} on ${node} as a resource`);
-    await steps.evacuate(served, [node], banFrom(index));
     const listeners = async () => (await inspectHost(session, node)).programs[program].listeners;
     const expected = await listeners();
-    await steps.changeHosts([node], "retire", program);
-    const avoid = { kind: "avoid", resources: served, nodes: [node] } as const;
+    const needsRestart = restarted.includes(node);
+    session.info(needsRestart ? `restarting ${program} on ${node} as a resource` : `adopting ${program} on ${node}`);
+    if (needsRestart) {
+      await steps.evacuate(served, [node], banFrom(index));
+      await steps.changeHosts([node], "retire", program);
+    }
+    const avoid = { kind: "avoid", resources: needsRestart ? served : [], nodes: [node] } as const;
     await steps.configure((current) => withTakeover(current, takeover, ties), avoid, banFrom(index + 1));
     await steps.settle((state) => {
       requireNoFailedStart(state, [clone]);

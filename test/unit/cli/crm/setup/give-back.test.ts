@@ -13,7 +13,7 @@ function split(nodes: Readonly<Record<string, readonly [addresses: readonly stri
   const programs = { keepalived: { commands: [], retiredCommand: ["keepalived"] } };
   const hosts = entries.map(([node, [addresses]]) => ({ node, addresses, programs }) as unknown as Host);
   const configuration = {
-    resources: [{ kind: "primitive", id: "up" }],
+    resources: [{ kind: "primitive", id: "up", agent: { type: "check" } }],
     tags: [{ id: "from-keepalived", members: ["up"] }],
   };
   const rows = entries.map(([node, [, state]]) => [node, { conditions: { checks: { up: { state } } } }]);
