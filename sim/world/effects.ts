@@ -204,6 +204,7 @@ export class Effects<State> {
         return;
       case "alert":
       case "keyring":
+      case "release-proxy":
       case "changed":
       case "handover-data":
         return;

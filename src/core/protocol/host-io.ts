@@ -244,6 +244,8 @@ export type NodeEffect =
   | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
   /** Sets or removes a resource's entry in `DiskState.activeResources`, before any later operation. Best effort. */
   | { readonly kind: "record-active"; readonly resource: ResourceId; readonly spec: OperationSpec | undefined }
+  /** The deleted proxy needs no further operation on this node. Best effort, and repeated by every daemon. */
+  | { readonly kind: "release-proxy"; readonly resource: ResourceId; readonly release: ProxyRelease }
   /** Reboots this machine immediately. Any later effects of the step apply only if the reboot fails. */
   | { readonly kind: "reboot" }
   /** Runs an alert agent. The host may report `alert-finished`. Alerts to the same recipient run in order. */
@@ -447,3 +449,14 @@ export interface WatchdogSettings {
 export type KeyFileFault = "missing" | "unreadable" | "malformed" | "exposed" | "untrusted";
 
 export type KeyFileContent = { readonly kind: "key"; readonly key: ClusterKey } | { readonly kind: KeyFileFault };
+
+/**
+ * What becomes of the systemd unit of a deleted proxy.
+ * - `restore`: it is started if the cluster found it running.
+ * - `pass-on`: that waits until `successor`, which may need its ports, is deleted too.
+ * - `forget`: it stays as it is.
+ */
+export type ProxyRelease =
+  | { readonly kind: "restore" }
+  | { readonly kind: "pass-on"; readonly successor: ResourceId }
+  | { readonly kind: "forget" };

@@ -110,6 +110,7 @@ export class ExecutorProxy {
     "network-healed": () => this.worker.notify("announceAddresses"),
     "handover-data": ({ resource, text }) => this.worker.notify("storeHandoverData", resource, text),
     "record-active": ({ resource, spec }) => this.worker.notify("recordActive", resource, spec),
+    "release-proxy": ({ resource, release }) => this.worker.notify("releaseProxy", resource, release),
     alert: ({ run }) => this.worker.notify("alert", run),
   } satisfies Partial<EffectHandlers>;
 

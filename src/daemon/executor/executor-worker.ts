@@ -55,6 +55,7 @@ export function runExecutorWorker(): void {
     storeHandoverData: (resource, text) => executor.storeHandoverData(resource, text),
     setLeaseDeadline: (resource, deadline) => executor.setLeaseDeadline(resource, deadline),
     recordActive: (resource, spec) => executor.recordActive(resource, spec),
+    releaseProxy: (resource, release) => executor.releaseProxy(resource, release),
     setCheck: (resource, run, resumes) => {
       executor.checkedPrograms.setTarget(resource, run?.settings.target);
       executor.checks.set(resource, run, resumes);

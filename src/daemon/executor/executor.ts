@@ -31,6 +31,7 @@ import {
 } from "../../agents/agent-process.js";
 import { type AgentHost, replaceRunFile } from "../../agents/builtin/agent.js";
 import { BuiltInAgents, isBuiltIn } from "../../agents/builtin/built-in-agents.js";
+import { releaseUnits } from "../../agents/builtin/servers/found-units.js";
 import { removeOrphanedDrains } from "../../agents/builtin/vip/handover/leftovers.js";
 import { leaseDeadlineFile } from "../../agents/lease-deadline.js";
 import { PathAudit } from "../../agents/path-audit.js";
@@ -46,7 +47,7 @@ import { errorSummary } from "../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
-import type { OperationResult, OperationRun, ReadinessResult } from "../../core/protocol/host-io.js";
+import type { OperationResult, OperationRun, ProxyRelease, ReadinessResult } from "../../core/protocol/host-io.js";
 import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import { DEFAULT_PATHS } from "../../formats/node-config/quorate-config.js";
@@ -202,13 +203,7 @@ export class Executor {
   /** Never rejects. */
   runOperation(spec: OperationRun): Promise<OperationResult> {
     const queuedAt = performance.now();
-    const previous = this.queues.get(spec.resource) ?? Promise.resolve();
-    const result = previous.then(() => this.runThrottled(spec, queuedAt));
-    this.queues.set(spec.resource, result);
-    void result.then(() => {
-      if (this.queues.get(spec.resource) === result) this.queues.delete(spec.resource);
-    });
-    return result;
+    return this.enqueue(spec.resource, () => this.runThrottled(spec, queuedAt));
   }
 
   /** Never rejects. */
@@ -275,6 +270,13 @@ export class Executor {
     this.bestEffort(`record the state of ${resource}`, () => writeActiveResource(this.runDirectory, resource, spec));
   }
 
+  /** Leaves the unit of a deleted proxy as it was found, in the background. */
+  releaseProxy(resource: ResourceId, release: ProxyRelease): void {
+    const warn = (error: unknown) =>
+      this.callbacks.warn(`could not restore the unit of ${resource}: ${errorSummary(error)}`);
+    void this.enqueue(resource, () => releaseUnits(resource, release, this.directories).catch(warn));
+  }
+
   /** Sends SIGTERM to running agents and does not wait for them. */
   close(): void {
     this.processes.close();
@@ -325,6 +327,16 @@ export class Executor {
     } catch (error) {
       this.callbacks.warn(`could not ${description}: ${errorSummary(error)}`);
     }
+  }
+
+  /** Runs `work`, which must not reject, after the resource's earlier operations. */
+  private enqueue<T>(resource: ResourceId, work: () => Promise<T>): Promise<T> {
+    const result = (this.queues.get(resource) ?? Promise.resolve()).then(work);
+    this.queues.set(resource, result);
+    void result.then(() => {
+      if (this.queues.get(resource) === result) this.queues.delete(resource);
+    });
+    return result;
   }
 
   private async runThrottled(spec: OperationRun, queuedAt: number): Promise<OperationResult> {

@@ -65,6 +65,7 @@ function setUp(change: Partial<EffectHandlers> = {}) {
     lease: noop,
     "set-check": noop,
     "record-active": noop,
+    "release-proxy": noop,
     "use-lease-gate": noop,
     "handover-data": noop,
     watchdog: noop,

@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import { canonicalAddress } from "../../../core/model/ip-address.js";
 import { readSetting } from "../../../linux/sysctl.js";
 import { findExposure } from "../../path-audit.js";
+import { isSystemdRunning } from "../../systemd/unit-name.js";
 import { type AgentCall, failure, waitUntil } from "../agent.js";
 import { refuseExposedPaths } from "../proposed-paths.js";
 import { checkCertificates } from "./certificates.js";
@@ -17,6 +18,7 @@ import {
   seesFiles,
 } from "./configuration.js";
 import { advisory, canAccess, onDisk, SourceReader, statFile } from "./files.js";
+import { listFoundUnits } from "./found-units.js";
 import { findPortConflict } from "./ports.js";
 import { type Configuration, problemOf, type Server, type ServerRunner } from "./server.js";
 import { refuseSharedUnit } from "./unit-runner.js";
@@ -26,8 +28,7 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
   const { call, settings, unit, warnings } = server;
   const [isProposed, isCandidate] = ["proposed", "candidate"].map((is) => call.parameter(`CRM_meta_${is}`) === "true");
   // A new service must not depend on the last good configuration, or compete with a systemd unit after the next boot.
-  const isTakeover = call.parameter("CRM_meta_takeover") === "true";
-  const unitWarning = isTakeover ? undefined : checkStartAtBoot(server);
+  const unitWarning = checkStartAtBoot(server);
   const isNew = isProposed || call.parameter("CRM_meta_added") === "true";
   if (unit && isNew && call.parameter("CRM_meta_replaces") !== call.type) refuseSharedUnit(call, unit.name);
   // A unit loads its files as root without the cluster too, so that gives nobody a new right.
@@ -57,6 +58,31 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
   const expiry = await advisory(call, "check the certificates", checkCertificates(server, usable.text ?? "", main));
   const exposure = await advisory(call, "check the included files", checkExposure(server, reader, isNew));
   warnings.push(...[expiry, unitWarning, exposure].filter((warning) => warning !== undefined));
+  if (isNew || call.parameter("CRM_meta_replaces")) await explainStart(server, runner);
+}
+
+/** Adds to the plan of a change how the server will run, and which unit it replaces. */
+async function explainStart(server: Server, runner: ServerRunner): Promise<void> {
+  const { call, kind, unit, warnings } = server;
+  const notes = listFoundUnits(call)
+    .filter(({ name }) => name !== unit?.name && isWantedUnit(name))
+    .map(({ name }) => `${name} is stopped but stays enabled: run 'systemctl disable ${name}' afterwards`);
+  const isUnchanged = call.loadState("process") !== undefined && notes.length === 0;
+  if (kind.units && isSystemdRunning() && !isUnchanged) notes.unshift(await describeStart(server, runner));
+  // The result has room for one text.
+  if (warnings.length > 0) warnings.push(...notes);
+  else if (notes.length > 0) call.setExitReason(notes.join("; "));
+}
+
+async function describeStart(server: Server, runner: ServerRunner): Promise<string> {
+  const { call, kind, name, settings, unit } = server;
+  if (!unit && settings.unit === "none") return `the cluster starts ${name} directly`;
+  if (!unit) return `the cluster starts ${name} directly, because its unit is missing, masked or runs another instance`;
+  const start = (await runner.findMain(server))
+    ? `the cluster adopts ${unit.name}, which keeps running`
+    : `the cluster starts ${unit.name}`;
+  const isExpectedFile = call.parameter("conf") !== "" || kind.units?.defaultFiles.includes(settings.conf);
+  return isExpectedFile ? start : `${start}; it reads ${settings.conf}, so use that path with --config and 'crm file'`;
 }
 
 function privilegedPaths({ instance }: AgentCall, paths: readonly string[]) {

@@ -31,6 +31,7 @@ import {
 import { isRecovery, listWorkers } from "./control.js";
 import { DIRECT_RUNNER } from "./direct-runner.js";
 import { advisory, canAccess } from "./files.js";
+import { outlastsStop } from "./found-units.js";
 import { checkHealth, FULL_CHECK_LEVEL } from "./health.js";
 import { PortWatch } from "./ports.js";
 import { checkReadiness, checkStartAtBoot } from "./readiness.js";
@@ -42,6 +43,7 @@ import {
   type Server,
   type ServerKind,
   type ServerRunner,
+  type ServerUnit,
 } from "./server.js";
 import { findUnit, withUnit } from "./unit-lookup.js";
 import { UnitRunner } from "./unit-runner.js";
@@ -137,8 +139,11 @@ export class ServerAgent implements BuiltInAgent {
     const runner = this.runnerOf(server);
     const main = await runner.findMain(server);
     const configuration = main ? await this.configuration.activeText(server) : "";
+    const isWorking = main && !main.isSuspended && !isRecovery(call);
+    if (isWorking && server.unit && outlastsStop(call, server.unit.name))
+      return this.leaveRunning(server, server.unit, configuration);
     // The resource may have no monitor, or be stopped before its next one.
-    if (main && !main.isSuspended && !isRecovery(call))
+    if (isWorking)
       await this.configuration.saveIfServed(server, async () => {
         const inspection = inspect(server, main, configuration, FULL_CHECK_LEVEL);
         const health = await checkHealth(inspection).catch(() => undefined);
@@ -146,6 +151,16 @@ export class ServerAgent implements BuiltInAgent {
       });
     kind.close?.();
     await runner.stop(server, configuration);
+    call.publishAttributes({});
+  }
+
+  /** Undoes `crm backend` first, because nothing would show or end its overrides afterwards. */
+  private async leaveRunning(server: Server, unit: ServerUnit, configuration: string): Promise<void> {
+    const { call, kind, settings } = server;
+    const reset = kind.applySettings?.({ ...server, settings: { ...settings, server_states: "" } }, configuration);
+    if (reset) await advisory(call, "reset the states of the servers", reset);
+    kind.close?.();
+    await new UnitRunner(this.systemd, unit).leaveRunning(server, configuration);
     call.publishAttributes({});
   }
 

@@ -11,8 +11,19 @@ import { addDropIn, hasDropIn, removeDropIns, SHUTDOWN_ORDER } from "../../syste
 import type { JobOutcome, SystemdUnits, UnitSummary } from "../../systemd/units.js";
 import { type AgentCall, AgentFailure, failure, waitUntil } from "../agent.js";
 import { listChildren, readProcess, type ServerProcess } from "../processes.js";
+import { listDrainedAddresses } from "../vip/handover/routes.js";
 import { findInvalidity, readConfiguration, setActiveCopy } from "./configuration.js";
-import { findSavedMain, hasName, isRecovery, killOrphans, RELOAD_MS, Shutdown, saveMain } from "./control.js";
+import {
+  findSavedMain,
+  hasName,
+  isRecovery,
+  killOrphans,
+  listWorkers,
+  RELOAD_MS,
+  Shutdown,
+  saveMain,
+} from "./control.js";
+import { isPackageRemoval, rememberUnit } from "./found-units.js";
 import { findPortConflict } from "./ports.js";
 import { isRecurring, type Server, type ServerRunner, type ServerUnit } from "./server.js";
 import { askSystemd, findOtherOwner, readUnit, saveUnit } from "./unit-lookup.js";
@@ -23,6 +34,8 @@ const RESTART_MS: Millis = 2000;
 const EXIT_NOTICE_MS: Millis = 1000;
 /** The time for a resource that this one replaces to stop the unit. */
 const RELEASE_MS: Millis = 10_000;
+/** The part of the timeout that a wait for a drain leaves, so that the stop cannot time out. */
+const STOP_RESERVE_MS: Millis = 5000;
 const RUNNING = ["active", "reloading", "refreshing"];
 
 export class UnitRunner implements ServerRunner {
@@ -51,6 +64,7 @@ export class UnitRunner implements ServerRunner {
       // A restart from outside may have changed the command line.
       saveUnit(call, (await readUnit(server, this.systemd, this.unit.name)) ?? this.unit);
       saveMain(server, main);
+      rememberUnit(call, this.unit.name, "running");
     }
     // This takes a daemon-reload, for which neither a start nor the detection of a crash may wait.
     if (call.action === "monitor" && call.isInCluster) void this.addShutdownOrder(call).catch(() => undefined);
@@ -58,7 +72,10 @@ export class UnitRunner implements ServerRunner {
 
   async monitor(server: Server, check: (main: ServerProcess | undefined) => Promise<void>): Promise<void> {
     // After a crash, clients wait for this result, so it takes only one request.
-    if (!findSavedMain(server) && isDown(await this.summary(server.call))) return check(undefined);
+    if (!findSavedMain(server) && isDown(await this.summary(server.call))) {
+      if (server.call.isProbe) rememberUnit(server.call, this.unit.name, "stopped");
+      return check(undefined);
+    }
     const main = await this.findMain(server);
     try {
       return await check(main);
@@ -76,6 +93,7 @@ export class UnitRunner implements ServerRunner {
     await waitUntil(call, call.limitToTimeout(RELEASE_MS), () => !findOtherOwner(call, name));
     refuseSharedUnit(call, name);
     saveUnit(call, this.unit);
+    rememberUnit(call, name, "stopped");
     const { finished } = await this.runJob(call, (limit) => this.systemd.startOnce(name, limit));
     if (!finished) throw failure(`${name} is still starting: see 'journalctl -u ${name}', or raise the start timeout`);
     // The unit may generate its configuration.
@@ -121,7 +139,30 @@ export class UnitRunner implements ServerRunner {
     if (!(await job)?.finished) call.log(`${name} has not finished stopping`);
     if (!isRecovery(call)) await this.removeShutdownOrder(call).catch(report);
     await shutdown?.flushSockets();
-    for (const key of ["process", "unit", "active"]) call.tryTo(`forget the ${key}`, () => call.clearState(key));
+    forgetServer(call);
+  }
+
+  /** Takes the place of `stop` for a unit that outlasts its resource. Never rejects. */
+  async leaveRunning(server: Server, configuration: string): Promise<void> {
+    const { call } = server;
+    const report = (error: unknown) => void call.log(`while releasing ${this.unit.name}: ${errorSummary(error)}`);
+    await this.removeShutdownOrder(call).catch(report);
+    if (isPackageRemoval(call)) await this.finishDrain(server, configuration).catch(report);
+    forgetServer(call);
+    call.setExitReason(`${this.unit.name} keeps running, as it did before the cluster adopted it`);
+  }
+
+  /** A purge would cut the connections of a drain. A reload makes the server close each one after its current request. */
+  private async finishDrain(server: Server, configuration: string): Promise<void> {
+    const { call } = server;
+    const isDraining = () => listDrainedAddresses().length > 0;
+    const main = await this.findMain(server);
+    if (!main || !isDraining()) return;
+    const workers = listWorkers(main);
+    const { text, isExposed } = await readConfiguration(server);
+    if (text === configuration && !isExposed) await this.reload(server);
+    const isFinished = () => !isDraining() || !workers.some(({ pid }) => readProcess(pid));
+    await waitUntil(call, call.remainingMs - STOP_RESERVE_MS, isFinished);
   }
 
   /** Waits for a start or restart that somebody else has requested. One that is slow is reported, but not counted. */
@@ -174,6 +215,10 @@ export function refuseSharedUnit(call: AgentCall, unit: string): void {
   const owner = findOtherOwner(call, unit);
   if (owner)
     throw failure(`${owner} already runs ${unit}: add the address to that service, or use another configuration file`);
+}
+
+function forgetServer(call: AgentCall): void {
+  for (const key of ["process", "unit", "active"]) call.tryTo(`forget the ${key}`, () => call.clearState(key));
 }
 
 /** An automatic restart does not count, because it follows a crash. */

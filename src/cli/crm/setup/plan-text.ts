@@ -43,6 +43,7 @@ export function describeSetupChange(name: string, before: Configuration, after: 
     ...later.filter((phrase) => !earlier.includes(phrase)).map((phrase) => `+ ${phrase}`),
     ...releasedResources(name, before, after).map((id) => `- tie ${id} to ${name}`),
     ...describeProperties(before, after),
+    ...describeReleasedProxy(name, before, after),
   ];
   const verb = findSetup(before, name) ? "change" : "create";
   return section(
@@ -70,6 +71,12 @@ function describeSetup(name: string, configuration: Configuration): string[] {
   return Object.entries(options).flatMap(([option, values]) =>
     values.map((value) => PHRASES[option as SetupOption]?.(value) ?? `--${option} ${value}`),
   );
+}
+
+function describeReleasedProxy(name: string, before: Configuration, after: Configuration): string[] {
+  const agent = findSetup(before, name)?.server?.agent;
+  if (findSetup(after, name) || agent?.class !== "ocf" || agent.type === "lvs") return [];
+  return [`${agent.type} keeps running where the cluster found its systemd unit running, and stops elsewhere`];
 }
 
 /** The resources outside the set-up that lose a constraint along with one of its parts. */

@@ -124,8 +124,8 @@ async function runChecks(session: SessionServices, checks: readonly ProposedChec
         exposures.push(exposedPath(node, result.reason));
         continue;
       }
-      if (operation.agent.class === "systemd" && result.rc === OcfRc.ok && result.reason)
-        notes.push({ node, text: result.reason });
+      const hasNotes = operation.agent.class === "systemd" || traitsOf(operation.agent).role === "proxy";
+      if (hasNotes && result.rc === OcfRc.ok && result.reason) notes.push({ node, text: result.reason });
       const hasFailed = isHealthCheck ? result.rc === OcfRc.degraded : !PASSING_CODES.includes(result.rc);
       if (!hasFailed) continue;
       failures.push({

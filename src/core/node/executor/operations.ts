@@ -39,6 +39,7 @@ import {
   trackDefinition,
   withStartDefinition,
 } from "./definitions.js";
+import { withDeletion } from "./deleted-proxies.js";
 import { logOperationResult } from "./local-log.js";
 import { endProbeRequest, trackRestoration } from "./lost-addresses.js";
 import { checkFailure, NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
@@ -183,7 +184,7 @@ export function startCall(context: StepContext, call: Call, spec = call.spec): v
   const correlationId = addCall(context, call);
   recordStart(context, spec);
   if (STARTS.includes(spec.operation)) setDefinition(context, spec.resource, { kind: "started", spec });
-  const current = withCurrentLease(context, withManagedState(context, spec));
+  const current = withCurrentLease(context, withManagedState(context, withDeletion(context.state, spec)));
   context.emit({
     kind: "run-operation",
     correlationId,

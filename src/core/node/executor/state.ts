@@ -24,6 +24,8 @@ export interface ExecutorSlice {
    */
   readonly unreported: { readonly specs: ExecutionState["active"]; readonly checkedRevision?: Revision };
   readonly definitions: Readonly<Record<ResourceId, Definition>>;
+  /** The deleted proxies that this daemon has told the host to release (deleted-proxies.ts). */
+  readonly releasedProxies: readonly ResourceId[];
   /** The addresses that the previous daemon held when it ended. */
   readonly inheritedAddresses: readonly ResourceId[];
   readonly lostAddresses: Readonly<Record<ResourceId, LostAddress>>;
@@ -124,6 +126,7 @@ export function initialExecutorState(inherited: readonly OperationSpec[] = []): 
       inherited.map((spec) => [spec.resource, { kind: spec.operation === "stop" ? "stop-failed" : "started", spec }]),
     ),
     inheritedAddresses: inherited.filter(({ agent }) => implementsLease(agent)).map(({ resource }) => resource),
+    releasedProxies: [],
     lostAddresses: {},
     forcedOperations: {},
     handoverData: {},

@@ -4,6 +4,7 @@ import type { ResourceId } from "../../model/names.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { handleRepairResult } from "./address-repair.js";
 import { forgetCheckResult, handleCheckChanged, updateChecks } from "./checks.js";
+import { releaseDeletedProxies } from "./deleted-proxies.js";
 import { probeDeletedResources } from "./deleted-resources.js";
 import { handleForcedResult } from "./forced-operations.js";
 import { publishHandoverData, receiveHandoverData } from "./handover-data.js";
@@ -37,6 +38,7 @@ export const EXECUTOR = {
   },
   finish(context) {
     probeDeletedResources(context);
+    releaseDeletedProxies(context);
     sendProbeRequests(context);
     updateChecks(context);
   },
