@@ -116,7 +116,7 @@ function defineTests(): void {
       await node.writeFile("/etc/corosync/corosync.conf", corosyncConf(cluster.nodes));
       await node.writeFile("/etc/haproxy/haproxy.cfg", HAPROXY_CONFIG);
     }
-    await onBoth("systemctl unmask haproxy; systemctl disable haproxy; systemctl enable --now corosync pacemaker");
+    await onBoth("systemctl disable --now haproxy; systemctl enable --now corosync pacemaker");
     const isUp = async () => /Online: \[ lb1 lb2 \]/.test(await lb1.sh("crm_mon -1 || true"));
     await eventually("Pacemaker is up", async () => assert.ok(await isUp()), TIMEOUT_MS);
     await lb1.sh("cat >/tmp/resources; crm --force configure load update /tmp/resources", RESOURCES);

@@ -77,7 +77,7 @@ export function addManagedProxy(
   builder.addDifference(
     check.probe.from,
     `only watches ${PROGRAM}`,
-    `also starts it with /etc/haproxy/haproxy.cfg and restarts it after a crash, which moves the address at once: run \`systemctl disable --now ${PROGRAM}\` ` +
-      `on each node, or remove ${id} and its constraints to leave it to systemd`,
+    `also adopts or starts it, and restarts it after a crash, which moves the address at once: ` +
+      `remove ${id} and its constraints to leave it to systemd`,
   );
 }

@@ -36,9 +36,7 @@ await inSystemdLab(import.meta.url, () => {
       for (const unit of ["own", "app"])
         await each.writeFile(`/etc/systemd/system/${unit}.service`, "[Service]\nExecStart=/bin/sleep infinity\n");
       await each.writeFile("/etc/haproxy/haproxy.cfg", HAPROXY_CONFIG);
-      await each.sh(
-        "systemctl unmask haproxy; systemctl disable --now haproxy; systemctl daemon-reload; systemctl start own",
-      );
+      await each.sh("systemctl disable --now haproxy; systemctl daemon-reload; systemctl start own");
     }
     await cluster.configure(CONFIGURATION);
     const resultOf = async (id: string) => (await cluster.dcStatus())?.state.status.nodes.lb1?.conditions?.checks[id];

@@ -125,25 +125,25 @@ await inSystemdLab(import.meta.url, () => {
     await assertUndisturbed(context, upgradeActiveNode);
   });
 
-  test("an update of the HAProxy package, and the restart that follows it", async (context) => {
-    const masters = () => Promise.all(cluster.nodes.map((node) => node.sh("pgrep --oldest --exact haproxy")));
+  test("an update of the HAProxy package, on one node in standby at a time", async (context) => {
     await assertUndisturbed(context, async () => {
-      const before = await masters();
       // dpkg replaces the program by renaming a new file over it, and then runs the scripts that dpkg-reconfigure runs.
       for (const node of cluster.nodes)
-        await node.sh(
-          "cp /usr/sbin/haproxy /usr/sbin/haproxy.new && mv /usr/sbin/haproxy.new /usr/sbin/haproxy && dpkg-reconfigure haproxy",
-        );
+        await node.sh(`crm --wait node standby ${node.name}
+          cp /usr/sbin/haproxy /usr/sbin/haproxy.new; mv /usr/sbin/haproxy.new /usr/sbin/haproxy; dpkg-reconfigure haproxy
+          crm --wait node online ${node.name}`);
       for (const node of cluster.nodes) assert.equal((await node.sh("pgrep --count --exact haproxy")).trim(), "2");
-      assert.deepEqual(await masters(), before);
-      const active = await findActiveNode();
-      await active.sh("crm resource restart proxies");
       for (const node of cluster.nodes)
         assert.equal(
           (await node.sh('readlink "/proc/$(pgrep --oldest --exact haproxy)/exe"')).trim(),
           "/usr/sbin/haproxy",
         );
     });
+  });
+
+  test("a restart of the proxies", async (context) => {
+    const active = await findActiveNode();
+    await assertUndisturbed(context, async () => void (await active.sh("crm resource restart proxies")));
   });
 
   test("journalctl -p warning shows a fencing", async () => {

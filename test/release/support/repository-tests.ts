@@ -89,10 +89,7 @@ function defineTests(component: keyof typeof MAX_FURTHER_PACKAGES): void {
     const others = plan.match(/(?<=^Inst )(?!quorate |haproxy )\S+/gm) ?? [];
     context.diagnostic(others.join(" "));
     assert.ok(others.length <= MAX_FURTHER_PACKAGES[component], others.join(" "));
-    // The lab masks this unit, but a user's machine does not.
-    await onAllNodes("systemctl unmask haproxy");
-    // Disabling HAProxy renames its links in /etc/rc*.d, which must not count as Quorate's files.
-    await node.sh(`${APT} install haproxy ${others.join(" ")}; systemctl disable --now haproxy`);
+    await node.sh(`${APT} install haproxy ${others.join(" ")}`);
     addedFiles = await watchFiles(node.machine);
     await onAllNodes(`${APT} install quorate haproxy`);
     assert.deepEqual(
@@ -105,7 +102,6 @@ function defineTests(component: keyof typeof MAX_FURTHER_PACKAGES): void {
     address = lab().nextAddress("floating");
     const node = cluster.node("lb1");
     for (const each of cluster.nodes) await each.writeFile("/etc/haproxy/haproxy.cfg", HAPROXY_CONFIG);
-    await onAllNodes("systemctl disable --now haproxy");
     const joinCommand = /crm cluster join .*/.exec(await node.sh("crm cluster init --yes --name web"))?.[0] ?? "false";
     for (const other of cluster.nodes.slice(1)) await other.sh(joinCommand);
     await node.sh(`crm setup load-balancer --yes --vip ${address} --proxy haproxy`);
@@ -147,10 +143,14 @@ function defineTests(component: keyof typeof MAX_FURTHER_PACKAGES): void {
     assert.equal(/^(\w+) +runtime: /m.exec(stdout)?.[1], component === "bundled" ? "ok" : undefined, stdout);
   });
 
-  test("a purge of one node after the other leaves no process, address, rule or file", async () => {
+  test("a purge of one node after the other leaves HAProxy running, but no other process, address, rule or file", async () => {
     for (const node of cluster.nodes) {
       assert.notDeepEqual(await serviceProcesses(node), []);
+      const describeProxy = () =>
+        node.sh("systemctl is-active haproxy; systemctl show -p MainPID -p UnitFileState haproxy");
+      const proxy = await describeProxy();
       await node.sh(`${APT} purge quorate`);
+      assert.equal(await describeProxy(), proxy);
       const isEmpty = async () => (await serviceProcesses(node)).length === 0;
       await eventually(`nothing runs on ${node.name}`, async () => assert.ok(await isEmpty())).catch(
         async (error: Error) => assert.fail(`${error.message}; found: ${(await serviceProcesses(node)).join("; ")}`),
@@ -165,5 +165,5 @@ function defineTests(component: keyof typeof MAX_FURTHER_PACKAGES): void {
 /** The command lines of the processes of Quorate and of the programs that it starts. The nodes have no pgrep. */
 async function serviceProcesses(node: SystemdNode): Promise<string[]> {
   const script = 'for file in /proc/[0-9]*/cmdline; do tr "\\0" " " <"$file" || true; echo; done';
-  return (await node.sh(script)).split("\n").filter((line) => /quorate|haproxy|nft/.test(line));
+  return (await node.sh(script)).split("\n").filter((line) => /quorate|nft/.test(line));
 }

@@ -145,7 +145,7 @@ describe("translated without a difference", () => {
 describe("reported as a difference", () => {
   const cases: readonly (readonly [text: string, difference: RegExp])[] = [
     [tracked("killall -0 keepalived"), /^keepalived.conf:2:1: .*leaves out the check/],
-    [tracked("killall -0 haproxy"), /systemctl disable --now haproxy/],
+    [tracked("killall -0 haproxy"), /also adopts or starts it/],
     [tracked("/srv/stop.sh"), /once nginx has been missing/],
     [tracked("/srv/missing.sh"), /cannot find the program/],
     [tracked("false || true"), /does not interpret the shell syntax/],
