@@ -149,6 +149,11 @@ export function findOrphans(server: Server): ProcessGroup | undefined {
   });
 }
 
+/** Returns the process whose workers accept new connections: `main`, or its successor. */
+export function servingMain({ kind }: Server, main: ServerProcess): ServerProcess {
+  return kind.findSuccessor?.(main) ?? main;
+}
+
 /** Oldest first, without helpers that run other programs. */
 export function listWorkers(main: ServerProcess): ServerProcess[] {
   return listChildren(main.pid)
@@ -278,6 +283,8 @@ export class Shutdown {
   private readonly group: ProcessGroup;
   /** A main process that something else has started may not lead its own group. */
   private readonly processes: readonly ServerProcess[];
+  /** The main process, and its successor if it has one. */
+  private readonly mainProcesses: readonly ServerProcess[];
   /** In a recovery, an address may be waiting for this stop. */
   private readonly isUrgent: boolean;
   private readonly drainDeadline: Millis;
@@ -291,6 +298,7 @@ export class Shutdown {
     this.group = new ProcessGroup(main.pid, ({ name }) => name === main.name);
     this.group.rememberMembers();
     this.processes = [main, ...listWorkers(main)];
+    this.mainProcesses = [...new Set([main, servingMain(server, main)])];
     const { call, kind } = server;
     this.isUrgent = isRecovery(call) && kind.stopSignal !== "SIGTERM";
     const timeoutMs = Number(call.parameter("CRM_meta_timeout")) || DEFAULT_STOP_TIMEOUT_MS;
@@ -374,7 +382,8 @@ export class Shutdown {
   }
 
   private signalIfAlive(signal: NodeJS.Signals): void {
-    if (readProcess(this.main.pid)?.startTicks === this.main.startTicks) sendSignal(this.main.pid, signal);
+    for (const { pid, startTicks } of this.mainProcesses)
+      if (readProcess(pid)?.startTicks === startTicks) sendSignal(pid, signal);
   }
 
   private isSuspended(): boolean {

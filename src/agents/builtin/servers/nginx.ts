@@ -5,12 +5,14 @@
  * copy, from which it is removed, or if the configuration has none.
  */
 import { dirname, isAbsolute } from "node:path";
+import type { Millis } from "../../../core/model/duration.js";
+import { userOf } from "../../../linux/programs.js";
 import { DEFAULT_CONFIGURATIONS, optionValues } from "../../host-programs.js";
-import { type AgentCall, failure, notConfigured } from "../agent.js";
-import { readProcessFile } from "../processes.js";
+import { type AgentCall, failure, notConfigured, waitUntil } from "../agent.js";
+import { listChildren, readProcessFile, type ServerProcess } from "../processes.js";
 import { runProgram } from "../programs.js";
 import { readCopy } from "./configuration.js";
-import { preparePidFile, replaceWorkers, startDaemon } from "./control.js";
+import { listWorkers, preparePidFile, replaceWorkers, startDaemon } from "./control.js";
 import { NGINX_DESCRIPTION } from "./descriptions.js";
 import { advisory, fromPath, readText, toPath } from "./files.js";
 import { parseListener } from "./ports.js";
@@ -24,6 +26,8 @@ const RELATIVE_PATH =
 /** To replace its binary, nginx executes the name with which it was started, without searching PATH. */
 const WITH_FULL_PATH = ["/bin/sh", "-c", 'exec "$(command -v -- "$0")" "$@"'];
 const IN_FOREGROUND = "it contains 'daemon off;': remove that line, because nginx must run in the background";
+/** The time for the master to replace a worker that has crashed. */
+const RESPAWN_MS: Millis = 1000;
 
 export const NGINX: ServerKind = {
   description: NGINX_DESCRIPTION,
@@ -114,8 +118,35 @@ export const NGINX: ServerKind = {
 
   reload: (server) => replaceWorkers(server, "SIGHUP"),
 
-  selectOldWorkers: (workers) => workers.filter(({ pid }) => readProcessFile(pid, "cmdline").includes("shutting down")),
+  selectOldWorkers: (workers) => workers.filter(isDraining),
+
+  findSuccessor,
+
+  /** A master that has been told to quit lives as long as its longest connection. */
+  async check({ call, main }) {
+    const acceptsConnections = () => {
+      const workers = listWorkers(main);
+      return workers.length === 0 || !workers.every(isDraining);
+    };
+    if (!(await waitUntil(call, RESPAWN_MS, acceptsConnections)))
+      throw failure(`nginx (pid ${main.pid}) is shutting down, and accepts no connections`);
+    return { isResponsive: false, hasServed: async () => true };
+  },
 };
+
+function isDraining({ pid }: ServerProcess): boolean {
+  return readProcessFile(pid, "cmdline").includes("shutting down");
+}
+
+/** The title alone proves nothing: a worker can set it, and inherits it at first. */
+function findSuccessor(main: ServerProcess): ServerProcess | undefined {
+  return listWorkers(main).find(
+    ({ pid }) =>
+      readProcessFile(pid, "cmdline").includes("master process") &&
+      userOf(pid) === userOf(main.pid) &&
+      listChildren(pid).length > 0,
+  );
+}
 
 async function planRun({ call, settings: { binary, conf } }: Server, { file }: Configuration) {
   const inMainFile = await readPidDirective(call, conf);

@@ -155,6 +155,8 @@ export interface ServerKind {
 
   /** Selects the workers that are draining. `workers` are sorted oldest first. */
   selectOldWorkers?(workers: readonly ServerProcess[]): readonly ServerProcess[];
+  /** Returns the child that has taken over from `main` in an upgrade of the binary. `main` stays for its connections. */
+  findSuccessor?(main: ServerProcess): ServerProcess | undefined;
   /** Returns the latest load, for a server whose workers come and go without one. */
   lastLoad?(server: Server, main: ServerProcess): Promise<Load | undefined>;
   check?(inspection: Inspection): Promise<ServerHealth>;

@@ -22,6 +22,7 @@ import {
   RELOAD_MS,
   Shutdown,
   saveMain,
+  servingMain,
 } from "./control.js";
 import { isPackageRemoval, rememberUnit } from "./found-units.js";
 import { findPortConflict } from "./ports.js";
@@ -112,11 +113,12 @@ export class UnitRunner implements ServerRunner {
     const { name } = this.unit;
     const main = await this.findMain(server);
     if (!main) throw failure(`${name} is not running: start the resource instead`);
-    const oldWorkers = listChildren(main.pid);
+    const parent = servingMain(server, main);
+    const oldWorkers = listChildren(parent.pid);
     const { finished, result = "done" } = await this.runJob(call, (limit) => this.systemd.reload(name, limit));
     // ExecReload= usually only sends a signal, so its success does not show that the server has loaded anything.
     const hasReloaded = () =>
-      oldWorkers.length === 0 || listChildren(main.pid).some((pid) => !oldWorkers.includes(pid));
+      oldWorkers.length === 0 || listChildren(parent.pid).some((pid) => !oldWorkers.includes(pid));
     const limitMs = Math.min(RELOAD_MS, call.remainingMs / 2);
     if (!finished || result !== "done" || !(await waitUntil(call, limitMs, hasReloaded)))
       throw failure(`${name} failed to reload: see 'journalctl -u ${name}'`);
