@@ -42,6 +42,8 @@ interface AgentTraits {
    * the previous value, which Pacemaker would not do.
    */
   readonly reloadsAddresses?: true;
+  /** The `ready` action warns about certificates. They also expire while the resource runs. */
+  readonly checksCertificates?: true;
   /** The agent reports each backend server. `controlled`: `crm backend` can change them too. */
   readonly servers?: "reported" | "controlled";
   /** A unit or init script cannot validate its configuration. Our agent of this type can, at the default path. */
@@ -53,7 +55,7 @@ const OBSERVER: AgentTraits = { role: "observer" };
 const PROXY: AgentTraits = { role: "proxy" };
 const ADDRESS: AgentTraits = { role: "address", addressParameter: "ip" };
 const OWN_PROXY: AgentTraits = { ...PROXY, requires: "quorum", hasDefaultMonitor: true };
-const OWN_HTTP_PROXY: AgentTraits = { ...OWN_PROXY, supportsHandover: true, drain: "waits" };
+const OWN_HTTP_PROXY: AgentTraits = { ...OWN_PROXY, checksCertificates: true, supportsHandover: true, drain: "waits" };
 const OWN_ADDRESS: AgentTraits = { ...ADDRESS, requires: "lease", hasDefaultMonitor: true, supportsHandover: true };
 
 /**

@@ -6,6 +6,7 @@ import { readSetting } from "../../../linux/sysctl.js";
 import { findExposure } from "../../path-audit.js";
 import { isSystemdRunning } from "../../systemd/unit-name.js";
 import { type AgentCall, failure, waitUntil } from "../agent.js";
+import type { ServerProcess } from "../processes.js";
 import { refuseExposedPaths } from "../proposed-paths.js";
 import { checkCertificates } from "./certificates.js";
 import { checkUnit, isWantedUnit } from "./competitors.js";
@@ -26,6 +27,8 @@ import { refuseSharedUnit } from "./unit-runner.js";
 /** Throws an AgentFailure if the server could not start, and otherwise adds to its warnings. Leaves the server alone. */
 export async function checkReadiness(server: Server, runner: ServerRunner): Promise<void> {
   const { call, settings, unit, warnings } = server;
+  if (call.parameter("CRM_meta_only_certificates") === "true")
+    return warnAboutCertificates(server, await readConfiguration(server), await runner.findMain(server));
   const [isProposed, isCandidate] = ["proposed", "candidate"].map((is) => call.parameter(`CRM_meta_${is}`) === "true");
   // A new service must not depend on the last good configuration, or compete with a systemd unit after the next boot.
   const unitWarning = checkStartAtBoot(server);
@@ -55,9 +58,9 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
     usable = good;
   }
   const main = isNew ? undefined : await runner.findMain(server);
-  const expiry = await advisory(call, "check the certificates", checkCertificates(server, usable.text ?? "", main));
+  await warnAboutCertificates(server, usable, main);
   const exposure = await advisory(call, "check the included files", checkExposure(server, reader, isNew));
-  warnings.push(...[expiry, unitWarning, exposure].filter((warning) => warning !== undefined));
+  warnings.push(...[unitWarning, exposure].filter((warning) => warning !== undefined));
   if (isNew || call.parameter("CRM_meta_replaces")) await explainStart(server, runner);
 }
 
@@ -83,6 +86,15 @@ async function describeStart(server: Server, runner: ServerRunner): Promise<stri
     : `the cluster starts ${unit.name}`;
   const isExpectedFile = call.parameter("conf") !== "" || kind.units?.defaultFiles.includes(settings.conf);
   return isExpectedFile ? start : `${start}; it reads ${settings.conf}, so use that path with --config and 'crm file'`;
+}
+
+async function warnAboutCertificates(
+  server: Server,
+  { text = "" }: Configuration,
+  main: ServerProcess | undefined,
+): Promise<void> {
+  const warning = await advisory(server.call, "check the certificates", checkCertificates(server, text, main));
+  if (warning) server.warnings.push(warning);
 }
 
 function privilegedPaths({ instance }: AgentCall, paths: readonly string[]) {

@@ -5,7 +5,8 @@
  * request. Checks run beside the resource's operations, so they never delay one.
  */
 
-import { isAddressAgent, mayBeUnit } from "../../cib/agent-traits.js";
+import { isAddressAgent, mayBeUnit, traitsOf } from "../../cib/agent-traits.js";
+import type { Values } from "../../cib/configuration.js";
 import { listPrivilegedPaths } from "../../cib/privileged-paths.js";
 import { preventsStart, type ReadinessProblem, WHOLE_NODE } from "../../cib/readiness.js";
 import { deepEqual } from "../../model/deep-equal.js";
@@ -112,18 +113,20 @@ export function runDueChecks(context: StepContext): void {
     if (state.readiness.due > now.mono) return;
     if (check.running !== undefined || check.due > now.mono) continue;
     // An agent could mistake its own server for an obstacle. The first check runs anyway, to learn the method.
-    const isAgent = state.readiness.plan?.targets[resource]?.spec.agent.class === "ocf";
-    if (isAgent && active.has(resource) && check.method && !check.problem)
-      updateCheck(context, resource, { due: nextDue(context, resource, undefined) });
-    else startCheck(context, resource);
+    const agent = state.readiness.plan?.targets[resource]?.spec.agent;
+    const isRunningWell = agent?.class === "ocf" && active.has(resource) && check.method && !check.problem;
+    if (!isRunningWell) startCheck(context, resource);
+    else if (traitsOf(agent).checksCertificates) startCheck(context, resource, { CRM_meta_only_certificates: "true" });
+    else updateCheck(context, resource, { due: nextDue(context, resource, undefined) });
   }
 }
 
-export function startCheck(context: StepContext, resource: ResourceId): void {
+export function startCheck(context: StepContext, resource: ResourceId, extraParams: Values = {}): void {
   const correlationId = context.allocateCorrelationId();
   const spec = resource === WHOLE_NODE ? undefined : context.state.readiness.plan?.targets[resource]?.spec;
   const isStandby = spec && isUnit(context, resource) && isKnownStopped(context, resource);
-  const operation = isStandby ? { ...spec, params: { ...spec.params, CRM_meta_standby: "true" } } : spec;
+  const params = { ...spec?.params, ...extraParams, ...(isStandby && { CRM_meta_standby: "true" }) };
+  const operation = spec && { ...spec, params };
   updateCheck(context, resource, { running: correlationId, due: Infinity });
   const subject = operation
     ? { operation: withOtherUnits(context.state, operation) }
