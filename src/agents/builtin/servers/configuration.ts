@@ -62,6 +62,8 @@ function lastGoodFile({ environment, stateDirectory, type, instance }: AgentCall
 export async function findInvalidity(server: Server, configuration: Configuration, isRunning: boolean) {
   // A test loads modules and scripts, as root and outside the unit's sandbox.
   if (configuration.isExposed || !seesFiles(server, isRunning)) return undefined;
+  // A unit with `User=` never runs them as root, and could not use the logs that a test creates.
+  if (server.unit?.isRoot === false) return undefined;
   // A file that could not be read may hide includes that have not been examined.
   if (server.unit && configuration.text === undefined)
     return `cannot read ${configuration.file} or a file that it includes`;

@@ -79,8 +79,8 @@ export const NGINX: ServerKind = {
 
   async test(server, configuration, isRunning) {
     const { call, unit } = server;
-    // The test creates logs and directories, which would then belong to root. A script may pass unknown options.
-    if (unit && (!unit.isRoot || unit.command.length === 0)) return undefined;
+    // The unit runs a script, which may pass unknown options.
+    if (unit?.command.length === 0) return undefined;
     if (!unit && mainDirective("daemon", configuration.text) === "off") return IN_FOREGROUND;
     const command = unit ? unitTestCommand(unit, "-t") : [...(await planRun(server, configuration)).command, "-t"];
     const { rc, stdout, stderr } = await runProgram(call, command, { environment: unit?.environment ?? {} });
