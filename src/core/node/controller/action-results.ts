@@ -39,7 +39,10 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   // A failed probe has no fail count, so it expires by its own timestamp, which must use the DC's clock.
   const stored =
     isProbe(record) && record.rc !== record.expectedRc ? { ...record, lastRcChange: context.now.wall } : record;
-  changeStatus(context, [{ kind: "operation", node, key, record: stored }, ...failures], { kind: "nothing" });
+  const outdated = clearOutdatedMonitors(node, status, record);
+  changeStatus(context, [{ kind: "operation", node, key, record: stored }, ...failures, ...outdated], {
+    kind: "nothing",
+  });
 
   const failed = isFailedOperation(record);
   // A probe that finds the resource running, or a degraded result, is not a failure but is still unexpected.
@@ -68,6 +71,25 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   if (failed) recordFailureForBackoff(context, node, record);
   completeAction(context, actionId, !failed || isProbe(record));
   if (unexpected) abortTransition(context, resultCause);
+}
+
+/**
+ * Returns the changes that restart the monitors from before a probe that has found the resource active. Such a monitor
+ * was in flight during a cleanup. Its failures would count as older than the probe, and so cause no recovery.
+ */
+function clearOutdatedMonitors(
+  node: NodeName,
+  status: NodeStatus | undefined,
+  probe: OperationRecord,
+): readonly StatusChange[] {
+  if (!isProbe(probe) || probe.rc === probe.expectedRc || isFailedOperation(probe)) return [];
+  const keys = Object.entries(status?.operations ?? {})
+    .filter(
+      ([, { resource, interval, callId }]) => resource === probe.resource && interval > 0 && callId < probe.callId,
+    )
+    .filter(([, monitor]) => !isFailedOperation(monitor))
+    .map(([key]) => key);
+  return keys.length > 0 ? [{ kind: "clear-operations", node, keys }] : [];
 }
 
 /** Returns the resource's failure-timeout; 0 means that failures count until they are cleaned up. */

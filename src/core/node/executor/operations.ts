@@ -465,10 +465,12 @@ function specKey(spec: OperationSpec): string {
 /**
  * Cancels the monitors whose records are cleared. The DC dispatches them again; results of the old monitor would have a
  * lower call ID than the new probe and count as outdated.
+ *
+ * A monitor in its first run continues. The cleared record is its predecessor's, and its result will tell the DC that it runs.
  */
 export function stopClearedMonitors(context: StepContext, changes: readonly StatusChange[]): void {
   for (const change of changes) {
     if (change.kind !== "clear-operations" || change.node !== context.self) continue;
-    for (const key of change.keys) stopRecurring(context, key);
+    dropRecurring(context, ({ call }) => call.isRepeat && change.keys.includes(specKey(call.spec)));
   }
 }
