@@ -1,5 +1,5 @@
 // Tags: nightly
-/** The haproxy agent with Debian's configuration and unit, under real systemd with journald as the only logger. */
+/** A direct start of HAProxy with Debian's configuration, under real systemd with journald as the only logger. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SystemdCluster } from "../../../lab/systemd/cluster.js";
@@ -22,19 +22,16 @@ await inSystemdLab(import.meta.url, () => {
     const node = cluster.node("lb1");
     const statusShows = (pattern: RegExp) =>
       eventually(`the status shows ${pattern}`, async () => assert.match(await cluster.status(), pattern));
+    await node.sh("systemctl disable --now haproxy");
     await node.sh("cat >>/etc/haproxy/haproxy.cfg; rm -r /run/haproxy", FRONTEND);
-    await cluster.configure("primitive proxy ocf:quorate:haproxy op monitor interval=1s");
+    await cluster.configure("primitive proxy ocf:quorate:haproxy params unit=none op monitor interval=1s");
     assert.equal(await node.sh("curl -s http://127.0.0.1/logged"), "served");
     await eventually("the request is logged", async () =>
       assert.match(await node.journalctl("-t", "haproxy"), /GET \/logged/),
     );
 
-    await node.sh("systemctl unmask haproxy; systemctl enable haproxy");
-    await statusShows(/haproxy\.service is enabled, .*systemctl disable --now haproxy\.service/);
     await node.sh("systemctl start haproxy");
-    await statusShows(
-      /shares 0\.0\.0\.0:80 with haproxy .*systemctl disable --now haproxy\.service.*enabled and active/,
-    );
+    await statusShows(/shares 0\.0\.0\.0:80 with haproxy .*systemctl disable --now haproxy\.service/);
     await node.sh("systemctl disable --now haproxy.service");
     await eventually("the unit is no longer reported", async () =>
       assert.doesNotMatch(await cluster.status(), /haproxy\.service/),
