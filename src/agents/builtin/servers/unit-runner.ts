@@ -10,7 +10,7 @@ import { TimeLimit } from "../../systemd/time-limit.js";
 import { addDropIn, hasDropIn, removeDropIns, SHUTDOWN_ORDER } from "../../systemd/unit-drop-in.js";
 import type { JobOutcome, SystemdUnits, UnitSummary } from "../../systemd/units.js";
 import { type AgentCall, AgentFailure, failure, waitUntil } from "../agent.js";
-import { listChildren, readProcess, type ServerProcess } from "../processes.js";
+import { isOwnProcess, listChildren, readProcess, type ServerProcess } from "../processes.js";
 import { listDrainedAddresses } from "../vip/handover/routes.js";
 import { findInvalidity, readConfiguration, setActiveCopy } from "./configuration.js";
 import {
@@ -53,7 +53,8 @@ export class UnitRunner implements ServerRunner {
     await waitUntil(call, EXIT_NOTICE_MS, async () => {
       const { active, path } = await this.summary(call);
       if (!RUNNING.includes(active)) return true;
-      main = findServerProcess(server, await askSystemd(call, (deadline) => this.systemd.mainPid(path, deadline)));
+      const mainPid = await askSystemd(call, (deadline) => this.systemd.mainPid(path, deadline));
+      main = mainPid > 0 ? findServerProcess(server, mainPid) : await this.searchUnit(server);
       return main !== undefined;
     });
     return main;
@@ -165,6 +166,14 @@ export class UnitRunner implements ServerRunner {
     if (text === configuration && !isExposed) await this.reload(server);
     const isFinished = () => !isDraining() || !workers.some(({ pid }) => readProcess(pid));
     await waitUntil(call, call.remainingMs - STOP_RESERVE_MS, isFinished);
+  }
+
+  /** Returns the main process if systemd could not guess it: Debian's apache2.service names no pid file. */
+  private async searchUnit(server: Server): Promise<ServerProcess | undefined> {
+    const pids = await askSystemd(server.call, (deadline) => this.systemd.processes(this.unit.name, deadline));
+    return pids
+      .flatMap((pid) => readProcess(pid) ?? [])
+      .find((each) => hasName(server, each) && each.group === each.pid && isOwnProcess(each.pid));
   }
 
   /** Waits for a start or restart that somebody else has requested. One that is slow is reported, but not counted. */

@@ -175,7 +175,7 @@ async function restartSlowly(pair: Pair, holder: SystemdNode): Promise<void> {
   });
 }
 
-async function restartAndReloadByCluster(pair: Pair, node: SystemdNode): Promise<void> {
+export async function restartAndReloadByCluster(pair: Pair, node: SystemdNode): Promise<void> {
   await pair.withoutFailedRequest(async () => {
     await pair.crm(`--wait node standby ${node.name}`);
     await pair.expectOutput(node, `systemctl is-active ${pair.unit}`, /^(inactive|failed)/);
