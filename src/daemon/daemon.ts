@@ -231,7 +231,7 @@ export class Daemon {
         notifier.extendStopTimeout();
         loop.input({ kind: "operation-extended", resource });
       },
-      processGone: (resource) => loop.input({ kind: "process-exited", resource }),
+      processGone: (resource, mayBeRestart) => loop.input({ kind: "process-exited", resource, mayBeRestart }),
       addressGone: (resource, description) => loop.input({ kind: "address-removed", resource, description }),
       carrierLost: (resource) => loop.input({ kind: "address-lost-carrier", resource }),
       handoverData: (resource, text) => loop.input({ kind: "handover-data", resource, text }),

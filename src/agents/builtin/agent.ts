@@ -35,6 +35,8 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export interface BuiltInAgent {
   /** Gets only the actions in its description. Rejects with an AgentFailure. Must end soon after `call.signal` aborts. */
   run(call: AgentCall): Promise<void>;
+  /** Returns whether a restart from outside may explain the exit of the watched process. Runs beside any action. Never rejects. */
+  mayBeRestarting?(): Promise<boolean>;
   /** Ends the work that continues in the background after an action. */
   close?(): void;
   /** The figures that the monitors have collected, with the history after `since` (milliseconds since 1970). */

@@ -91,6 +91,13 @@ export class BuiltInAgents {
     return this.instances.get(`haproxy ${instance}`)?.readTraffic?.(since);
   }
 
+  /** See `BuiltInAgent.mayBeRestarting`. */
+  async mayBeRestarting(instance: string): Promise<boolean> {
+    for (const type of AGENTS.keys())
+      if (await this.instances.get(`${type} ${instance}`)?.mayBeRestarting?.()) return true;
+    return false;
+  }
+
   close(): void {
     for (const agent of this.instances.values()) agent.close?.();
     this.instances.clear();

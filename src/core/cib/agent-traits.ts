@@ -42,6 +42,8 @@ interface AgentTraits {
    * the previous value, which Pacemaker would not do.
    */
   readonly reloadsAddresses?: true;
+  /** The agent watches one process that lives exactly as long as the resource, so its exit needs no monitor to confirm it. */
+  readonly watchesMainProcess?: true;
   /** The `ready` action warns about certificates. They also expire while the resource runs. */
   readonly checksCertificates?: true;
   /** The agent reports each backend server. `controlled`: `crm backend` can change them too. */
@@ -65,10 +67,11 @@ const OWN_ADDRESS: AgentTraits = { ...ADDRESS, requires: "lease", hasDefaultMoni
 export const AGENT_TRAITS: ReadonlyMap<string, AgentTraits> = new Map<string, AgentTraits>([
   ["ocf:quorate:vip", { ...OWN_ADDRESS, drain: "holds", reloadsAddresses: true }],
   ["ocf:quorate:routed-vip", { ...OWN_ADDRESS, isRouted: true }],
-  ["ocf:quorate:haproxy", { ...OWN_HTTP_PROXY, servers: "controlled" }],
-  ["ocf:quorate:httpd", OWN_HTTP_PROXY],
+  ["ocf:quorate:haproxy", { ...OWN_HTTP_PROXY, watchesMainProcess: true, servers: "controlled" }],
+  ["ocf:quorate:httpd", { ...OWN_HTTP_PROXY, watchesMainProcess: true }],
+  // nginx replaces its main process during an upgrade of its binary.
   ["ocf:quorate:nginx", OWN_HTTP_PROXY],
-  ["ocf:quorate:lvs", { ...OWN_PROXY, servers: "reported" }],
+  ["ocf:quorate:lvs", { ...OWN_PROXY, watchesMainProcess: true, servers: "reported" }],
   ["ocf:quorate:check", { ...OBSERVER, requires: "quorum" }],
   ["ocf:quorate:ping", { ...OBSERVER, requires: "quorum" }],
   ["ocf:quorate:notify", { role: "notifier", requires: "quorum" }],

@@ -96,7 +96,12 @@ export type NodeInput =
   /** systemd is still working on the resource's unit, so the operation is not overdue. The executor enforces its limit. */
   | { readonly kind: "operation-extended"; readonly resource: ResourceId }
   /** A watched process of a running resource has exited. */
-  | { readonly kind: "process-exited"; readonly resource: ResourceId }
+  | {
+      readonly kind: "process-exited";
+      readonly resource: ResourceId;
+      /** Somebody may be restarting the unit of a proxy, so only a monitor can tell whether it has failed. */
+      readonly mayBeRestart?: boolean;
+    }
   /** An IP address of a running resource was removed from its interface. `description` is for display. */
   | { readonly kind: "address-removed"; readonly resource: ResourceId; readonly description: string }
   /** The interface that has an IP address of a running resource lost its carrier. */

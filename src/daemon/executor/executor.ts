@@ -90,7 +90,7 @@ const RUNNING_CODES: ReadonlySet<number> = new Set([
 const STARTING_OPERATIONS: ReadonlySet<string> = new Set(["start", "promote", "migrate_from", "reload-agent"]);
 
 export interface ExecutorCallbacks {
-  readonly processGone: (resource: ResourceId) => void;
+  readonly processGone: (resource: ResourceId, mayBeRestart: boolean) => void;
   readonly addressGone: (resource: ResourceId, description: string) => void;
   /** The interface of one of the resource's addresses has lost carrier. */
   readonly carrierLost?: (resource: ResourceId) => void;
@@ -168,7 +168,9 @@ export class Executor {
       validate: (spec, inView) => this.validateCandidates(spec, inView),
     });
     this.traces = new RunTraces(join(stateDirectory, "trace"), callbacks.warn);
-    this.processes = new ProcessWatch(callbacks.processGone);
+    this.processes = new ProcessWatch(async (resource) =>
+      callbacks.processGone(resource, await this.builtIns.mayBeRestarting(resource)),
+    );
     this.addresses = new AddressWatch({
       removed: callbacks.addressGone,
       linkDown: (resource) => callbacks.carrierLost?.(resource),

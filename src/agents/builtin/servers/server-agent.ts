@@ -51,6 +51,8 @@ import { UnitRunner } from "./unit-runner.js";
 export class ServerAgent implements BuiltInAgent {
   private readonly configuration = new ConfigurationWatch();
   private readonly ports = new PortWatch();
+  /** The unit of the watched process. */
+  private watchedUnit: ServerUnit | undefined;
 
   constructor(
     private readonly kind: ServerKind,
@@ -64,6 +66,10 @@ export class ServerAgent implements BuiltInAgent {
     if (call.action !== "monitor" && call.action !== "stop") await validate(server);
     await this.dispatch(server);
     if (server.warnings.length > 0) throw new AgentFailure(OcfRc.degraded, server.warnings.join("; "));
+  }
+
+  async mayBeRestarting(): Promise<boolean> {
+    return this.watchedUnit !== undefined && new UnitRunner(this.systemd, this.watchedUnit).mayBeRestarting();
   }
 
   close(): void {
@@ -221,6 +227,7 @@ export class ServerAgent implements BuiltInAgent {
   }
 
   private watch(server: Server, main: ServerProcess): Promise<void> {
+    this.watchedUnit = server.unit;
     server.call.writeWatchFile([String(main.pid)]);
     return this.runnerOf(server).track(server, main);
   }

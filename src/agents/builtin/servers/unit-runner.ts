@@ -89,6 +89,14 @@ export class UnitRunner implements ServerRunner {
     await this.monitor(server, check);
   }
 
+  /** Returns false if systemd confirms that the unit is down, and that nobody has asked for its restart. */
+  async mayBeRestarting(): Promise<boolean> {
+    const summary = await this.systemd
+      .summary(this.unit.name, performance.now() + EXIT_NOTICE_MS)
+      .catch(() => undefined);
+    return !summary || !isDown(summary);
+  }
+
   async start(server: Server): Promise<string> {
     const { call } = server;
     const { name } = this.unit;

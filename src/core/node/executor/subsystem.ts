@@ -1,6 +1,8 @@
 /** Runs the operations and monitors of resources on this node. */
 
+import { traitsOf } from "../../cib/agent-traits.js";
 import type { ResourceId } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { handleRepairResult } from "./address-repair.js";
 import { forgetCheckResult, handleCheckChanged, updateChecks } from "./checks.js";
@@ -11,6 +13,14 @@ import { publishHandoverData, receiveHandoverData } from "./handover-data.js";
 import { hastenProbeRequests, probeRequestDeadline, sendProbeRequests } from "./lost-addresses.js";
 import { cancelOperation, executionDeadline, restartMonitors, runDueMonitors, triggerMonitor } from "./operations.js";
 import { initialExecutorState, type NodeState, type StepContext } from "./state.js";
+
+const NOT_RUNNING = {
+  kind: "exited",
+  rc: OcfRc.notRunning,
+  exitReason: "the main process has exited",
+  execMs: 0,
+  queueMs: 0,
+} as const;
 
 export const EXECUTOR = {
   name: "executor",
@@ -26,7 +36,7 @@ export const EXECUTOR = {
     },
     "check-changed": (context, { resource, result }) => handleCheckChanged(context, resource, result),
     "check-restarted": (context, { resource }) => forgetCheckResult(context, resource),
-    "process-exited": (context, { resource }) => handleProcessExit(context, resource),
+    "process-exited": (context, { resource, mayBeRestart }) => handleProcessExit(context, resource, mayBeRestart),
     // The token is how long the administrator wants an interruption of the network to be tolerated.
     "address-lost-carrier": (context, { resource }) =>
       triggerMonitor(context, resource, context.state.settings.tokenMs),
@@ -46,8 +56,9 @@ export const EXECUTOR = {
 } as const satisfies Subsystem<NodeState>;
 
 /** Reacts to the exit of a process that the agent of a running resource asked to have watched. */
-function handleProcessExit(context: StepContext, resource: ResourceId): void {
+function handleProcessExit(context: StepContext, resource: ResourceId, mayBeRestart = false): void {
   context.trace("warn", "operation.process-exited", { resource }, `a process of ${resource} has exited`);
-  // Only the agent can tell a crash from a restart by the administrator, or from an upgrade of the binary.
-  restartMonitors(context, resource, undefined);
+  const agent = context.state.executor.execution.active[resource]?.agent;
+  const isConclusive = !mayBeRestart && agent !== undefined && traitsOf(agent).watchesMainProcess;
+  restartMonitors(context, resource, isConclusive ? NOT_RUNNING : undefined);
 }

@@ -53,7 +53,14 @@ function resourceOf(context: TestContext, agent: BuiltInAgent, paramsIn: (direct
     await eventually("the signal has taken effect", () => assert.notEqual(readProcess(pid)?.isSuspended, false));
   }
 
-  return { path, read, expect, signal, isAlive: (pidFile: string) => readProcess(Number(read(pidFile))) !== undefined };
+  return {
+    agent,
+    path,
+    read,
+    expect,
+    signal,
+    isAlive: (pidFile: string) => readProcess(Number(read(pidFile))) !== undefined,
+  };
 }
 
 /** The server's test refuses the configuration `invalid`. `unusable` passes the test, but cannot be loaded. */
@@ -181,11 +188,12 @@ for (const runner of ["direct start", "unit"] as const) {
     });
 
     test("a crash is reported at once, and a recovery starts the server again", async (context) => {
-      const { expect, signal, read, isAlive } = serverOf(context, runner);
+      const { agent, expect, signal, read, isAlive } = serverOf(context, runner);
       await expect("start", /^ok$/);
       const child = Number(read("child"));
       await signal("SIGKILL");
       await expect("monitor", /^notRunning: the main process has exited/, RECURRING).finally(() => process.kill(child));
+      assert.equal(await agent.mayBeRestarting?.(), false);
       await expect("stop", /^ok$/, { CRM_meta_recovery: "true" });
       await expect("start", /^ok$/);
       assert.ok(isAlive("watch"));
@@ -221,13 +229,14 @@ test("a running unit is adopted, and reloaded only if its file is newer and it i
 });
 
 test("a reload from outside is not repeated, and a restart is no failure", async (context) => {
-  const { expect, unit, configure, loaded, read } = serverOf(context, "unit");
+  const { agent, expect, unit, configure, loaded, read } = serverOf(context, "unit");
   await expect("start", /^ok$/);
   configure("edited");
   await unit.reload();
   for (let run = 0; run < 3; run++) await expect("monitor", /^ok$/);
   assert.deepEqual(loaded, ["good", "edited"]);
   await unit.beginRestart();
+  assert.equal(await agent.mayBeRestarting?.(), true);
   await expect("monitor", /^ok$/);
   assert.equal(read("watch"), read("pid"));
 });
@@ -242,6 +251,16 @@ test("only the unit loads a configuration that another user can change", async (
   configure("hostile");
   for (let run = 0; run < 2; run++) await expect("monitor", /^degraded: .*another user can edit it/);
   assert.deepEqual(loaded, ["good"]);
+  assert.deepEqual(tested, []);
+});
+
+test("root does not validate what a unit loads as another user", async (context) => {
+  const { expect, unit, tested } = serverOf(context, "unit");
+  await expect("ready", /^ok$/);
+  assert.deepEqual(tested.splice(0), ["good"]);
+  const properties = await unit.serviceProperties();
+  unit.serviceProperties = async () => ({ ...properties, User: "web" });
+  await expect("ready", /^ok$/);
   assert.deepEqual(tested, []);
 });
 
