@@ -97,6 +97,8 @@ async function startIdleNodes(lab: Lab): Promise<Machine[]> {
 
 async function startSystemdNodes(lab: Lab): Promise<Machine[]> {
   const cluster = await SystemdCluster.boot(lab, NODES.length);
+  // A script writes its own configuration, which `systemctl start` would not load into a running HAProxy.
+  for (const node of cluster.nodes) await node.sh("systemctl stop haproxy");
   if (!bare) await cluster.setUp(TIMING_PROFILES.default);
   return cluster.nodes.map((node) => node.machine);
 }
