@@ -6,8 +6,10 @@ type ExecProperty = readonly (readonly [string, readonly string[], ...unknown[]]
 
 /** Older versions of systemd lack some of them. */
 export interface ServiceProperties {
+  readonly Type?: string;
   readonly ExecStart?: ExecProperty;
   readonly ExecStartPre?: ExecProperty;
+  readonly ExecReload?: ExecProperty;
   readonly Environment?: readonly string[];
   readonly EnvironmentFiles?: readonly (readonly [path: string, isOptional: boolean])[];
   readonly WorkingDirectory?: string;

@@ -104,7 +104,12 @@ export class Haproxy implements ServerKind {
   readonly description = HAPROXY_DESCRIPTION;
   readonly debianPackage = "haproxy";
   readonly stopSignal = "SIGUSR1";
-  readonly units = { names: ["haproxy.service"], defaultFiles: [DEFAULT_CONFIGURATIONS.haproxy], filesIn: listSources };
+  readonly units = {
+    names: ["haproxy.service"],
+    defaultFiles: [DEFAULT_CONFIGURATIONS.haproxy],
+    reloadSignal: "SIGUSR2" as const,
+    filesIn: listSources,
+  };
   readonly traffic = new TrafficLog();
   private readonly reloads = new ReloadWatch();
   private readonly outages = new ServerOutageWatch();

@@ -38,6 +38,7 @@ export const HTTPD: ServerKind = {
   units: {
     names: ["apache2.service", "httpd.service"],
     defaultFiles: DEFAULT_FILES,
+    reloadSignal: "SIGUSR1",
     filesIn: (command) => optionValues(command, ["-f"]).filter(isAbsolute),
   },
 

@@ -36,6 +36,7 @@ export const NGINX: ServerKind = {
   units: {
     names: ["nginx.service"],
     defaultFiles: [DEFAULT_CONFIGURATIONS.nginx],
+    reloadSignal: "SIGHUP",
     filesIn: (command) => optionValues(command, ["-c"]).slice(-1),
   },
 

@@ -115,6 +115,8 @@ export interface ServerKind {
     readonly names: readonly string[];
     /** The configuration of such a unit, if its command line names none. */
     readonly defaultFiles: readonly string[];
+    /** Reloads the server if its unit cannot. */
+    readonly reloadSignal: NodeJS.Signals;
     /** Returns the configuration files and directories that a command line names. */
     filesIn(command: readonly string[]): string[];
   };

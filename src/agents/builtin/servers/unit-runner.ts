@@ -10,7 +10,14 @@ import { TimeLimit } from "../../systemd/time-limit.js";
 import { addDropIn, hasDropIn, removeDropIns, SHUTDOWN_ORDER } from "../../systemd/unit-drop-in.js";
 import type { JobOutcome, SystemdUnits, UnitSummary } from "../../systemd/units.js";
 import { type AgentCall, AgentFailure, failure, waitUntil } from "../agent.js";
-import { isOwnProcess, listChildren, readProcess, type ServerProcess } from "../processes.js";
+import {
+  handlesSignal,
+  isOwnProcess,
+  listChildren,
+  readProcess,
+  type ServerProcess,
+  sendSignal,
+} from "../processes.js";
 import { listDrainedAddresses } from "../vip/handover/routes.js";
 import { findInvalidity, readConfiguration, setActiveCopy } from "./configuration.js";
 import {
@@ -24,6 +31,7 @@ import {
   saveMain,
   servingMain,
 } from "./control.js";
+import { statFile } from "./files.js";
 import { isPackageRemoval, rememberUnit } from "./found-units.js";
 import { findPortConflict } from "./ports.js";
 import { isRecurring, type Server, type ServerRunner, type ServerUnit } from "./server.js";
@@ -124,12 +132,12 @@ export class UnitRunner implements ServerRunner {
     if (!main) throw failure(`${name} is not running: start the resource instead`);
     const parent = servingMain(server, main);
     const oldWorkers = listChildren(parent.pid);
-    const { finished, result = "done" } = await this.runJob(call, (limit) => this.systemd.reload(name, limit));
+    const isRequested = await this.requestReload(server, parent);
     // ExecReload= usually only sends a signal, so its success does not show that the server has loaded anything.
     const hasReloaded = () =>
       oldWorkers.length === 0 || listChildren(parent.pid).some((pid) => !oldWorkers.includes(pid));
     const limitMs = Math.min(RELOAD_MS, call.remainingMs / 2);
-    if (!finished || result !== "done" || !(await waitUntil(call, limitMs, hasReloaded)))
+    if (!isRequested || !(await waitUntil(call, limitMs, hasReloaded)))
       throw failure(`${name} failed to reload: see 'journalctl -u ${name}'`);
   }
 
@@ -174,6 +182,28 @@ export class UnitRunner implements ServerRunner {
     if (text === configuration && !isExposed) await this.reload(server);
     const isFinished = () => !isDraining() || !workers.some(({ pid }) => readProcess(pid));
     await waitUntil(call, call.remainingMs - STOP_RESERVE_MS, isFinished);
+  }
+
+  /** Returns whether the request has succeeded. The server gets the signal from the agent if its unit cannot send it. */
+  private async requestReload({ call, kind }: Server, main: ServerProcess): Promise<boolean> {
+    const signal = kind.units?.reloadSignal;
+    if (signal && !(await this.canReload(call)))
+      return listChildren(main.pid).length > 0 && handlesSignal(main.pid, signal) && sendSignal(main.pid, signal);
+    const { finished, result = "done" } = await this.runJob(call, (limit) =>
+      this.systemd.reload(this.unit.name, limit),
+    );
+    return finished && result === "done";
+  }
+
+  /** Debian's haproxy.service reloads with /bin/kill, which a minimal installation lacks. */
+  private async canReload(call: AgentCall): Promise<boolean> {
+    const { path } = await this.summary(call);
+    const { ExecReload = [], Type } = await askSystemd(call, (deadline) =>
+      this.systemd.serviceProperties(path, deadline),
+    );
+    const [kill] = ExecReload.find(([program]) => program.endsWith("/kill")) ?? [];
+    if (kill) return (await statFile(call, kill)) !== undefined;
+    return ExecReload.length > 0 || Type === "notify-reload";
   }
 
   /** Returns the main process if systemd could not guess it: Debian's apache2.service names no pid file. */

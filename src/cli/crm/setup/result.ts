@@ -1,5 +1,6 @@
 import { buildSchedulerInput } from "../../../client/scheduler-input.js";
 import type { Primitive } from "../../../core/cib/configuration.js";
+import { isDegraded } from "../../../core/cib/operation-result.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { addressesOf } from "../../../core/cib/setups.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
@@ -48,6 +49,7 @@ export function reportResult(session: Session, state: ClusterState, setup: Setup
   const withoutProxy = nodes.filter((node) => !candidates.includes(node));
   if (proxy && withoutProxy.length > 0)
     session.warn(`${proxy.agent.type} is not running on ${withoutProxy.join(", ")}: run \`crm why ${proxy.id}\``);
+  if (proxy) warnIfDegraded(session, state, proxy);
   const [holder] = vips.flatMap((vip) => nodesOf(state, vip));
   const standby = candidates.find((node) => node !== holder);
   const isMovable = standby && !setup.prefer && !setup.checks.some((check) => check.passes_on === "one");
@@ -65,6 +67,16 @@ export function reportResult(session: Session, state: ClusterState, setup: Setup
       `Remove it again: crm setup remove ${setup.name}`,
     ]).slice(0, -1),
   ]);
+}
+
+/** An adopted proxy keeps running even if it could not load its configuration. */
+function warnIfDegraded(session: Session, { status }: ClusterState, proxy: Primitive): void {
+  for (const [node, { operations }] of Object.entries(status.nodes)) {
+    const monitors = Object.values(operations).filter(
+      ({ resource, interval }) => resource === proxy.id && interval > 0,
+    );
+    for (const { exitReason } of monitors.filter(isDegraded)) session.warn(`${proxy.id} on ${node}: ${exitReason}`);
+  }
 }
 
 /** A hypervisor can pause a virtual machine for longer than the fast profile waits. */

@@ -82,7 +82,7 @@ function serverOf(context: TestContext, runner: "direct start" | "unit" = "direc
     listeners: NGINX.listeners,
     findError: () => undefined,
     render: ({ settings }, reader) => reader.read(settings.conf),
-    units: { names: ["web.service"], defaultFiles: [], filesIn: (command) => command.slice(1) },
+    units: { names: ["web.service"], defaultFiles: [], reloadSignal: "SIGHUP", filesIn: (command) => command.slice(1) },
     certificates: async () => [resource.path("pem")],
     lastLoad: async () => ({ id: String(loadedAt), time: loadedAt }),
     async test(_server, { text = "" }) {
@@ -262,6 +262,17 @@ test("root does not validate what a unit loads as another user", async (context)
   unit.serviceProperties = async () => ({ ...properties, User: "web" });
   await expect("ready", /^ok$/);
   assert.deepEqual(tested, []);
+});
+
+test("a server is reloaded by signal if its unit cannot send one", async (context) => {
+  const { expect, unit, path } = serverOf(context, "unit");
+  await expect("start", /^ok$/);
+  const properties = await unit.serviceProperties();
+  unit.reload = () => assert.fail("the unit cannot reload");
+  for (const ExecReload of [[], [[path("kill"), []]]] as const) {
+    unit.serviceProperties = async () => ({ ...properties, Type: "simple", ExecReload });
+    await expect("reload", /^ok$/);
+  }
 });
 
 test("a resource with another configuration is a second instance, which leaves the unit alone", async (context) => {

@@ -49,7 +49,11 @@ export class ScriptedUnit extends SystemdUnits {
   }
 
   override async serviceProperties(): Promise<ServiceProperties> {
-    return { ExecStart: [["/bin/sh", ["sh", "$CONFIG"]]], Environment: [`CONFIG=${this.path("conf")}`] };
+    return {
+      Type: "notify-reload",
+      ExecStart: [["/bin/sh", ["sh", "$CONFIG"]]],
+      Environment: [`CONFIG=${this.path("conf")}`],
+    };
   }
 
   override startOnce() {
