@@ -11,8 +11,8 @@
  */
 import { readFileSync, rmSync, statSync } from "node:fs";
 import { mkdir, rename, rm, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
-import { describeExposures } from "../../path-audit.js";
+import { dirname, isAbsolute, join } from "node:path";
+import { findExposure } from "../../path-audit.js";
 import { type AgentCall, AgentFailure, failure, isShortage, replaceRunFile } from "../agent.js";
 import { isTrue } from "../parameters.js";
 import type { ServerProcess } from "../processes.js";
@@ -33,16 +33,22 @@ export async function readConfiguration(
   const text = await server.kind.render(server, reader).catch((error) => {
     return error instanceof AgentFailure ? undefined : Promise.reject(error);
   });
-  const isExposed = server.unit !== undefined && (await describeExposure(server, reader)) !== undefined;
-  return { file: server.settings.conf, text, isExposed };
+  const exposedPath = server.unit && (await findExposedPath(server, reader, text));
+  return { file: server.settings.conf, text, exposedPath };
 }
 
-/** Returns a warning if another user can change a file that `reader` has read, or the command of the server's unit. */
-export async function describeExposure({ call, unit }: Server, reader: SourceReader): Promise<string | undefined> {
+/** Returns the first path that another user can change: of a file that `reader` has read, of code, or of the unit's command. */
+export function findExposedPath(
+  { call, kind, unit }: Server,
+  reader: SourceReader,
+  text = "",
+): Promise<string | undefined> {
+  const code = kind.codeFiles?.(text).filter(isAbsolute) ?? [];
   const ofUnit = unit ? [...unit.command.slice(0, 1), ...unit.environmentFiles, unit.directory] : [];
-  const paths = [...reader.paths(), ...ofUnit].map((path) => ({ owner: unit?.name ?? call.instance, path }));
-  const [exposure] = await onDisk(call, () => describeExposures(paths));
-  return exposure;
+  return onDisk(call, async () => {
+    for (const path of [...reader.paths(), ...code, ...ofUnit]) if (await findExposure(path)) return path;
+    return undefined;
+  });
 }
 
 /** Returns whether the agent sees the files that the server would read. */
@@ -61,7 +67,8 @@ function lastGoodFile({ environment, stateDirectory, type, instance }: AgentCall
 /** Resolves with the reason why the server refuses the configuration, if it does. */
 export async function findInvalidity(server: Server, configuration: Configuration, isRunning: boolean) {
   // A test loads modules and scripts, as root and outside the unit's sandbox.
-  if (configuration.isExposed || !seesFiles(server, isRunning)) return undefined;
+  if (configuration.exposedPath || !seesFiles(server, isRunning)) return undefined;
+  if (server.unit && server.kind.runsScripts?.(configuration.text ?? "")) return undefined;
   // A unit with `User=` never runs them as root, and could not use the logs that a test creates.
   if (server.unit?.isRoot === false) return undefined;
   // A file that could not be read may hide includes that have not been examined.
@@ -226,8 +233,8 @@ export class ConfigurationWatch {
     const current = await advisory(call, `read ${settings.conf}`, this.findChange(server, active));
     if (!current) return undefined;
     // A reload would let the other user run code as root at will.
-    if (current.isExposed)
-      return `${current.file} has changed, and another user can edit it: check it, then run 'systemctl reload ${server.unit?.name}'`;
+    if (current.exposedPath)
+      return `the configuration has changed, and another user can edit ${current.exposedPath}: check it, then run 'systemctl reload ${server.unit?.name}'`;
     const problem =
       findRejection(call, current.text) ?? (await problemOf(handleChange(server, runner, current, active)));
     return problem && `${problem}; still using the last good configuration`;

@@ -75,6 +75,7 @@ const MAX_ATTRIBUTES_LENGTH = 1024 * 1024;
 const REPORT_MS: Millis = 1000;
 
 const RELATIVE_DEFAULT_PATH = /^([ \t]*default-path[ \t]+)(config|parent)\b/gm;
+const CODE_KEYWORDS = /^(lua-load|lua-load-per-thread|lua-prepend-path|ssl-provider-path)$/;
 const CERTIFICATE_KEYWORDS = /^(crt-base|bind|server|default-server|server-template)$/;
 /** As in `ipv4@` and `tcp6@`. */
 const ADDRESS_FAMILY_PREFIX = /(ipv|tcp)[46]?@/g;
@@ -153,6 +154,14 @@ export class Haproxy implements ServerKind {
       const endpoints = isConditional ? [] : (words[1] ?? "").replace(ADDRESS_FAMILY_PREFIX, "").split(",");
       return endpoints.flatMap((endpoint) => parseListener(endpoint, words.includes("transparent")));
     });
+  }
+
+  codeFiles(text: string): string[] {
+    return listStatements(text, CODE_KEYWORDS).map(({ words }) => toPath(words[1] ?? ""));
+  }
+
+  runsScripts(text: string): boolean {
+    return listStatements(text, /^lua-load/).length > 0;
   }
 
   async certificates({ call }: Server, text: string): Promise<string[]> {

@@ -97,6 +97,10 @@ export const HTTPD: ServerKind = {
 
   checkHost: ({ call, settings }) => checkCreatable(call, settings.pidfile),
 
+  codeFiles: (text) => (text.match(/^[ \t]*Load(Module|File)[ \t].*/gim) ?? []).flatMap(splitWords).map(toPath),
+
+  runsScripts: (text) => /^[ \t]*<?Perl/im.test(text),
+
   hasBackends: (text) => /^[ \t]*(ProxyPass|JkMount|SetHandler.*proxy:|RewriteRule.*[[,]P[\],])/im.test(text),
 
   async launch(server, { file }) {

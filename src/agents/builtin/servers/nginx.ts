@@ -99,6 +99,10 @@ export const NGINX: ServerKind = {
 
   certificates: async (_server, text) => directives("ssl_certificate", text).map(([file = ""]) => toPath(file)),
 
+  codeFiles: (text) => directives("load_module", text).map(([file = ""]) => toPath(file)),
+
+  runsScripts: (text) => directives("(?:perl\\w*|init_by_lua\\w*|js_import)", text).length > 0,
+
   hasBackends: (text) => directives("[a-z]*_pass", text).length > 0,
 
   async launch(server, configuration) {

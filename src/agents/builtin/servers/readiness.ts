@@ -3,7 +3,7 @@ import { constants } from "node:fs";
 import { dirname } from "node:path";
 import { canonicalAddress } from "../../../core/model/ip-address.js";
 import { readSetting } from "../../../linux/sysctl.js";
-import { findExposure } from "../../path-audit.js";
+import { describeExposures, findExposure } from "../../path-audit.js";
 import { isSystemdRunning } from "../../systemd/unit-name.js";
 import { type AgentCall, failure, waitUntil } from "../agent.js";
 import type { ServerProcess } from "../processes.js";
@@ -11,7 +11,7 @@ import { refuseExposedPaths } from "../proposed-paths.js";
 import { checkCertificates } from "./certificates.js";
 import { checkUnit, isWantedUnit } from "./competitors.js";
 import {
-  describeExposure,
+  findExposedPath,
   findInvalidity,
   findRejection,
   readConfiguration,
@@ -59,7 +59,7 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
   }
   const main = isNew ? undefined : await runner.findMain(server);
   await warnAboutCertificates(server, usable, main);
-  const exposure = await advisory(call, "check the included files", checkExposure(server, reader, isNew));
+  const exposure = await advisory(call, "check the included files", checkExposure(server, reader, usable, isNew));
   warnings.push(...[unitWarning, exposure].filter((warning) => warning !== undefined));
   if (isNew || call.parameter("CRM_meta_replaces")) await explainStart(server, runner);
 }
@@ -82,7 +82,7 @@ async function describeStart(server: Server, runner: ServerRunner): Promise<stri
   if (!unit && settings.unit === "none") return `the cluster starts ${name} directly`;
   if (!unit) return `the cluster starts ${name} directly, because its unit is missing, masked or runs another instance`;
   const start = (await runner.findMain(server))
-    ? `the cluster adopts ${unit.name}, which keeps running`
+    ? `the cluster adopts ${unit.name}, which keeps running and loads any pending edit`
     : `the cluster starts ${unit.name}`;
   const isExpectedFile = call.parameter("conf") !== "" || kind.units?.defaultFiles.includes(settings.conf);
   return isExpectedFile ? start : `${start}; it reads ${settings.conf}, so use that path with --config and 'crm file'`;
@@ -111,9 +111,16 @@ export function checkStartAtBoot({ call, kind, settings, name, unit }: Server): 
 }
 
 /** Warns if another user can change a part of the configuration. Once the resource exists, the node reports the main file. */
-async function checkExposure(server: Server, reader: SourceReader, isNew: boolean): Promise<string | undefined> {
+async function checkExposure(
+  server: Server,
+  reader: SourceReader,
+  { text }: Configuration,
+  isNew: boolean,
+): Promise<string | undefined> {
   const isReported = !isNew && (await onDisk(server.call, () => findExposure(server.settings.conf)));
-  return isReported ? undefined : describeExposure(server, reader);
+  const path = isReported ? undefined : await findExposedPath(server, reader, text);
+  const owner = server.unit?.name ?? server.call.instance;
+  return path && (await onDisk(server.call, () => describeExposures([{ owner, path }])))[0];
 }
 
 async function findObstacle(

@@ -43,8 +43,8 @@ export interface Configuration {
   readonly file: string;
   /** With all includes expanded, one character per byte. Undefined if it cannot be read. */
   readonly text: string | undefined;
-  /** Set if the server runs in a unit, and another user can change the configuration. Only the unit may then load it. */
-  readonly isExposed?: boolean;
+  /** For a server in a unit: the first of its files that another user can change. Only the unit may then load them. */
+  readonly exposedPath?: string | undefined;
 }
 
 /** The settings of a systemd unit that tell the agent which configuration to read, and how to validate it. */
@@ -133,6 +133,10 @@ export interface ServerKind {
   findError(lines: readonly string[]): string | undefined;
   /** The TCP listeners, except those that depend on a condition. */
   listeners(text: string): Listener[];
+  /** Returns the modules and scripts that the configuration names, which even its test runs. */
+  codeFiles?(text: string): string[];
+  /** Returns whether the test would run scripts. They can load further files, which cannot be audited. */
+  runsScripts?(text: string): boolean;
   /** The certificate files, and directories of them. */
   certificates?(server: Server, text: string): Promise<string[]>;
   /** Checks what a start needs, but the server's own test ignores. */

@@ -178,8 +178,8 @@ export class UnitRunner implements ServerRunner {
     const main = await this.findMain(server);
     if (!main || !isDraining()) return;
     const workers = listWorkers(main);
-    const { text, isExposed } = await readConfiguration(server);
-    if (text === configuration && !isExposed) await this.reload(server);
+    const { text, exposedPath } = await readConfiguration(server);
+    if (text === configuration && !exposedPath) await this.reload(server);
     const isFinished = () => !isDraining() || !workers.some(({ pid }) => readProcess(pid));
     await waitUntil(call, call.remainingMs - STOP_RESERVE_MS, isFinished);
   }

@@ -71,7 +71,7 @@ await testProxyUnit(import.meta.url, HAPROXY, {
     await holder.writeFile("/etc/haproxy/record.lua", SCRIPT);
     await holder.sh(`chown haproxy ${siteFile}; sed -i '/^global/a lua-load /etc/haproxy/record.lua' ${siteFile}`);
     try {
-      await pair.expectStatus(/has changed, and another user can edit it/);
+      await pair.expectStatus(/has changed, and another user can edit /);
       await pair.crm("why lb || true");
       await holder.sh("test ! -e /run/haproxy/loaded-by");
       await pair.crm("--force setup remove lb --yes");

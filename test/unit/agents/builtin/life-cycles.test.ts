@@ -8,6 +8,7 @@ import { type BuiltInAgent, failure, readIfPresent } from "../../../../src/agent
 import { PROCESS_AGENT } from "../../../../src/agents/builtin/process/process-agent.js";
 import { readProcess } from "../../../../src/agents/builtin/processes.js";
 import { startDaemon } from "../../../../src/agents/builtin/servers/control.js";
+import { Haproxy } from "../../../../src/agents/builtin/servers/haproxy.js";
 import { NGINX } from "../../../../src/agents/builtin/servers/nginx.js";
 import type { ServerKind } from "../../../../src/agents/builtin/servers/server.js";
 import { ServerAgent } from "../../../../src/agents/builtin/servers/server-agent.js";
@@ -83,6 +84,8 @@ function serverOf(context: TestContext, runner: "direct start" | "unit" = "direc
     findError: () => undefined,
     render: ({ settings }, reader) => reader.read(settings.conf),
     units: { names: ["web.service"], defaultFiles: [], reloadSignal: "SIGHUP", filesIn: (command) => command.slice(1) },
+    codeFiles: new Haproxy().codeFiles,
+    runsScripts: new Haproxy().runsScripts,
     certificates: async () => [resource.path("pem")],
     lastLoad: async () => ({ id: String(loadedAt), time: loadedAt }),
     async test(_server, { text = "" }) {
@@ -249,7 +252,7 @@ test("only the unit loads a configuration that another user can change", async (
   await expect("start", /^ok$/);
   await expect("monitor", /^ok$/);
   configure("hostile");
-  for (let run = 0; run < 2; run++) await expect("monitor", /^degraded: .*another user can edit it/);
+  for (let run = 0; run < 2; run++) await expect("monitor", /^degraded: .*another user can edit /);
   assert.deepEqual(loaded, ["good"]);
   assert.deepEqual(tested, []);
 });
@@ -273,6 +276,16 @@ test("a server is reloaded by signal if its unit cannot send one", async (contex
     unit.serviceProperties = async () => ({ ...properties, Type: "simple", ExecReload });
     await expect("reload", /^ok$/);
   }
+});
+
+test("only the unit runs the scripts of a configuration, and one that another user can change is reported", async (context) => {
+  const { expect, configure, path, tested } = serverOf(context, "unit");
+  writeFileSync(path("lua"), "");
+  configure(`lua-load ${path("lua")}`);
+  await expect("ready", /^ok$/);
+  chmodSync(path("lua"), 0o666);
+  await expect("ready", /^degraded: .*chmod go-w .*lua/);
+  assert.deepEqual(tested, []);
 });
 
 test("a resource with another configuration is a second instance, which leaves the unit alone", async (context) => {
