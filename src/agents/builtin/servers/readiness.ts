@@ -38,7 +38,7 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
   const needsTrust = isNew && !unit;
   if (needsTrust) await refuseExposedPaths(privilegedPaths(call, [settings.binary, settings.conf, settings.pidfile]));
   const reader = new SourceReader(call);
-  let usable = await readConfiguration(server, reader);
+  const usable = await readConfiguration(server, reader);
   if (needsTrust) await refuseExposedPaths(privilegedPaths(call, reader.paths()));
   const obstacle = await findObstacle(server, runner, usable);
   const objection = [...warnings, unitWarning ?? obstacle].filter(Boolean).join("; ");
@@ -52,13 +52,14 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
   const good = obstacle || rejection ? await readLastGood(server) : undefined;
   // A rejection counts only if there is an alternative: its cause may have passed, and only a start would tell.
   const problem = obstacle ?? (good?.text && good.text !== usable.text ? rejection : undefined);
-  if (problem) {
-    if (!good?.text || (await findObstacle({ ...server, warnings: [] }, runner, good))) throw failure(problem);
-    warnings.push(`${problem}; only the last good configuration works`);
-    usable = good;
-  }
   const main = isNew ? undefined : await runner.findMain(server);
-  await warnAboutCertificates(server, usable, main);
+  const fallback =
+    problem && good?.text && !(await findObstacle({ ...server, warnings: [] }, runner, good)) ? good : undefined;
+  // The cluster would discard an error for a server that is running, and the warning about a certificate with it.
+  if (problem && !fallback && !main) throw failure(problem);
+  await warnAboutCertificates(server, fallback ?? usable, main);
+  if (problem)
+    warnings.push(`${problem}; ${fallback ? "only the last good configuration works" : "the next start would fail"}`);
   const exposure = await advisory(call, "check the included files", checkExposure(server, reader, usable, isNew));
   warnings.push(...[unitWarning, exposure].filter((warning) => warning !== undefined));
   if (isNew || call.parameter("CRM_meta_replaces")) await explainStart(server, runner);

@@ -203,12 +203,15 @@ for (const runner of ["direct start", "unit"] as const) {
     });
 
     test("the warning about a certificate stays until the server has loaded the new one", async (context) => {
-      const { expect, path } = serverOf(context, runner);
+      const { expect, path, configure } = serverOf(context, runner);
       writeFileSync(path("pem"), makeCertificate("old", 2).certificate);
       await expect("start", /^ok$/);
       await expect("ready", /^degraded: certificate .* renew it/);
       writeFileSync(path("pem"), makeCertificate("new", 90).certificate);
       await expect("ready", /^degraded: .*still serves the old certificate/);
+      configure("invalid");
+      await expect("ready", /^degraded: .*still serves the old certificate.*syntax error/);
+      configure("good");
       await expect("reload", /^ok$/);
       await expect("ready", /^ok$/);
     });
