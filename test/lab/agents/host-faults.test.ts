@@ -128,7 +128,7 @@ await inLab(import.meta.url, () => {
       await expect(stray, "start", 0);
       const fix = new RegExp(`with haproxy \\(pid ${stray.watchedPid()}\\): (stop it|run)`);
       await expect(subject, "monitor", DEGRADED, fix);
-      await expect(subject, "ready", 1, /already in use by haproxy/);
+      await expect(subject, "ready", DEGRADED, /already in use by haproxy.*the next start would fail/);
     } finally {
       await stray.dispose();
     }
