@@ -146,11 +146,12 @@ function defineTests(component: keyof typeof MAX_FURTHER_PACKAGES): void {
   test("a purge of one node after the other leaves HAProxy running, but no other process, address, rule or file", async () => {
     for (const node of cluster.nodes) {
       assert.notDeepEqual(await serviceProcesses(node), []);
-      const describeProxy = () =>
-        node.sh("systemctl is-active haproxy; systemctl show -p MainPID -p UnitFileState haproxy");
-      const proxy = await describeProxy();
+      const readPid = () => node.sh("systemctl show --value -p MainPID haproxy");
+      const pid = await readPid();
       await node.sh(`${APT} purge quorate`);
-      assert.equal(await describeProxy(), proxy);
+      await node.sh("systemctl is-active haproxy; systemctl is-enabled haproxy");
+      // The last node has lost quorum and stopped its proxy, so the purge starts it again.
+      if (node !== cluster.nodes.at(-1)) assert.equal(await readPid(), pid);
       const isEmpty = async () => (await serviceProcesses(node)).length === 0;
       await eventually(`nothing runs on ${node.name}`, async () => assert.ok(await isEmpty())).catch(
         async (error: Error) => assert.fail(`${error.message}; found: ${(await serviceProcesses(node)).join("; ")}`),
