@@ -134,6 +134,8 @@ export class ExecutorProxy {
         return await this.worker.use((worker) => worker.call("runOperation", run), run.operation !== "monitor");
       } catch (error) {
         if (!isRepeatable(run.operation) || repetitions === MAX_REPETITIONS) throw error;
+        // A monitor that was interrupted twice may be the cause, and would use up the repetitions of a stop.
+        if (run.operation === "monitor" && repetitions > 0) await Promise.allSettled(this.runningStops);
       }
     }
   }
