@@ -85,8 +85,15 @@ export class AccessControl {
 
   constructor(private readonly state: () => ClusterState) {}
 
-  authorize(caller: Caller, original: Request): AccessDecision {
-    const request = withStorableComment(original);
+  authorize(caller: Caller, request: Request): AccessDecision {
+    const isCommented = "comment" in request;
+    const examined = isCommented ? { ...request, comment: request.comment.slice(0, MAX_EXAMINED_COMMENT) } : request;
+    const decision = this.decide(caller, examined);
+    // Masking reads the whole request, so only a permitted one may cause that work.
+    return decision.kind === "allowed" ? { ...decision, request: withStorableComment(decision.request) } : decision;
+  }
+
+  private decide(caller: Caller, request: Request): AccessDecision {
     const user = this.restrictedUser(caller);
     // The cheap checks come first, because the work of the others depends on the request.
     const isWrite = request.kind === "replace-configuration" || request.kind === "edit";
@@ -349,12 +356,12 @@ export class AccessControl {
 /** Bounds the work of masking. Far less of a comment is kept. */
 const MAX_EXAMINED_COMMENT = 16 * 1024;
 
-/** A comment quotes a command line, and goes into the history and the journal even if the request is refused. */
+/** A comment quotes a command line, and goes into the history and the journal even if the DC refuses the request. */
 function withStorableComment(request: Request): Request {
   if (!("comment" in request)) return request;
-  const comment = request.comment.slice(0, MAX_EXAMINED_COMMENT);
+  const { comment } = request;
   const alerts = "configuration" in request ? request.configuration.alerts : [];
-  const masked = comment.includes("://") ? maskComment(comment, alerts) : comment;
+  const masked = /:\/\/|@/.test(comment) ? maskComment(comment, alerts) : comment;
   return { ...request, comment: truncate(masked, PERMITTED_LIMITS.text) };
 }
 

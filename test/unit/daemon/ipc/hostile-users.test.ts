@@ -64,6 +64,17 @@ test("a reader's request never reaches the DC, even if it would change nothing n
   assert.match(sendRequest({ kind: "restart", resource: "created-soon" }), /not found/);
 });
 
+test("the alerts of a reader's request are not searched for secrets", () => {
+  const { sendRequest } = withRole("read cib");
+  const configuration = {
+    ...CONFIGURATION,
+    get alerts() {
+      return assert.fail("the alerts were read");
+    },
+  };
+  assert.match(sendRequest({ kind: "replace-configuration", configuration, comment: "://" }), /may not change/);
+});
+
 test("settings that affect more than their own object need `write cib`", () => {
   const attempts = ({ sendRequest, edit }: ReturnType<typeof withRole>) => [
     edit({ kind: "resource-meta", resource: "db", set: { "trace-directory": "/etc/cron.d" }, remove: [] }),
