@@ -18,6 +18,8 @@ export function findActivePart(graph: UnitGraph, { parts }: UnitParts): Unit | u
 /** Returns why the cluster could not stop the service, and the remedy. Undefined if it can. */
 export async function whyUnstoppable(graph: UnitGraph, service: UnitParts): Promise<string | undefined> {
   const { main, parts, essential, followers } = service;
+  if (main.state.relations.refusesManualStop)
+    return `${main.name} has RefuseManualStop=yes, so the cluster could not stop it: set that to no with 'systemctl edit ${main.name}'`;
   const propagated = [main, ...parts, ...followers].flatMap(({ state }) => state.relations.stops);
   const refusing = parts.find(
     ({ name, state: { relations } }) =>

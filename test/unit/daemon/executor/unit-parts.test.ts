@@ -107,6 +107,7 @@ const OUTCOMES: readonly (readonly [title: string, Units, RegExp, params?: Value
   ["start with a part that is never tried", database(UNTRIED), /^1 db@a.service is inactive/],
   ["start of an umbrella that stops nothing", { "a.target": { Wants: ["b.service"] } }, /^1 a.target starts b.service/],
   ["start with a socket that refuses to stop", activated({}, { RefuseManualStop: true }), /^1 app.socket has Refuse/],
+  ["start of a unit that refuses to stop", activated({ RefuseManualStop: true }), /^1 app.service has Refuse/],
   ["monitor with a failed instance", database(FAILED), /^1 db@a.service is failed/],
   ["monitor with a stopped instance", database(DOWN), /^1 db@a.service is inactive/],
   ["monitor with a new instance", database(UNTRIED), /^0$/],
