@@ -17,7 +17,7 @@ type StopFailure =
   | { readonly kind: "pending" | "active"; readonly unit: string; readonly state: UnitState }
   | { readonly kind: "survivor"; readonly unit: string; readonly pid: number };
 
-type StopResult = StopFailure | { readonly kind: "stopped"; readonly units: readonly string[] };
+export type StopResult = StopFailure | { readonly kind: "stopped"; readonly units: readonly string[] };
 
 export class ServiceStop {
   constructor(

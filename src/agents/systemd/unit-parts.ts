@@ -7,6 +7,7 @@
  * Never: a unit becomes a part merely because the service wants or requires it. Other programs may use it too.
  */
 import { DAEMON_UNIT } from "./job-order.js";
+import type { TimeLimit } from "./time-limit.js";
 import type { ServiceState, SystemdUnits, UnitState } from "./units.js";
 
 export interface Unit {
@@ -38,6 +39,19 @@ export function isUmbrella({ name, service }: Unit): boolean {
 /** Returns whether `name` is an instance of the template that is named after `unit`, as db@main.service is for db.target. */
 export function isInstanceOf(unit: Unit, name: string): boolean {
   return name.startsWith(unit.name.replace(/\.\w+$/, "@"));
+}
+
+/** Undoes an earlier stop. A service may rely on its enabled socket without requiring it. */
+export async function startEnabledTriggers(
+  units: SystemdUnits,
+  { main, parts }: UnitParts,
+  limit: TimeLimit,
+): Promise<void> {
+  const startedBySystemd = [main, ...parts].flatMap(({ state }) => state.relations.starts);
+  for (const { name, state } of parts) {
+    if (!isTrigger(name) || state.fileState !== "enabled" || startedBySystemd.includes(name)) continue;
+    await units.start(name, limit);
+  }
 }
 
 /** A view of the units for one decision. It reads each unit once. Its methods reject with a BusFailure. */

@@ -44,7 +44,7 @@ export function pathsOfCheck({
   params,
 }: Pick<ConfiguredCheck, "id" | "owner" | "params">): PrivilegedPath[] {
   const isShared = !params.user || params.user === CHECK_USER;
-  if (!isShared && !namesRoot(params.user)) return [];
+  if (!isShared && !equalsRoot(params.user)) return [];
   const userOption = userOptionOf(owner);
   return programsOf(commandOf(params) ?? "").map((path) => ({
     owner: id,
@@ -52,6 +52,11 @@ export function pathsOfCheck({
     userOption,
     ...(isShared && { user: CHECK_USER }),
   }));
+}
+
+/** Returns whether `users` names root, or the user or group that may change the cluster and so can become root. */
+function equalsRoot(users = ""): boolean {
+  return namesRoot(users) || users.split(/\s+/).some((user) => /^hacluster(:|$)|:haclient$/.test(user));
 }
 
 function pathsOfAgent(primitive: Primitive, configuration: Configuration): PrivilegedPath[] {
@@ -74,7 +79,7 @@ function pathsOfAgent(primitive: Primitive, configuration: Configuration): Privi
     // A server writes its pid file as root, and follows links.
     return [...files, { owner, path: binary }, { owner, path: pidfile }];
   }
-  if (agent.type !== "process" || (user && !namesRoot(user))) return [];
+  if (agent.type !== "process" || (user && !equalsRoot(user))) return [];
   return [command, check]
     .flatMap((each) => programsOf(each, directory))
     .map((path) => ({ owner, path, userOption: "user" }));

@@ -24,7 +24,7 @@ import {
   whyUnstoppable,
 } from "../../agents/systemd/unit-hazards.js";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
-import { isTrigger, type Unit, UnitGraph, type UnitParts } from "../../agents/systemd/unit-parts.js";
+import { startEnabledTriggers, type Unit, UnitGraph, type UnitParts } from "../../agents/systemd/unit-parts.js";
 import { isDown, type JobOutcome, SystemdUnits, type UnitState } from "../../agents/systemd/units.js";
 import type { Values } from "../../core/cib/configuration.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
@@ -192,7 +192,7 @@ export class SystemdExecutor {
     const refusal = await whyUnstoppable(graph, service);
     if (refusal) return exited(OcfRc.error, refusal);
     await this.addDropIns(service, limit.deadline);
-    if (isDown(service.main.state)) await this.startEnabledTriggers(service, limit);
+    if (isDown(service.main.state)) await startEnabledTriggers(this.units, service, limit);
     const outcome = await this.units.start(unit, limit);
     if (!outcome.finished) return stillPending(unit, outcome.state);
     if (RUNNING.includes(outcome.state.active)) return this.runningResult("start", unit, outcome.state, limit, params);
@@ -200,15 +200,6 @@ export class SystemdExecutor {
       OcfRc.error,
       `${await this.describe(unit, outcome.state, limit.deadline)} after start${formatJobResult(outcome)}`,
     );
-  }
-
-  /** Undoes an earlier stop. A service may rely on its enabled socket without requiring it. */
-  private async startEnabledTriggers({ main, parts }: UnitParts, limit: TimeLimit): Promise<void> {
-    const startedBySystemd = [main, ...parts].flatMap(({ state }) => state.relations.starts);
-    for (const { name, state } of parts) {
-      if (!isTrigger(name) || state.fileState !== "enabled" || startedBySystemd.includes(name)) continue;
-      await this.units.start(name, limit);
-    }
   }
 
   private async stop(unit: string, limit: TimeLimit, params: Values): Promise<UnitResult> {

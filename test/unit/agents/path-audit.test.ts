@@ -8,7 +8,9 @@ import { type TestContext, test } from "node:test";
 import { CHECK_AGENT } from "../../../src/agents/builtin/checks/check-agent.js";
 import { findUnprotected } from "../../../src/agents/builtin/checks/local-probes.js";
 import { readPidFile } from "../../../src/agents/builtin/processes.js";
+import { readConfiguration } from "../../../src/agents/builtin/servers/configuration.js";
 import { findMain, saveMain, startDaemon } from "../../../src/agents/builtin/servers/control.js";
+import { HTTPD } from "../../../src/agents/builtin/servers/httpd.js";
 import { NGINX } from "../../../src/agents/builtin/servers/nginx.js";
 import { describeServer } from "../../../src/agents/builtin/servers/server.js";
 import { ServerAgent } from "../../../src/agents/builtin/servers/server-agent.js";
@@ -54,12 +56,26 @@ primitive b ocf:quorate:check params command=/no user=app
 primitive c ocf:quorate:process params command=./run check=/c directory=/app
 primitive d ocf:quorate:process params command=/no user=app meta check=command:/d check-user="absent root" op monitor interval=5s
 primitive e ocf:quorate:nginx params binary=/e pidfile=/pid
+primitive g ocf:quorate:check params command=/g user=hacluster
+primitive h ocf:quorate:process params command=/h user=nobody:haclient
 alert f /f`;
   const parsed = parseCrmText(text, "test", { nodeIds: {} });
   assert.equal(parsed.kind, "ok");
   assert.deepEqual(
     listPrivilegedPaths(parsed.configuration).map(({ owner, path }) => `${owner} ${path}`),
-    ["a /a", "shared /shared", "d /d", "c /app/run", "c /c", "e /etc/nginx/nginx.conf", "e /e", "e /pid", "f /f"],
+    [
+      "a /a",
+      "shared /shared",
+      "d /d",
+      "g /g",
+      "c /app/run",
+      "c /c",
+      "e /etc/nginx/nginx.conf",
+      "e /e",
+      "e /pid",
+      "h /h",
+      "f /f",
+    ],
   );
 });
 
@@ -77,6 +93,32 @@ test("a secure command is refused wherever it names an untrusted program", async
   for (const prefix of ["A=1", "timeout 2", "sh -e", `${safe}/file &&`])
     assert.equal(await find(`${prefix} ${open}/file`), `${open}/file`);
   assert.equal(await find(`${safe}/file ${open}/file || ${safe}/absent`), undefined);
+});
+
+test("Apache's default directory is not asked of a program that another user can change", async (context) => {
+  const { safe, open } = makeDirectories(context);
+  writeFileSync(`${safe}/file`, "IncludeOptional sites/*.conf");
+  for (const directory of [open, safe]) {
+    const binary = `${directory}/httpd`;
+    writeFileSync(binary, `#!/bin/sh\ntouch ${safe}/ran`, { mode: 0o755 });
+    await readConfiguration(await describeServer(HTTPD, agentCall("ready", { binary, conf: `${safe}/file` })));
+    assert.equal(existsSync(`${safe}/ran`), directory === safe);
+  }
+});
+
+test("the author of a configuration cannot keep the agent busy", async (context) => {
+  const { safe, open } = makeDirectories(context);
+  const read = async (conf: string, text: string) => {
+    writeFileSync(conf, text);
+    return (await readConfiguration(await describeServer(NGINX, agentCall("ready", { conf })))).text;
+  };
+  // A pattern that backtracks would need days for these lines.
+  const spaces = " ".repeat(400_000);
+  assert.ok(await read(`${open}/file`, `include${spaces}\npid${spaces}\n`));
+  const large = "#".repeat(2 ** 21);
+  assert.equal(await read(`${open}/file`, large), undefined);
+  assert.ok(await read(`${safe}/file`, large));
+  assert.equal(await read(`${open}/file`, "include a;\n".repeat(10_001)), undefined);
 });
 
 test("the source of a managed file cannot be redirected to a file of root", async (context) => {

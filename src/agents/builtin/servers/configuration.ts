@@ -13,13 +13,14 @@ import { readFileSync, rmSync, statSync } from "node:fs";
 import { mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, isAbsolute, join } from "node:path";
 import { findExposure } from "../../path-audit.js";
+import { isSystemdRunning } from "../../systemd/unit-name.js";
 import { type AgentCall, AgentFailure, failure, isShortage, replaceRunFile } from "../agent.js";
 import { isTrue } from "../parameters.js";
 import type { ServerProcess } from "../processes.js";
 import { advisory, onDisk, readText, SourceReader, stampOf, statFile } from "./files.js";
 import { findLastLoad } from "./last-load.js";
 import { findPortConflict } from "./ports.js";
-import { type Configuration, problemOf, type Server, type ServerRunner, trySaveState } from "./server.js";
+import { type Configuration, problemOf, type Server, type ServerRunner, trySaveState, unlessFailed } from "./server.js";
 
 const ACTIVE = "active";
 const PENDING = "active.pending";
@@ -30,11 +31,17 @@ export async function readConfiguration(
   server: Server,
   reader = new SourceReader(server.call),
 ): Promise<Configuration> {
-  const text = await server.kind.render(server, reader).catch((error) => {
-    return error instanceof AgentFailure ? undefined : Promise.reject(error);
-  });
-  const exposedPath = server.unit && (await findExposedPath(server, reader, text));
+  const text = await unlessFailed(server.kind.render(server, reader));
+  const exposedPath = mayUseUnit(server) ? await findExposedPath(server, reader, text) : undefined;
   return { file: server.settings.conf, text, exposedPath };
+}
+
+/**
+ * Returns whether `crm` has accepted the server's files whoever owns them, because a unit may load them. That unit can be
+ * missing on this node, or be masked later.
+ */
+function mayUseUnit({ kind, settings, unit }: Server): boolean {
+  return unit !== undefined || (kind.units !== undefined && settings.unit !== "none" && isSystemdRunning());
 }
 
 /** Returns the first path that another user can change: of a file that `reader` has read, of code, or of the unit's command. */
@@ -46,7 +53,8 @@ export function findExposedPath(
   const code = kind.codeFiles?.(text).filter(isAbsolute) ?? [];
   const ofUnit = unit ? [...unit.command.slice(0, 1), ...unit.environmentFiles, unit.directory] : [];
   return onDisk(call, async () => {
-    for (const path of [...reader.paths(), ...code, ...ofUnit]) if (await findExposure(path)) return path;
+    if (reader.exposedPath) return reader.exposedPath;
+    for (const path of [...code, ...ofUnit]) if (await findExposure(path)) return path;
     return undefined;
   });
 }
@@ -66,9 +74,12 @@ function lastGoodFile({ environment, stateDirectory, type, instance }: AgentCall
 
 /** Resolves with the reason why the server refuses the configuration, if it does. */
 export async function findInvalidity(server: Server, configuration: Configuration, isRunning: boolean) {
+  const { exposedPath } = configuration;
+  if (exposedPath && !server.unit)
+    return `another user can change ${exposedPath}, and no unit runs ${server.name} on this node: make root its only writer, or unmask the unit`;
   // A test loads modules and scripts, as root and outside the unit's sandbox.
-  if (configuration.exposedPath || !seesFiles(server, isRunning)) return undefined;
-  if (server.unit && server.kind.runsScripts?.(configuration.text ?? "")) return undefined;
+  if (exposedPath || !seesFiles(server, isRunning)) return undefined;
+  if (server.unit && server.kind.loadsUnknownFiles?.(configuration.text ?? "")) return undefined;
   // A unit with `User=` never runs them as root, and could not use the logs that a test creates.
   if (server.unit?.isRoot === false) return undefined;
   // A file that could not be read may hide includes that have not been examined.
@@ -136,7 +147,9 @@ export async function launchWithFallback(server: Server, cleanUp: () => Promise<
   const { call, kind, name } = server;
   const current = await readConfiguration(server);
   setActiveCopy(call, current.text);
-  const launchProblem = await problemOf(kind.launch(server, current));
+  const launchProblem = current.exposedPath
+    ? await findInvalidity(server, current, false)
+    : await problemOf(kind.launch(server, current));
   if (launchProblem === undefined) return current.text ?? "";
 
   const invalidity = await findInvalidity(server, current, false);
@@ -233,8 +246,8 @@ export class ConfigurationWatch {
     const current = await advisory(call, `read ${settings.conf}`, this.findChange(server, active));
     if (!current) return undefined;
     // A reload would let the other user run code as root at will.
-    if (current.exposedPath)
-      return `the configuration has changed, and another user can edit ${current.exposedPath}: check it, then run 'systemctl reload ${server.unit?.name}'`;
+    if (current.exposedPath && server.unit)
+      return `the configuration has changed, and another user can edit ${current.exposedPath}: check it, then run 'systemctl reload ${server.unit.name}'`;
     const problem =
       findRejection(call, current.text) ?? (await problemOf(handleChange(server, runner, current, active)));
     return problem && `${problem}; still using the last good configuration`;

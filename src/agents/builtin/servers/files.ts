@@ -8,11 +8,15 @@ import { access, readdir, readFile, stat } from "node:fs/promises";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { globMatcher } from "../../keepalived-files.js";
+import { findExposure } from "../../path-audit.js";
 import { type AgentCall, failure, isShortage, waitUntil } from "../agent.js";
 import { startTimer } from "./requests.js";
 
 const MAX_INCLUDE_DEPTH = 20;
 const MAX_CONFIGURATION_BYTES = 64 * 2 ** 20;
+/** The lower limits for the rest of a configuration, from the first file that another user can change. */
+const MAX_EXPOSED_BYTES = 2 ** 20;
+const MAX_EXPOSED_LOOKUPS = 10_000;
 const BLOCKED_DISK_MS: Millis = 20_000;
 const ADVISORY_MS: Millis = 3000;
 
@@ -94,9 +98,16 @@ export class SourceReader {
   private readonly stamps = new Map<string, string>();
   private changedAt = 0;
   private depth = 0;
-  private bytes = 0;
+  private bytesLeft = MAX_CONFIGURATION_BYTES;
+  private lookupsLeft = Infinity;
+  private exposed: string | undefined;
 
   constructor(private readonly call: AgentCall) {}
+
+  /** The first of `paths` that another user can change. */
+  get exposedPath(): string | undefined {
+    return this.exposed;
+  }
 
   /** The files and directories that have been read. */
   paths(): string[] {
@@ -115,8 +126,12 @@ export class SourceReader {
   }
 
   async stat(path: string): Promise<Stats | undefined> {
+    if (--this.lookupsLeft < 0) throw failure(`${path} gives the configuration too many files`);
     const stats = await statFile(this.call, path);
-    if (!this.stamps.has(path)) this.stamps.set(path, stampOf(stats));
+    if (!this.stamps.has(path)) {
+      this.stamps.set(path, stampOf(stats));
+      await this.audit(path);
+    }
     this.changedAt = Math.max(this.changedAt, stats?.ctimeMs ?? 0);
     return stats;
   }
@@ -125,8 +140,8 @@ export class SourceReader {
     await this.stat(file);
     const text = await readText(this.call, file);
     if (text === undefined) throw failure(`cannot read ${file}`);
-    this.bytes += text.length;
-    if (this.bytes > MAX_CONFIGURATION_BYTES) throw failure(`${file} makes the configuration too large`);
+    this.bytesLeft -= text.length;
+    if (this.bytesLeft < 0) throw failure(`${file} makes the configuration too large`);
     return text;
   }
 
@@ -159,6 +174,14 @@ export class SourceReader {
   async list(directory: string): Promise<string[]> {
     await this.stat(directory);
     return listDirectory(this.call, directory);
+  }
+
+  /** All resources share the process that parses these files, so their author must not be able to occupy it. */
+  private async audit(path: string): Promise<void> {
+    if (this.exposed || !(await onDisk(this.call, () => findExposure(path)))) return;
+    this.exposed = path;
+    this.bytesLeft = Math.min(this.bytesLeft, MAX_EXPOSED_BYTES);
+    this.lookupsLeft = MAX_EXPOSED_LOOKUPS;
   }
 
   private async selectFiles(paths: readonly string[], levels: number): Promise<string[]> {

@@ -16,6 +16,7 @@ import { SystemdUnits } from "../../systemd/units.js";
 import { type AgentCall, readIfPresent } from "../agent.js";
 import { readProcess } from "../processes.js";
 import { isWantedUnit } from "./competitors.js";
+import { isClone } from "./server.js";
 
 const RECORDS = "units";
 /** Holds the pid of the package's removal script, so that an interrupted removal has no lasting effect. */
@@ -43,8 +44,7 @@ export function rememberUnit(call: AgentCall, name: string, state: "running" | "
     const known = readRecords(directory).find((each) => each.name === name);
     if (known?.resource === call.instance) return;
     // A disabled unit that runs on only one node is part of a failover service, and may depend on shared storage.
-    const isClone = call.parameter("CRM_meta_clone_max") !== "";
-    const whenRunning = isClone && !isWantedUnit(name) ? "yes" : "if-enabled";
+    const whenRunning = isClone(call) && !isWantedUnit(name) ? "yes" : "if-enabled";
     const runs = known?.runs ?? (state === "running" ? whenRunning : "no");
     writeRecord(directory, { name, runs, agent: call.type, resource: call.instance });
   });

@@ -18,7 +18,7 @@ import { runProgram, SAFE_FILE } from "../programs.js";
 import { requireCopy, writeCopy } from "./configuration.js";
 import { makeDirectory, replaceWorkers, startDaemon } from "./control.js";
 import { HAPROXY_DESCRIPTION } from "./descriptions.js";
-import { fromPath, readText, type SourceReader, statFile, toPath } from "./files.js";
+import { fromPath, SourceReader, statFile, toPath } from "./files.js";
 import { listPaths, listStatements } from "./haproxy-configuration.js";
 import { ServerOutageWatch } from "./haproxy-outages.js";
 import { ReloadWatch } from "./haproxy-reloads.js";
@@ -56,6 +56,7 @@ import {
   type ServerHealth,
   type ServerKind,
   unitTestCommand,
+  unlessFailed,
 } from "./server.js";
 import { countAttributes, resourceOf, stateAttributes } from "./server-attributes.js";
 import { TrafficLog } from "./traffic-log.js";
@@ -160,17 +161,19 @@ export class Haproxy implements ServerKind {
     return listStatements(text, CODE_KEYWORDS).map(({ words }) => toPath(words[1] ?? ""));
   }
 
-  runsScripts(text: string): boolean {
+  loadsUnknownFiles(text: string): boolean {
     return listStatements(text, /^lua-load/).length > 0;
   }
 
   async certificates({ call }: Server, text: string): Promise<string[]> {
     const names: string[] = [];
+    const reader = new SourceReader(call);
     let base = "";
     for (const { words } of listStatements(text, CERTIFICATE_KEYWORDS)) {
       if (words[0] === "crt-base") base = `${words[1]}/`;
       const valuesOf = (option: string) => words.filter((_, index) => words[index - 1] === option);
-      const listed = await Promise.all(valuesOf("crt-list").map((file) => readCertificateList(call, file)));
+      const listed: string[][] = [];
+      for (const file of valuesOf("crt-list")) listed.push(await readCertificateList(reader, file));
       for (const name of [...valuesOf("crt"), ...listed.flat()])
         names.push(toPath(isAbsolute(name) ? name : base + name));
     }
@@ -320,8 +323,8 @@ async function listConfigurationFiles(reader: SourceReader, directory: string): 
 }
 
 /** Each line of a `crt-list` begins with the name of a certificate. */
-async function readCertificateList(call: AgentCall, file: string): Promise<string[]> {
-  const text = (await readText(call, toPath(file))) ?? "";
+async function readCertificateList(reader: SourceReader, file: string): Promise<string[]> {
+  const text = (await unlessFailed(reader.read(toPath(file)))) ?? "";
   return [...text.matchAll(/^[ \t]*([^\s#]+)/gm)].map(([, name = ""]) => name);
 }
 

@@ -8,11 +8,12 @@ import { existsSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
 import { SEARCH_PATH } from "../../agent-files.js";
 import { optionValues } from "../../host-programs.js";
+import { findExposure } from "../../path-audit.js";
 import { readPidFile } from "../processes.js";
 import { runProgram, SAFE_FILE } from "../programs.js";
 import { makeDirectory, replaceWorkers, startDaemon } from "./control.js";
 import { HTTPD_DESCRIPTION } from "./descriptions.js";
-import { statFile, toPath } from "./files.js";
+import { onDisk, statFile, toPath } from "./files.js";
 import { parseListener } from "./ports.js";
 import { checkCreatable } from "./readiness.js";
 import { errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
@@ -24,6 +25,8 @@ const UNIT_PID_FILES = ["/run/apache2/apache2.pid", "/run/httpd/httpd.pid"];
 const DIRECTORIES = ["APACHE_RUN_DIR", "APACHE_LOCK_DIR", "APACHE_LOG_DIR"];
 const PRINT_DIRECTORIES = `printf '\\0%s' ${DIRECTORIES.map((name) => `"$${name}"`).join(" ")}`;
 const AVOID_MISSING_DIRECTORIES = DIRECTORIES.map((name) => `[ -d "\${${name}:-/}" ] || ${name}=/`).join("\n");
+/** An include or a module whose path has a variable, or continues on the next line. */
+const UNRESOLVED_PATH = /^[ \t]*(Include|LoadModule|LoadFile).*(\$|\\$)/im;
 /** The arguments are the environment file and safe-file. */
 const LOAD_ENVFILE = `if [ -f "$0" ] && [ -r "$0" ]; then
   "$1" trusted "$0" || { echo "$0 would run as root, but another user can change it: check 'namei -l $0'" >&2; exit 1; }
@@ -99,7 +102,7 @@ export const HTTPD: ServerKind = {
 
   codeFiles: (text) => (text.match(/^[ \t]*Load(Module|File)[ \t].*/gim) ?? []).flatMap(splitWords).map(toPath),
 
-  runsScripts: (text) => /^[ \t]*<?Perl/im.test(text),
+  loadsUnknownFiles: (text) => /^[ \t]*<?Perl/im.test(text) || UNRESOLVED_PATH.test(text),
 
   hasBackends: (text) => /^[ \t]*(ProxyPass|JkMount|SetHandler.*proxy:|RewriteRule.*[[,]P[\],])/im.test(text),
 
@@ -154,11 +157,17 @@ class ServerRoot {
 
   async resolve(argument: string): Promise<string> {
     if (isAbsolute(argument)) return toPath(argument);
-    if (this.path === undefined) {
-      // The configuration may be invalid, so the compiled-in default is read without it.
-      const { stdout } = await runProgram(this.server.call, [this.server.settings.binary, "-V", "-f", "/dev/null"]);
-      this.path = /HTTPD_ROOT="(.*)"/.exec(stdout)?.[1] ?? ".";
-    }
+    this.path ??= (await this.readDefault()) ?? ".";
     return `${this.path}/${toPath(argument)}`;
+  }
+
+  /** Returns the compiled-in default. Undefined if another user can change the program, which root must then not run. */
+  private async readDefault(): Promise<string | undefined> {
+    const { call, settings } = this.server;
+    const { binary } = settings;
+    if (isAbsolute(binary) && (await onDisk(call, () => findExposure(binary)))) return undefined;
+    // The configuration may be invalid, so the default is read without it.
+    const { stdout } = await runProgram(call, [binary, "-V", "-f", "/dev/null"]);
+    return /HTTPD_ROOT="(.*)"/.exec(stdout)?.[1];
   }
 }

@@ -19,7 +19,10 @@ import { parseListener } from "./ports.js";
 import { requestUrl } from "./requests.js";
 import { type Configuration, errorIn, type Server, type ServerKind, unitTestCommand } from "./server.js";
 
-const INCLUDE = /^([^#]*?[;{}])??[ \t]*include[ \t]+([^;{}]+?)[ \t]*;/;
+/** Another user may write the text, so the patterns in this file must take linear time. */
+const INCLUDE = /^([^#]*?[;{}])??[ \t]*include[ \t]([^;{}]+);/;
+/** An `include` that continues on the next line. `render` does not expand it. */
+const UNFINISHED_INCLUDE = /(^|[;{}])[ \t]*include(\s[^;{}\n]*)?$/m;
 /** A directive up to its argument, if that is a path relative to the configuration's directory. */
 const RELATIVE_PATH =
   /(^|[ \t;{])(([a-z]+_)?ssl_((client_|trusted_)?certificate(_key)?|crl|dhparam|password_file|session_ticket_key|stapling_file)|auth_basic_user_file)[ \t]+["']?(?![\s"'/$]|[a-z]+:)/g;
@@ -62,11 +65,11 @@ export const NGINX: ServerKind = {
   render({ settings: { conf } }, reader) {
     const directory = dirname(conf);
     const relocate = (text: string) =>
-      `${text.replace(/^[ \t]*pid[ \t]+[^;]+;/, "").replace(RELATIVE_PATH, (start) => `${start}${fromPath(directory)}/`)}\n`;
+      `${text.replace(/^[ \t]*pid[ \t][^;]+;/, "").replace(RELATIVE_PATH, (start) => `${start}${fromPath(directory)}/`)}\n`;
     const convert = async (line: string): Promise<string> => {
       const [all, before = "", argument = ""] = (line.includes("include") && INCLUDE.exec(line)) || [];
       if (!all) return relocate(line);
-      const name = toPath(argument.replace(/["']/g, ""));
+      const name = toPath(argument.trim().replace(/["']/g, ""));
       const pattern = isAbsolute(name) ? name : `${directory}/${name}`;
       const files = await reader.glob(pattern);
       // nginx reports a missing file.
@@ -101,7 +104,9 @@ export const NGINX: ServerKind = {
 
   codeFiles: (text) => directives("load_module", text).map(([file = ""]) => toPath(file)),
 
-  runsScripts: (text) => directives("(?:perl\\w*|init_by_lua\\w*|js_import)", text).length > 0,
+  loadsUnknownFiles: (text) =>
+    directives("(?:perl\\w*|init_by_lua\\w*|js_import)", text).length > 0 ||
+    UNFINISHED_INCLUDE.test(text.replace(/#.*/g, "")),
 
   hasBackends: (text) => directives("[a-z]*_pass", text).length > 0,
 
@@ -171,7 +176,8 @@ async function readPidDirective(call: AgentCall, conf: string): Promise<string |
 
 /** The value of the first line that begins with the directive. */
 function mainDirective(name: string, text = ""): string | undefined {
-  return new RegExp(`^[ \\t]*${name}[ \\t]+"?([^;"\\n]*?)"?[ \\t]*;`, "m").exec(text)?.[1];
+  const value = new RegExp(`^[ \\t]*${name}[ \\t]([^;\\n]*);`, "m").exec(text)?.[1];
+  return value?.trim().replaceAll('"', "");
 }
 
 /** The arguments of each directive whose name matches the pattern. */

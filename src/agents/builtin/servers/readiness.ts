@@ -21,7 +21,7 @@ import {
 import { advisory, canAccess, onDisk, SourceReader, statFile } from "./files.js";
 import { listFoundUnits } from "./found-units.js";
 import { findPortConflict } from "./ports.js";
-import { type Configuration, problemOf, type Server, type ServerRunner } from "./server.js";
+import { type Configuration, isClone, problemOf, type Server, type ServerRunner } from "./server.js";
 import { refuseSharedUnit } from "./unit-runner.js";
 
 /** Throws an AgentFailure if the server could not start, and otherwise adds to its warnings. Leaves the server alone. */
@@ -106,9 +106,11 @@ function privilegedPaths({ instance }: AgentCall, paths: readonly string[]) {
 export function checkStartAtBoot({ call, kind, settings, name, unit }: Server): string | undefined {
   if (!kind.units) return checkUnit(settings.unit || name);
   // Only set-ups are proposed, and they clone their proxy.
-  const isClone = call.parameter("CRM_meta_clone_max") !== "" || call.parameter("CRM_meta_proposed") === "true";
-  if (!unit || isClone || !call.isInCluster || !isWantedUnit(unit.name)) return undefined;
-  return `${unit.name} starts at boot, but the resource runs on only one node: clone it, or run 'systemctl disable ${unit.name}'`;
+  const runsEverywhere = isClone(call) || call.parameter("CRM_meta_proposed") === "true";
+  if (!unit || runsEverywhere || !call.isInCluster) return undefined;
+  const enabled = [unit.name, unit.name.replace(/\.service$/, ".socket")].find(isWantedUnit);
+  if (!enabled) return undefined;
+  return `${enabled} starts at boot, but the resource runs on only one node: clone it, or run 'systemctl disable ${enabled}'`;
 }
 
 /** Warns if another user can change a part of the configuration. Once the resource exists, the node reports the main file. */

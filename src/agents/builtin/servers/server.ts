@@ -43,7 +43,7 @@ export interface Configuration {
   readonly file: string;
   /** With all includes expanded, one character per byte. Undefined if it cannot be read. */
   readonly text: string | undefined;
-  /** For a server in a unit: the first of its files that another user can change. Only the unit may then load them. */
+  /** The first of its files that another user can change, if the agent must therefore leave them to a unit. */
   readonly exposedPath?: string | undefined;
 }
 
@@ -135,8 +135,8 @@ export interface ServerKind {
   listeners(text: string): Listener[];
   /** Returns the modules and scripts that the configuration names, which even its test runs. */
   codeFiles?(text: string): string[];
-  /** Returns whether the test would run scripts. They can load further files, which cannot be audited. */
-  runsScripts?(text: string): boolean;
+  /** Returns whether the test may load files that the agent cannot audit: through a script, or an unexpanded include. */
+  loadsUnknownFiles?(text: string): boolean;
   /** The certificate files, and directories of them. */
   certificates?(server: Server, text: string): Promise<string[]>;
   /** Checks what a start needs, but the server's own test ignores. */
@@ -203,6 +203,15 @@ export function problemOf(work: Promise<unknown>): Promise<string | undefined> {
     () => undefined,
     (error) => (error instanceof AgentFailure ? error.message : Promise.reject(error)),
   );
+}
+
+/** Resolves with the result, or with undefined if the work throws an AgentFailure. */
+export function unlessFailed<T>(work: Promise<T>): Promise<T | undefined> {
+  return work.catch((error) => (error instanceof AgentFailure ? undefined : Promise.reject(error)));
+}
+
+export function isClone(call: AgentCall): boolean {
+  return call.parameter("CRM_meta_clone_max") !== "";
 }
 
 /** For a value that the server can run without. */

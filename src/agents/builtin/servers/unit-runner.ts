@@ -5,10 +5,13 @@
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
+import { ServiceStop, type StopResult } from "../../systemd/service-stop.js";
 import { BusFailure } from "../../systemd/systemd-bus.js";
 import { TimeLimit } from "../../systemd/time-limit.js";
 import { addDropIn, hasDropIn, removeDropIns, SHUTDOWN_ORDER } from "../../systemd/unit-drop-in.js";
-import type { JobOutcome, SystemdUnits, UnitSummary } from "../../systemd/units.js";
+import { whyUnstoppable } from "../../systemd/unit-hazards.js";
+import { startEnabledTriggers, UnitGraph } from "../../systemd/unit-parts.js";
+import type { SystemdUnits, UnitSummary } from "../../systemd/units.js";
 import { type AgentCall, AgentFailure, failure, waitUntil } from "../agent.js";
 import {
   handlesSignal,
@@ -34,7 +37,7 @@ import {
 import { statFile } from "./files.js";
 import { isPackageRemoval, rememberUnit } from "./found-units.js";
 import { findPortConflict } from "./ports.js";
-import { isRecurring, type Server, type ServerRunner, type ServerUnit } from "./server.js";
+import { isClone, isRecurring, type Server, type ServerRunner, type ServerUnit } from "./server.js";
 import { askSystemd, findOtherOwner, readUnit, saveUnit } from "./unit-lookup.js";
 
 /** A restart that takes longer moves the address. */
@@ -46,6 +49,9 @@ const RELEASE_MS: Millis = 10_000;
 /** The part of the timeout that a wait for a drain leaves, so that the stop cannot time out. */
 const STOP_RESERVE_MS: Millis = 5000;
 const RUNNING = ["active", "reloading", "refreshing"];
+const STOPPED = ["inactive", "failed"];
+/** The substates of a unit whose server has exited, and that only runs ExecStopPost= (systemd.service(5)). */
+const CLEANING_UP = /^(stop-post|final-)/;
 
 export class UnitRunner implements ServerRunner {
   constructor(
@@ -81,9 +87,12 @@ export class UnitRunner implements ServerRunner {
   }
 
   async monitor(server: Server, check: (main: ServerProcess | undefined) => Promise<void>): Promise<void> {
+    const { call } = server;
     // After a crash, clients wait for this result, so it takes only one request.
-    if (!findSavedMain(server) && isDown(await this.summary(server.call))) {
-      if (server.call.isProbe) rememberUnit(server.call, this.unit.name, "stopped");
+    const summary = findSavedMain(server) ? undefined : await this.summary(call);
+    if (summary && isDown(summary)) {
+      if (call.isProbe) rememberUnit(call, this.unit.name, "stopped");
+      if (call.isProbe && !STOPPED.includes(summary.active)) this.requireClone(call, `is ${summary.active}`);
       return check(undefined);
     }
     const main = await this.findMain(server);
@@ -112,7 +121,14 @@ export class UnitRunner implements ServerRunner {
     refuseSharedUnit(call, name);
     saveUnit(call, this.unit);
     rememberUnit(call, name, "stopped");
-    const { finished } = await this.runJob(call, (limit) => this.systemd.startOnce(name, limit));
+    const { finished } = await this.runJob(call, async (limit) => {
+      const graph = new UnitGraph(this.systemd, [], limit.deadline);
+      const service = await graph.findParts(name);
+      const refusal = await whyUnstoppable(graph, service);
+      if (refusal) throw failure(refusal);
+      await startEnabledTriggers(this.systemd, service, limit);
+      return this.systemd.startOnce(name, limit);
+    });
     if (!finished) throw failure(`${name} is still starting: see 'journalctl -u ${name}', or raise the start timeout`);
     // The unit may generate its configuration.
     const current = await readConfiguration(server);
@@ -152,10 +168,11 @@ export class UnitRunner implements ServerRunner {
     const main = await this.findMain(server);
     const shutdown = main && new Shutdown(server, main, configuration);
     await shutdown?.finishRequests();
-    // A failed stop gets the node fenced. So once the processes are gone, a slow ExecStopPost= or a busy systemd is only logged.
-    const job = this.runJob(call, (limit) => this.systemd.stop(name, limit)).catch(report);
+    const job = this.runJob(call, (limit) => new ServiceStop(this.systemd, [], limit).run(name)).catch(report);
     await (shutdown ? shutdown.terminate() : killOrphans(server));
-    if (!(await job)?.finished) call.log(`${name} has not finished stopping`);
+    const result = await job;
+    if (result?.kind !== "stopped") call.log(`${name} has not finished stopping`);
+    if (!hasEndedServer(name, result)) this.requireClone(call, "has not stopped");
     if (!isRecovery(call)) await this.removeShutdownOrder(call).catch(report);
     await shutdown?.flushSockets();
     forgetServer(call);
@@ -182,6 +199,16 @@ export class UnitRunner implements ServerRunner {
     if (text === configuration && !exposedPath) await this.reload(server);
     const isFinished = () => !isDraining() || !workers.some(({ pid }) => readProcess(pid));
     await waitUntil(call, call.remainingMs - STOP_RESERVE_MS, isFinished);
+  }
+
+  /**
+   * Throws an AgentFailure unless the server may run on several nodes. Otherwise the cluster would start it elsewhere while
+   * the unit may still start it here. A clone is spared, because a failed stop gets the node fenced.
+   */
+  private requireClone(call: AgentCall, problem: string): void {
+    const { name } = this.unit;
+    if (!isClone(call) && !findOtherOwner(call, name))
+      throw failure(`${name} ${problem}: see 'systemctl status ${name}'`);
   }
 
   /** Returns whether the request has succeeded. The server gets the signal from the agent if its unit cannot send it. */
@@ -222,6 +249,7 @@ export class UnitRunner implements ServerRunner {
     if (await this.awaitRestart(call, Math.min(mayMove ? RESTART_MS : Infinity, call.remainingMs / 2))) return;
     const reason = `${this.unit.name} is being restarted`;
     if (mayMove) throw new AgentFailure(OcfRc.notRunning, reason, { notReady: true });
+    if (call.isProbe) this.requireClone(call, "is being restarted");
     throw new AgentFailure(call.isProbe ? OcfRc.notRunning : OcfRc.degraded, reason);
   }
 
@@ -234,7 +262,7 @@ export class UnitRunner implements ServerRunner {
     return askSystemd(call, (deadline) => this.systemd.summary(this.unit.name, deadline));
   }
 
-  private runJob(call: AgentCall, job: (limit: TimeLimit) => Promise<JobOutcome>): Promise<JobOutcome> {
+  private runJob<T>(call: AgentCall, job: (limit: TimeLimit) => Promise<T>): Promise<T> {
     return askSystemd(call, (deadline) => job(TimeLimit.until(deadline))).catch((error) => {
       throw error instanceof BusFailure ? failure(`${this.unit.name}: ${error.message}`) : error;
     });
@@ -264,6 +292,12 @@ export function refuseSharedUnit(call: AgentCall, unit: string): void {
   const owner = findOtherOwner(call, unit);
   if (owner)
     throw failure(`${owner} already runs ${unit}: add the address to that service, or use another configuration file`);
+}
+
+/** Returns whether systemd has confirmed that the server has exited, and will not start it again. */
+function hasEndedServer(unit: string, result: StopResult | undefined): boolean {
+  if (result?.kind === "pending") return result.unit === unit && CLEANING_UP.test(result.state.sub);
+  return result?.kind === "stopped";
 }
 
 function forgetServer(call: AgentCall): void {

@@ -85,7 +85,7 @@ function serverOf(context: TestContext, runner: "direct start" | "unit" = "direc
     render: ({ settings }, reader) => reader.read(settings.conf),
     units: { names: ["web.service"], defaultFiles: [], reloadSignal: "SIGHUP", filesIn: (command) => command.slice(1) },
     codeFiles: new Haproxy().codeFiles,
-    runsScripts: new Haproxy().runsScripts,
+    loadsUnknownFiles: new Haproxy().loadsUnknownFiles,
     certificates: async () => [resource.path("pem")],
     lastLoad: async () => ({ id: String(loadedAt), time: loadedAt }),
     async test(_server, { text = "" }) {
@@ -258,6 +258,43 @@ test("only the unit loads a configuration that another user can change", async (
   for (let run = 0; run < 2; run++) await expect("monitor", /^degraded: .*another user can edit /);
   assert.deepEqual(loaded, ["good"]);
   assert.deepEqual(tested, []);
+});
+
+test("a configuration that another user can change is not loaded if its unit is masked later", async (context) => {
+  const { expect, unit, path, loaded, tested } = serverOf(context, "unit");
+  const summary = await unit.summary();
+  unit.summary = async () => ({ ...summary, load: "masked" });
+  chmodSync(path("conf"), 0o666);
+  for (const action of ["ready", "start"]) await expect(action, /^error: another user can change .*no unit runs/);
+  assert.deepEqual([loaded, tested], [[], []]);
+  await expect("start", /^ok$/, { unit: "none" });
+});
+
+test("the socket of a server's unit stops and starts with it", async (context) => {
+  const { expect, unit } = serverOf(context, "unit");
+  unit.socket = "inactive";
+  await expect("start", /^ok$/);
+  assert.equal(unit.socket, "active");
+  await expect("stop", /^ok$/);
+  assert.equal(unit.socket, "inactive");
+});
+
+test("a unit that is about to start the server does not count as stopped, unless the server is cloned", async (context) => {
+  const { expect, unit } = serverOf(context, "unit");
+  const probe = { CRM_meta_interval: "0" };
+  const clone = { CRM_meta_clone_max: "2" };
+  const restarting = { active: "activating", sub: "auto-restart" };
+  const summary = { ...(await unit.summary()), ...restarting };
+  let state = { ...(await unit.state()), ...restarting };
+  context.mock.method(unit, "summary", async () => summary);
+  context.mock.method(unit, "state", async () => state);
+  context.mock.method(unit, "stop", async () => ({ state, finished: false, result: undefined }));
+  await expect("monitor", /^error: web.service is activating/, probe);
+  await expect("monitor", /^notRunning/, { ...probe, ...clone });
+  await expect("stop", /^error: web.service has not stopped/);
+  await expect("stop", /^ok$/, clone);
+  state = { ...state, active: "deactivating", sub: "stop-post" };
+  await expect("stop", /^ok$/);
 });
 
 test("root does not validate what a unit loads as another user", async (context) => {

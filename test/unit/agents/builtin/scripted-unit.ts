@@ -4,12 +4,15 @@ import { rmSync } from "node:fs";
 import { readIfPresent, waitUntil } from "../../../../src/agents/builtin/agent.js";
 import { readProcess, sendSignal } from "../../../../src/agents/builtin/processes.js";
 import type { ServiceProperties } from "../../../../src/agents/systemd/service-command.js";
+import { parseRelations } from "../../../../src/agents/systemd/unit-relations.js";
 import { type JobOutcome, SystemdUnits, type UnitState } from "../../../../src/agents/systemd/units.js";
 import { agentCall } from "./agent-call.js";
 
 const until = (condition: () => boolean) => waitUntil(agentCall("monitor"), 60_000, condition);
 
 export class ScriptedUnit extends SystemdUnits {
+  /** The state of web.socket, which activates the unit. */
+  socket: "none" | "active" | "inactive" = "none";
   private pid = 0;
   /** How many more queries see the restart job. */
   private restartQueries = 0;
@@ -40,8 +43,31 @@ export class ScriptedUnit extends SystemdUnits {
     return { path: "/web", load: "loaded", active, sub: "", jobType: this.restartQueries > 0 ? "restart" : "" };
   }
 
-  override async state() {
-    return { after: [], before: [], needsReload: false } as Partial<UnitState> as UnitState;
+  override async state(unit = "web.service") {
+    const isSocket = unit === "web.socket";
+    const isActive = isSocket ? this.socket === "active" : readProcess(this.pid) !== undefined;
+    // systemd removes the pid file when it notices the exit.
+    if (!isSocket && !isActive) rmSync(this.path("pid"), { force: true });
+    const state: Partial<UnitState> = {
+      path: "/web",
+      active: isActive ? "active" : "inactive",
+      fileState: "enabled",
+      after: [],
+      before: [],
+      relations: parseRelations({ TriggeredBy: isSocket || this.socket === "none" ? [] : ["web.socket"] }),
+    };
+    return state as UnitState;
+  }
+
+  override async acceptsConnections() {
+    return false;
+  }
+
+  /** Only the socket is started in this way. */
+  override start() {
+    return this.job(async () => {
+      this.socket = "active";
+    });
   }
 
   override async mainPid() {
@@ -69,11 +95,14 @@ export class ScriptedUnit extends SystemdUnits {
     });
   }
 
-  override stop() {
+  override stop(unit = "web.service") {
     return this.job(async () => {
+      if (unit === "web.socket") {
+        this.socket = "inactive";
+        return;
+      }
       if (readProcess(this.pid)) sendSignal(-this.pid, "SIGKILL");
       await until(() => !readProcess(this.pid));
-      rmSync(this.path("pid"), { force: true });
     });
   }
 

@@ -38,6 +38,18 @@ test("a web server has backends only if it passes requests on", () => {
   for (const [kind, text, expected] of cases) assert.equal(kind.hasBackends?.(text), expected, text);
 });
 
+test("an include or module that the agent cannot resolve may load any file", () => {
+  const cases = [
+    [NGINX, "http { include\n  /srv/*.conf; }", true],
+    [NGINX, "include /srv/*.conf # sites\n;", true],
+    [NGINX, 'include "/missing"; # ; include\nadd_header a includeSubDomains;', false],
+    [HTTPD, "IncludeOptional $\u007bSITES}/*.conf", true],
+    [HTTPD, "LoadFile \\\n /srv/a.so", true],
+    [HTTPD, "IncludeOptional /empty/*.conf\n# Include $\u007bSITES}", false],
+  ] as const;
+  for (const [kind, text, expected] of cases) assert.equal(kind.loadsUnknownFiles?.(text), expected, text);
+});
+
 test("certificates are listed without their keys", async () => {
   const cases = [
     [NGINX, 'ssl_certificate "/tls/a.pem"; ssl_certificate_key /tls/a.key;'],
