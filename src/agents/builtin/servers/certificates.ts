@@ -5,19 +5,27 @@ import type { AgentCall } from "../agent.js";
 import type { ServerProcess } from "../processes.js";
 import { managedFiles } from "./configuration.js";
 import { listDirectory, readText, statFile } from "./files.js";
-import { findLastLoad } from "./last-load.js";
-import { type Server, trySaveState } from "./server.js";
+import { findLastLoad, isSameLoad } from "./last-load.js";
+import { type Load, type Server, trySaveState } from "./server.js";
 import { resourceOf } from "./server-attributes.js";
 
 const WARNING_MS = 14 * 86_400_000;
 /** The certificates that could not be read in this time are skipped. */
 const SEARCH_MS = 2000;
+/** The start of a process is known only in clock ticks, so a file from just before a reload can seem newer. */
+const CLOCK_ERROR_MS = 50;
 
 interface Certificate {
   readonly file: string;
-  /** In milliseconds since 1970. */
+  /** Both in milliseconds since 1970. */
   readonly expiresAt: number;
+  readonly changedAt: number;
 }
+
+/** The certificates of a running server: the first to expire, or a file that was replaced before the agent could read it. */
+type Loaded =
+  | { readonly kind: "known"; readonly first: Certificate | undefined }
+  | { readonly kind: "replaced"; readonly file: string };
 
 /**
  * Returns a warning about the certificate that expires first, in the files or in the running server `main`. The cluster
@@ -29,11 +37,17 @@ export async function checkCertificates(
   main: ServerProcess | undefined,
 ): Promise<string | undefined> {
   const { call, name } = server;
-  const stored = await findFirstToExpire(server, text);
-  const loaded = main && (await recallLoaded(server, main, stored));
-  if (loaded && expiresSoon(loaded) && loaded.expiresAt < (stored?.expiresAt ?? Infinity))
-    return `${name} still serves the old certificate ${loaded.file}, which ${describeExpiry(loaded)}: run 'crm resource reload ${resourceOf(call)}'`;
-  return stored && expiresSoon(stored) ? `certificate ${stored.file} ${describeExpiry(stored)}: renew it` : undefined;
+  const certificates = await readCertificates(server, text);
+  const [stored] = certificates;
+  const loaded = main && (await recallLoaded(server, main, certificates));
+  const served = loaded?.kind === "known" ? loaded.first : undefined;
+  const cure = `run 'crm resource reload ${resourceOf(call)}'`;
+  if (served && expiresSoon(served) && served.expiresAt < (stored?.expiresAt ?? Infinity))
+    return `${name} still serves the old certificate ${served.file}, which ${describeExpiry(served)}: ${cure}`;
+  if (stored && expiresSoon(stored)) return `certificate ${stored.file} ${describeExpiry(stored)}: renew it`;
+  return loaded?.kind === "replaced"
+    ? `${name} has not loaded the current certificate ${loaded.file}: ${cure}`
+    : undefined;
 }
 
 function expiresSoon({ expiresAt }: Certificate): boolean {
@@ -44,27 +58,24 @@ function describeExpiry({ expiresAt }: Certificate): string {
   return `${expiresAt < Date.now() ? "expired" : "expires"} on ${new Date(expiresAt).toISOString().slice(0, 10)}`;
 }
 
-/** Returns the first to expire of the certificates that the server has loaded. `stored` replaces it after a reload. */
-async function recallLoaded(
-  server: Server,
-  main: ServerProcess,
-  stored: Certificate | undefined,
-): Promise<Certificate | undefined> {
+/** Returns what the server has loaded. The first check after a load decides, unless a file has already changed by then. */
+async function recallLoaded(server: Server, main: ServerProcess, stored: readonly Certificate[]): Promise<Loaded> {
   const { call } = server;
   const load = await findLastLoad(server, main);
   const text = call.loadState("certificate");
-  const saved: (Certificate & { readonly load: string }) | undefined = text ? JSON.parse(text) : undefined;
-  if (saved?.load === load.id) return saved;
-  if (saved && ((await statFile(call, saved.file))?.ctimeMs ?? 0) > load.time) return saved;
-  if (stored) trySaveState(call, "certificate", JSON.stringify({ ...stored, load: load.id }));
-  else call.clearState("certificate");
-  return stored;
+  const saved: { readonly load: Load; readonly loaded: Loaded } | undefined = text ? JSON.parse(text) : undefined;
+  if (saved && isSameLoad(saved.load, load)) return saved.loaded;
+  const changed = stored.find(({ changedAt }) => changedAt > load.time + CLOCK_ERROR_MS);
+  const loaded: Loaded = changed ? { kind: "replaced", file: changed.file } : { kind: "known", first: stored[0] };
+  trySaveState(call, "certificate", JSON.stringify({ load, loaded }));
+  return loaded;
 }
 
-async function findFirstToExpire(server: Server, text: string): Promise<Certificate | undefined> {
+/** Returns the certificates in the files, beginning with the first to expire. */
+async function readCertificates(server: Server, text: string): Promise<Certificate[]> {
   const { call, kind } = server;
   const deadline = performance.now() + SEARCH_MS;
-  let first: Certificate | undefined;
+  const certificates: Certificate[] = [];
   for (const path of new Set(await kind.certificates?.(server, text))) {
     if (performance.now() > deadline) break;
     // HAProxy loads files with these extensions only as additions to a certificate.
@@ -72,17 +83,15 @@ async function findFirstToExpire(server: Server, text: string): Promise<Certific
     for (const file of names.length > 0 ? names.map((name) => join(path, name)) : [path]) {
       if (performance.now() > deadline || managedFiles(call).includes(file)) continue;
       const expiresAt = await readExpiry(call, file);
-      if (expiresAt < (first?.expiresAt ?? Infinity)) first = { file, expiresAt };
+      if (expiresAt) certificates.push({ file, expiresAt, changedAt: (await statFile(call, file))?.ctimeMs ?? 0 });
     }
   }
-  return first;
+  return certificates.sort((a, b) => a.expiresAt - b.expiresAt);
 }
 
-/** Never, if the file is no certificate: the server's own test reports files that it cannot use. */
-async function readExpiry(call: AgentCall, file: string): Promise<number> {
+/** Returns undefined if the file is no certificate: the server's own test reports files that it cannot use. */
+async function readExpiry(call: AgentCall, file: string): Promise<number | undefined> {
   const { X509Certificate } = await import("node:crypto");
   const text = (await readText(call, file)) ?? "";
-  return (
-    unlessThrown(() => Date.parse(new X509Certificate(Buffer.from(text, "latin1")).validTo)) ?? Number.POSITIVE_INFINITY
-  );
+  return unlessThrown(() => Date.parse(new X509Certificate(Buffer.from(text, "latin1")).validTo));
 }

@@ -18,9 +18,17 @@ import { type AgentCall, AgentFailure, failure, isShortage, replaceRunFile } fro
 import { isTrue } from "../parameters.js";
 import type { ServerProcess } from "../processes.js";
 import { advisory, onDisk, readText, SourceReader, stampOf, statFile } from "./files.js";
-import { findLastLoad } from "./last-load.js";
+import { findLastLoad, isSameLoad } from "./last-load.js";
 import { findPortConflict } from "./ports.js";
-import { type Configuration, problemOf, type Server, type ServerRunner, trySaveState, unlessFailed } from "./server.js";
+import {
+  type Configuration,
+  type Load,
+  problemOf,
+  type Server,
+  type ServerRunner,
+  trySaveState,
+  unlessFailed,
+} from "./server.js";
 
 const ACTIVE = "active";
 const PENDING = "active.pending";
@@ -202,17 +210,17 @@ export class ConfigurationWatch {
   private saved = "";
   /** The administrator's files, when they were last found to equal `text`. */
   private unchanged: { readonly file: string; readonly text: string; readonly sources: SourceReader } | undefined;
-  /** The id of the load that `followLoad` has seen last. */
-  private load = "";
+  /** The load that `followLoad` has seen last. */
+  private load: Load | undefined;
 
   /** Updates the active copy after somebody else has started or reloaded the unit, unless its files have changed since. */
   async followLoad(server: Server, main: ServerProcess): Promise<void> {
-    const { id, time } = await findLastLoad(server, main);
-    if (id === this.load) return;
+    const load = await findLastLoad(server, main);
+    if (isSameLoad(this.load, load)) return;
     const sources = new SourceReader(server.call);
     const { text } = await readConfiguration(server, sources);
-    if (text !== undefined && sources.isOlderThan(time)) setActiveCopy(server.call, text);
-    this.load = id;
+    if (text !== undefined && sources.isOlderThan(load.time)) setActiveCopy(server.call, text);
+    this.load = load;
   }
 
   /** The text that the server has loaded. Without an active copy, the last good one is the best guess. */

@@ -1,6 +1,7 @@
 /** Tells when a running server has last read its files, whoever has started or reloaded it. */
 import { uptime } from "node:os";
-import type { ServerProcess } from "../processes.js";
+import { unlessThrown } from "../../../core/model/invariant.js";
+import { readProcessFile, type ServerProcess } from "../processes.js";
 import { listWorkers, servingMain } from "./control.js";
 import type { Load, Server } from "./server.js";
 
@@ -11,8 +12,18 @@ const TICK_MS = 10;
 export async function findLastLoad(server: Server, main: ServerProcess): Promise<Load> {
   const reported = await server.kind.lastLoad?.(server, main);
   if (reported) return reported;
-  const workers = listWorkers(servingMain(server, main));
+  const parent = servingMain(server, main);
+  const workers = listWorkers(parent);
   const old = server.kind.selectOldWorkers?.(workers) ?? [];
   const { pid, startTicks } = workers.find((each) => !old.includes(each)) ?? main;
-  return { id: `${pid} ${startTicks}`, time: Date.now() - 1000 * uptime() + TICK_MS * startTicks };
+  const time = Date.now() - 1000 * uptime() + TICK_MS * startTicks;
+  // Unlike the file of the process, that of its thread does not include the children that have exited (proc(5)).
+  const counters = unlessThrown(() => readProcessFile(parent.pid, `task/${parent.pid}/io`));
+  const bytes = /^rchar: (\d+)/.exec(counters ?? "")?.[1];
+  return { id: `${pid} ${startTicks}`, time, ...(bytes && { reads: `${parent.pid} ${bytes}` }) };
+}
+
+/** A main process also starts new workers to replace crashed ones, but then it reads no file. */
+export function isSameLoad(earlier: Load | undefined, load: Load): boolean {
+  return earlier?.id === load.id || (load.reads !== undefined && earlier?.reads === load.reads);
 }

@@ -81,6 +81,8 @@ export interface Load {
   readonly id: string;
   /** In milliseconds since 1970. */
   readonly time: number;
+  /** The main process, and the number of bytes that it has read so far. Absent if that is unknown. */
+  readonly reads?: string;
 }
 
 /** A TCP listener in a configuration. */

@@ -3,11 +3,22 @@
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.js";
 import { drainAndReturn, EVERYDAY_CASES, LAST_CASES, OCCASIONAL_CASES, SETUP_CASES } from "./cases.js";
-import { testProxyUnit } from "./pair.js";
+import { issueCertificate, testProxyUnit } from "./pair.js";
 import { NGINX } from "./proxies.js";
 
 await testProxyUnit(import.meta.url, NGINX, {
   ...EVERYDAY_CASES,
+
+  async "workers that replace crashed ones do not end the warning about an old certificate"(pair, holder) {
+    const showHealth = "crm cluster health || true";
+    await holder.sh(`${issueCertificate("expiring", 3)}; systemctl reload nginx`);
+    await pair.expectOutput(holder, "curl -skv https://127.0.0.1", /CN=expiring/);
+    await pair.expectOutput(holder, showHealth, /renew it/);
+    await holder.sh(`${issueCertificate("renewed", 90)}; kill -KILL $(pgrep -P $(cat /run/nginx.pid))`);
+    await pair.expectOutput(holder, "curl -skv https://127.0.0.1", /CN=expiring/);
+    assert.match(await holder.sh(showHealth), /still serves the old certificate/);
+    await holder.sh("systemctl reload nginx");
+  },
 
   async "an upgrade of the binary fails no request, and moves nothing"(pair, holder) {
     const pids = await pair.mainPids();

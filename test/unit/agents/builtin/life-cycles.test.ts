@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { chmodSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, type TestContext, test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
 import { type BuiltInAgent, failure, readIfPresent } from "../../../../src/agents/builtin/agent.js";
 import { PROCESS_AGENT } from "../../../../src/agents/builtin/process/process-agent.js";
 import { readProcess } from "../../../../src/agents/builtin/processes.js";
@@ -232,6 +233,17 @@ test("a running unit is adopted, and reloaded only if its file is newer and it i
     assert.deepEqual(loaded, expected);
     assert.equal(read("watch"), pid);
   }
+});
+
+test("a certificate that was replaced before the adoption is reported until the server has loaded it", async (context) => {
+  const { expect, unit, path } = serverOf(context, "unit");
+  await unit.run();
+  await delay(100);
+  writeFileSync(path("pem"), makeCertificate("new", 90).certificate);
+  await expect("start", /^ok$/);
+  await expect("ready", /^degraded: .*has not loaded the current certificate/);
+  await expect("reload", /^ok$/);
+  await expect("ready", /^ok$/);
 });
 
 test("a reload from outside is not repeated, and a restart is no failure", async (context) => {
