@@ -52,6 +52,15 @@ export async function findLeftRunning(graph: UnitGraph, { main, parts }: UnitPar
   });
 }
 
+/** Returns an active unit outside the service that would undo its stop. */
+export async function findUpholder(graph: UnitGraph, { main, parts, followers }: UnitParts): Promise<Unit | undefined> {
+  const own = [main, ...parts];
+  const upholders = await graph.readAll(own.flatMap(({ state }) => state.relations.upheldBy));
+  return upholders.find(
+    (unit) => !isDown(unit.state) && !own.includes(unit) && !followers.includes(unit) && !graph.isOtherResource(unit),
+  );
+}
+
 /**
  * Returns an enabled unit that starts the service or a part of it after a boot, directly or through other units. A part
  * that is enabled only for its umbrella does not count.

@@ -7,6 +7,8 @@ export interface UnitRelations {
   readonly starts: readonly string[];
   /** The inverse of `starts`. Like every inverse, it lists only units that systemd has loaded. */
   readonly startedBy: readonly string[];
+  /** The units that start this one again whenever it stops. */
+  readonly upheldBy: readonly string[];
   /** The units that are declared to stop with this one. */
   readonly stops: readonly string[];
   /** The units that this socket, timer, path or automount activates. */
@@ -27,6 +29,7 @@ export function parseRelations(properties: Readonly<Record<string, unknown>>): U
     names: list("Names"),
     starts: list("Wants", "Requires", "BindsTo", "Upholds"),
     startedBy: list("WantedBy", "RequiredBy", "BoundBy", "UpheldBy"),
+    upheldBy: list("UpheldBy"),
     stops: list("ConsistsOf", "BoundBy", "PropagatesStopTo"),
     triggers: list("Triggers"),
     triggeredBy: list("TriggeredBy"),

@@ -12,6 +12,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { type AgentResult, syntheticResult } from "../../agents/agent-process.js";
+import { findBusActivation } from "../../agents/systemd/bus-activation.js";
 import { ServiceStop } from "../../agents/systemd/service-stop.js";
 import { BusFailure } from "../../agents/systemd/systemd-bus.js";
 import { TimeLimit } from "../../agents/systemd/time-limit.js";
@@ -20,6 +21,7 @@ import {
   findActivePart,
   findBootUnit,
   findLeftRunning,
+  findUpholder,
   listUnits,
   whyUnstoppable,
 } from "../../agents/systemd/unit-hazards.js";
@@ -99,6 +101,8 @@ export class SystemdExecutor {
       return exited(OcfRc.error, `${unit} cannot be loaded (${load}): see 'systemctl status ${unit}'`);
     const refusal = await whyUnstoppable(graph, service);
     if (refusal) return exited(OcfRc.error, refusal);
+    const activator = await describeActivator(graph, service);
+    if (activator) return exited(objection, activator);
     const bootUnit = await findBootUnit(graph, service);
     const running = RUNNING.includes(active) ? service.main : findActivePart(graph, service);
     if (running && (isProposed || params.CRM_meta_standby === "true")) {
@@ -298,6 +302,16 @@ function otherUnits(params: Values): string[] {
   return (params.CRM_meta_other_units ?? "").split(" ").flatMap((type) => unitName(type) ?? []);
 }
 
+/** Returns what can start the service although the cluster has stopped it, and the remedy. */
+async function describeActivator(graph: UnitGraph, service: UnitParts): Promise<string | undefined> {
+  const { main, parts } = service;
+  const upholder = await findUpholder(graph, service);
+  if (upholder)
+    return `${upholder.name} would start ${main.name} again, so a stop would fail: remove its Upholds=, or run 'systemctl stop ${upholder.name}'`;
+  const file = await findBusActivation([main, ...parts].flatMap(({ state }) => state.relations.names));
+  return file && `any user can start ${main.name} through D-Bus, outside the cluster's control: move ${file} away`;
+}
+
 function describeBootUnit(unit: Unit, { main, parts }: UnitParts): string {
   const remedy = `run 'systemctl disable ${unit.name}'`;
   if (unit === main || parts.includes(unit))
@@ -313,7 +327,11 @@ async function describeService(graph: UnitGraph, service: UnitParts, params: Val
   const timeouts = longestTimeouts([main, ...others].flatMap((unit) => unit.service.timeouts ?? []));
   const limits = describeTimeouts(subject, timeouts, params);
   const left = await findLeftRunning(graph, service, main);
-  return left.length > 0 ? `${limits}; its stop leaves ${listUnits(left)} running` : limits;
+  const sparing = [main, ...parts].filter((unit) => unit.service.kind === "daemon" && unit.service.leavesProcesses);
+  const clauses = [limits];
+  if (left.length > 0) clauses.push(`its stop leaves ${listUnits(left)} running`);
+  if (sparing.length > 0) clauses.push(`the KillMode of ${listUnits(sparing)} lets child processes outlast a stop`);
+  return clauses.join("; ");
 }
 
 function formatJobResult({ result }: JobOutcome): string {

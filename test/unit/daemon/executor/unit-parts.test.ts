@@ -116,6 +116,9 @@ const OUTCOMES: readonly (readonly [title: string, Units, RegExp, params?: Value
   ["monitor with only the instance active", database({}, DOWN), /^1 .* but db@a.service is active/],
   ["monitor with only the socket active", activated(DOWN), /^1 .* but app.socket is active/],
   ["monitor with a socket that is a resource", activated(DOWN), /^7$/, managing("app.socket")],
+  ["ready with a unit that upholds it", { "a.service": { UpheldBy: ["b.service"] } }, /^190 b.service would start a/],
+  ["ready with a stopped upholder", { "a.service": { UpheldBy: ["b.service"] }, "b.service": DOWN }, /^0 /],
+  ["ready with KillMode=process", { "a.service": { KillMode: "process" } }, /^0 .*child processes outlast a stop/],
   ["ready with an enabled socket", activated(DOWN, ENABLED), /^190 app.socket is enabled/],
   [
     "ready with an instance on a standby",
