@@ -71,6 +71,7 @@ const OTHER_GUIDES: Readonly<Record<string, string>> = {
   "migrate-from-pacemaker.md": "pacemaker-takeover.test.ts",
   "monitoring.md": "systemd-web.test.ts",
   "nodes.md": "the last step of this test",
+  "proxy-unit.md": "needs systemd: test/lab/agents/proxy-units",
   "service.md": "systemd-setup.test.ts",
   "two-sites.md": "two-sites.test.ts",
   "watchdog.md": "needs a watchdog",
