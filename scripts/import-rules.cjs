@@ -23,7 +23,8 @@ const CORE = [
   "alerts",
   "protocol",
   "client",
-  "impact",
+  "services",
+  "change",
   "access",
   "joining",
   "node",
@@ -113,7 +114,7 @@ module.exports = {
     forbid(
       "checks-are-independent",
       { path: "^sim/checks/documented-rules\\.ts$" },
-      { path: "^src/", pathNot: "^src/core/(model/names|cib/configuration|cib/membership-config)\\.ts$" },
+      { path: "^src/", pathNot: "^src/core/(model/names|cib/configuration|cib/membership/membership-config)\\.ts$" },
     ),
     forbid(
       "checks-are-independent",
@@ -139,7 +140,7 @@ module.exports = {
       "no-scheduler-on-main-thread",
       { path: "^src/(core/node|daemon)/", pathNot: "^src/daemon/scheduler/" },
       {
-        path: "^src/core/(planner/|impact/|scheduler/(schedule\\.ts|pipeline\\.ts|solve/|explain/))",
+        path: "^src/core/(planner/|services/|change/|scheduler/(schedule\\.ts|pipeline\\.ts|solve/|explain/))",
         // It declares the types of jobs, and the parser does not tell type imports from others.
         pathNot: "^src/core/planner/scheduler-job\\.ts$",
       },

@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { HISTORY_LIMIT } from "../../src/core/cib/history.js";
+import { HISTORY_LIMIT } from "../../src/core/cib/revisions/history.js";
 import { Cluster } from "../cluster/cluster.js";
 import type { LabNode } from "../cluster/node.js";
 import { LabError } from "../common/command.js";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { Random } from "../../sim/random.js";
 import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
-import { formatVersion } from "../../src/core/cib/revision.js";
+import { formatVersion } from "../../src/core/cib/revisions/revision.js";
 import { TIMING_PROFILES } from "../../src/core/model/timing.js";
 import { activeNode, Cluster } from "../cluster/cluster.js";
 import type { LabNode } from "../cluster/node.js";

@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Random } from "../../sim/random.js";
 import { type ClusterClient, NotConnected } from "../../src/client/cluster-client.js";
 import { submit } from "../../src/client/submit.js";
-import { NO_REVISION } from "../../src/core/cib/history.js";
+import { NO_REVISION } from "../../src/core/cib/revisions/history.js";
 import type { LabNode } from "../cluster/node.js";
 import type { Outcome, Write } from "./history.js";
 

@@ -5,7 +5,7 @@ import { closeSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { DEFAULT_ETCD_PREFIX, type EtcdOptions } from "../../src/core/cib/membership-config.js";
+import { DEFAULT_ETCD_PREFIX, type EtcdOptions } from "../../src/core/cib/membership/membership-config.js";
 import { LabError, runOrFail } from "../common/command.js";
 import type { Machine } from "../namespaces/machine.js";
 import { CertificateAuthority, type CertificateFiles } from "./certificate-authority.js";

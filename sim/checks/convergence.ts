@@ -6,11 +6,10 @@
  */
 
 import type { Configuration } from "../../src/core/cib/configuration.js";
-import { buildHistory } from "../../src/core/cib/history.js";
-import { nodeIdsByName } from "../../src/core/cib/membership-config.js";
-import { formatVersion, type Revision } from "../../src/core/cib/revision.js";
-import { withSecretValues } from "../../src/core/cib/secret-values.js";
-import { assessServices } from "../../src/core/impact/assessment.js";
+import { nodeIdsByName } from "../../src/core/cib/membership/membership-config.js";
+import { buildHistory } from "../../src/core/cib/revisions/history.js";
+import { formatVersion, type Revision } from "../../src/core/cib/revisions/revision.js";
+import { withSecretValues } from "../../src/core/cib/secrets/secret-values.js";
 import type { JournalEntry } from "../../src/core/journal/entry.js";
 import { memberNames } from "../../src/core/membership/view.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
@@ -20,6 +19,7 @@ import { currentView, type InstanceView, instanceViews } from "../../src/core/sc
 import type { Action } from "../../src/core/scheduler/graph.js";
 import { leaseInput } from "../../src/core/scheduler/input.js";
 import { type Placement, schedule } from "../../src/core/scheduler/schedule.js";
+import { assessServices } from "../../src/core/services/assessment.js";
 import type { World } from "../world/world.js";
 import {
   fenceDevicesOf,

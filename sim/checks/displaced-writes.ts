@@ -1,6 +1,6 @@
 /** Forced quorum may discard acknowledged writes, but the status must then name a revision that has them. */
 
-import { versionKey } from "../../src/core/cib/revision.js";
+import { versionKey } from "../../src/core/cib/revisions/revision.js";
 import type { World } from "../world/world.js";
 import { dcStates } from "./convergence.js";
 import { valuesOf } from "./documented-rules.js";

@@ -13,7 +13,7 @@ import type {
   Rule,
   Values,
 } from "../../src/core/cib/configuration.js";
-import type { MembershipConfig } from "../../src/core/cib/membership-config.js";
+import type { MembershipConfig } from "../../src/core/cib/membership/membership-config.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 
 /** A primitive with the values that it inherits. */

@@ -10,7 +10,7 @@
  */
 
 import type { Configuration } from "../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM, type MembershipConfig } from "../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../src/core/cib/membership/membership-config.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import { isTrue, proofOfStop, valuesOf, type WrittenCluster, writtenPrimitives } from "./documented-rules.js";
 

@@ -3,7 +3,12 @@
  * before. This follows from the disks and from the heartbeats that were delivered, not from what a node has concluded.
  */
 
-import { compareVersions, generationOf, type Revision, type RevisionVersion } from "../../src/core/cib/revision.js";
+import {
+  compareVersions,
+  generationOf,
+  type Revision,
+  type RevisionVersion,
+} from "../../src/core/cib/revisions/revision.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 

@@ -33,8 +33,8 @@ import {
   type Options,
   primitivesOf,
 } from "../../src/core/cib/configuration.js";
-import type { MembershipConfig } from "../../src/core/cib/membership-config.js";
-import type { OperationSpec } from "../../src/core/cib/operation-spec.js";
+import type { MembershipConfig } from "../../src/core/cib/membership/membership-config.js";
+import type { OperationSpec } from "../../src/core/cib/operations/operation-spec.js";
 import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
 import { clusterProperty } from "../../src/core/cib/options/registry.js";
 import {
@@ -45,7 +45,7 @@ import {
   type Revision,
   type RevisionVersion,
   versionKey,
-} from "../../src/core/cib/revision.js";
+} from "../../src/core/cib/revisions/revision.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../src/core/cib/status.js";
 import { memberNames, type View } from "../../src/core/membership/view.js";
 import { append } from "../../src/core/model/collections.js";

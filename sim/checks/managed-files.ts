@@ -1,6 +1,6 @@
 /** The invariants of managed files (docs/internals/managed-files.md), and the fuzzer's rollouts. */
 
-import { allVersions, findFile, forNode, type ManagedFiles, NO_FILES } from "../../src/core/cib/managed-files.js";
+import { allVersions, findFile, forNode, type ManagedFiles, NO_FILES } from "../../src/core/cib/files/managed-files.js";
 import { KEPT_ENTRIES } from "../../src/core/journal/entries.js";
 import { memberNames } from "../../src/core/membership/view.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";

@@ -2,7 +2,7 @@
  * Checks the operations that the strict agents (world/strict-agents.ts) are asked to run: no operation that changes a
  * resource is sent twice, and a stop or demote gets the agent and the parameters of the start.
  */
-import type { OperationSpec } from "../../src/core/cib/operation-spec.js";
+import type { OperationSpec } from "../../src/core/cib/operations/operation-spec.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import { OcfRc } from "../../src/core/model/ocf.js";
 import type { OperationResult } from "../../src/core/protocol/host-io.js";

@@ -6,7 +6,7 @@
 
 import type { Configuration, Constraint, Options } from "../../src/core/cib/configuration.js";
 import { mapResources } from "../../src/core/cib/editing/map-resources.js";
-import { confirmedOffNodes } from "../../src/core/cib/membership-config.js";
+import { confirmedOffNodes } from "../../src/core/cib/membership/membership-config.js";
 import { changeOptions } from "../../src/core/cib/options/changes.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { Millis } from "../../src/core/model/duration.js";

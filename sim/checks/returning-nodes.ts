@@ -5,7 +5,7 @@
  * The administrator takes one node at a time, and a reinstalled node can hear a member when it starts.
  */
 
-import type { MembershipConfig } from "../../src/core/cib/membership-config.js";
+import type { MembershipConfig } from "../../src/core/cib/membership/membership-config.js";
 import { hasJoined } from "../../src/core/client/join-progress.js";
 import { quorumForSize } from "../../src/core/joining/admission.js";
 import { memberNames } from "../../src/core/membership/view.js";

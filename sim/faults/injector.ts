@@ -5,7 +5,7 @@
  * already run. The network is recomputed from all active faults on every change, so that ending one fault does not
  * repair a link that another has cut.
  */
-import { compareVersions } from "../../src/core/cib/revision.js";
+import { compareVersions } from "../../src/core/cib/revisions/revision.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import { assertNever } from "../../src/core/model/invariant.js";
 import type { NodeName } from "../../src/core/model/names.js";

@@ -6,8 +6,8 @@
  */
 
 import { primitivesOf } from "../../src/core/cib/configuration.js";
-import { isEmptyVersion } from "../../src/core/cib/history.js";
 import { effectiveValues, optionsOf } from "../../src/core/cib/options/attribute-sets.js";
+import { isEmptyVersion } from "../../src/core/cib/revisions/history.js";
 import { isDown } from "../../src/core/cib/status.js";
 import { actingView } from "../../src/core/membership/membership.js";
 import type { Millis } from "../../src/core/model/duration.js";

@@ -1,6 +1,6 @@
 /** Draws a configuration as `crm cluster init` and `crm setup` write it, by running their code. */
 import { primitivesOf, type Resource } from "../../src/core/cib/configuration.js";
-import type { SetupKind } from "../../src/core/cib/setup-owner.js";
+import type { SetupKind } from "../../src/core/cib/setups/setup-owner.js";
 import { initialConfiguration } from "../../src/core/joining/initial-configuration.js";
 import { crmStatements } from "../../src/formats/crm/printer.js";
 import { applySetup } from "../../src/formats/setups/configuration.js";

@@ -5,8 +5,8 @@
 
 import type { Configuration } from "../../src/core/cib/configuration.js";
 import type { Edit } from "../../src/core/cib/editing/edits.js";
-import { DEFAULT_TICKET_LEASE_MS, nodeIdsByName } from "../../src/core/cib/membership-config.js";
-import { SECRET_CHANGES } from "../../src/core/cib/secret-values.js";
+import { DEFAULT_TICKET_LEASE_MS, nodeIdsByName } from "../../src/core/cib/membership/membership-config.js";
+import { SECRET_CHANGES } from "../../src/core/cib/secrets/secret-values.js";
 import type { TicketChange } from "../../src/core/cib/tickets.js";
 import { INFINITY } from "../../src/core/model/score.js";
 import type { ClusterState, Request } from "../../src/core/protocol/client-api.js";

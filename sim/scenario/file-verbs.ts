@@ -1,6 +1,6 @@
 /** The steps of a scenario that concern managed files. verbs.ts lists them. */
-import { fileState } from "../../src/core/cib/file-status.js";
-import { NO_FILES } from "../../src/core/cib/managed-files.js";
+import { fileState } from "../../src/core/cib/files/file-status.js";
+import { NO_FILES } from "../../src/core/cib/files/managed-files.js";
 import { storedText } from "../../src/core/model/trace.js";
 import { dcStates } from "../checks/convergence.js";
 import { fileProblems } from "../checks/managed-files.js";

@@ -1,5 +1,5 @@
 /** The journal as scenarios print it: entry ids, kinds and fields. */
-import { formatVersion } from "../../src/core/cib/revision.js";
+import { formatVersion } from "../../src/core/cib/revisions/revision.js";
 import { formatEntryId, type JournalEntry } from "../../src/core/journal/entry.js";
 import type { DispatchedAction, JournalEvent } from "../../src/core/journal/event.js";
 import { assertNever } from "../../src/core/model/invariant.js";

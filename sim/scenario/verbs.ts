@@ -113,10 +113,10 @@
  */
 
 import type { Configuration } from "../../src/core/cib/configuration.js";
-import { buildHistory, findOrphans } from "../../src/core/cib/history.js";
-import { nodeIdsByName, type QuorumOptions } from "../../src/core/cib/membership-config.js";
+import { nodeIdsByName, type QuorumOptions } from "../../src/core/cib/membership/membership-config.js";
 import { QUORUM_OPTIONS, readQuorumOptions } from "../../src/core/cib/options/quorum-options.js";
-import { formatVersion } from "../../src/core/cib/revision.js";
+import { buildHistory, findOrphans } from "../../src/core/cib/revisions/history.js";
+import { formatVersion } from "../../src/core/cib/revisions/revision.js";
 import { memberNames } from "../../src/core/membership/view.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import { type NodeName, sortedKeys, sortedNames } from "../../src/core/model/names.js";

@@ -1,5 +1,5 @@
 /** Requests to the simulated daemons, from administrators and from resource agents. */
-import { NO_REVISION } from "../../src/core/cib/history.js";
+import { NO_REVISION } from "../../src/core/cib/revisions/history.js";
 import { type AttemptResult, RETRY_WINDOW_MS } from "../../src/core/client/retry.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { TraceFields } from "../../src/core/model/trace.js";

@@ -5,7 +5,7 @@
  * that the real store would read from an empty disk, a restored backup or a damaged file.
  */
 
-import type { Revision } from "../../src/core/cib/revision.js";
+import type { Revision } from "../../src/core/cib/revisions/revision.js";
 import { KEPT_ENTRIES, mergeEntries, selectNewEntries } from "../../src/core/journal/entries.js";
 import type { JournalEntry } from "../../src/core/journal/entry.js";
 import type { Millis } from "../../src/core/model/duration.js";

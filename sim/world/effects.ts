@@ -3,8 +3,8 @@
  * its daemon has exited.
  */
 
-import type { CheckResult } from "../../src/core/cib/check-results.js";
-import type { OperationSpec } from "../../src/core/cib/operation-spec.js";
+import type { CheckResult } from "../../src/core/cib/health/check-results.js";
+import type { OperationSpec } from "../../src/core/cib/operations/operation-spec.js";
 import type { FenceAgentSpec } from "../../src/core/fencing/agent-call.js";
 import type { Heartbeat } from "../../src/core/membership/heartbeat.js";
 import { memberNames } from "../../src/core/membership/view.js";

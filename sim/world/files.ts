@@ -6,7 +6,7 @@
  * reload on each machine, after loading the file. `malformed` fails validation only if a resource's agent is asked.
  */
 import type { Values } from "../../src/core/cib/configuration.js";
-import type { FileData, ManagedFile } from "../../src/core/cib/managed-files.js";
+import type { FileData, ManagedFile } from "../../src/core/cib/files/managed-files.js";
 import type { ResourceId } from "../../src/core/model/names.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
 import { batchChunks, chunksOf, isLastChunk } from "../../src/core/protocol/content-chunks.js";

@@ -1,8 +1,8 @@
 /** The true health of the services that one machine's checks test, and the checks that follow it. */
 
-import { needsConfirmation, withEvidence } from "../../src/core/cib/check-evidence.js";
-import { applyAttempt, type CheckProgress, type CheckResult } from "../../src/core/cib/check-results.js";
-import { type CheckRun, differsOnlyInPeers } from "../../src/core/cib/check-settings.js";
+import { needsConfirmation, withEvidence } from "../../src/core/cib/health/check-evidence.js";
+import { applyAttempt, type CheckProgress, type CheckResult } from "../../src/core/cib/health/check-results.js";
+import { type CheckRun, differsOnlyInPeers } from "../../src/core/cib/health/check-settings.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { ResourceId } from "../../src/core/model/names.js";
 import { publicText } from "../../src/core/model/public-text.js";

@@ -6,7 +6,7 @@
  * every `lagMs`. A paused machine is a suspended VM: its daemon is frozen, and its clocks and timers stand still.
  */
 
-import type { MachineFacts } from "../../src/core/cib/conditions.js";
+import type { MachineFacts } from "../../src/core/cib/health/conditions.js";
 import type { AttemptResult } from "../../src/core/client/retry.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";

@@ -4,7 +4,7 @@ import {
   isEtcdWitness,
   type MembershipConfig,
   type QuorumOptions,
-} from "../../src/core/cib/membership-config.js";
+} from "../../src/core/cib/membership/membership-config.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 

@@ -15,9 +15,9 @@
  * address follows `routed-vip`: `migrate_from` adds it, and it stays on the source until the stop.
  */
 
-import { changesAddresses } from "../../src/core/cib/address-operations.js";
+import { changesAddresses } from "../../src/core/cib/addresses/address-operations.js";
 import { isAddressAgent, isRoutedAddress } from "../../src/core/cib/agent-traits.js";
-import type { OperationSpec } from "../../src/core/cib/operation-spec.js";
+import type { OperationSpec } from "../../src/core/cib/operations/operation-spec.js";
 import { AGENT_WAIT_MS } from "../../src/core/lease/timing.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";

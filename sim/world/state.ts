@@ -1,6 +1,6 @@
 /** The state that all parts of a world share: time, machines, network, trace and invariants. */
 
-import type { MembershipConfig } from "../../src/core/cib/membership-config.js";
+import type { MembershipConfig } from "../../src/core/cib/membership/membership-config.js";
 import type { JournalEntry } from "../../src/core/journal/entry.js";
 import { deepEqual } from "../../src/core/model/deep-equal.js";
 import type { Millis } from "../../src/core/model/duration.js";

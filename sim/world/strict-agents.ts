@@ -4,7 +4,7 @@
  * `file=absent` is not installed.
  */
 import type { AgentName } from "../../src/core/cib/configuration.js";
-import type { OperationSpec } from "../../src/core/cib/operation-spec.js";
+import type { OperationSpec } from "../../src/core/cib/operations/operation-spec.js";
 import { type ExitCode, OcfRc } from "../../src/core/model/ocf.js";
 
 export function isStrict({ type }: AgentName): boolean {

@@ -7,7 +7,7 @@
  * without power does not respond. A restarted process keeps only its disk state.
  */
 
-import type { WitnessOptions } from "../../src/core/cib/membership-config.js";
+import type { WitnessOptions } from "../../src/core/cib/membership/membership-config.js";
 import { memberNames } from "../../src/core/membership/view.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";

@@ -6,8 +6,8 @@
  * invariants see the true state of the world at every event.
  */
 
-import type { MachineFacts } from "../../src/core/cib/conditions.js";
 import type { Configuration } from "../../src/core/cib/configuration.js";
+import type { MachineFacts } from "../../src/core/cib/health/conditions.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import { cause } from "../../src/core/model/trace.js";

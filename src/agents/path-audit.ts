@@ -1,7 +1,7 @@
 /** Reports the files through which another user could become root. A change is refused for them, but nothing is stopped. */
 import { join, resolve } from "node:path";
 import { ALERT_USER } from "../core/cib/alert-users.js";
-import { CHECK_USER } from "../core/cib/check-users.js";
+import { CHECK_USER } from "../core/cib/health/check-users.js";
 import type { PrivilegedPath } from "../core/cib/privileged-paths.js";
 import type { Millis } from "../core/model/duration.js";
 import { OcfRc } from "../core/model/ocf.js";

@@ -13,10 +13,10 @@
  */
 import { createCipheriv, createDecipheriv, createHash, randomBytes, scryptSync } from "node:crypto";
 import * as z from "zod/mini";
-import { BASE_FEATURE_LEVEL, supportedLevel } from "../core/cib/feature-level.js";
-import { allVersions, NO_FILES } from "../core/cib/managed-files.js";
-import type { MembershipConfig } from "../core/cib/membership-config.js";
-import type { Revision } from "../core/cib/revision.js";
+import { allVersions, NO_FILES } from "../core/cib/files/managed-files.js";
+import type { MembershipConfig } from "../core/cib/membership/membership-config.js";
+import { BASE_FEATURE_LEVEL, supportedLevel } from "../core/cib/revisions/feature-level.js";
+import type { Revision } from "../core/cib/revisions/revision.js";
 import { DecodeError } from "../wire/codec.js";
 import { revision as revisionCodec } from "../wire/codecs/revision.js";
 

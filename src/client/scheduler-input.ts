@@ -1,5 +1,5 @@
 /** Builds the scheduler's input from a fetched cluster state, including the values of secrets. */
-import { withSecretValues } from "../core/cib/secret-values.js";
+import { withSecretValues } from "../core/cib/secrets/secret-values.js";
 import { extractSchedulerInput } from "../core/client/scheduler-input.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { ScheduleInput } from "../core/scheduler/input.js";

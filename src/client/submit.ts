@@ -1,7 +1,7 @@
 /** Runs the retry state machine (core/client/retry.ts) against the local daemon. */
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import type { RevisionVersion } from "../core/cib/revision.js";
+import type { RevisionVersion } from "../core/cib/revisions/revision.js";
 import {
   type AttemptResult,
   afterAttempt,

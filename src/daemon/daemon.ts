@@ -8,7 +8,7 @@
 
 import { randomBytes } from "node:crypto";
 import { dirname, resolve } from "node:path";
-import type { AddressRepair } from "../core/cib/address-repair.js";
+import type { AddressRepair } from "../core/cib/membership/address-repair.js";
 import { memberNames } from "../core/membership/view.js";
 import type { NodeName } from "../core/model/names.js";
 import type { Request } from "../core/protocol/client-api.js";

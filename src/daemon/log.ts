@@ -6,7 +6,7 @@
  */
 
 import { type DestinationStream, type Logger, pino } from "pino";
-import { obscureUrlPasswords } from "../core/cib/url-secrets.js";
+import { obscureUrlPasswords } from "../core/cib/secrets/url-secrets.js";
 import { unlessThrown } from "../core/model/invariant.js";
 import { printable } from "../core/model/printable.js";
 import { isJournal, toJournalLines } from "./system/journald.js";

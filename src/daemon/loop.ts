@@ -1,5 +1,5 @@
-import type { Credentials, Keyring } from "../core/cib/credentials.js";
-import { credentialsOf, type Revision, withoutCredentials } from "../core/cib/revision.js";
+import type { Credentials, Keyring } from "../core/cib/membership/credentials.js";
+import { credentialsOf, type Revision, withoutCredentials } from "../core/cib/revisions/revision.js";
 import type { ComparedCluster } from "../core/joining/file-drift.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { Now, Step } from "../core/model/step.js";

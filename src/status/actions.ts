@@ -1,8 +1,8 @@
 /** The `crm` commands that apply to a node or resource in its current state. The dashboard and crm_mon offer them. */
-import { isCliConstraint } from "../core/cib/cli-constraints.js";
+import { isCliConstraint } from "../core/cib/constraints/cli-constraints.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { StatusModel } from "./model.js";
-import { findResource } from "./resources.js";
+import { findResource } from "./resources/resources.js";
 
 export interface Action {
   readonly description: string;

@@ -2,8 +2,8 @@
 import { isBookkeeping } from "../core/journal/bookkeeping.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import { groupEntries } from "./incidents/grouping.js";
+import { findIncidents } from "./incidents/incidents.js";
 import { describeOutcome } from "./incidents/outcome-text.js";
-import { findIncidents } from "./incidents.js";
 import { describeEntry, type EntryDescription, type FindEntry } from "./text/journal-entries.js";
 
 export interface Change extends EntryDescription {

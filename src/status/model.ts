@@ -6,7 +6,7 @@
  */
 
 import { EMPTY_CONFIGURATION } from "../core/cib/configuration.js";
-import { isEmptyVersion } from "../core/cib/history.js";
+import { isEmptyVersion } from "../core/cib/revisions/history.js";
 import { NEW_NODE_STATUS } from "../core/cib/status.js";
 import { extractSchedulerInput } from "../core/client/scheduler-input.js";
 import { errorSummary } from "../core/model/invariant.js";

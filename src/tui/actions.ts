@@ -1,7 +1,7 @@
 /** The actions offered for the selected row. Each is a `crm` command, so the screen needs no logic for them. */
 import { nodeActions, resourceActions } from "../status/actions.js";
 import type { StatusModel } from "../status/model.js";
-import type { ServerRow } from "../status/overview.js";
+import type { ServerRow } from "../status/overview/overview.js";
 import type { Target } from "./table.js";
 
 /** The arguments of a `crm` command. */

@@ -1,7 +1,7 @@
 /** The top of the live screen: the verdict, what the cluster is doing about it, and the problems. */
-import type { Label, Overview } from "../status/overview.js";
+import type { Label, Overview } from "../status/overview/overview.js";
+import { describeTraffic } from "../status/resources/traffic.js";
 import { formatTime } from "../status/text/date.js";
-import { describeTraffic } from "../status/traffic.js";
 import type { Connection, LiveModel } from "./model.js";
 import { progressTexts } from "./progress.js";
 import { formatAge, justify, type Line, labelSpan, type Span, span, wrap } from "./text.js";

@@ -1,8 +1,8 @@
 /** An incident as an entry of the event pane, and as a timeline. */
 
 import { formatElapsed } from "../core/model/duration.js";
+import type { Incident } from "../status/incidents/incidents.js";
 import { describeOutcome } from "../status/incidents/outcome-text.js";
-import type { Incident } from "../status/incidents.js";
 import { formatDate, formatTime } from "../status/text/date.js";
 import { fit, type Line, labelSpan, span, truncate, wrap } from "./text.js";
 

@@ -1,8 +1,8 @@
 /** The pages that replace the tables: details of the selection, the classic status, all problems, help and output. */
 import { formatScore } from "../core/model/score.js";
-import { type Assessment, assessmentOf } from "../status/assessment.js";
 import { DEFAULT_DISPLAY, withSections } from "../status/display-options.js";
-import type { FileRow, NodeRow, ResourceRow, ServerRow } from "../status/overview.js";
+import { type Assessment, assessmentOf } from "../status/health/assessment.js";
+import type { FileRow, NodeRow, ResourceRow, ServerRow } from "../status/overview/overview.js";
 import { formatDate } from "../status/text/date.js";
 import { statusText } from "../status/text/status-text.js";
 import { problemSpan } from "./header.js";

@@ -2,11 +2,11 @@
  * What the cluster is doing: expiring leases, fencing, drains, and pending operations with their elapsed time. If there are
  * none, it is the DC's current activity, which is known only on the DC.
  */
-import { isProbe } from "../core/cib/operation-result.js";
+import { isProbe } from "../core/cib/operations/operation-result.js";
 import type { FencingRecord, OperationRecord } from "../core/cib/status.js";
 import { type NodeName, primitiveId, sortedKeys } from "../core/model/names.js";
-import { describeDrain, listDrains } from "../status/drains.js";
 import type { StatusModel } from "../status/model.js";
+import { describeDrain, listDrains } from "../status/resources/drains.js";
 import { fencingActionNoun } from "../status/text/fencing-lines.js";
 import { plainText } from "../status/text/lines.js";
 import { uncleanNodeLines } from "../status/text/node-lines.js";

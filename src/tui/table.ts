@@ -1,6 +1,6 @@
 /** Tables whose columns adapt to the width of the terminal. */
-import type { Incident } from "../status/incidents.js";
-import type { FileRow, NodeRow, ResourceRow, ServerRow } from "../status/overview.js";
+import type { Incident } from "../status/incidents/incidents.js";
+import type { FileRow, NodeRow, ResourceRow, ServerRow } from "../status/overview/overview.js";
 import { fit, formatAge, type Line, lineWidth, type Span, span } from "./text.js";
 
 /** What a selectable row stands for. */

@@ -4,12 +4,11 @@ import { primitiveId } from "../core/model/names.js";
 import { formatScore } from "../core/model/score.js";
 import type { CurrentTraffic } from "../core/protocol/traffic.js";
 import { instanceViews } from "../core/scheduler/current.js";
-import { describeResult } from "../status/checks.js";
 import type { DisplayOptions } from "../status/display-options.js";
 import { filterResources, isNodeShown } from "../status/filter.js";
-import type { Incident } from "../status/incidents.js";
+import { describeResult } from "../status/health/checks.js";
+import type { Incident } from "../status/incidents/incidents.js";
 import type { StatusModel } from "../status/model.js";
-import { abbreviateAddresses } from "../status/overview/service-rows.js";
 import type {
   BackendRow,
   CheckRow,
@@ -20,8 +19,9 @@ import type {
   ResourceRow,
   ServerRow,
   ServiceRow,
-} from "../status/overview.js";
-import { describeTraffic, serverSessions } from "../status/traffic.js";
+} from "../status/overview/overview.js";
+import { abbreviateAddresses } from "../status/overview/service-rows.js";
+import { describeTraffic, serverSessions } from "../status/resources/traffic.js";
 import { buildTable, type Column, type Item, OPTIONAL, type Table } from "./table.js";
 import { type Line, labelSpan, type Style, span } from "./text.js";
 

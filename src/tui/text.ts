@@ -1,5 +1,5 @@
 /** The rows of the live screen, and functions that fit text into columns. */
-import type { Label } from "../status/overview.js";
+import type { Label } from "../status/overview/overview.js";
 import type { Style as TextStyle } from "../status/text/lines.js";
 
 export type Style = TextStyle | "columns" | "key" | "badge-good" | "badge-warning" | "badge-bad";

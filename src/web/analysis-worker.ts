@@ -3,7 +3,6 @@ import { setFlagsFromString } from "node:v8";
 import { parentPort } from "node:worker_threads";
 import { buildSchedulerInput } from "../client/scheduler-input.js";
 import { isLarge } from "../core/cib/configuration.js";
-import { applyNodeEvents } from "../core/impact/node-events.js";
 import { shellLine } from "../core/model/shell.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { explainChecks, explainPlacement } from "../core/scheduler/explain/explain.js";
@@ -11,11 +10,12 @@ import { outages } from "../core/scheduler/explain/outages.js";
 import { summarize, transitionSummary } from "../core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../core/scheduler/input.js";
 import { runScheduler } from "../core/scheduler/pipeline.js";
+import { applyNodeEvents } from "../core/services/node-events.js";
 import { type Action, nodeActions, resourceActions } from "../status/actions.js";
-import { assessmentOf, risksOfLosing } from "../status/assessment.js";
-import { statusJson } from "../status/json.js";
+import { assessmentOf, risksOfLosing } from "../status/health/assessment.js";
+import { statusJson } from "../status/json/json.js";
 import { buildStatusModel } from "../status/model.js";
-import { buildOverview } from "../status/overview.js";
+import { buildOverview } from "../status/overview/overview.js";
 import { formatChange } from "../status/text/journal-entries.js";
 
 export interface AnalysisJob {

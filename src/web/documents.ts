@@ -1,7 +1,7 @@
 /** The JSON documents that the API derives from a snapshot. */
 import { entryKey, formatEntryId } from "../core/journal/entry.js";
-import { findIncidents } from "../status/incidents.js";
-import { findAvailability } from "../status/outages.js";
+import { findAvailability } from "../status/incidents/availability.js";
+import { findIncidents } from "../status/incidents/incidents.js";
 import { describeEntry } from "../status/text/journal-entries.js";
 import type { Snapshot } from "./snapshot.js";
 

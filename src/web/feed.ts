@@ -9,7 +9,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { ClusterClient } from "../client/cluster-client.js";
 import { PUBLIC_PROJECTION, projectJournal, projectState } from "../core/access/projection.js";
 import { reportProjection } from "../core/access/redaction.js";
-import { isSameVersion, type Revision, type RevisionVersion } from "../core/cib/revision.js";
+import { isSameVersion, type Revision, type RevisionVersion } from "../core/cib/revisions/revision.js";
 import { entryKey, type JournalEntry } from "../core/journal/entry.js";
 import type { Millis } from "../core/model/duration.js";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";

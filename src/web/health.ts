@@ -1,11 +1,11 @@
 /** Health endpoints for external load balancers. Each returns the reason why it fails, or undefined if it passes. */
 
-import { describeFaults, faultsOn, isFatal } from "../core/impact/faults.js";
 import { primitiveId } from "../core/model/names.js";
 import type { ActiveView, InstanceView, ResourceView } from "../core/scheduler/current.js";
 import { findServices, type ServicePart } from "../core/scheduler/services.js";
+import { describeFaults, faultsOn, isFatal } from "../core/services/faults.js";
+import { mayRunResources, usesAvailabilityMode } from "../status/cluster/two-node.js";
 import type { StatusModel } from "../status/model.js";
-import { mayRunResources, usesAvailabilityMode } from "../status/two-node.js";
 
 /** `primary` is a promoted instance of a promotable clone, or a started instance of any other resource. */
 export const CHECKED_ROLES = ["primary", "replica", "any"] as const;

@@ -6,22 +6,22 @@
  */
 
 import { Gauge, Registry } from "prom-client";
-import { fileState } from "../core/cib/file-status.js";
-import { NO_FILES } from "../core/cib/managed-files.js";
+import { fileState } from "../core/cib/files/file-status.js";
+import { NO_FILES } from "../core/cib/files/managed-files.js";
 import { lastConfirmedFencing } from "../core/fencing/summary.js";
 import { groupBy } from "../core/model/collections.js";
 import { MISMATCH_SETTINGS } from "../core/protocol/client-api.js";
 import { type InstanceView, instanceViews } from "../core/scheduler/current.js";
-import { type Assessment, assessmentOf } from "../status/assessment.js";
-import { backendServers, nodeBackends } from "../status/backends.js";
-import { checkRows } from "../status/checks.js";
+import { voteCounts } from "../status/cluster/membership.js";
+import { ticketViews } from "../status/cluster/tickets.js";
 import { DEFAULT_DISPLAY } from "../status/display-options.js";
-import { checkHealth } from "../status/health.js";
-import { failureBans, nodeHistory } from "../status/history.js";
-import { voteCounts } from "../status/membership.js";
+import { type Assessment, assessmentOf } from "../status/health/assessment.js";
+import { backendServers, nodeBackends } from "../status/health/backends.js";
+import { checkRows } from "../status/health/checks.js";
+import { checkHealth } from "../status/health/problems.js";
+import { takeoverProblems } from "../status/health/readiness.js";
 import type { StatusModel } from "../status/model.js";
-import { takeoverProblems } from "../status/readiness.js";
-import { ticketViews } from "../status/tickets.js";
+import { failureBans, nodeHistory } from "../status/resources/history.js";
 
 type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: number | boolean];
 

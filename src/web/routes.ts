@@ -1,10 +1,10 @@
 /** The routes of quorate-web. Only that of the traffic sends requests to the daemon, at most once a second. */
 import { z } from "zod";
-import { assessServices } from "../core/impact/assessment.js";
-import type { Assessment } from "../status/assessment.js";
+import { assessServices } from "../core/services/assessment.js";
+import type { Assessment } from "../status/health/assessment.js";
 import { INCIDENT } from "../status/incidents/incident.js";
-import { statusJsonWithoutScheduler } from "../status/json.js";
-import { STATUS } from "../status/json-schema.js";
+import { statusJsonWithoutScheduler } from "../status/json/json.js";
+import { STATUS } from "../status/json/schema.js";
 import type { Analyst } from "./analysis.js";
 import { availabilityOf, eventsOf, incidentsOf } from "./documents.js";
 import { type Feed, JOURNAL_ENTRIES } from "./feed.js";

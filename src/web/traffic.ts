@@ -7,7 +7,7 @@ import {
   TRAFFIC_POLL_MS,
   type TrafficSample,
 } from "../core/protocol/traffic.js";
-import { runningProxies } from "../status/backends.js";
+import { runningProxies } from "../status/health/backends.js";
 import type { Feed } from "./feed.js";
 import type { Snapshot } from "./snapshot.js";
 

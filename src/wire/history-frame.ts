@@ -1,7 +1,7 @@
 /** Encodes a history response one revision at a time. A full history can take seconds to encode. */
 import protobuf from "protobufjs/minimal.js";
 import { quorate } from "#messages";
-import type { Revision } from "../core/cib/revision.js";
+import type { Revision } from "../core/cib/revisions/revision.js";
 import { revision } from "./codecs/revision.js";
 import { MAX_FRAME_BYTES } from "./framing.js";
 

@@ -1,7 +1,7 @@
 /** Commands on lb1 about an address whose holder is lb2, during maintenance. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { stateOf } from "../unit/core/impact/watch-states.js";
+import { stateOf } from "../unit/core/change/watch-states.js";
 import { clusterState, member, primitive, record, stopped } from "../unit/status/cluster-states.js";
 import { cannedDaemon, doneResponse } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";

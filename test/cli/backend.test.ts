@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { haproxyResources } from "../../src/core/cib/health/server-states.js";
 import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
-import { haproxyResources } from "../../src/core/cib/server-states.js";
 import { CommandRunner } from "./support/command-runner.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../src/core/cib/configuration.js";
 import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
-import type { Revision, RevisionVersion } from "../../src/core/cib/revision.js";
+import type { Revision, RevisionVersion } from "../../src/core/cib/revisions/revision.js";
 import type { Response } from "../../src/core/protocol/client-api.js";
 import { clusterState } from "../unit/status/cluster-states.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PUBLIC_PROJECTION, projectState } from "../../src/core/access/projection.js";
-import { NO_CONDITIONS } from "../../src/core/cib/conditions.js";
 import { EMPTY_CONFIGURATION } from "../../src/core/cib/configuration.js";
+import { NO_CONDITIONS } from "../../src/core/cib/health/conditions.js";
 import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import type { ClusterState, Response } from "../../src/core/protocol/client-api.js";
 import { clusterState, member, primitive, record, running, stopped, VIP } from "../unit/status/cluster-states.js";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { readConfiguration } from "../../sim/scenario/configuration-text.js";
 import { ExitCode } from "../../src/cli/common/exit-codes.js";
-import { type ManagedFile, NO_FILES } from "../../src/core/cib/managed-files.js";
+import { type ManagedFile, NO_FILES } from "../../src/core/cib/files/managed-files.js";
 import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import { IdealCluster } from "./support/ideal-cluster.js";
 

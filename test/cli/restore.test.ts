@@ -10,7 +10,7 @@ import { NODE_PATHS } from "../../src/cli/crm/cluster/node-files.js";
 import type { Session } from "../../src/cli/operations/session.js";
 import { formatBackup } from "../../src/client/backup-file.js";
 import { EMPTY_CONFIGURATION, type Primitive } from "../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM } from "../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../src/core/cib/membership/membership-config.js";
 import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
 import { CONFIGURATION, clusterState, primitive } from "../unit/status/cluster-states.js";
 

@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { describeImpact } from "../../src/core/impact/consequence.js";
-import { schedulerInput } from "../../src/core/impact/forecast.js";
-import { predictImpact } from "../../src/core/impact/predict.js";
+import { describeImpact } from "../../src/core/change/consequence.js";
+import { predictImpact } from "../../src/core/change/predict.js";
 import { outages } from "../../src/core/scheduler/explain/outages.js";
 import { runScheduler } from "../../src/core/scheduler/pipeline.js";
+import { schedulerInput } from "../../src/core/services/forecast.js";
 import { applySetup, removeSetup } from "../../src/formats/setups/configuration.js";
 import { parseSetup } from "../../src/formats/setups/options.js";
 import { CommandRunner } from "./support/command-runner.js";

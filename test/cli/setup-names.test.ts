@@ -1,7 +1,7 @@
 /** Commands take the name of a set-up, or an address, in place of a resource. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { expandResourceName } from "../../src/core/cib/resource-names.js";
+import { expandResourceName } from "../../src/core/cib/setups/resource-names.js";
 import { applySetup } from "../../src/formats/setups/configuration.js";
 import { parseSetup } from "../../src/formats/setups/options.js";
 import { CommandRunner } from "./support/command-runner.js";

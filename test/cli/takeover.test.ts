@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { userPermissions } from "../../src/core/access/rules.js";
+import { withMaintenance } from "../../src/core/change/imported-placement.js";
 import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
-import { withMaintenance } from "../../src/core/impact/imported-placement.js";
 import { INFINITY } from "../../src/core/model/score.js";
 import { ADDRESS, type Model } from "./support/takeover/model.js";
 import { AGENT, type PacemakerModel } from "./support/takeover/pacemaker.js";

@@ -1,11 +1,11 @@
 /** The replica of a promotable clone has been banned from lb2 for an hour. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { schedulerInput } from "../../src/core/impact/forecast.js";
-import { awaitsManualCleanup, mayCleanUpAfterUndo } from "../../src/core/impact/undo-cleanup.js";
+import { awaitsManualCleanup, mayCleanUpAfterUndo } from "../../src/core/change/undo-cleanup.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { runScheduler } from "../../src/core/scheduler/pipeline.js";
-import { stateOf } from "../unit/core/impact/watch-states.js";
+import { schedulerInput } from "../../src/core/services/forecast.js";
+import { stateOf } from "../unit/core/change/watch-states.js";
 import { clusterState, member, NOW, primitive, record, stopped } from "../unit/status/cluster-states.js";
 import { cannedDaemon, doneResponse } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";

@@ -14,7 +14,7 @@ import { after, test } from "node:test";
 import { formatOutput } from "../../src/cli/common/output.js";
 import { readMonOptions } from "../../src/cli/crm-mon/options.js";
 import { renderStatus } from "../../src/cli/operations/render-status.js";
-import { nodeIdsByName } from "../../src/core/cib/membership-config.js";
+import { nodeIdsByName } from "../../src/core/cib/membership/membership-config.js";
 import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import { publicText } from "../../src/core/model/public-text.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";

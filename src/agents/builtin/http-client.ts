@@ -3,7 +3,7 @@ import { constants, existsSync } from "node:fs";
 import { open } from "node:fs/promises";
 import type { ClientRequest, IncomingMessage } from "node:http";
 import type { ConnectionOptions, SecureContext, TLSSocket } from "node:tls";
-import { unbracketedHost, urlPort } from "../../core/cib/check-settings.js";
+import { unbracketedHost, urlPort } from "../../core/cib/health/check-settings.js";
 import type { AttemptLimit } from "./attempt-limit.js";
 
 /** Counts all that the parser sees: interim replies, headers, the framing of chunks, and the body. */

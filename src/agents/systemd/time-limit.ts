@@ -1,6 +1,6 @@
-/** The timeout of an operation on a unit. core/cib/unit-timeouts.ts has the rules. */
-import type { OperationSpec } from "../../core/cib/operation-spec.js";
-import { hasConfiguredTimeout } from "../../core/cib/unit-timeouts.js";
+/** The timeout of an operation on a unit. core/cib/operations/unit-timeouts.ts has the rules. */
+import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
+import { hasConfiguredTimeout } from "../../core/cib/operations/unit-timeouts.js";
 import type { Millis } from "../../core/model/duration.js";
 
 /** Longer than the time between two polls of the unit. */

@@ -10,7 +10,7 @@
  */
 import { EventEmitter } from "node:events";
 import { basename } from "node:path";
-import { jobLimitMs, type UnitTimeouts } from "../../core/cib/unit-timeouts.js";
+import { jobLimitMs, type UnitTimeouts } from "../../core/cib/operations/unit-timeouts.js";
 import type { Millis } from "../../core/model/duration.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import { DAEMON_UNIT, JobOrder } from "./job-order.js";

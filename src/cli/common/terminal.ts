@@ -1,7 +1,7 @@
 /** The standard streams of a command. */
 
 import { isatty } from "node:tty";
-import { obscureUrlPasswords } from "../../core/cib/url-secrets.js";
+import { obscureUrlPasswords } from "../../core/cib/secrets/url-secrets.js";
 import { formatOutput, type Output } from "./output.js";
 
 export interface Terminal {

@@ -1,7 +1,7 @@
 /** The resource queries of `crm_resource`. */
 
 import { allResources } from "../../core/cib/configuration.js";
-import { obscureSecrets } from "../../core/cib/passwords.js";
+import { obscureSecrets } from "../../core/cib/secrets/passwords.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { type InstanceView, instanceViews } from "../../core/scheduler/current.js";
 import { printResource } from "../../formats/cib-xml/print-resources.js";
@@ -9,7 +9,7 @@ import { element, textElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";
 import { DEFAULT_DISPLAY } from "../../status/display-options.js";
 import { buildStatusModel } from "../../status/model.js";
-import { findResource } from "../../status/resources.js";
+import { findResource } from "../../status/resources/resources.js";
 import { plainText } from "../../status/text/lines.js";
 import { resourceLines, resourceTree } from "../../status/text/resource-lines.js";
 import { resourcesXml } from "../../status/xml/resource-xml.js";

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
-import { formatVersion } from "../../core/cib/revision.js";
+import { formatVersion } from "../../core/cib/revisions/revision.js";
 import { confirmationRequest } from "../../core/protocol/client-api.js";
 import { alreadyExists, CommandError, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";

@@ -35,7 +35,7 @@ export async function simulate({ options, session }: Invocation): Promise<void> 
   if (Object.values(nodes).every(({ length }) => length === 0))
     throw usageError("specify an event with --down NODE, --fail NODE or --up NODE; crm_simulate supports more events");
   const [{ applyNodeEvents }, { runScheduler }, { buildSchedulerInput }] = await Promise.all([
-    import("../../core/impact/node-events.js"),
+    import("../../core/services/node-events.js"),
     import("../../core/scheduler/pipeline.js"),
     import("../../client/scheduler-input.js"),
   ]);
@@ -54,7 +54,7 @@ export async function simulate({ options, session }: Invocation): Promise<void> 
 /** The planned actions assume that fencing and starts succeed. The assessment also knows when they would not help. */
 async function describeLoss(state: ClusterState, node: string): Promise<string[]> {
   const [{ assessmentOf, risksOfLosing }, { buildStatusModel }] = await Promise.all([
-    import("../../status/assessment.js"),
+    import("../../status/health/assessment.js"),
     import("../../status/model.js"),
   ]);
   return risksOfLosing(node, assessmentOf(buildStatusModel(state, Date.now()))).map(({ id, outcome, reason }) => {

@@ -1,8 +1,8 @@
 /** Tells the user why a command waits while a node drains its connections or shuts down. */
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { instanceViews } from "../../core/scheduler/current.js";
-import { type Drain, describeDrain, listDrains } from "../../status/drains.js";
 import { buildStatusModel } from "../../status/model.js";
+import { type Drain, describeDrain, listDrains } from "../../status/resources/drains.js";
 import type { SessionServices } from "./session-services.js";
 
 /** The drains on nodes where a stop is running, and so may be waiting for them. */

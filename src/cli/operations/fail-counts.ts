@@ -1,7 +1,7 @@
 /** Reads and clears the fail counts of resources. */
 
-import { totalFailCount } from "../../core/cib/failure-attributes.js";
-import { expandResourceName } from "../../core/cib/resource-names.js";
+import { totalFailCount } from "../../core/cib/operations/failure-attributes.js";
+import { expandResourceName } from "../../core/cib/setups/resource-names.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { formatScore } from "../../core/model/score.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";

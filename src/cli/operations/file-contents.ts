@@ -5,7 +5,7 @@ import {
   type FileData,
   type ManagedFile,
   NO_FILES,
-} from "../../core/cib/managed-files.js";
+} from "../../core/cib/files/managed-files.js";
 import type { Request, Response } from "../../core/protocol/client-api.js";
 import { batchChunks, chunksOf } from "../../core/protocol/content-chunks.js";
 import { chunkOf, contentHash, toFileData } from "../../formats/managed-files/content.js";

@@ -1,5 +1,5 @@
 /** Keeps a command from planning with a configuration whose values the daemon has hidden from this user. */
-import { isRedacted } from "../../core/cib/passwords.js";
+import { isRedacted } from "../../core/cib/secrets/passwords.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";

@@ -1,7 +1,7 @@
 /** Waits for a rotation of the cluster key, which the DC performs. */
 
 import { setTimeout as delay } from "node:timers/promises";
-import { isEtcdWitness } from "../../core/cib/membership-config.js";
+import { isEtcdWitness } from "../../core/cib/membership/membership-config.js";
 import { keyRotationWarnings } from "../../status/text/key-rotation.js";
 import type { Session } from "./session.js";
 

@@ -7,8 +7,8 @@ import {
   primitivesOf,
   type Resource,
 } from "../../core/cib/configuration.js";
-import { expandResourceName, resourceNames, type SetupPart } from "../../core/cib/resource-names.js";
-import { addressesOf, listSetups, type StoredSetup } from "../../core/cib/setups.js";
+import { expandResourceName, resourceNames, type SetupPart } from "../../core/cib/setups/resource-names.js";
+import { addressesOf, listSetups, type StoredSetup } from "../../core/cib/setups/setups.js";
 import { type FenceDevice, fenceDevices } from "../../core/fencing/device.js";
 import { at } from "../../core/model/collections.js";
 import { canonicalAddress } from "../../core/model/ip-address.js";

@@ -3,9 +3,9 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { PlacementChange } from "../../core/impact/imported-placement.js";
-import type { NodeEvent } from "../../core/impact/node-failures.js";
+import type { PlacementChange } from "../../core/change/imported-placement.js";
 import { unlessThrown } from "../../core/model/invariant.js";
+import type { NodeEvent } from "../../core/services/node-failures.js";
 import { commandFailed } from "../common/command-error.js";
 
 /** Tests hide the host's Pacemaker by setting `QUORATE_NODE_ROOT` to an empty directory. */

@@ -1,6 +1,6 @@
 /** Keeps a cluster able to fail over when it shrinks to two voters. */
 import type { Configuration } from "../../core/cib/configuration.js";
-import { nodeIdsByName } from "../../core/cib/membership-config.js";
+import { nodeIdsByName } from "../../core/cib/membership/membership-config.js";
 import { describeUnprotectedPair } from "../../core/cib/validation/fencing.js";
 import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
 import { quorumForSize } from "../../core/joining/admission.js";

@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../core/cib/configuration.js";
 import { threeWayMerge } from "../../core/cib/editing/three-way-merge.js";
 import { formatPath } from "../../core/cib/path.js";
-import { type AppliedFile, compareVersions, formatVersion } from "../../core/cib/revision.js";
+import { type AppliedFile, compareVersions, formatVersion } from "../../core/cib/revisions/revision.js";
 import { type ClusterState, confirmationRequest, type Request } from "../../core/protocol/client-api.js";
 import { CommandEnded, CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";

@@ -1,16 +1,16 @@
 /** Renders the cluster status once, in the requested output format. */
 
-import { resourceNames } from "../../core/cib/resource-names.js";
+import { resourceNames } from "../../core/cib/setups/resource-names.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { suggestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { DEFAULT_DISPLAY, type DisplayOptions } from "../../status/display-options.js";
 import { filterResources, isNodeShown } from "../../status/filter.js";
-import { checkHealth } from "../../status/health.js";
+import { checkHealth } from "../../status/health/problems.js";
 import { DEFAULT_PAGE, type PageOptions, statusHtml } from "../../status/html.js";
-import { statusJson } from "../../status/json.js";
+import { statusJson } from "../../status/json/json.js";
 import { buildStatusModel, type StatusModel } from "../../status/model.js";
-import { buildOverview } from "../../status/overview.js";
+import { buildOverview } from "../../status/overview/overview.js";
 import { joinSections, plainText } from "../../status/text/lines.js";
 import { serviceLines } from "../../status/text/service-lines.js";
 import { statusText } from "../../status/text/status-text.js";

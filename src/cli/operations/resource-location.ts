@@ -4,7 +4,7 @@ import type { NodeName } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { instanceViews, type ResourceView } from "../../core/scheduler/current.js";
 import { buildStatusModel } from "../../status/model.js";
-import { findResource } from "../../status/resources.js";
+import { findResource } from "../../status/resources/resources.js";
 
 /** One line per node on which the resource is active. Only the Promoted role is named. */
 export function locationLines(id: string, resource: ResourceView): string[] {

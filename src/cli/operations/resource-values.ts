@@ -4,8 +4,8 @@ import { allResources, type Primitive, type Values } from "../../core/cib/config
 import type { Edit } from "../../core/cib/editing/edits.js";
 import { currentMetaName } from "../../core/cib/legacy/options.js";
 import { definedNames } from "../../core/cib/options/attribute-sets.js";
-import { isSecretName, OBSCURED } from "../../core/cib/passwords.js";
-import { obscureUrlPasswords } from "../../core/cib/url-secrets.js";
+import { isSecretName, OBSCURED } from "../../core/cib/secrets/passwords.js";
+import { obscureUrlPasswords } from "../../core/cib/secrets/url-secrets.js";
 import { getOwn } from "../../core/model/records.js";
 import { type ClusterState, confirmationRequest } from "../../core/protocol/client-api.js";
 import { makeXmlId } from "../../formats/cib-xml/ids.js";

@@ -8,11 +8,11 @@
  */
 
 import type { ClusterClient } from "../../client/cluster-client.js";
-import type { JoinTokenInfo } from "../../core/cib/credentials.js";
-import { NO_REVISION } from "../../core/cib/history.js";
-import type { Revision, RevisionVersion } from "../../core/cib/revision.js";
-import type { Change } from "../../core/impact/change.js";
-import type { Impact } from "../../core/impact/consequence.js";
+import type { Change } from "../../core/change/change.js";
+import type { Impact } from "../../core/change/consequence.js";
+import type { JoinTokenInfo } from "../../core/cib/membership/credentials.js";
+import { NO_REVISION } from "../../core/cib/revisions/history.js";
+import type { Revision, RevisionVersion } from "../../core/cib/revisions/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { errorMessage } from "../../core/model/invariant.js";
 import type { Pattern } from "../../core/model/pattern.js";

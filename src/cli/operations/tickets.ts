@@ -2,7 +2,7 @@
 import { changesGrant, type TicketChange } from "../../core/cib/tickets.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { type TicketView, ticketViews } from "../../status/tickets.js";
+import { type TicketView, ticketViews } from "../../status/cluster/tickets.js";
 import { noSuchObject } from "../common/command-error.js";
 import type { Session } from "./session.js";
 

@@ -6,7 +6,7 @@
  */
 
 import { mayBeUnit } from "../../core/cib/agent-traits.js";
-import { isProbe } from "../../core/cib/operation-result.js";
+import { isProbe } from "../../core/cib/operations/operation-result.js";
 import { describeSchedulerError } from "../../core/cib/status.js";
 import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
 import { unlessThrown } from "../../core/model/invariant.js";

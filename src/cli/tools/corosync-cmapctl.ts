@@ -1,5 +1,5 @@
 /** `corosync-cmapctl`: shows the cluster's settings under corosync's keys. See corosync-cmapctl(8) and cmap_keys(7). */
-import { nodesById } from "../../core/cib/membership-config.js";
+import { nodesById } from "../../core/cib/membership/membership-config.js";
 import { memberNames } from "../../core/membership/view.js";
 import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";

@@ -1,5 +1,5 @@
 /** `corosync-quorumtool`: shows the votes and members. See corosync-quorumtool(8). */
-import { nodesById } from "../../core/cib/membership-config.js";
+import { nodesById } from "../../core/cib/membership/membership-config.js";
 import { memberNames } from "../../core/membership/view.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { memberLines, quorumToolLines } from "../../status/text/quorum-lines.js";

@@ -1,5 +1,5 @@
 /** `crmadmin`: shows the DC, the nodes and the controller state. See crmadmin(8). */
-import { nodesById } from "../../core/cib/membership-config.js";
+import { nodesById } from "../../core/cib/membership/membership-config.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { CommandError, noSuchObject, usageError } from "../common/command-error.js";

@@ -10,7 +10,7 @@
  */
 
 import type { Socket } from "node:net";
-import { obscureUrlPasswords } from "../../core/cib/url-secrets.js";
+import { obscureUrlPasswords } from "../../core/cib/secrets/url-secrets.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { formatOutput } from "../common/output.js";
 import type { Terminal } from "../common/terminal.js";

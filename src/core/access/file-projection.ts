@@ -1,8 +1,8 @@
 /** Managed files for readers who may not see everything (projection.ts): states, but no hashes or template values. */
 
-import type { FileReport } from "../cib/conditions.js";
 import { allResources, type Configuration } from "../cib/configuration.js";
-import type { ManagedFile, ManagedFiles } from "../cib/managed-files.js";
+import type { ManagedFile, ManagedFiles } from "../cib/files/managed-files.js";
+import type { FileReport } from "../cib/health/conditions.js";
 import { type Public, type PublicText, publicText } from "../model/public-text.js";
 import { mapValues, pick } from "../model/records.js";
 

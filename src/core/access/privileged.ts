@@ -10,9 +10,9 @@
 import type { Permission } from "../cib/acl/permission.js";
 import { type CibElement, selects } from "../cib/acl/xpath.js";
 import { ALERT_USER } from "../cib/alert-users.js";
-import { isCliConstraintId, isCliConstraintOf } from "../cib/cli-constraints.js";
 import type { Values } from "../cib/configuration.js";
-import { failureAttributeResource } from "../cib/failure-attributes.js";
+import { isCliConstraintId, isCliConstraintOf } from "../cib/constraints/cli-constraints.js";
+import { failureAttributeResource } from "../cib/operations/failure-attributes.js";
 import { BOOTSTRAP_SET } from "../cib/options/attribute-sets.js";
 import { findOption, type OptionSpec } from "../cib/options/option.js";
 import { CLUSTER_PROPERTIES, NODE_ATTRIBUTES, OPERATION_OPTIONS, RESOURCE_META } from "../cib/options/registry.js";

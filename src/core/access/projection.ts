@@ -7,13 +7,13 @@
  * would let a reader test guesses offline, are in no projection.
  */
 
-import type { NodeConditions } from "../cib/conditions.js";
 import type { Configuration, Values } from "../cib/configuration.js";
-import type { MembershipConfig } from "../cib/membership-config.js";
-import { OBSCURED } from "../cib/passwords.js";
-import type { ReadinessProblem } from "../cib/readiness.js";
-import type { Revision } from "../cib/revision.js";
-import { isServerName } from "../cib/server-states.js";
+import type { NodeConditions } from "../cib/health/conditions.js";
+import type { ReadinessProblem } from "../cib/health/readiness.js";
+import { isServerName } from "../cib/health/server-states.js";
+import type { MembershipConfig } from "../cib/membership/membership-config.js";
+import type { Revision } from "../cib/revisions/revision.js";
+import { OBSCURED } from "../cib/secrets/passwords.js";
 import type { ClusterStatus, FencingRecord, NodeStatus, OperationRecord } from "../cib/status.js";
 import type { TicketStatus } from "../cib/tickets.js";
 import type { JournalEntry } from "../journal/entry.js";

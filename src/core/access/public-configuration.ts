@@ -5,7 +5,6 @@
  */
 
 import { traitsOf } from "../cib/agent-traits.js";
-import { checkAgentType } from "../cib/check-settings.js";
 import type {
   Configuration,
   Group,
@@ -17,7 +16,9 @@ import type {
   Template,
   Values,
 } from "../cib/configuration.js";
-import { failureAttributeResource } from "../cib/failure-attributes.js";
+import { checkAgentType } from "../cib/health/check-settings.js";
+import { isHaproxy, SERVER_STATES } from "../cib/health/server-states.js";
+import { failureAttributeResource } from "../cib/operations/failure-attributes.js";
 import { mapSets } from "../cib/options/attribute-sets.js";
 import {
   CLONE_META,
@@ -27,9 +28,8 @@ import {
   propertyNames,
   RESOURCE_META,
 } from "../cib/options/registry.js";
-import { OBSCURED } from "../cib/passwords.js";
-import { SECRET_PLACEHOLDER } from "../cib/secret-values.js";
-import { isHaproxy, SERVER_STATES } from "../cib/server-states.js";
+import { OBSCURED } from "../cib/secrets/passwords.js";
+import { SECRET_PLACEHOLDER } from "../cib/secrets/secret-values.js";
 import { SBD_DISKS_PARAMETER } from "../fencing/sbd.js";
 import { assumePublic, type Public } from "../model/public-text.js";
 import { mapValues, memoize, pick } from "../model/records.js";

@@ -4,9 +4,9 @@
  */
 
 import { allResources } from "../cib/configuration.js";
-import { OBSCURED } from "../cib/passwords.js";
 import { isPrivateAttribute } from "../cib/private-attributes.js";
-import type { Revision } from "../cib/revision.js";
+import type { Revision } from "../cib/revisions/revision.js";
+import { OBSCURED } from "../cib/secrets/passwords.js";
 import { assumePublic } from "../model/public-text.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { type Projection, PUBLIC_PROJECTION, projectState } from "./projection.js";

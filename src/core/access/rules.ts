@@ -8,8 +8,8 @@
 
 import { type Permission, type PermissionKind, parsePermission } from "../cib/acl/permission.js";
 import { type CibElement, selects, type XPath } from "../cib/acl/xpath.js";
-import { isCliConstraintId } from "../cib/cli-constraints.js";
 import type { Configuration } from "../cib/configuration.js";
+import { isCliConstraintId } from "../cib/constraints/cli-constraints.js";
 import { clusterProperty } from "../cib/options/registry.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { keyedChildren } from "./cib-element.js";

@@ -2,10 +2,10 @@
 
 import type { AlertRun } from "../alerts/alert-runs.js";
 import type { Alert, Configuration, Values } from "../cib/configuration.js";
-import { mapParams, OBSCURED } from "../cib/passwords.js";
-import type { Revision } from "../cib/revision.js";
-import { lookUpSecret, SECRET_PLACEHOLDER } from "../cib/secret-values.js";
-import { obscureUrlPasswords, obscureWebhooks, urlPasswords, webhookSecrets } from "../cib/url-secrets.js";
+import type { Revision } from "../cib/revisions/revision.js";
+import { mapParams, OBSCURED } from "../cib/secrets/passwords.js";
+import { lookUpSecret, SECRET_PLACEHOLDER } from "../cib/secrets/secret-values.js";
+import { obscureUrlPasswords, obscureWebhooks, urlPasswords, webhookSecrets } from "../cib/secrets/url-secrets.js";
 import type { JournalEvent } from "../journal/event.js";
 import { mapValues, memoize } from "../model/records.js";
 import type { Response } from "../protocol/client-api.js";

@@ -1,7 +1,7 @@
 /** Removes resources that the reader may not see from the status. They would otherwise be displayed as orphans. */
 
-import type { NodeConditions } from "../cib/conditions.js";
-import { failureAttributeResource } from "../cib/failure-attributes.js";
+import type { NodeConditions } from "../cib/health/conditions.js";
+import { failureAttributeResource } from "../cib/operations/failure-attributes.js";
 import type { ClusterStatus, NodeStatus } from "../cib/status.js";
 import { primitiveId, type ResourceId } from "../model/names.js";
 

@@ -4,8 +4,9 @@
  * An agent also exits with 0 for an event that it ignores. A failure therefore ends only when the agent succeeds in a
  * test, or for a topic for which it has failed.
  */
-import type { AlertFailure } from "../cib/conditions.js";
+
 import type { Alert } from "../cib/configuration.js";
+import type { AlertFailure } from "../cib/health/conditions.js";
 import { getOwn } from "../model/records.js";
 import { type AlertRun, enabledRecipients, TEST_TOPIC } from "./alert-runs.js";
 

@@ -1,6 +1,6 @@
 /** The accounts that alerts run as. An alert names its own with the meta-attribute `user`. */
 import type { Alert, Configuration } from "./configuration.js";
-import type { AppliedFile } from "./revision.js";
+import type { AppliedFile } from "./revisions/revision.js";
 
 /** The default account. The package creates it, and it has no rights in the cluster. */
 export const ALERT_USER = "quorate-alert";

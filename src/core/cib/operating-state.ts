@@ -5,14 +5,14 @@
  */
 import { parseBoolean } from "../model/boolean.js";
 import { getOwn, mapValues } from "../model/records.js";
-import { isCliConstraint } from "./cli-constraints.js";
 import { allResources, type Configuration, childResources, type Options, type Resource } from "./configuration.js";
+import { isCliConstraint } from "./constraints/cli-constraints.js";
 import { mapResources } from "./editing/map-resources.js";
+import { isHaproxy, SERVER_STATES } from "./health/server-states.js";
 import { definedNames, effectiveValues, possibleValues } from "./options/attribute-sets.js";
 import { changeUnconditionalSets } from "./options/changes.js";
 import { TRACE, TRACE_DIRECTORY } from "./options/tracing.js";
-import type { AppliedFile } from "./revision.js";
-import { isHaproxy, SERVER_STATES } from "./server-states.js";
+import type { AppliedFile } from "./revisions/revision.js";
 
 const STATE_OPTIONS = {
   property: ["maintenance-mode", "stop-all-resources", "unmerged-revisions"],

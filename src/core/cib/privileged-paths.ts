@@ -2,9 +2,9 @@
 import { getOwn, memoize } from "../model/records.js";
 import { programsOf } from "../model/shell-programs.js";
 import { ALERT_USER } from "./alert-users.js";
-import { CHECK_USER, commandOf, namesRoot, userOptionOf } from "./check-users.js";
-import { type ConfiguredCheck, listChecks } from "./checks.js";
 import { type Alert, type Configuration, type Primitive, primitivesOf } from "./configuration.js";
+import { CHECK_USER, commandOf, namesRoot, userOptionOf } from "./health/check-users.js";
+import { type ConfiguredCheck, listChecks } from "./health/checks.js";
 import { primitiveValues } from "./options/attribute-sets.js";
 
 export interface PrivilegedPath {

@@ -9,7 +9,6 @@ import { append } from "../model/collections.js";
 import type { ResourceId } from "../model/names.js";
 import { memoize } from "../model/records.js";
 import { INFINITY } from "../model/score.js";
-import { listChecks, subjectsOf } from "./checks.js";
 import {
   allResources,
   type Configuration,
@@ -19,10 +18,11 @@ import {
   type Resource,
   type ResourceSet,
 } from "./configuration.js";
+import { adjacentPairs } from "./constraints/resource-set.js";
+import { listChecks, subjectsOf } from "./health/checks.js";
 import { effectiveValues } from "./options/attribute-sets.js";
 import { readOption } from "./options/option.js";
 import { CLONE_META } from "./options/registry.js";
-import { adjacentPairs } from "./resource-set.js";
 
 /** Ids of resources, tags or templates. */
 type Dependency = readonly [prerequisite: ResourceId, dependent: ResourceId];

@@ -7,10 +7,10 @@
 
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
-import type { AddressHolder } from "./address-holders.js";
-import { NO_CONDITIONS, type NodeConditions } from "./conditions.js";
+import type { AddressHolder } from "./addresses/address-holders.js";
 import type { Values } from "./configuration.js";
-import { applyReload, isReload } from "./reload-digests.js";
+import { NO_CONDITIONS, type NodeConditions } from "./health/conditions.js";
+import { applyReload, isReload } from "./operations/reload-digests.js";
 import {
   type ClusterStatus,
   type FencingRecord,

@@ -11,9 +11,9 @@ import type { Name, NodeName, ResourceId } from "../model/names.js";
 import { type ExitCode, OcfRc } from "../model/ocf.js";
 import type { PublicText } from "../model/public-text.js";
 import type { ViewId } from "../model/view-id.js";
-import type { AddressHolder } from "./address-holders.js";
-import type { NodeConditions } from "./conditions.js";
+import type { AddressHolder } from "./addresses/address-holders.js";
 import type { AgentName, Values } from "./configuration.js";
+import type { NodeConditions } from "./health/conditions.js";
 import type { ImportedCluster, ImportedNode, ImportedOperation } from "./imported-status.js";
 import type { Tickets } from "./tickets.js";
 
@@ -138,7 +138,7 @@ export interface OperationRecord {
   /** Set for `migrate_to` and `migrate_from`. */
   readonly migrateSource?: NodeName;
   readonly migrateTarget?: NodeName;
-  /** The operation failed for want of a precondition (cib/readiness.ts), so it causes no fail count and no ban. */
+  /** The operation failed for want of a precondition (cib/health/readiness.ts), so it causes no fail count and no ban. */
   readonly notReady?: boolean;
   /** The operation failed only because another host answered for the address. OCF has no exit code for this. */
   readonly isAddressConflict?: boolean;

@@ -1,6 +1,6 @@
 /** Tells from the state of a joining node whether its join is complete. */
 
-import { isEmptyVersion } from "../cib/history.js";
+import { isEmptyVersion } from "../cib/revisions/history.js";
 import { memberNames } from "../membership/view.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { votersOf } from "../quorum/quorum.js";

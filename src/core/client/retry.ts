@@ -4,7 +4,7 @@
  * A write has one of three results: `done`, the refusal `outcome-unknown`, or another refusal, which means that no
  * attempt was or will be applied. After an attempt with an unknown outcome only the first two remain possible.
  */
-import type { RevisionVersion } from "../cib/revision.js";
+import type { RevisionVersion } from "../cib/revisions/revision.js";
 import type { Millis } from "../model/duration.js";
 import type { RefusalCode } from "../model/refusal.js";
 import { REQUEST_CLASSES, type Request, type Response } from "../protocol/client-api.js";

@@ -1,6 +1,6 @@
 /** Derives the scheduler's input from the cluster state that a client has fetched. */
 
-import { nodeIdsByName } from "../cib/membership-config.js";
+import { nodeIdsByName } from "../cib/membership/membership-config.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { leaseInput, type ScheduleInput } from "../scheduler/input.js";
 

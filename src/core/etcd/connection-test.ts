@@ -1,5 +1,5 @@
 /** The test that every member runs against every endpoint before new etcd options are committed. */
-import type { EtcdOptions } from "../cib/membership-config.js";
+import type { EtcdOptions } from "../cib/membership/membership-config.js";
 import { ownerKey } from "./keys.js";
 import type { EtcdRequest, EtcdResult } from "./messages.js";
 

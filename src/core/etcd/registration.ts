@@ -7,7 +7,7 @@
  * The registration is not a lease: it lasts through an outage, and a node notices a takeover of the name only at its
  * next read. Records that must be exclusive therefore contain the cluster's id as well.
  */
-import type { EtcdOptions } from "../cib/membership-config.js";
+import type { EtcdOptions } from "../cib/membership/membership-config.js";
 import type { Millis } from "../model/duration.js";
 import { ownerKey } from "./keys.js";
 import {

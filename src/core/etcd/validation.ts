@@ -1,5 +1,5 @@
 /** Checks the etcd options, as far as that is possible without the files and the network. */
-import type { EtcdOptions } from "../cib/membership-config.js";
+import type { EtcdOptions } from "../cib/membership/membership-config.js";
 
 const MAX_ENDPOINTS = 9;
 const ENDPOINT = /^https?:\/\/(\[[0-9a-f:.]+\]|[a-z0-9_.-]+):(\d{1,5})$/i;

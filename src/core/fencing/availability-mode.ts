@@ -1,6 +1,6 @@
 /** When a cluster is in availability mode. See docs/internals/two-node-availability.md. */
 import type { Configuration } from "../cib/configuration.js";
-import type { MembershipConfig } from "../cib/membership-config.js";
+import type { MembershipConfig } from "../cib/membership/membership-config.js";
 import { clusterProperty } from "../cib/options/registry.js";
 import type { NodeName } from "../model/names.js";
 import { fencingPlan } from "./summary.js";

@@ -5,7 +5,7 @@
  */
 
 import { type Configuration, childResources, type Resource, type Values } from "../cib/configuration.js";
-import type { OperationSpec } from "../cib/operation-spec.js";
+import type { OperationSpec } from "../cib/operations/operation-spec.js";
 import { effectiveValues, primitiveValues } from "../cib/options/attribute-sets.js";
 import { readOption } from "../cib/options/option.js";
 import { clusterProperty, FENCE_DEVICE_PARAMS, RESOURCE_META } from "../cib/options/registry.js";

@@ -5,7 +5,7 @@
  * Never: an SBD device counts for a node unless that node's last report showed sbd with a watchdog on the device's disks.
  * node/fencer/machine-facts.ts keeps the reports true.
  */
-import type { SbdDaemon } from "../cib/conditions.js";
+import type { SbdDaemon } from "../cib/health/conditions.js";
 import type { NodeStatus } from "../cib/status.js";
 import type { NodeName } from "../model/names.js";
 import { type Cause, cause } from "../model/trace.js";

@@ -4,8 +4,13 @@
  */
 
 import type { Configuration, Values } from "../cib/configuration.js";
-import { type AdmissionRecord, type Credentials, type JoinTokenRecord, withoutAdmission } from "../cib/credentials.js";
-import type { MembershipConfig } from "../cib/membership-config.js";
+import {
+  type AdmissionRecord,
+  type Credentials,
+  type JoinTokenRecord,
+  withoutAdmission,
+} from "../cib/membership/credentials.js";
+import type { MembershipConfig } from "../cib/membership/membership-config.js";
 import { usesWatchdogFencing } from "../cib/options/registry.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";

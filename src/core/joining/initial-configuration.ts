@@ -6,7 +6,7 @@
  * Fencing stays enabled, so a resource that needs it waits until a fence device is configured.
  */
 import { type Configuration, EMPTY_CONFIGURATION } from "../cib/configuration.js";
-import { INITIAL_FAILURE_TIMEOUT } from "../cib/failure-attributes.js";
+import { INITIAL_FAILURE_TIMEOUT } from "../cib/operations/failure-attributes.js";
 import { optionsOf } from "../cib/options/attribute-sets.js";
 
 const FAILURE_WINDOW = { "migration-threshold": "3", "failure-timeout": INITIAL_FAILURE_TIMEOUT };

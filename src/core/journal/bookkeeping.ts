@@ -1,5 +1,5 @@
 /** Tells routine commands from those of an administrator. */
-import { failureAttributeResource } from "../cib/failure-attributes.js";
+import { failureAttributeResource } from "../cib/operations/failure-attributes.js";
 import type { JournalEntry } from "./entry.js";
 import type { CommandSummary } from "./event.js";
 

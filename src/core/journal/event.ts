@@ -7,7 +7,7 @@
  * The kinds and field names are stored on disk and appear in the JSON output of `crm history`.
  */
 
-import type { RevisionVersion } from "../cib/revision.js";
+import type { RevisionVersion } from "../cib/revisions/revision.js";
 import type { FencingRecord, OperationOutcome } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { Name, NodeName, ResourceId } from "../model/names.js";

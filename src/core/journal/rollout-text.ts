@@ -1,4 +1,4 @@
-import { listPaths } from "../cib/managed-files.js";
+import { listPaths } from "../cib/files/managed-files.js";
 import type { JournalEvent } from "./event.js";
 
 export type RolloutEvent = Extract<JournalEvent, { kind: "rollout" }>;

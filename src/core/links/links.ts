@@ -16,7 +16,7 @@
  * With a single link there is nothing to select. The link is up while membership considers the peer reachable.
  */
 
-import { linkCount, type MembershipConfig } from "../cib/membership-config.js";
+import { linkCount, type MembershipConfig } from "../cib/membership/membership-config.js";
 import type { DownLinks, Heartbeat } from "../membership/heartbeat.js";
 import { HEARTBEATS_PER_TOKEN } from "../membership/state.js";
 import type { Member } from "../membership/view.js";

@@ -1,6 +1,6 @@
 /** The heartbeat that each node sends periodically to every peer, on every link. */
 
-import type { RevisionVersion } from "../cib/revision.js";
+import type { RevisionVersion } from "../cib/revisions/revision.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import type { PublicText } from "../model/public-text.js";

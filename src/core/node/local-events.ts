@@ -2,8 +2,8 @@
  * Journal events found by comparing the state before and after a step: disk failures, link changes, orphaned revisions.
  */
 
-import { findOrphans } from "../cib/history.js";
-import { versionKey } from "../cib/revision.js";
+import { findOrphans } from "../cib/revisions/history.js";
+import { versionKey } from "../cib/revisions/revision.js";
 import { journalLinkChanges } from "./journal/link-events.js";
 import { journalRevision, recordLocalEvent } from "./journal/replication.js";
 import type { NodeState, StepContext } from "./subsystems.js";

@@ -1,6 +1,6 @@
 /** Handles the events that concern several subsystems in an order of their own, or that need the whole state. */
 
-import { withoutCredentials } from "../cib/revision.js";
+import { withoutCredentials } from "../cib/revisions/revision.js";
 import { describeSchedulerError } from "../cib/status.js";
 import { newestEntries } from "../journal/state.js";
 import type { Heartbeat } from "../membership/heartbeat.js";

@@ -1,6 +1,6 @@
 /** The cluster state that this node shows to its clients. */
 
-import { withoutCredentials } from "../cib/revision.js";
+import { withoutCredentials } from "../cib/revisions/revision.js";
 import { packetLossReport, withoutExpiredLeases } from "../membership/faults.js";
 import { actingView } from "../membership/membership.js";
 import { publicText } from "../model/public-text.js";

@@ -1,6 +1,6 @@
 /** The subsystems of a node, and the state that they compose. */
 
-import type { Revision } from "../cib/revision.js";
+import type { Revision } from "../cib/revisions/revision.js";
 import type { View } from "../membership/view.js";
 import type { Now } from "../model/step.js";
 import type { DiskState, NodeSettings } from "../protocol/host-io.js";

@@ -1,6 +1,6 @@
 /** Drives the membership state machine, and notifies the subsystems when a view begins or ends. */
 
-import { includesVersion } from "../cib/revision.js";
+import { includesVersion } from "../cib/revisions/revision.js";
 import { peersWithLateAcks } from "../lease/acks.js";
 import { expiredAddresses } from "../lease/state.js";
 import type { MembershipEffect, MembershipInput } from "../membership/state.js";

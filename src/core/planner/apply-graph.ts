@@ -2,8 +2,8 @@
  * Simulates a transition: executes its graph against a scheduler input and returns the input of the next scheduler run.
  * `crm_simulate`, the DC's check of move requests and the scheduler's tests all use this.
  */
-import { retryCountAttribute } from "../cib/failure-attributes.js";
-import { isRecordedInStatus, migrationEndpoints } from "../cib/operation-result.js";
+import { retryCountAttribute } from "../cib/operations/failure-attributes.js";
+import { isRecordedInStatus, migrationEndpoints } from "../cib/operations/operation-result.js";
 import type { ExitCode } from "../model/ocf.js";
 import type { Action, FenceAction, ResourceAction, TransitionGraph } from "../scheduler/graph.js";
 import { type ScheduleInput, withStatus } from "../scheduler/input.js";

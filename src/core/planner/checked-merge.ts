@@ -1,7 +1,12 @@
 /** Merges the revisions of a pair so that the result is valid, and stops nothing on the node that serves the clients. */
 import { primitivesOf } from "../cib/configuration.js";
-import { type MergedRevision, type MergeInput, type MergeSides, mergeRevisions } from "../cib/revision-merge.js";
-import { withSecretValues } from "../cib/secret-values.js";
+import {
+  type MergedRevision,
+  type MergeInput,
+  type MergeSides,
+  mergeRevisions,
+} from "../cib/revisions/revision-merge.js";
+import { withSecretValues } from "../cib/secrets/secret-values.js";
 import { limitIssues } from "../cib/validation/limits.js";
 import { isError, validateChange } from "../cib/validation/validate.js";
 import { unlessThrown } from "../model/invariant.js";

@@ -4,7 +4,7 @@
  * The DC emits a self-contained job and keeps handling messages. The host calls `runSchedulerJob` on another thread and
  * passes the result back as an input. If the cluster changes in the meantime, the DC submits a new job.
  */
-import type { MergedRevision, MergeSides } from "../cib/revision-merge.js";
+import type { MergedRevision, MergeSides } from "../cib/revisions/revision-merge.js";
 import type { OneShotRequest } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Refusal } from "../model/refusal.js";

@@ -4,7 +4,7 @@
  */
 
 import type { AgentName, Values } from "../cib/configuration.js";
-import { isFailedOperation, isProbe } from "../cib/operation-result.js";
+import { isFailedOperation, isProbe } from "../cib/operations/operation-result.js";
 import { lockAttribute, lockAttributes } from "../cib/shutdown-locks.js";
 import {
   isLastFailureKey,

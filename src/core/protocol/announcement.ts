@@ -3,9 +3,9 @@
  * other, whereas an announcement needs nothing but the cluster's name and key. See docs/internals/joining.md.
  */
 
-import type { ClusterKey } from "../cib/credentials.js";
-import type { MembershipConfig } from "../cib/membership-config.js";
-import type { RevisionVersion } from "../cib/revision.js";
+import type { ClusterKey } from "../cib/membership/credentials.js";
+import type { MembershipConfig } from "../cib/membership/membership-config.js";
+import type { RevisionVersion } from "../cib/revisions/revision.js";
 import type { NodeName } from "../model/names.js";
 
 /**

@@ -4,13 +4,13 @@
  */
 
 import type { Configuration, Values } from "../cib/configuration.js";
-import type { JoinTokenInfo } from "../cib/credentials.js";
 import type { Edit } from "../cib/editing/edits.js";
-import type { FileUpdate, ManagedFiles } from "../cib/managed-files.js";
-import type { MembershipConfig } from "../cib/membership-config.js";
-import type { OperationSpec } from "../cib/operation-spec.js";
-import type { AppliedFile, Revision, RevisionVersion, SecretValues } from "../cib/revision.js";
-import type { SecretChange } from "../cib/secret-values.js";
+import type { FileUpdate, ManagedFiles } from "../cib/files/managed-files.js";
+import type { JoinTokenInfo } from "../cib/membership/credentials.js";
+import type { MembershipConfig } from "../cib/membership/membership-config.js";
+import type { OperationSpec } from "../cib/operations/operation-spec.js";
+import type { AppliedFile, Revision, RevisionVersion, SecretValues } from "../cib/revisions/revision.js";
+import type { SecretChange } from "../cib/secrets/secret-values.js";
 import type { ClusterStatus, FencingAction } from "../cib/status.js";
 import type { TicketChange } from "../cib/tickets.js";
 import type { JournalEntry } from "../journal/entry.js";
@@ -147,7 +147,7 @@ export type RequestBody =
    */
   | { readonly kind: "reload"; readonly resource: ResourceId; readonly node?: NodeName }
   /**
-   * Starts a rollout, and is answered when that is stored. `rolloutProgress` (cib/file-status.ts) then gives the steps
+   * Starts a rollout, and is answered when that is stored. `rolloutProgress` (cib/files/file-status.ts) then gives the steps
    * and the outcome. `id` is random: up to 32 letters, digits and hyphens.
    */
   | {
@@ -358,7 +358,7 @@ export interface StallReport extends Stall {
   readonly suggestedTokenMs: Millis;
 }
 
-/** The witness as this node sees it. status/json.ts publishes these fields in the JSON status format. */
+/** The witness as this node sees it. status/json/json.ts publishes these fields in the JSON status format. */
 export interface WitnessStatus {
   readonly address: Name;
   readonly port: number;

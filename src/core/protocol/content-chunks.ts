@@ -2,7 +2,7 @@
  * Contents travel in chunks: between a command and its daemon, and between members. They pass through the daemon's main
  * process, so one message is kept small enough not to delay a heartbeat.
  */
-import type { ContentRef } from "../cib/managed-files.js";
+import type { ContentRef } from "../cib/files/managed-files.js";
 
 /** The length of every chunk but the last of a content, and the limit for all chunks of one message. */
 export const CHUNK_BYTES = 256 * 1024;

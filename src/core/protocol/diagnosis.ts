@@ -1,6 +1,7 @@
 /** The host task `diagnose`: what the programs behind a resource say on one node. `crm why` shows it. */
-import type { CheckTarget } from "../cib/check-settings.js";
+
 import type { AgentName, Values } from "../cib/configuration.js";
+import type { CheckTarget } from "../cib/health/check-settings.js";
 import type { ResourceId } from "../model/names.js";
 
 /** A primitive, as the node's own configuration defines it. A request names only its id and `failedAt`. */

@@ -2,11 +2,11 @@
  * The work on managed files that the core asks of its host (`run-file-task`). At most one `inspect`, `validate` or
  * `write` runs at a time. The core itself reloads and monitors the resources, with `run-operation`.
  *
- * A template in a task has only this node's values (`forNode` in cib/managed-files.ts).
+ * A template in a task has only this node's values (`forNode` in cib/files/managed-files.ts).
  */
 import type { Values } from "../cib/configuration.js";
-import type { ManagedFile } from "../cib/managed-files.js";
-import type { OperationSpec } from "../cib/operation-spec.js";
+import type { ManagedFile } from "../cib/files/managed-files.js";
+import type { OperationSpec } from "../cib/operations/operation-spec.js";
 import type { Chunk, ChunkRef } from "./content-chunks.js";
 
 /** The tasks of the content store. The host performs and answers them one at a time, in the order of the effects. */

@@ -10,18 +10,18 @@
 
 import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AlertResult } from "../alerts/failures.js";
-import type { AddressRepair } from "../cib/address-repair.js";
 import type { DeclaredFile } from "../cib/applied-file/declarations.js";
-import type { CheckResult } from "../cib/check-results.js";
-import type { CheckRun } from "../cib/check-settings.js";
-import type { MachineFacts } from "../cib/conditions.js";
-import type { ClusterKey, Keyring } from "../cib/credentials.js";
-import type { Feature } from "../cib/feature-level.js";
-import type { EtcdOptions, MembershipConfig, WitnessOptions } from "../cib/membership-config.js";
-import type { OperationSpec } from "../cib/operation-spec.js";
+import type { CheckResult } from "../cib/health/check-results.js";
+import type { CheckRun } from "../cib/health/check-settings.js";
+import type { MachineFacts } from "../cib/health/conditions.js";
+import type { AddressRepair } from "../cib/membership/address-repair.js";
+import type { ClusterKey, Keyring } from "../cib/membership/credentials.js";
+import type { EtcdOptions, MembershipConfig, WitnessOptions } from "../cib/membership/membership-config.js";
+import type { OperationSpec } from "../cib/operations/operation-spec.js";
 import type { TraceSettings } from "../cib/options/tracing.js";
 import type { PrivilegedPath } from "../cib/privileged-paths.js";
-import type { Revision } from "../cib/revision.js";
+import type { Feature } from "../cib/revisions/feature-level.js";
+import type { Revision } from "../cib/revisions/revision.js";
 import type { EtcdRequest, EtcdResult } from "../etcd/messages.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../fencing/agent-call.js";
 import type { JournalEntry } from "../journal/entry.js";

@@ -4,8 +4,8 @@
  */
 
 import type { AlertRun } from "../alerts/alert-runs.js";
-import type { CheckRun } from "../cib/check-settings.js";
-import type { SecretValues } from "../cib/revision.js";
+import type { CheckRun } from "../cib/health/check-settings.js";
+import type { SecretValues } from "../cib/revisions/revision.js";
 import type { NodeName } from "../model/names.js";
 import type { ViewId } from "../model/view-id.js";
 import type { DiagnosisSubject } from "./diagnosis.js";

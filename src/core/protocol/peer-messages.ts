@@ -5,12 +5,12 @@
  * exits. A message that belongs to a view carries the view's id, and members of other views drop it.
  */
 
-import type { AddressHolder } from "../cib/address-holders.js";
-import type { FileReport, MachineFacts, NodeConditions } from "../cib/conditions.js";
-import type { ContentRef } from "../cib/managed-files.js";
-import type { IncomingMigration } from "../cib/migrations.js";
-import type { OperationSpec } from "../cib/operation-spec.js";
-import type { Revision, RevisionOrigin, RevisionVersion } from "../cib/revision.js";
+import type { AddressHolder } from "../cib/addresses/address-holders.js";
+import type { ContentRef } from "../cib/files/managed-files.js";
+import type { FileReport, MachineFacts, NodeConditions } from "../cib/health/conditions.js";
+import type { IncomingMigration } from "../cib/operations/migrations.js";
+import type { OperationSpec } from "../cib/operations/operation-spec.js";
+import type { Revision, RevisionOrigin, RevisionVersion } from "../cib/revisions/revision.js";
 import type { ClusterStatus, NodeStatus, OperationRecord } from "../cib/status.js";
 import type { StatusChange } from "../cib/status-changes.js";
 import type { FenceAgentResult, FenceAgentSpec, PowerCommandOrigin } from "../fencing/agent-call.js";

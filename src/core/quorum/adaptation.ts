@@ -13,7 +13,11 @@
  * Rules: votequorum(5), `last_man_standing` and `auto_tie_breaker_node`.
  */
 
-import { confirmedOffNodes, type MembershipConfig, type QuorumAdjustments } from "../cib/membership-config.js";
+import {
+  confirmedOffNodes,
+  type MembershipConfig,
+  type QuorumAdjustments,
+} from "../cib/membership/membership-config.js";
 import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
 import { type Cause, cause, joinCauses } from "../model/trace.js";
 import { tieBreakerOf, votersOf } from "./quorum.js";

@@ -18,7 +18,7 @@ import {
   type QuorumOptions,
   type TicketOptions,
   type TieBreaker,
-} from "../cib/membership-config.js";
+} from "../cib/membership/membership-config.js";
 import { editedQuorumValues, readQuorumOptions } from "../cib/options/quorum-options.js";
 import { ticketNameError } from "../cib/validation/tickets.js";
 import { validateEtcdOptions } from "../etcd/validation.js";

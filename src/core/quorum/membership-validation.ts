@@ -5,7 +5,12 @@
  * Rules for mutually exclusive options: votequorum(5), corosync-qdevice(8).
  */
 
-import type { MembershipConfig, MembershipNode, QuorumOptions, WitnessOptions } from "../cib/membership-config.js";
+import type {
+  MembershipConfig,
+  MembershipNode,
+  QuorumOptions,
+  WitnessOptions,
+} from "../cib/membership/membership-config.js";
 import type { QuorumOption } from "../cib/options/quorum-options.js";
 import { canonicalAddress, isHostAddress, parseIpAddress } from "../model/ip-address.js";
 import { isNodeName, type NodeName, sortedKeys } from "../model/names.js";

@@ -1,8 +1,8 @@
 /** Says which votes a partition without quorum lacks, and what to do. Every screen and refusal uses this text. */
 
-import { isEmptyVersion } from "../cib/history.js";
-import { isEtcdWitness, type MembershipConfig } from "../cib/membership-config.js";
-import type { Revision } from "../cib/revision.js";
+import { isEtcdWitness, type MembershipConfig } from "../cib/membership/membership-config.js";
+import { isEmptyVersion } from "../cib/revisions/history.js";
+import type { Revision } from "../cib/revisions/revision.js";
 import type { QuorumStatus } from "../cib/status.js";
 import { memberNames, type View } from "../membership/view.js";
 import { type NodeName, sortedNames } from "../model/names.js";

@@ -18,7 +18,7 @@ import {
   nodesById,
   type TieBreaker,
   witnessIdentity,
-} from "../cib/membership-config.js";
+} from "../cib/membership/membership-config.js";
 import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
 import { joinPublic, type PublicText, publicText } from "../model/public-text.js";
 import { mapValues } from "../model/records.js";

@@ -1,5 +1,5 @@
 /** Finds the members that a planned departure would get reset: an armed watchdog is fed only with quorum. */
-import type { MembershipConfig } from "../cib/membership-config.js";
+import type { MembershipConfig } from "../cib/membership/membership-config.js";
 import type { ClusterStatus } from "../cib/status.js";
 import type { NodeName } from "../model/names.js";
 import { evaluateQuorum } from "./quorum.js";

@@ -1,5 +1,5 @@
-/** Decides which node counts as the last holder of each address (cib/address-holders.ts). */
-import type { AddressHolder } from "../cib/address-holders.js";
+/** Decides which node counts as the last holder of each address (cib/addresses/address-holders.ts). */
+import type { AddressHolder } from "../cib/addresses/address-holders.js";
 import { implementsLease } from "../cib/agent-traits.js";
 import { at } from "../model/collections.js";
 import { findHolder } from "./compile/lost-addresses.js";

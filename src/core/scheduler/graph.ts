@@ -1,7 +1,7 @@
 /** The output of the scheduler: a graph of actions for the DC to execute, and the lines that summarize it. */
 
 import type { AgentName, Values } from "../cib/configuration.js";
-import type { RetryCount } from "../cib/failure-attributes.js";
+import type { RetryCount } from "../cib/operations/failure-attributes.js";
 import type { FencingAction } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { Name, NodeName, ResourceId } from "../model/names.js";

@@ -5,7 +5,7 @@
 
 import type { Configuration } from "../cib/configuration.js";
 import type { ImportedCluster } from "../cib/imported-status.js";
-import type { MembershipConfig } from "../cib/membership-config.js";
+import type { MembershipConfig } from "../cib/membership/membership-config.js";
 import { effectiveValues } from "../cib/options/attribute-sets.js";
 import { usesWatchdogFencing } from "../cib/options/registry.js";
 import type { ClusterStatus } from "../cib/status.js";

@@ -5,8 +5,8 @@ import { assertWithinLimits } from "./checked-view.js";
 import { compile } from "./compile/compile.js";
 import type { ScheduleInput } from "./input.js";
 import { observe } from "./observe/observe.js";
+import { directDependencies } from "./readiness-plan.js";
 import { resolve } from "./resolve/resolve.js";
-import { directDependencies } from "./takeover.js";
 
 interface ReloadStep {
   readonly node: NodeName;

@@ -1,6 +1,6 @@
 /** The DC's entry point to the scheduler. Input and result are plain data, so both can cross a thread boundary. */
 
-import type { AddressHolder } from "../cib/address-holders.js";
+import type { AddressHolder } from "../cib/addresses/address-holders.js";
 import { at } from "../model/collections.js";
 import { errorSummary } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";

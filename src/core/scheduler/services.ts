@@ -1,6 +1,6 @@
 /**
  * Services: the resources that clients use, each with everything that must run on the same node for it to be of use.
- * The assessment (core/impact) and the measurement of outages share this definition.
+ * The assessment (core/services) and the measurement of outages share this definition.
  */
 
 import { isAddressAgent, isHelperAgent } from "../cib/agent-traits.js";

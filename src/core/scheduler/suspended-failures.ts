@@ -3,7 +3,7 @@
  * afterwards, because the administrator may have caused or repaired it. When the resource is managed again, the DC
  * cleans it up on that node, and a new probe decides.
  */
-import { isFailedOperation } from "../cib/operation-result.js";
+import { isFailedOperation } from "../cib/operations/operation-result.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { memoize } from "../model/records.js";
 import type { CompileContext } from "./compile/context.js";

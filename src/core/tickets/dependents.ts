@@ -4,7 +4,7 @@
  */
 
 import type { Configuration, TicketConstraint } from "../cib/configuration.js";
-import { withoutDegraded } from "../cib/operation-result.js";
+import { withoutDegraded } from "../cib/operations/operation-result.js";
 import { fenceDevices, longestFencingMs } from "../fencing/device.js";
 import { findTopologyLevels } from "../fencing/topology.js";
 import { watchdogTimeout } from "../fencing/watchdog.js";

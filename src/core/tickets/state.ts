@@ -1,5 +1,5 @@
 /** The state and the inputs of the arbitration of one ticket at one site (arbitration.ts). All times are monotonic. */
-import type { TicketOptions } from "../cib/membership-config.js";
+import type { TicketOptions } from "../cib/membership/membership-config.js";
 import type { EtcdFailure, EtcdRequest } from "../etcd/messages.js";
 import type { Millis } from "../model/duration.js";
 import type { Guarantee, HolderRecord, Switchover, TicketRecords } from "./records.js";

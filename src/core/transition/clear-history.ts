@@ -1,6 +1,6 @@
 /** Clears a resource's failures, or its whole operation history, from a node's status. */
 
-import { failureAttributeResource, isForOperation } from "../cib/failure-attributes.js";
+import { failureAttributeResource, isForOperation } from "../cib/operations/failure-attributes.js";
 import { lockAttribute } from "../cib/shutdown-locks.js";
 import { lastFailureKey, type NodeStatus } from "../cib/status.js";
 import type { RecordsToClear } from "../cib/status-changes.js";

@@ -6,7 +6,7 @@
  * failures never add up to the `migration-threshold`.
  */
 import type { Configuration, Values } from "../cib/configuration.js";
-import { failureAttributes } from "../cib/failure-attributes.js";
+import { failureAttributes } from "../cib/operations/failure-attributes.js";
 import { clusterProperty } from "../cib/options/registry.js";
 import type { OperationRecord } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";

@@ -34,7 +34,7 @@
  * view.
  */
 
-import { compareVersions, formatVersion, type RevisionVersion } from "../cib/revision.js";
+import { compareVersions, formatVersion, type RevisionVersion } from "../cib/revisions/revision.js";
 import { memberNames, type View } from "../membership/view.js";
 import { type Millis, withDrift } from "../model/duration.js";
 import { type NodeName, sortedKeys } from "../model/names.js";

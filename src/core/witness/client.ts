@@ -10,8 +10,8 @@
  * tokens.
  */
 
-import { isEtcdWitness, type WitnessOptions } from "../cib/membership-config.js";
-import { compareVersions, type RevisionVersion } from "../cib/revision.js";
+import { isEtcdWitness, type WitnessOptions } from "../cib/membership/membership-config.js";
+import { compareVersions, type RevisionVersion } from "../cib/revisions/revision.js";
 import type { View } from "../membership/view.js";
 import { deepEqual } from "../model/deep-equal.js";
 import type { Millis } from "../model/duration.js";

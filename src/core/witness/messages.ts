@@ -4,8 +4,8 @@
  * Every node sends several requests per token. Most only show that the node is alive; the DC's also ask for votes for
  * its view. An answer can say when to retry, so the witness needs no timers and sends no unsolicited messages.
  */
-import type { TieBreaker, WitnessOptions } from "../cib/membership-config.js";
-import type { RevisionVersion } from "../cib/revision.js";
+import type { TieBreaker, WitnessOptions } from "../cib/membership/membership-config.js";
+import type { RevisionVersion } from "../cib/revisions/revision.js";
 import type { View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";

@@ -7,7 +7,7 @@
  *
  * Rules: corosync-qdevice(8), `ffsplit`, `lms`, `tie_breaker`.
  */
-import type { TieBreaker, WitnessOptions } from "../cib/membership-config.js";
+import type { TieBreaker, WitnessOptions } from "../cib/membership/membership-config.js";
 import type { NodeName } from "../model/names.js";
 import type { Fitness } from "./messages.js";
 

@@ -4,7 +4,7 @@ import { createSocket } from "node:dgram";
 import { on } from "node:events";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { isEmptyVersion } from "../../core/cib/history.js";
+import { isEmptyVersion } from "../../core/cib/revisions/history.js";
 import { canonicalAddress } from "../../core/model/ip-address.js";
 import { LISTEN_MS, mayAdoptFrom } from "../../core/protocol/announcement.js";
 import type { QuorateConfig } from "../../formats/node-config/quorate-config.js";

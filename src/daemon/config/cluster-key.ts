@@ -7,7 +7,7 @@ import { hkdfSync } from "node:crypto";
 import type { Stats } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import { describeUntrusted, examinePath } from "../../agents/trusted-path.js";
-import type { Keyring } from "../../core/cib/credentials.js";
+import type { Keyring } from "../../core/cib/membership/credentials.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import type { KeyFileContent, KeyFileFault } from "../../core/protocol/host-io.js";
 import type { Logger } from "../log.js";

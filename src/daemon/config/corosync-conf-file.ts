@@ -8,7 +8,7 @@
 import { readlinkSync } from "node:fs";
 import { chmod, lstat, mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { MembershipConfig } from "../../core/cib/membership-config.js";
+import type { MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { printCorosyncConf } from "../../formats/corosync/paths.js";
 import { ignoreCodes } from "../../linux/errors.js";

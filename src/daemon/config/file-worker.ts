@@ -2,8 +2,8 @@
 import { createHash } from "node:crypto";
 import { checkAgainstAgents, lookUpAgents } from "../../agents/agent-checks.js";
 import { cachedAgentMetadata } from "../../agents/metadata-cache.js";
-import { findAddressConflicts } from "../../core/cib/address-conflicts.js";
-import { nodeIdsByName } from "../../core/cib/membership-config.js";
+import { findAddressConflicts } from "../../core/cib/addresses/address-conflicts.js";
+import { nodeIdsByName } from "../../core/cib/membership/membership-config.js";
 import type { FileContent } from "../../core/protocol/host-io.js";
 import type { Problem } from "../../formats/common/problem.js";
 import { parseFileConfiguration } from "../../formats/node-config/file-configuration.js";

@@ -2,12 +2,12 @@
 
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { findAddressConflicts } from "../../core/cib/address-conflicts.js";
-import { pendingRepairs, withRepairs } from "../../core/cib/address-repair.js";
-import { describeMembershipChanges } from "../../core/cib/membership-changes.js";
-import type { MembershipConfig } from "../../core/cib/membership-config.js";
+import { findAddressConflicts } from "../../core/cib/addresses/address-conflicts.js";
+import { pendingRepairs, withRepairs } from "../../core/cib/membership/address-repair.js";
+import { describeMembershipChanges } from "../../core/cib/membership/membership-changes.js";
+import type { MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import { clusterProperty } from "../../core/cib/options/registry.js";
-import { formatVersion, type Revision } from "../../core/cib/revision.js";
+import { formatVersion, type Revision } from "../../core/cib/revisions/revision.js";
 import { describeFileDrift } from "../../core/joining/file-drift.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import type { FileContent } from "../../core/protocol/host-io.js";

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { MembershipConfig } from "../../core/cib/membership-config.js";
+import type { MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { QuorateConfig } from "../../formats/node-config/quorate-config.js";
 import type { Logger } from "../log.js";

@@ -3,7 +3,7 @@ import { readFile, realpath } from "node:fs/promises";
 import { dirname } from "node:path";
 import { examinePath, requireTrustedPath } from "../../agents/trusted-path.js";
 import type { Configuration } from "../../core/cib/configuration.js";
-import { containsPassword } from "../../core/cib/secret-values.js";
+import { containsPassword } from "../../core/cib/secrets/secret-values.js";
 import type { Name } from "../../core/model/names.js";
 import { type PublicText, publicText } from "../../core/model/public-text.js";
 

@@ -7,7 +7,7 @@ import { SAFE_FILE } from "../../agents/builtin/programs.js";
 import { parseSavedUnit } from "../../agents/builtin/servers/unit-lookup.js";
 import { unitName } from "../../agents/systemd/unit-name.js";
 import { mayBeUnit } from "../../core/cib/agent-traits.js";
-import { checkAgentType } from "../../core/cib/check-settings.js";
+import { checkAgentType } from "../../core/cib/health/check-settings.js";
 import type { DiagnosisSubject, Excerpt } from "../../core/protocol/diagnosis.js";
 import { type CheckedPrograms, listenerExcerpts } from "./checked-programs.js";
 import { fullFileSystemsExcerpt } from "./file-systems.js";

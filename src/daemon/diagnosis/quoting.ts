@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from "node:util";
 import { SEARCH_PATH } from "../../agents/agent-files.js";
 import { runAgent } from "../../agents/agent-process.js";
 import { valueMask } from "../../core/access/secret-masking.js";
-import { OBSCURED } from "../../core/cib/passwords.js";
+import { OBSCURED } from "../../core/cib/secrets/passwords.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { Excerpt } from "../../core/protocol/diagnosis.js";

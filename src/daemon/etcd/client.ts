@@ -6,7 +6,7 @@
  * conflict with itself. A silently lost member therefore costs at most one write.
  */
 import { isDeepStrictEqual } from "node:util";
-import type { EtcdOptions } from "../../core/cib/membership-config.js";
+import type { EtcdOptions } from "../../core/cib/membership/membership-config.js";
 import type { EtcdFailureCause, EtcdRequest, EtcdResult } from "../../core/etcd/messages.js";
 import type { Millis } from "../../core/model/duration.js";
 import { type EtcdCredentials, readCredentials, validateCredentials } from "./credentials.js";

@@ -4,7 +4,7 @@ import { constants, open, readlink } from "node:fs/promises";
 import { resolve } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { requireTrustedPath } from "../../agents/trusted-path.js";
-import type { EtcdOptions } from "../../core/cib/membership-config.js";
+import type { EtcdOptions } from "../../core/cib/membership/membership-config.js";
 
 const MAX_FILE_BYTES = 1024 * 1024;
 

@@ -1,6 +1,6 @@
 /** The worker process that talks to etcd. Resolving names and TLS handshakes must not delay heartbeats, and need no root. */
 import { isDeepStrictEqual } from "node:util";
-import type { EtcdOptions } from "../../core/cib/membership-config.js";
+import type { EtcdOptions } from "../../core/cib/membership/membership-config.js";
 import type { EtcdRequest, EtcdResult } from "../../core/etcd/messages.js";
 import { dropRoot, unprivilegedAccount } from "../workers/privileges.js";
 import { connectToMain } from "../workers/worker-process.js";

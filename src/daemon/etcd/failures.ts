@@ -1,7 +1,7 @@
 /** Turns the errors of etcd and of the connection into failures that name the cause and the remedy. */
 import { X509Certificate } from "node:crypto";
 import { connect, type DetailedPeerCertificate } from "node:tls";
-import type { EtcdOptions } from "../../core/cib/membership-config.js";
+import type { EtcdOptions } from "../../core/cib/membership/membership-config.js";
 import type { EtcdFailure, EtcdFailureCause } from "../../core/etcd/messages.js";
 import type { EtcdCredentials } from "./credentials.js";
 

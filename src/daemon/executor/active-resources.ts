@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { replaceRunFile } from "../../agents/builtin/agent.js";
-import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 

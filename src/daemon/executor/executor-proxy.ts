@@ -7,7 +7,7 @@
 
 import { isRepeatable } from "../../agents/agent-process.js";
 import { toLeaseDeadline } from "../../agents/lease-deadline.js";
-import { type CheckRun, differsOnlyInPeers } from "../../core/cib/check-settings.js";
+import { type CheckRun, differsOnlyInPeers } from "../../core/cib/health/check-settings.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";

@@ -36,11 +36,11 @@ import { removeOrphanedDrains } from "../../agents/builtin/vip/handover/leftover
 import { leaseDeadlineFile } from "../../agents/lease-deadline.js";
 import { PathAudit } from "../../agents/path-audit.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
-import { releasesResource } from "../../core/cib/address-agents.js";
-import type { CheckResult } from "../../core/cib/check-results.js";
-import type { CheckRun } from "../../core/cib/check-settings.js";
+import { releasesResource } from "../../core/cib/addresses/address-agents.js";
 import type { AgentName } from "../../core/cib/configuration.js";
-import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import type { CheckResult } from "../../core/cib/health/check-results.js";
+import type { CheckRun } from "../../core/cib/health/check-settings.js";
+import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 import type { PrivilegedPath } from "../../core/cib/privileged-paths.js";
 import { buildMonitorSpec } from "../../core/fencing/device.js";
 import { errorSummary } from "../../core/model/invariant.js";

@@ -6,7 +6,7 @@
  */
 
 import type { AgentOutput, AgentResult } from "../../agents/agent-process.js";
-import { obscureUrlPasswords } from "../../core/cib/url-secrets.js";
+import { obscureUrlPasswords } from "../../core/cib/secrets/url-secrets.js";
 import { OcfRc } from "../../core/model/ocf.js";
 
 const MAX_LENGTH = 300;

@@ -12,7 +12,7 @@ import type { Environment } from "../../agents/builtin/agent.js";
 import { createProbe, progressFile, readProgress, writeProgress } from "../../agents/builtin/checks/check-agent.js";
 import { ListenerWatch } from "../../agents/builtin/checks/listener-watch.js";
 import { type Probe, runAttempt } from "../../agents/builtin/checks/probe.js";
-import { needsConfirmation, withEvidence } from "../../core/cib/check-evidence.js";
+import { needsConfirmation, withEvidence } from "../../core/cib/health/check-evidence.js";
 import {
   applyAttempt,
   applyInterruption,
@@ -20,8 +20,8 @@ import {
   type CheckProgress,
   type CheckResult,
   failsOnRefusal,
-} from "../../core/cib/check-results.js";
-import { type CheckRun, checkedPort, differsOnlyInPeers } from "../../core/cib/check-settings.js";
+} from "../../core/cib/health/check-results.js";
+import { type CheckRun, checkedPort, differsOnlyInPeers } from "../../core/cib/health/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary, unlessThrown } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";

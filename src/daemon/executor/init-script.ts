@@ -6,7 +6,7 @@
  */
 import { AGENT_PATH, initScriptPath } from "../../agents/agent-files.js";
 import { type AgentResult, type AgentRun, notRun, syntheticResult } from "../../agents/agent-process.js";
-import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 import { OcfRc } from "../../core/model/ocf.js";
 
 const ENVIRONMENT = { PATH: AGENT_PATH, LC_ALL: "C" };

@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { AGENT_FEATURE_SET, agentEnvironment } from "../../agents/agent-environment.js";
-import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 
 export interface AgentDirectories {
   /** HA_RSCTMP: agents' temporary files, cleared on reboot. */

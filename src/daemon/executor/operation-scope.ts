@@ -1,6 +1,6 @@
 /** Chooses the systemd scope in which an OCF agent or an init script runs (agents/systemd/scopes.ts). */
 import type { Scope } from "../../agents/systemd/scopes.js";
-import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 
 /** These start no service. A stop must also not depend on any limit that its resource can reach. */
 const UNSCOPED_OPERATIONS: ReadonlySet<string> = new Set(["stop", "validate-all", "ready", "announce"]);

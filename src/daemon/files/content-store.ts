@@ -6,7 +6,7 @@
 import { constants } from "node:fs";
 import { mkdir, open, readdir, readFile, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { isContentHash } from "../../core/cib/file-changes.js";
+import { isContentHash } from "../../core/cib/files/file-changes.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { CHUNK_BYTES, type Chunk, type ChunkRef, isLastChunk } from "../../core/protocol/content-chunks.js";
 import type { FileTaskResult } from "../../core/protocol/file-tasks.js";

@@ -12,7 +12,7 @@
 import { mkdir, readdir, readFile, rm, rmdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Values } from "../../core/cib/configuration.js";
-import type { ManagedFile } from "../../core/cib/managed-files.js";
+import type { ManagedFile } from "../../core/cib/files/managed-files.js";
 import { contentHash } from "../../formats/managed-files/content.js";
 import { ignoreCodes } from "../../linux/errors.js";
 import { replaceFile } from "../store/durable-file.js";

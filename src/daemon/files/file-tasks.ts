@@ -1,9 +1,9 @@
 /** Performs the core's tasks for managed files (core/protocol/file-tasks.ts). Runs in the executor worker. */
 import { readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { FILE_LIMITS, type ManagedFile, withFiles } from "../../core/cib/managed-files.js";
-import type { OperationSpec } from "../../core/cib/operation-spec.js";
-import { OBSCURED } from "../../core/cib/passwords.js";
+import { FILE_LIMITS, type ManagedFile, withFiles } from "../../core/cib/files/managed-files.js";
+import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
+import { OBSCURED } from "../../core/cib/secrets/passwords.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import type { ContentTask, FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";

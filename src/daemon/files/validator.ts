@@ -1,7 +1,7 @@
 /** Chooses the operation that validates candidate files for a resource. */
 import type { AgentMetadata } from "../../agents/metadata.js";
 import { traitsOf } from "../../core/cib/agent-traits.js";
-import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 import { checkMethod } from "../executor/readiness.js";
 
 /** `metadata` is that of an OCF agent. Undefined if the resource has no way to validate. */

@@ -7,9 +7,9 @@
  */
 
 import { randomInt } from "node:crypto";
-import { releasesResource } from "../../core/cib/address-agents.js";
-import { addsAddress, possibleAddresses } from "../../core/cib/address-operations.js";
-import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import { releasesResource } from "../../core/cib/addresses/address-agents.js";
+import { addsAddress, possibleAddresses } from "../../core/cib/addresses/address-operations.js";
+import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";

@@ -2,8 +2,8 @@
  * Access to managed files. A proxy's configuration can run code as root and read root's files, so only root may change
  * or read them, whatever the ACLs say. Other users see their paths, versions and states.
  */
-import { type ManagedFile, mapFiles } from "../../core/cib/managed-files.js";
-import type { Revision } from "../../core/cib/revision.js";
+import { type ManagedFile, mapFiles } from "../../core/cib/files/managed-files.js";
+import type { Revision } from "../../core/cib/revisions/revision.js";
 import { memoize } from "../../core/model/records.js";
 import type { Request, Response } from "../../core/protocol/client-api.js";
 import { type Caller, isRoot } from "./peer-credentials.js";

@@ -12,7 +12,7 @@
 import type { Server, Socket } from "node:net";
 import { PUBLIC_PROJECTION, projectResponse } from "../../core/access/projection.js";
 import { RefusalBudget } from "../../core/access/refusal-budget.js";
-import type { Revision } from "../../core/cib/revision.js";
+import type { Revision } from "../../core/cib/revisions/revision.js";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
 import { HistoryFrameEncoder } from "../../wire/history-frame.js";
 import { AccessControl, type AccessDecision } from "./access-control.js";

@@ -1,6 +1,6 @@
 /** The worker that serves the IPC sockets. It answers queries from a replica and forwards all other requests. */
 import { existsSync } from "node:fs";
-import type { Revision } from "../../core/cib/revision.js";
+import type { Revision } from "../../core/cib/revisions/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { newestEntries } from "../../core/journal/state.js";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";

@@ -4,7 +4,7 @@
  * The replica pulls deltas when it needs them. So it is never older than the request that it answers, nothing queues up
  * behind a busy IPC worker, and a daemon without clients does no work for it.
  */
-import type { Revision } from "../../core/cib/revision.js";
+import type { Revision } from "../../core/cib/revisions/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { type Delta, DeltaDecoder, DeltaEncoder } from "../workers/delta.js";

@@ -8,7 +8,7 @@
  */
 
 import { createCipheriv, randomBytes } from "node:crypto";
-import type { ClusterKey } from "../../core/cib/credentials.js";
+import type { ClusterKey } from "../../core/cib/membership/credentials.js";
 import { isNodeName } from "../../core/model/names.js";
 import type { SealedAnnouncement } from "../../core/protocol/announcement.js";
 import { announcementCodec, retiredAnnouncementCodec } from "../../wire/message-codecs.js";

@@ -1,7 +1,7 @@
 /** Sends each heartbeat over all links, and delivers received heartbeats with their link number. Announcements use the same sockets. */
 
 import type { Socket } from "node:dgram";
-import type { ClusterKey } from "../../core/cib/credentials.js";
+import type { ClusterKey } from "../../core/cib/membership/credentials.js";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { Endpoint, SealedAnnouncement } from "../../core/protocol/announcement.js";

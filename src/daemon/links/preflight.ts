@@ -9,7 +9,7 @@ import type { Socket } from "node:dgram";
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { type ConnectionOptions, connect } from "node:tls";
-import type { WitnessOptions } from "../../core/cib/membership-config.js";
+import type { WitnessOptions } from "../../core/cib/membership/membership-config.js";
 import { type EtcdTest, findTestProblem, testRequest } from "../../core/etcd/connection-test.js";
 import {
   ETCD_TEST_TIMEOUT_MS,

@@ -1,7 +1,7 @@
-/** STATE/address-repair: the last offline repair (core/cib/address-repair.ts). Only the repair command writes it. */
+/** STATE/address-repair: the last offline repair (core/cib/membership/address-repair.ts). Only the repair command writes it. */
 import { join } from "node:path";
 import * as z from "zod/mini";
-import type { AddressRepair } from "../../core/cib/address-repair.js";
+import type { AddressRepair } from "../../core/cib/membership/address-repair.js";
 import { formatLine, splitLines } from "./checksummed-line.js";
 import { readStateFile, replaceFile } from "./durable-file.js";
 import { revisionVersionSchema } from "./schemas.js";

@@ -11,9 +11,9 @@
 
 import { link, readFile } from "node:fs/promises";
 import * as z from "zod/mini";
-import { BASE_FEATURE_LEVEL, supportedLevel } from "../../core/cib/feature-level.js";
-import { buildHistory, HISTORY_LIMIT, isEmptyVersion } from "../../core/cib/history.js";
-import { compareVersions, type Revision, type RevisionVersion, versionKey } from "../../core/cib/revision.js";
+import { BASE_FEATURE_LEVEL, supportedLevel } from "../../core/cib/revisions/feature-level.js";
+import { buildHistory, HISTORY_LIMIT, isEmptyVersion } from "../../core/cib/revisions/history.js";
+import { compareVersions, type Revision, type RevisionVersion, versionKey } from "../../core/cib/revisions/revision.js";
 import { revision as revisionCodec } from "../../wire/codecs/revision.js";
 import { shareStructure } from "../workers/delta.js";
 import { AppendOnlyFile } from "./append-only-file.js";

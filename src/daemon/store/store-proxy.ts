@@ -1,5 +1,5 @@
 /** The main process's side of the store. Encoding, checksums, compaction and disk I/O happen in store-worker.ts. */
-import type { Revision } from "../../core/cib/revision.js";
+import type { Revision } from "../../core/cib/revisions/revision.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";

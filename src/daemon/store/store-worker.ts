@@ -2,7 +2,7 @@
  * The worker that owns the state directory (see store-proxy.ts). It also runs the scheduler thread and saves its
  * inputs.
  */
-import type { Revision } from "../../core/cib/revision.js";
+import type { Revision } from "../../core/cib/revisions/revision.js";
 import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
 import { SchedulerInputArchive } from "../scheduler/scheduler-input-archive.js";

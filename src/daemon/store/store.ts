@@ -24,7 +24,7 @@
 import { randomInt } from "node:crypto";
 import { join } from "node:path";
 import * as z from "zod/mini";
-import { compareVersions, formatVersion, type RevisionVersion } from "../../core/cib/revision.js";
+import { compareVersions, formatVersion, type RevisionVersion } from "../../core/cib/revisions/revision.js";
 import { assertNever, errorMessage } from "../../core/model/invariant.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
 import type { WorkerLogger } from "../log.js";

@@ -9,7 +9,7 @@ import { existsSync } from "node:fs";
 import { readdir, readFile, readlink, realpath } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { MachineFacts, SbdDaemon } from "../../core/cib/conditions.js";
+import type { MachineFacts, SbdDaemon } from "../../core/cib/health/conditions.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import type { Millis } from "../../core/model/duration.js";
 import { runsProgram } from "../../linux/programs.js";

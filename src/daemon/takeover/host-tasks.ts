@@ -14,7 +14,7 @@ import {
 import { findUntrustedMatch, readMatchingFiles, readScript } from "../../agents/keepalived-files.js";
 import { findUntrustedComponent } from "../../agents/trusted-path.js";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
-import { type CheckRun, unbracketedHost, urlPort } from "../../core/cib/check-settings.js";
+import { type CheckRun, unbracketedHost, urlPort } from "../../core/cib/health/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { DiagnosisSubject } from "../../core/protocol/diagnosis.js";

@@ -20,7 +20,7 @@ import { readProcess, sendSignal } from "../../agents/builtin/processes.js";
 import { isWantedUnit } from "../../agents/builtin/servers/competitors.js";
 import { findHostProcesses, findMainProcesses, readCommand } from "../../agents/host-programs.js";
 import { pacemakerSecretPath } from "../../agents/pacemaker-secrets.js";
-import type { SecretValues } from "../../core/cib/revision.js";
+import type { SecretValues } from "../../core/cib/revisions/revision.js";
 import type { Millis } from "../../core/model/duration.js";
 import { HOST_PROXIES, type HostProgram } from "../../core/protocol/host-tasks.js";
 import { unitOf } from "../../linux/programs.js";

@@ -6,7 +6,7 @@
  * second.
  */
 import { connect } from "node:tls";
-import type { WitnessOptions } from "../../core/cib/membership-config.js";
+import type { WitnessOptions } from "../../core/cib/membership/membership-config.js";
 import type { WitnessKeyUpdate, WitnessQueryOutcome } from "../../core/protocol/host-io.js";
 import type { WitnessRequest } from "../../core/witness/messages.js";
 import type { WitnessFrame } from "../../wire/codecs/witness.js";

@@ -7,7 +7,7 @@
 
 import type { Configuration, FencingLevel, NodeConfig, Tag } from "../../core/cib/configuration.js";
 import { DEFAULT_SET_IDS, isPlain } from "../../core/cib/options/attribute-sets.js";
-import type { RevisionVersion } from "../../core/cib/revision.js";
+import type { RevisionVersion } from "../../core/cib/revisions/revision.js";
 import type { NodeName } from "../../core/model/names.js";
 import { element, optionalElement, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";

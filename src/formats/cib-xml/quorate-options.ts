@@ -2,7 +2,7 @@
 
 import { PACEMAKER_ALERT_USER } from "../../core/cib/alert-users.js";
 import type { Configuration } from "../../core/cib/configuration.js";
-import { SETUP_META } from "../../core/cib/setup-owner.js";
+import { SETUP_META } from "../../core/cib/setups/setup-owner.js";
 import { getOwn } from "../../core/model/records.js";
 import type { XmlElement } from "../xml/element.js";
 import { configurationElement } from "./printer.js";

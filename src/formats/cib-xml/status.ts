@@ -2,7 +2,7 @@
 
 import type { AgentClass, AgentName, Values } from "../../core/cib/configuration.js";
 import type { ImportedNode } from "../../core/cib/imported-status.js";
-import { withoutDegraded } from "../../core/cib/operation-result.js";
+import { withoutDegraded } from "../../core/cib/operations/operation-result.js";
 import { lockAttribute } from "../../core/cib/shutdown-locks.js";
 import {
   type ClusterStatus,

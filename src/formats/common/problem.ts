@@ -4,7 +4,7 @@
  * Parsers collect problems and continue, so that one run reports them all. The list is capped, because a binary file
  * that is read by accident would produce millions.
  */
-import { obscureUrlPasswords } from "../../core/cib/url-secrets.js";
+import { obscureUrlPasswords } from "../../core/cib/secrets/url-secrets.js";
 
 export interface Position {
   /** 1-based. */

@@ -5,7 +5,7 @@
  * The output is validated by the quorate.yaml parser, and its errors are mapped back to lines of corosync.conf.
  */
 import type { Values } from "../../core/cib/configuration.js";
-import type { MembershipConfig } from "../../core/cib/membership-config.js";
+import type { MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import { readQuorumOptions } from "../../core/cib/options/quorum-options.js";
 import type { Path } from "../../core/cib/path.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";

@@ -5,7 +5,7 @@
  * Corosync's other settings, such as logging, are not included.
  */
 
-import { type MembershipConfig, nodesById } from "../../core/cib/membership-config.js";
+import { type MembershipConfig, nodesById } from "../../core/cib/membership/membership-config.js";
 import { QUORUM_OPTIONS, quorumValues } from "../../core/cib/options/quorum-options.js";
 import { groupBy } from "../../core/model/collections.js";
 import type { NodeName } from "../../core/model/names.js";

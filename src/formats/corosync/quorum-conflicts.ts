@@ -2,7 +2,7 @@
  * Resolves the combinations of quorum options that corosync starts with, but quorate.yaml refuses. The behaviour of
  * corosync was observed with version 3.1.7. Combinations that corosync refuses too are left for validation.
  */
-import type { MembershipConfig } from "../../core/cib/membership-config.js";
+import type { MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import type { KeyNote } from "./keys.js";
 import type { CorosyncEntry } from "./sections.js";

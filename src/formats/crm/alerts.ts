@@ -10,7 +10,7 @@
 
 import { ALERT_SUBJECTS, type Alert, type AlertRecipient, type AlertSubject } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
-import { obscureWebhooks } from "../../core/cib/url-secrets.js";
+import { obscureWebhooks } from "../../core/cib/secrets/url-secrets.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
 import { quoted, type ReportProblem } from "../common/problem.js";

@@ -17,7 +17,7 @@ import {
 } from "../../core/cib/configuration.js";
 import { DEFAULT_SET_IDS, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
-import { obscureSecrets } from "../../core/cib/passwords.js";
+import { obscureSecrets } from "../../core/cib/secrets/passwords.js";
 import { groupBy } from "../../core/model/collections.js";
 import { compareNames, type NodeName, sortedNames } from "../../core/model/names.js";
 import { getOwn, pick } from "../../core/model/records.js";

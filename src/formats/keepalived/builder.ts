@@ -10,7 +10,7 @@ import {
   type Resource,
   type Values,
 } from "../../core/cib/configuration.js";
-import { INITIAL_FAILURE_TIMEOUT } from "../../core/cib/failure-attributes.js";
+import { INITIAL_FAILURE_TIMEOUT } from "../../core/cib/operations/failure-attributes.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
 import type { Path } from "../../core/cib/path.js";

@@ -1,9 +1,9 @@
 /** Lists the commands in an imported configuration, so that a plan can show them before they run. */
 
 import { ALERT_USER } from "../../core/cib/alert-users.js";
-import { CHECK_USER } from "../../core/cib/check-users.js";
 import { type Configuration, primitivesOf, type Values } from "../../core/cib/configuration.js";
-import { obscureUrlPasswords } from "../../core/cib/url-secrets.js";
+import { CHECK_USER } from "../../core/cib/health/check-users.js";
+import { obscureUrlPasswords } from "../../core/cib/secrets/url-secrets.js";
 import type { ImportedFile } from "./lvs.js";
 
 /** By agent, the parameters that are commands, each with the parameter that names its user. */

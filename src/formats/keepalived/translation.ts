@@ -6,7 +6,7 @@
  * servers stay as they are (lvs.ts). Whatever would behave differently gets a note.
  */
 import type { Configuration, Values } from "../../core/cib/configuration.js";
-import { DEFAULT_QUORUM, type MembershipConfig } from "../../core/cib/membership-config.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../core/model/names.js";
 import { defined } from "../common/defined.js";

@@ -1,6 +1,6 @@
 /** Hashes the content of a managed file, and finds its private keys and certificates (RFC 7468). */
 import { createHash, createPrivateKey, X509Certificate } from "node:crypto";
-import type { FileData } from "../../core/cib/managed-files.js";
+import type { FileData } from "../../core/cib/files/managed-files.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { CHUNK_BYTES, type Chunk, type ChunkRef } from "../../core/protocol/content-chunks.js";
 import type { NodeFile } from "../../core/protocol/file-tasks.js";

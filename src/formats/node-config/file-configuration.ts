@@ -15,7 +15,7 @@ import { type Configuration, EMPTY_CONFIGURATION, type Options } from "../../cor
 import { mapResources } from "../../core/cib/editing/map-resources.js";
 import { definedNames, effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { changeUnconditionalSets } from "../../core/cib/options/changes.js";
-import { SETUP_META, type SetupKind } from "../../core/cib/setup-owner.js";
+import { SETUP_META, type SetupKind } from "../../core/cib/setups/setup-owner.js";
 import { initialConfiguration } from "../../core/joining/initial-configuration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { pick } from "../../core/model/records.js";

@@ -1,6 +1,6 @@
 /** The settings in `quorate.yaml` and their defaults. */
 
-import type { MembershipConfig } from "../../core/cib/membership-config.js";
+import type { MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 import { TIMING_PROFILES } from "../../core/model/timing.js";

@@ -1,7 +1,7 @@
 /** Prints a new `quorate.yaml` without default values, or updates the membership in an existing one. */
 
 import { Document, isMap, isSeq, parseDocument } from "yaml";
-import { DEFAULT_QUORUM, type MembershipConfig, nodesById } from "../../core/cib/membership-config.js";
+import { DEFAULT_QUORUM, type MembershipConfig, nodesById } from "../../core/cib/membership/membership-config.js";
 import { quorumValues } from "../../core/cib/options/quorum-options.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { allowsTwoNode } from "../../core/quorum/membership-validation.js";

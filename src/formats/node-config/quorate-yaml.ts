@@ -14,7 +14,7 @@
  */
 
 import * as z from "zod/mini";
-import type { MembershipConfig, QuorumOptions } from "../../core/cib/membership-config.js";
+import type { MembershipConfig, QuorumOptions } from "../../core/cib/membership/membership-config.js";
 import {
   QUORUM_OPTION_NAMES,
   QUORUM_OPTIONS,

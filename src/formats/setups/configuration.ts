@@ -1,7 +1,5 @@
 /** Adds a set-up to a configuration, changes it there, or removes it. Never touches what belongs to something else. */
 
-import { CHECK_USER, commandOf, namesRoot } from "../../core/cib/check-users.js";
-import { listChecks } from "../../core/cib/checks.js";
 import {
   allResources,
   type Condition,
@@ -14,10 +12,12 @@ import {
 } from "../../core/cib/configuration.js";
 import { constraintReferences } from "../../core/cib/editing/references.js";
 import { removeObjects } from "../../core/cib/editing/removal.js";
+import { CHECK_USER, commandOf, namesRoot } from "../../core/cib/health/check-users.js";
+import { listChecks } from "../../core/cib/health/checks.js";
 import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
-import { formatSetupOwner, SETUP_META } from "../../core/cib/setup-owner.js";
-import { addressesOf, findSetup, preferenceId, type StoredSetup, setupOf } from "../../core/cib/setups.js";
+import { formatSetupOwner, SETUP_META } from "../../core/cib/setups/setup-owner.js";
+import { addressesOf, findSetup, preferenceId, type StoredSetup, setupOf } from "../../core/cib/setups/setups.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { buildObjects, type SetupObjects, versionOf, vipId } from "./objects.js";
 import type { Setup } from "./options.js";

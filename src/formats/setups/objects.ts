@@ -10,8 +10,7 @@
  * In a resource that exists, only what the options control is set. So an administrator's later changes, such as a
  * monitor interval or another id, survive another run.
  */
-import { checkMetaName } from "../../core/cib/check-settings.js";
-import { commandOf } from "../../core/cib/check-users.js";
+
 import type {
   AgentName,
   Clone,
@@ -22,10 +21,12 @@ import type {
   Resource,
   Values,
 } from "../../core/cib/configuration.js";
+import { checkMetaName } from "../../core/cib/health/check-settings.js";
+import { commandOf } from "../../core/cib/health/check-users.js";
 import { effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
-import type { SetupOwner } from "../../core/cib/setup-owner.js";
-import { addressesOf, preferenceId, type StoredSetup, setupOf, withSetupOwner } from "../../core/cib/setups.js";
+import type { SetupOwner } from "../../core/cib/setups/setup-owner.js";
+import { addressesOf, preferenceId, type StoredSetup, setupOf, withSetupOwner } from "../../core/cib/setups/setups.js";
 import { at } from "../../core/model/collections.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
@@ -207,7 +208,7 @@ function ownAgent(type: string): AgentName {
 }
 
 /**
- * `ne 1` also holds while the check has no result. A rule of this form fails open (core/cib/checks.ts). Without the order,
+ * `ne 1` also holds while the check has no result. A rule of this form fails open (core/cib/health/checks.ts). Without the order,
  * the node that reports first would win.
  */
 function checkConstraints(resource: string, { id: cloneId, child }: Clone): Constraint[] {

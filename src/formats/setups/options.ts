@@ -1,7 +1,8 @@
 /** Reads the short description of a set-up. The options of `crm setup` and the keys in a file are the same words. */
-import { type CheckOwner, parseCheck } from "../../core/cib/check-settings.js";
+
 import type { Values } from "../../core/cib/configuration.js";
-import type { SetupKind } from "../../core/cib/setup-owner.js";
+import { type CheckOwner, parseCheck } from "../../core/cib/health/check-settings.js";
+import type { SetupKind } from "../../core/cib/setups/setup-owner.js";
 import { type IpAddress, isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
 import type { NodeName } from "../../core/model/names.js";
 import { splitCommandOption } from "./command-option.js";

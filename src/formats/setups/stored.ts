@@ -1,9 +1,10 @@
 /** Reads the options of a set-up from its resources, and prints them as an entry of quorate.yaml. */
-import { type CheckOwner, checkParameters } from "../../core/cib/check-settings.js";
-import { commandOf } from "../../core/cib/check-users.js";
+
 import type { Primitive, Values } from "../../core/cib/configuration.js";
+import { type CheckOwner, checkParameters } from "../../core/cib/health/check-settings.js";
+import { commandOf } from "../../core/cib/health/check-users.js";
 import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
-import { addressesOf, type StoredSetup } from "../../core/cib/setups.js";
+import { addressesOf, type StoredSetup } from "../../core/cib/setups/setups.js";
 import { mappingTree, printYaml } from "../common/yaml-printer.js";
 import { formatCommandOption } from "./command-option.js";
 import { defaultCheckTiming, versionOf } from "./objects.js";

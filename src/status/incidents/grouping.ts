@@ -7,7 +7,7 @@
  * one node after another, is one incident.
  */
 
-import { isFailedOperation } from "../../core/cib/operation-result.js";
+import { isFailedOperation } from "../../core/cib/operations/operation-result.js";
 import { isAttributeUpdate } from "../../core/journal/bookkeeping.js";
 import { entryKey, type JournalEntry } from "../../core/journal/entry.js";
 import type { DispatchedAction, EventOf, JournalEvent } from "../../core/journal/event.js";

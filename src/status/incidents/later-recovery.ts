@@ -2,7 +2,7 @@
  * Finds the end of an incident that its own entries leave unresolved. The repair often belongs to another incident, such
  * as a cleanup or the return of a node, or to none.
  */
-import { isFailedOperation } from "../../core/cib/operation-result.js";
+import { isFailedOperation } from "../../core/cib/operations/operation-result.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { DispatchedAction, JournalEvent } from "../../core/journal/event.js";
 import { type NodeName, primitiveId } from "../../core/model/names.js";

@@ -5,7 +5,7 @@ import type { DispatchedAction } from "../../core/journal/event.js";
 import { describeServingEnd } from "../../core/journal/serving-text.js";
 import { append } from "../../core/model/collections.js";
 import { primitiveId } from "../../core/model/names.js";
-import { type Outage, totalOutageMs } from "../outages.js";
+import { type Outage, totalOutageMs } from "./availability.js";
 import { STABLE_MS } from "./grouping.js";
 import type { EntryGroup, Incident } from "./incident.js";
 import { listResources } from "./phases.js";

@@ -1,6 +1,6 @@
 /** Derives the timed phases of an incident from its journal entries. */
 
-import { isFailedOperation } from "../../core/cib/operation-result.js";
+import { isFailedOperation } from "../../core/cib/operations/operation-result.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { DispatchedAction } from "../../core/journal/event.js";
 import { at } from "../../core/model/collections.js";

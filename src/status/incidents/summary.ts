@@ -1,14 +1,14 @@
 /** States what happened in an incident, what the cluster did about it, and how it ended. */
 
-import { isFailedOperation } from "../../core/cib/operation-result.js";
+import { isFailedOperation } from "../../core/cib/operations/operation-result.js";
 import { isAttributeUpdate } from "../../core/journal/bookkeeping.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { EventOf } from "../../core/journal/event.js";
 import { at } from "../../core/model/collections.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { sameViewId } from "../../core/model/view-id.js";
-import { withoutTimesAndPids } from "../findings.js";
-import { operationName } from "../history.js";
+import { withoutTimesAndPids } from "../health/findings.js";
+import { operationName } from "../resources/history.js";
 import { describeEntry, type FindEntry } from "../text/journal-entries.js";
 import { FOLLOW_UP_MS, failuresIn, isFailureGroup, isFencingConfirmation } from "./grouping.js";
 import type { EntryGroup, Incident, IncidentOutcome, IncidentPhase } from "./incident.js";

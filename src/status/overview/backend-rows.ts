@@ -1,5 +1,5 @@
 /** The backend table of the overview. */
-import { type BackendServer, backendServers, nodeBackends } from "../backends.js";
+import { type BackendServer, backendServers, nodeBackends } from "../health/backends.js";
 import type { StatusModel } from "../model.js";
 import { upCount } from "./node-rows.js";
 import type { BackendRow, Label, ServerRow } from "./schema.js";

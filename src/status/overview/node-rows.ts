@@ -1,11 +1,11 @@
 /** The node and link tables of the overview. */
 
 import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
-import { describeDrain, listDrains } from "../drains.js";
-import { assessNodeFencing } from "../fencing-readiness.js";
-import { isUnreachable } from "../membership.js";
+import { assessNodeFencing } from "../cluster/fencing-readiness.js";
+import { isUnreachable } from "../cluster/membership.js";
+import { nodeTone, plainPresence } from "../cluster/node-condition.js";
 import type { StatusModel } from "../model.js";
-import { nodeTone, plainPresence } from "../node-condition.js";
+import { describeDrain, listDrains } from "../resources/drains.js";
 import type { Label, LinkRow, NodeRow, ResourceRow } from "./schema.js";
 
 export function nodeRows(model: StatusModel, resources: readonly ResourceRow[]): NodeRow[] {

@@ -2,19 +2,19 @@
 
 import { traitsOf } from "../../core/cib/agent-traits.js";
 import { formatAgent } from "../../core/cib/configuration.js";
-import { isFailedOperation } from "../../core/cib/operation-result.js";
+import { isFailedOperation } from "../../core/cib/operations/operation-result.js";
 import { lastFailureKey, operationKey } from "../../core/cib/status.js";
-import { passiveResources } from "../../core/impact/passive-resources.js";
 import { groupBy, sum } from "../../core/model/collections.js";
 import { primitiveId, sortedNames } from "../../core/model/names.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { INFINITY } from "../../core/model/score.js";
 import { type ActiveView, type InstanceView, instanceFlags, instanceViews } from "../../core/scheduler/current.js";
 import type { PrimitiveSettings } from "../../core/scheduler/resolve/settings.js";
-import type { Assessment } from "../assessment.js";
-import { OUTCOME_LABELS, operationName } from "../history.js";
-import { mayRunElsewhere } from "../membership.js";
+import { passiveResources } from "../../core/services/passive-resources.js";
+import { mayRunElsewhere } from "../cluster/membership.js";
+import type { Assessment } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
+import { OUTCOME_LABELS, operationName } from "../resources/history.js";
 import type { Label, ResourceRow, Standby, Tone } from "./schema.js";
 
 export function resourceRows(model: StatusModel, services: Assessment): ResourceRow[] {

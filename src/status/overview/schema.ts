@@ -1,8 +1,8 @@
 /**
- * The tables of the screens (status/overview.ts). They are not a published format: what other programs need belongs in
+ * The tables of the screens (status/overview/overview.ts). They are not a published format: what other programs need belongs in
  * the JSON status. Times are in milliseconds since 1970.
  */
-import type { LabelJson, StatusJson } from "../json-schema.js";
+import type { LabelJson, StatusJson } from "../json/schema.js";
 
 export type Label = LabelJson;
 export type Tone = Label["tone"];

@@ -1,13 +1,13 @@
 /** The service table of the overview: one row for each thing that clients use, under the name that the user gave it. */
 
-import { listSetups } from "../../core/cib/setups.js";
-import type { ServiceAssessment } from "../../core/impact/assessment.js";
-import { listNames } from "../../core/impact/faults.js";
+import { listSetups } from "../../core/cib/setups/setups.js";
 import { at, groupBy } from "../../core/model/collections.js";
 import { sortedNames } from "../../core/model/names.js";
 import { primitivesIn, type ResourceSettings } from "../../core/scheduler/resolve/settings.js";
 import { isHelper } from "../../core/scheduler/services.js";
-import type { Assessment } from "../assessment.js";
+import type { ServiceAssessment } from "../../core/services/assessment.js";
+import { listNames } from "../../core/services/faults.js";
+import type { Assessment } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
 import type { Label, ResourceRow, ServiceRow, Tone } from "./schema.js";
 

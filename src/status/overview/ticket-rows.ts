@@ -1,6 +1,7 @@
 /** The ticket table of the overview. */
+
+import { describeArbitration, ticketViews } from "../cluster/tickets.js";
 import type { StatusModel } from "../model.js";
-import { describeArbitration, ticketViews } from "../tickets.js";
 import type { TicketRow } from "./schema.js";
 
 export function ticketRows({ state, now }: StatusModel): TicketRow[] {

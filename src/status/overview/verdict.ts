@@ -1,16 +1,16 @@
 /** The verdict of the overview: the assessment of the services in two sentences, and the problems. */
 
 import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
-import { isImpaired } from "../../core/impact/assessment.js";
-import { describeFaults, listNames } from "../../core/impact/faults.js";
 import { fullText } from "../../core/scheduler/explain/context.js";
 import { explainState } from "../../core/scheduler/explain/explain.js";
 import { runScheduler, type SchedulerRun } from "../../core/scheduler/pipeline.js";
-import { type Assessment, describeRedundancy, essentialServices } from "../assessment.js";
-import { type Explainer, findProblems, healthLevel } from "../health.js";
+import { isImpaired } from "../../core/services/assessment.js";
+import { describeFaults, listNames } from "../../core/services/faults.js";
+import { missingTickets } from "../cluster/tickets.js";
+import { type Assessment, describeRedundancy, essentialServices } from "../health/assessment.js";
+import { type Explainer, findProblems, healthLevel } from "../health/problems.js";
 import { awaitedNodes, type StatusModel } from "../model.js";
 import { pluralize } from "../text/lines.js";
-import { missingTickets } from "../tickets.js";
 import type { ResourceRow, Verdict } from "./schema.js";
 
 const MAX_NAMED_ADDRESSES = 10;

@@ -1,9 +1,15 @@
 /** The "Proxy Backends" section: how many servers of each backend are up, by node, and the exceptions. */
 
-import type { Backend } from "../../core/cib/backend-attributes.js";
-import { type BackendServer, backendServers, describeServerState, nodeBackends, serverName } from "../backends.js";
+import type { Backend } from "../../core/cib/health/backend-attributes.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes } from "../filter.js";
+import {
+  type BackendServer,
+  backendServers,
+  describeServerState,
+  nodeBackends,
+  serverName,
+} from "../health/backends.js";
 import type { StatusModel } from "../model.js";
 import { item, type Line, nodeItem, pluralize, type Style, section, styled } from "./lines.js";
 

@@ -1,11 +1,12 @@
 /** The sections for operation history, fail counts, failed actions and the bans that failures cause. */
 
-import { isDegraded } from "../../core/cib/operation-result.js";
+import { isDegraded } from "../../core/cib/operations/operation-result.js";
 import type { OperationRecord } from "../../core/cib/status.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes, isHistoryShown, isNodeShown } from "../filter.js";
+import type { BaseStatusModel, StatusModel } from "../model.js";
 import {
   type FailedAction,
   type FailureBan,
@@ -15,8 +16,7 @@ import {
   OUTCOME_LABELS,
   operationName,
   type ResourceHistory,
-} from "../history.js";
-import type { BaseStatusModel, StatusModel } from "../model.js";
+} from "../resources/history.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, nodeItem, type Style, section, styled } from "./lines.js";
 

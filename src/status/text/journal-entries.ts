@@ -1,6 +1,6 @@
 /** Describes journal entries in one line each, for `crm history` and the live screen. */
 
-import { formatVersion } from "../../core/cib/revision.js";
+import { formatVersion } from "../../core/cib/revisions/revision.js";
 import { describeSchedulerError, type FencingRecord } from "../../core/cib/status.js";
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
 import type { CommandSummary, DispatchedAction, EventOf } from "../../core/journal/event.js";

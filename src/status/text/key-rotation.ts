@@ -1,5 +1,5 @@
 /** Describes an unfinished rotation of the cluster key. */
-import { WITNESS } from "../../core/cib/credentials.js";
+import { WITNESS } from "../../core/cib/membership/credentials.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 
 export function keyRotationWarnings({ keyRotation, quorate }: ClusterState): readonly string[] {

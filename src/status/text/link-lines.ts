@@ -1,11 +1,11 @@
 /** The state of the local node's links: the "Failed Links" section and the output of corosync-cfgtool. */
 
-import { linkCount, nodesById } from "../../core/cib/membership-config.js";
+import { linkCount, nodesById } from "../../core/cib/membership/membership-config.js";
 import type { LinkStatus } from "../../core/links/links.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { failedLinks } from "../cluster/membership.js";
 import type { DisplayOptions } from "../display-options.js";
 import { isNodeShown } from "../filter.js";
-import { failedLinks } from "../membership.js";
 import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { item, type Line, line, section, styled } from "./lines.js";

@@ -19,11 +19,11 @@ import {
   instanceViews,
   type ResourceView,
 } from "../../core/scheduler/current.js";
+import { isUnreachable } from "../cluster/membership.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterResources } from "../filter.js";
-import { isUnreachable } from "../membership.js";
 import type { BaseStatusModel } from "../model.js";
-import { displayRole } from "../resources.js";
+import { displayRole } from "../resources/resources.js";
 import { heading, item, type Line, pluralize, type Span, type Style, styled } from "./lines.js";
 import { bracketedNodeList } from "./node-lines.js";
 

@@ -1,13 +1,14 @@
 /** What `crm status` shows on a terminal: one line for each service, and then the problems. */
-import { listNames } from "../../core/impact/faults.js";
+
 import { isHelper } from "../../core/scheduler/services.js";
-import { describeDrain, listDrains } from "../drains.js";
-import { maintenanceNotes } from "../maintenance.js";
+import { listNames } from "../../core/services/faults.js";
+import { usesAvailabilityMode } from "../cluster/two-node.js";
 import type { StatusModel } from "../model.js";
+import { buildOverview } from "../overview/overview.js";
 import type { Overview, ServiceRow } from "../overview/schema.js";
 import { abbreviateAddresses } from "../overview/service-rows.js";
-import { buildOverview } from "../overview.js";
-import { usesAvailabilityMode } from "../two-node.js";
+import { describeDrain, listDrains } from "../resources/drains.js";
+import { maintenanceNotes } from "../resources/maintenance.js";
 import { joinSections, type Line, line, pluralize, type Span, styled } from "./lines.js";
 import { levelSpan } from "./verdict-lines.js";
 

@@ -1,20 +1,20 @@
 /** Assembles the sections of the text status in the order that `crm_mon` prints them. */
 
 import type { LocationConstraint } from "../../core/cib/configuration.js";
-import { expiryTime } from "../../core/cib/constraint-expiry.js";
-import { listPaths } from "../../core/cib/managed-files.js";
+import { expiryTime } from "../../core/cib/constraints/constraint-expiry.js";
+import { listPaths } from "../../core/cib/files/managed-files.js";
 import { groupBy } from "../../core/model/collections.js";
 import { summarizeProtection } from "../../core/scheduler/protection-summary.js";
-import { checkRows, describeResult } from "../checks.js";
-import { activeCliConstraints, filterBans } from "../constraints.js";
+import { ticketWarnings } from "../cluster/ticket-warnings.js";
+import { describeArbitration, type TicketView, ticketViews } from "../cluster/tickets.js";
 import type { DisplayOptions, Section } from "../display-options.js";
-import { describeDrain, listDrains } from "../drains.js";
-import { describeRolloutStep, fileProblems } from "../files.js";
 import { filterNodes, isHistoryShown, isNodeShown } from "../filter.js";
+import { checkRows, describeResult } from "../health/checks.js";
+import { describeTakeoverProblem, takeoverProblems } from "../health/readiness.js";
 import type { StatusModel } from "../model.js";
-import { describeTakeoverProblem, takeoverProblems } from "../readiness.js";
-import { ticketWarnings } from "../ticket-warnings.js";
-import { describeArbitration, type TicketView, ticketViews } from "../tickets.js";
+import { activeCliConstraints, filterBans } from "../resources/constraints.js";
+import { describeDrain, listDrains } from "../resources/drains.js";
+import { describeRolloutStep, fileProblems } from "../resources/files.js";
 import { backendLines } from "./backend-lines.js";
 import { formatDate } from "./date.js";
 import { failedFencingLines, fencingLines } from "./fencing-lines.js";

@@ -2,16 +2,16 @@
 
 import { describeSchedulerError } from "../../core/cib/status.js";
 import { describeMissingVotes } from "../../core/quorum/missing-votes.js";
-import { clockSkews } from "../clocks.js";
+import { clockSkews } from "../cluster/clocks.js";
+import { etcdProblems } from "../cluster/etcd.js";
+import { assessClusterFencing } from "../cluster/fencing-readiness.js";
+import { distinctMismatches } from "../cluster/mismatches.js";
+import { twoNodeNotes, twoNodeWarnings } from "../cluster/two-node.js";
+import { unmergedWarnings } from "../cluster/unmerged-revisions.js";
 import type { DisplayOptions, Section } from "../display-options.js";
-import { etcdProblems } from "../etcd.js";
-import { assessClusterFencing } from "../fencing-readiness.js";
-import { distinctMismatches } from "../mismatches.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
-import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "../protection.js";
-import { resourceCounts } from "../resources.js";
-import { twoNodeNotes, twoNodeWarnings } from "../two-node.js";
-import { unmergedWarnings } from "../unmerged-revisions.js";
+import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "../resources/protection.js";
+import { resourceCounts } from "../resources/resources.js";
 import { formatDate } from "./date.js";
 import { keyRotationWarnings } from "./key-rotation.js";
 import { heading, item, type Line, line, pluralize, type Span, styled } from "./lines.js";

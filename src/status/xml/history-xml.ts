@@ -6,6 +6,7 @@ import { describeExitCode } from "../../core/model/ocf.js";
 import { element, type XmlElement } from "../../formats/xml/element.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes, isNodeShown } from "../filter.js";
+import type { StatusModel } from "../model.js";
 import {
   type FailedAction,
   failedActions,
@@ -13,8 +14,7 @@ import {
   OUTCOME_LABELS,
   operationName,
   type ResourceHistory,
-} from "../history.js";
-import type { StatusModel } from "../model.js";
+} from "../resources/history.js";
 import { formatDate, formatUtcTimestamp } from "../text/date.js";
 
 export function historyXml(model: StatusModel, options: DisplayOptions): XmlElement {

@@ -3,9 +3,9 @@
 import { formatAgent } from "../../core/cib/configuration.js";
 import { type GroupView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
 import { element, type XmlElement } from "../../formats/xml/element.js";
-import { nodeId } from "../membership.js";
+import { nodeId } from "../cluster/membership.js";
 import type { StatusModel } from "../model.js";
-import { displayRole } from "../resources.js";
+import { displayRole } from "../resources/resources.js";
 
 export function resourcesXml(resources: readonly ResourceView[], model: StatusModel): XmlElement {
   return element(

@@ -1,8 +1,8 @@
 /** The `<tickets>` element of `crm_mon` and `crm_ticket`. */
 
 import { element, type XmlElement } from "../../formats/xml/element.js";
+import type { TicketView } from "../cluster/tickets.js";
 import { formatDate } from "../text/date.js";
-import type { TicketView } from "../tickets.js";
 
 /** Pacemaker 2.1's schema for `crm_mon` does not allow the user-defined attributes. */
 export function ticketsXml(tickets: readonly TicketView[], withAttributes = false): XmlElement {

@@ -2,7 +2,7 @@
 import { Fragment } from "preact";
 import type { CurrentTraffic } from "../../core/protocol/traffic.js";
 import type { BackendRow, Overview, ServerRow } from "../../status/overview/schema.js";
-import { serverSessions } from "../../status/traffic.js";
+import { serverSessions } from "../../status/resources/traffic.js";
 import { type SectionProps, serverId } from "./selection.js";
 import { Cell, DetailsButton, Section, Status, Table } from "./widgets.js";
 

@@ -3,7 +3,7 @@
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { TRAFFIC_POLL_MS } from "../../core/protocol/traffic.js";
-import type { Availability } from "../../status/outages.js";
+import type { Availability } from "../../status/incidents/availability.js";
 import type { Overview } from "../../status/overview/schema.js";
 import type { TrafficDocument } from "../traffic.js";
 import { Activity } from "./activity.js";

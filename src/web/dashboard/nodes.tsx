@@ -2,7 +2,7 @@
 
 import type { CurrentTraffic } from "../../core/protocol/traffic.js";
 import type { NodeRow, Overview } from "../../status/overview/schema.js";
-import { describeTraffic } from "../../status/traffic.js";
+import { describeTraffic } from "../../status/resources/traffic.js";
 import { formatShortTime } from "./format.js";
 import type { SectionProps } from "./selection.js";
 import { Cell, DetailsButton, Facts, Section, Status, Table } from "./widgets.js";

@@ -6,7 +6,7 @@ import type {
   JoinTokenInfo,
   JoinTokenRecord,
   RemovalRecord,
-} from "../../core/cib/credentials.js";
+} from "../../core/cib/membership/credentials.js";
 import type { CredentialChange } from "../../core/protocol/client-api.js";
 import { count, flag, list, number, optional, optionalItems, record, text, union } from "../codec.js";
 import { quorumOptions } from "./membership-config.js";

@@ -1,6 +1,6 @@
 /** Codecs for the join protocol (proto/join.proto). */
 import * as enums from "#enums";
-import type { MembershipConfig } from "../../core/cib/membership-config.js";
+import type { MembershipConfig } from "../../core/cib/membership/membership-config.js";
 import type { JoiningNode } from "../../core/joining/admission.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { RefusalCode } from "../../core/model/refusal.js";

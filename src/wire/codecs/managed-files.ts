@@ -10,7 +10,7 @@ import type {
   ManagedFiles,
   Rollout,
   RolloutResult,
-} from "../../core/cib/managed-files.js";
+} from "../../core/cib/files/managed-files.js";
 import type { Chunk, ChunkRef } from "../../core/protocol/content-chunks.js";
 import type { NodeFile } from "../../core/protocol/file-tasks.js";
 import { count, dictionary, enumeration, flag, list, number, optional, optionalItems, record, text } from "../codec.js";

@@ -9,7 +9,7 @@ import type {
   TicketOptions,
   TieBreaker,
   WitnessOptions,
-} from "../../core/cib/membership-config.js";
+} from "../../core/cib/membership/membership-config.js";
 import {
   count,
   dictionary,

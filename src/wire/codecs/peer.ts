@@ -1,8 +1,8 @@
 /** Codecs for the messages between daemons (proto/peer.proto). */
 
 import * as enums from "#enums";
-import type { IncomingMigration } from "../../core/cib/migrations.js";
-import type { RevisionVersion } from "../../core/cib/revision.js";
+import type { IncomingMigration } from "../../core/cib/operations/migrations.js";
+import type { RevisionVersion } from "../../core/cib/revisions/revision.js";
 import type { StatusChange } from "../../core/cib/status-changes.js";
 import type { EtcdTest } from "../../core/etcd/connection-test.js";
 import type { PowerCommandOrigin } from "../../core/fencing/agent-call.js";

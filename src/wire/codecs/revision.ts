@@ -1,6 +1,6 @@
 /** Codecs for revisions, on the wire and on disk (proto/revision.proto). */
 
-import type { AppliedFile, PendingChange, Revision } from "../../core/cib/revision.js";
+import type { AppliedFile, PendingChange, Revision } from "../../core/cib/revisions/revision.js";
 import { count, dictionary, flag, list, number, optional, optionalItems, record, strict, text } from "../codec.js";
 import { revisionVersion, stringMap, timing } from "./common.js";
 import { configuration } from "./configuration.js";

@@ -1,9 +1,9 @@
 /** Codecs for the status section of the CIB (proto/status.proto). */
 
 import * as enums from "#enums";
-import type { AddressHolder } from "../../core/cib/address-holders.js";
-import { BACKEND_TRENDS } from "../../core/cib/backend-attributes.js";
-import type { CheckEvidence, CheckResult } from "../../core/cib/check-results.js";
+import type { AddressHolder } from "../../core/cib/addresses/address-holders.js";
+import { BACKEND_TRENDS } from "../../core/cib/health/backend-attributes.js";
+import type { CheckEvidence, CheckResult } from "../../core/cib/health/check-results.js";
 import type {
   AlertFailure,
   FileReport,
@@ -11,8 +11,9 @@ import type {
   NodeConditions,
   RolloutVerdict,
   SbdDaemon,
-} from "../../core/cib/conditions.js";
-import type { ReadinessProblem } from "../../core/cib/readiness.js";
+} from "../../core/cib/health/conditions.js";
+import type { ReadinessProblem } from "../../core/cib/health/readiness.js";
+import type { AddressFindings } from "../../core/cib/health/two-node.js";
 import type {
   ClusterStatus,
   FencingRecord,
@@ -24,7 +25,6 @@ import type {
   RestartGrace,
 } from "../../core/cib/status.js";
 import type { TicketArbitration, TicketStatus } from "../../core/cib/tickets.js";
-import type { AddressFindings } from "../../core/cib/two-node.js";
 import {
   type Codec,
   count,

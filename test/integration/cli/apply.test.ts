@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
-import { formatVersion } from "../../../src/core/cib/revision.js";
+import { formatVersion } from "../../../src/core/cib/revisions/revision.js";
 import {
   close,
   cluster,

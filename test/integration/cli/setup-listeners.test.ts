@@ -1,7 +1,7 @@
 /** `crm setup` records who may receive the password of a check. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { findCheck } from "../../../src/core/cib/checks.js";
+import { findCheck } from "../../../src/core/cib/health/checks.js";
 import { CommandRunner } from "../../cli/support/command-runner.js";
 import { SimulatedCluster } from "../../cli/support/simulated-cluster.js";
 

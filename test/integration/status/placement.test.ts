@@ -8,13 +8,13 @@ import { readConfiguration } from "../../../sim/scenario/configuration-text.js";
 import { Scenario } from "../../../sim/scenario/scenario.js";
 import { runVerb } from "../../../sim/scenario/verbs.js";
 import { PUBLIC_PROJECTION, projectState } from "../../../src/core/access/projection.js";
-import type { SetupKind } from "../../../src/core/cib/setup-owner.js";
+import type { SetupKind } from "../../../src/core/cib/setups/setup-owner.js";
 import { initialConfiguration } from "../../../src/core/joining/initial-configuration.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { crmStatements } from "../../../src/formats/crm/printer.js";
 import { applySetup } from "../../../src/formats/setups/configuration.js";
 import { parseSetup, type SetupValues } from "../../../src/formats/setups/options.js";
-import { assessmentOf } from "../../../src/status/assessment.js";
+import { assessmentOf } from "../../../src/status/health/assessment.js";
 import { buildStatusModel } from "../../../src/status/model.js";
 
 const TARGET = "tcp://127.0.0.1:80";

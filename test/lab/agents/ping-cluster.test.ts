@@ -8,7 +8,7 @@ import { stringify } from "yaml";
 import { activeNode, Cluster } from "../../../lab/cluster/cluster.js";
 import { createProbe } from "../../../src/agents/builtin/checks/check-agent.js";
 import { runAttempt } from "../../../src/agents/builtin/checks/probe.js";
-import { parseCheck } from "../../../src/core/cib/check-settings.js";
+import { parseCheck } from "../../../src/core/cib/health/check-settings.js";
 import type { StatusModel } from "../../../src/status/model.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";

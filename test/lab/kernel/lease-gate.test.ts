@@ -10,7 +10,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { runOrFail } from "../../../lab/common/command.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import { BuiltInAgents } from "../../../src/agents/builtin/built-in-agents.js";
-import type { OperationSpec } from "../../../src/core/cib/operation-spec.js";
+import type { OperationSpec } from "../../../src/core/cib/operations/operation-spec.js";
 import type { OperationResult } from "../../../src/core/protocol/host-io.js";
 import { LeaseGate } from "../../../src/daemon/gate/lease-gate.js";
 import { eventually } from "../support/eventually.js";

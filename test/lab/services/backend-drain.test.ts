@@ -10,7 +10,7 @@ import { SOCKET } from "../../../lab/cluster/cluster-node.js";
 import { programArgv } from "../../../lab/common/project.js";
 import { startLoad } from "../../../lab/measure/load.js";
 import { SITE_ADDRESS } from "../../../lab/services/site.js";
-import { backendServers } from "../../../src/status/backends.js";
+import { backendServers } from "../../../src/status/health/backends.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";

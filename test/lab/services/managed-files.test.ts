@@ -10,7 +10,7 @@ import type { LabNode } from "../../../lab/cluster/node.js";
 import { assertSafety } from "../../../lab/common/safety.js";
 import { startLoad } from "../../../lab/measure/load.js";
 import { ExitCode } from "../../../src/cli/common/exit-codes.js";
-import { fileProblems, fileRows } from "../../../src/status/files.js";
+import { fileProblems, fileRows } from "../../../src/status/resources/files.js";
 import { makeCertificate } from "../../unit/daemon/files/certificate.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";

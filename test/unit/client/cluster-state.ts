@@ -1,5 +1,5 @@
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../src/core/cib/membership/membership-config.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import { publicText } from "../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";

@@ -1,7 +1,7 @@
 /** The loop with a real single-node cluster and a fake effect host. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../src/core/cib/membership/membership-config.js";
 import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import type { DiskRecord, NodeEffect } from "../../../src/core/protocol/host-io.js";
 import { type EffectHandlers, Loop } from "../../../src/daemon/loop.js";

@@ -3,7 +3,7 @@
 import type { NodeCore } from "../../../sim/node-core.js";
 import type { WorldOptions } from "../../../sim/world/options.js";
 import { World } from "../../../sim/world/world.js";
-import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../src/core/cib/membership/membership-config.js";
 import { publicText } from "../../../src/core/model/public-text.js";
 import type { Now } from "../../../src/core/model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../../src/core/protocol/host-io.js";

@@ -9,7 +9,7 @@ import {
   parseAgent,
   type Values,
 } from "../../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM, type MembershipConfig } from "../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../../src/core/cib/membership/membership-config.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import {
   type FencingRecord,

@@ -1,6 +1,7 @@
 /** A cluster state with a certificate and its key as a managed file. */
-import { type FileReport, NO_CONDITIONS } from "../../../src/core/cib/conditions.js";
-import type { ManagedFile } from "../../../src/core/cib/managed-files.js";
+
+import type { ManagedFile } from "../../../src/core/cib/files/managed-files.js";
+import { type FileReport, NO_CONDITIONS } from "../../../src/core/cib/health/conditions.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { CONFIGURATION, clusterState } from "./cluster-states.js";
 

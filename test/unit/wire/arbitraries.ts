@@ -1,7 +1,6 @@
 /** Generators of every wire type, for the round-trip tests. Each union has one generator per kind. */
 
 import fc from "fast-check";
-import type { FileReport, NodeConditions } from "../../../src/core/cib/conditions.js";
 import type {
   Condition,
   Configuration,
@@ -12,12 +11,14 @@ import type {
   Rule,
   Template,
 } from "../../../src/core/cib/configuration.js";
-import type { Credentials } from "../../../src/core/cib/credentials.js";
 import type { Edit } from "../../../src/core/cib/editing/edits.js";
-import type { MembershipConfig, TieBreaker } from "../../../src/core/cib/membership-config.js";
-import type { OperationSpec } from "../../../src/core/cib/operation-spec.js";
-import type { ReadinessProblem } from "../../../src/core/cib/readiness.js";
-import type { Revision } from "../../../src/core/cib/revision.js";
+import type { FileReport, NodeConditions } from "../../../src/core/cib/health/conditions.js";
+import type { ReadinessProblem } from "../../../src/core/cib/health/readiness.js";
+import type { AddressFindings } from "../../../src/core/cib/health/two-node.js";
+import type { Credentials } from "../../../src/core/cib/membership/credentials.js";
+import type { MembershipConfig, TieBreaker } from "../../../src/core/cib/membership/membership-config.js";
+import type { OperationSpec } from "../../../src/core/cib/operations/operation-spec.js";
+import type { Revision } from "../../../src/core/cib/revisions/revision.js";
 import type {
   ClusterStatus,
   FencingRecord,
@@ -28,7 +29,6 @@ import type {
   QuorumStatus,
 } from "../../../src/core/cib/status.js";
 import type { StatusChange } from "../../../src/core/cib/status-changes.js";
-import type { AddressFindings } from "../../../src/core/cib/two-node.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../../src/core/fencing/agent-call.js";
 import type { JournalEntry, JournalNote } from "../../../src/core/journal/entry.js";
 import type { JournalEvent } from "../../../src/core/journal/event.js";

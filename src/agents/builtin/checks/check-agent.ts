@@ -3,10 +3,10 @@
  * repeats the attempts (daemon/executor/health-checks.ts). For any other caller, each action makes one attempt.
  */
 import { join } from "node:path";
-import { applyAttempt, type CheckAttempt, type CheckProgress } from "../../../core/cib/check-results.js";
-import { type CheckSettings, type CheckTarget, parseCheck } from "../../../core/cib/check-settings.js";
-import { userAdvice } from "../../../core/cib/check-users.js";
 import type { Values } from "../../../core/cib/configuration.js";
+import { applyAttempt, type CheckAttempt, type CheckProgress } from "../../../core/cib/health/check-results.js";
+import { type CheckSettings, type CheckTarget, parseCheck } from "../../../core/cib/health/check-settings.js";
+import { userAdvice } from "../../../core/cib/health/check-users.js";
 import { pathsOfCheck } from "../../../core/cib/privileged-paths.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";

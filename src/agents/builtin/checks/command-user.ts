@@ -1,5 +1,5 @@
 /** Finds the account that runs the command of a check on this node. */
-import { CHECK_USER } from "../../../core/cib/check-users.js";
+import { CHECK_USER } from "../../../core/cib/health/check-users.js";
 import type { User } from "../../as-user.js";
 import { defaultUserNames } from "../../default-user.js";
 

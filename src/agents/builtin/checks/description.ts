@@ -1,4 +1,4 @@
-/** The metadata of the agents `check` and `ping`. core/cib/check-settings.ts reads their parameters. */
+/** The metadata of the agents `check` and `ping`. core/cib/health/check-settings.ts reads their parameters. */
 import { type AgentDescription, actions, parameter } from "../description.js";
 
 const INTERVAL = parameter(

@@ -2,7 +2,7 @@
  * Reports when the processes that listen on a checked local port have exited. An event only causes an attempt, so it does
  * not matter whose processes they are. If none is found, as behind NAT or from a container, the check still polls.
  */
-import type { CheckPort } from "../../../core/cib/check-settings.js";
+import type { CheckPort } from "../../../core/cib/health/check-settings.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { watchExit } from "../../../linux/process.js";

@@ -3,7 +3,7 @@
 import { readdir, realpath } from "node:fs/promises";
 import { basename } from "node:path";
 import { setImmediate as yieldToEvents } from "node:timers/promises";
-import type { CheckAttempt } from "../../../core/cib/check-results.js";
+import type { CheckAttempt } from "../../../core/cib/health/check-results.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { Name } from "../../../core/model/names.js";
 import { publicText } from "../../../core/model/public-text.js";

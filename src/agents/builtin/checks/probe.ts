@@ -1,8 +1,8 @@
 /** What the kinds of health check have in common: the time limit of an attempt, and the form of its reason and output. */
-import type { CheckAttempt } from "../../../core/cib/check-results.js";
-import type { CheckTarget } from "../../../core/cib/check-settings.js";
-import { OBSCURED } from "../../../core/cib/passwords.js";
-import { obscureUrlPasswords } from "../../../core/cib/url-secrets.js";
+import type { CheckAttempt } from "../../../core/cib/health/check-results.js";
+import type { CheckTarget } from "../../../core/cib/health/check-settings.js";
+import { OBSCURED } from "../../../core/cib/secrets/passwords.js";
+import { obscureUrlPasswords } from "../../../core/cib/secrets/url-secrets.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import type { Name } from "../../../core/model/names.js";

@@ -1,5 +1,5 @@
 /** Reads what the agent needs from a haproxy.cfg, and adds the overrides of `server_states` (Configuration Manual). */
-import type { ServerOverrides } from "../../../core/cib/server-states.js";
+import type { ServerOverrides } from "../../../core/cib/health/server-states.js";
 import { toPath } from "./files.js";
 
 const SECTIONS =

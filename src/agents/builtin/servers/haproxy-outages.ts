@@ -2,7 +2,7 @@
  * Estimates when HAProxy lost its last server, or regained its first. Clients fail from the moment when the servers do,
  * which is several health checks before HAProxy marks them down. They succeed again only once it has marked one up.
  */
-import type { EstimatedTime } from "../../../core/cib/backend-attributes.js";
+import type { EstimatedTime } from "../../../core/cib/health/backend-attributes.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { listServers } from "./haproxy-configuration.js";
 import { isUp, type ServerStatistics } from "./haproxy-replies.js";

@@ -1,5 +1,5 @@
 /** Interprets HAProxy's replies (Management Guide, "CSV format" and "show servers state"). */
-import { isServerName, type ServerOverrides } from "../../../core/cib/server-states.js";
+import { isServerName, type ServerOverrides } from "../../../core/cib/health/server-states.js";
 import type { ServerState } from "./server-attributes.js";
 import type { TrafficCounters } from "./traffic-log.js";
 

@@ -9,7 +9,7 @@
  * an operation with the previous parameters may still run after reload-agent.
  */
 import { existsSync } from "node:fs";
-import { parseServerStates } from "../../../core/cib/server-states.js";
+import { parseServerStates } from "../../../core/cib/health/server-states.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { optionValues } from "../../host-programs.js";
 import { type AgentCall, waitUntil } from "../agent.js";

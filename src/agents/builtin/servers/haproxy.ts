@@ -8,8 +8,8 @@
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
-import { serverChangeAttribute } from "../../../core/cib/backend-attributes.js";
-import { parseServerStates } from "../../../core/cib/server-states.js";
+import { serverChangeAttribute } from "../../../core/cib/health/backend-attributes.js";
+import { parseServerStates } from "../../../core/cib/health/server-states.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { DEFAULT_CONFIGURATIONS, optionValues } from "../../host-programs.js";
 import { type AgentCall, failure, notConfigured, waitUntil } from "../agent.js";

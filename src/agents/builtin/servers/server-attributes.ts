@@ -1,6 +1,6 @@
 /** The node attributes in which a proxy reports the servers of its backends. */
 
-import { checkIntervalAttribute } from "../../../core/cib/backend-attributes.js";
+import { checkIntervalAttribute } from "../../../core/cib/health/backend-attributes.js";
 import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { AgentCall } from "../agent.js";
@@ -21,7 +21,7 @@ export function resourceOf({ instance }: AgentCall): string {
   return instance.replace(/:.*/, "");
 }
 
-/** The attributes servers-up.*, servers-down.* and servers-interval.*, which core/cib/backend-attributes.ts reads. */
+/** The attributes servers-up.*, servers-down.* and servers-interval.*, which core/cib/health/backend-attributes.ts reads. */
 export function countAttributes<T extends { readonly backend: string }>(
   resource: string,
   servers: readonly T[],
@@ -39,7 +39,7 @@ export function countAttributes<T extends { readonly backend: string }>(
   return Object.fromEntries(entries);
 }
 
-/** The attributes servers.*, which src/status/backends.ts reads. `sessions` is keyed by `BACKEND/SERVER`. */
+/** The attributes servers.*, which src/status/health/backends.ts reads. `sessions` is keyed by `BACKEND/SERVER`. */
 export function stateAttributes(
   resource: string,
   servers: readonly ServerState[],

@@ -1,6 +1,6 @@
 /** Places, adds and removes the addresses of `vip` and `routed-vip`. Each step handles all of them in one batch. */
 import { setTimeout as delay } from "node:timers/promises";
-import { LOOPBACK_PROBLEM } from "../../../core/cib/address-agents.js";
+import { LOOPBACK_PROBLEM } from "../../../core/cib/addresses/address-agents.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { AF_INET, AF_INET6, familyOf, hostPrefix, isInNetwork } from "../../../linux/inet.js";

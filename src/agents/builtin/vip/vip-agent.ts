@@ -12,7 +12,7 @@
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { PREVIOUS_ADDRESSES } from "../../../core/cib/address-operations.js";
+import { PREVIOUS_ADDRESSES } from "../../../core/cib/addresses/address-operations.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { AF_INET, familyOf, isInNetwork } from "../../../linux/inet.js";

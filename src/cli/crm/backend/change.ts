@@ -5,12 +5,12 @@ import {
   haproxyResources,
   type ServerOverride,
   withServerStates,
-} from "../../../core/cib/server-states.js";
+} from "../../../core/cib/health/server-states.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { type BackendServer, backendServers, serverName } from "../../../status/backends.js";
+import { mayRunResources } from "../../../status/cluster/two-node.js";
+import { type BackendServer, backendServers, serverName } from "../../../status/health/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
-import { mayRunResources } from "../../../status/two-node.js";
 import { CommandError, commandFailed, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { PendingChanges } from "../../operations/pending-changes.js";

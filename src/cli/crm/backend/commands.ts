@@ -1,11 +1,11 @@
 /**
  * `crm backend`: drains, disables, enables and weights the servers of HAProxy on all nodes.
  *
- * A command only changes the resource's `server_states` parameter (core/cib/server-states.ts). The agent does the rest.
+ * A command only changes the resource's `server_states` parameter (core/cib/health/server-states.ts). The agent does the rest.
  */
 
-import { MAX_WEIGHT, parseWeight, type ServerOverride } from "../../../core/cib/server-states.js";
-import { type BackendServer, describeServerState, serverName } from "../../../status/backends.js";
+import { MAX_WEIGHT, parseWeight, type ServerOverride } from "../../../core/cib/health/server-states.js";
+import { type BackendServer, describeServerState, serverName } from "../../../status/health/backends.js";
 import { usageError } from "../../common/command-error.js";
 import { multiLine } from "../../common/output.js";
 import { formatTable } from "../columns.js";

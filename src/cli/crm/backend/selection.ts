@@ -1,12 +1,12 @@
 /** Resolves the resources, backends and servers that a `crm backend` command names. */
 
 import { formatAgent } from "../../../core/cib/configuration.js";
-import { isServerName, reportingProxies } from "../../../core/cib/server-states.js";
+import { isServerName, reportingProxies } from "../../../core/cib/health/server-states.js";
 import type { ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { type BackendServer, backendServers, serverName } from "../../../status/backends.js";
+import { mayRunResources } from "../../../status/cluster/two-node.js";
+import { type BackendServer, backendServers, serverName } from "../../../status/health/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
-import { mayRunResources } from "../../../status/two-node.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { primitivesIn, requireResource } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";

@@ -3,12 +3,12 @@
 import { isatty } from "node:tty";
 import { type Backup, formatBackup } from "../../../client/backup-file.js";
 import { primitivesOf } from "../../../core/cib/configuration.js";
-import type { ManagedFile, ManagedFiles } from "../../../core/cib/managed-files.js";
-import { isEtcdWitness, nodesById } from "../../../core/cib/membership-config.js";
-import { formatVersion } from "../../../core/cib/revision.js";
-import { referencedSecrets } from "../../../core/cib/secret-values.js";
+import type { ManagedFile, ManagedFiles } from "../../../core/cib/files/managed-files.js";
+import { isEtcdWitness, nodesById } from "../../../core/cib/membership/membership-config.js";
+import { formatVersion } from "../../../core/cib/revisions/revision.js";
+import { referencedSecrets } from "../../../core/cib/secrets/secret-values.js";
 import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
-import { clusterName } from "../../../status/cluster-name.js";
+import { clusterName } from "../../../status/cluster/cluster-name.js";
 import { formatDate } from "../../../status/text/date.js";
 import { CommandError, ignoring, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";

@@ -1,7 +1,7 @@
 /** Describes what a restore overwrites in a cluster that is already in use. Performs no I/O. */
-import { isSameData } from "../../../core/cib/file-changes.js";
-import { findFile, type ManagedFile } from "../../../core/cib/managed-files.js";
-import type { Revision } from "../../../core/cib/revision.js";
+import { isSameData } from "../../../core/cib/files/file-changes.js";
+import { findFile, type ManagedFile } from "../../../core/cib/files/managed-files.js";
+import type { Revision } from "../../../core/cib/revisions/revision.js";
 import { formatChanges } from "../../operations/change-lines.js";
 
 type Content = Pick<Revision, "configuration" | "secrets" | "files">;

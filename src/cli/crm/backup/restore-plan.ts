@@ -11,16 +11,16 @@ import {
   type MembershipConfig,
   nodesById,
   type TieBreaker,
-} from "../../../core/cib/membership-config.js";
+} from "../../../core/cib/membership/membership-config.js";
 import { mapSets } from "../../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../../core/cib/options/changes.js";
 import { QUORUM_OPTION_NAMES, quorumValues } from "../../../core/cib/options/quorum-options.js";
-import { mapParams } from "../../../core/cib/passwords.js";
+import { mapParams } from "../../../core/cib/secrets/passwords.js";
 import { fenceDevices } from "../../../core/fencing/device.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { getOwn, mapValues } from "../../../core/model/records.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../../core/quorum/membership-edits.js";
-import { clusterName } from "../../../status/cluster-name.js";
+import { clusterName } from "../../../status/cluster/cluster-name.js";
 import { usageError } from "../../common/command-error.js";
 
 /** The new name of a node in the backup, or "" if the node is dropped. */

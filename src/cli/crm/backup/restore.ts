@@ -12,10 +12,15 @@ import { randomBytes } from "node:crypto";
 import { connect } from "node:net";
 import type { Backup } from "../../../client/backup-file.js";
 import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
-import { fileState } from "../../../core/cib/file-status.js";
-import { isEtcdWitness, linkCount, type MembershipConfig, nodesById } from "../../../core/cib/membership-config.js";
-import { formatVersion } from "../../../core/cib/revision.js";
-import { referencedSecrets } from "../../../core/cib/secret-values.js";
+import { fileState } from "../../../core/cib/files/file-status.js";
+import {
+  isEtcdWitness,
+  linkCount,
+  type MembershipConfig,
+  nodesById,
+} from "../../../core/cib/membership/membership-config.js";
+import { formatVersion } from "../../../core/cib/revisions/revision.js";
+import { referencedSecrets } from "../../../core/cib/secrets/secret-values.js";
 import { isError, validateConfiguration } from "../../../core/cib/validation/validate.js";
 import { DEFAULT_TOKEN_TTL_MS, quorumForSize } from "../../../core/joining/admission.js";
 import type { Millis } from "../../../core/model/duration.js";
@@ -23,7 +28,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
 import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
-import { clusterName } from "../../../status/cluster-name.js";
+import { clusterName } from "../../../status/cluster/cluster-name.js";
 import {
   alreadyExists,
   CommandError,

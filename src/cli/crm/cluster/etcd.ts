@@ -2,8 +2,8 @@
 
 import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
-import { DEFAULT_ETCD_PREFIX, type EtcdOptions } from "../../../core/cib/membership-config.js";
-import { etcdProblems } from "../../../status/etcd.js";
+import { DEFAULT_ETCD_PREFIX, type EtcdOptions } from "../../../core/cib/membership/membership-config.js";
+import { etcdProblems } from "../../../status/cluster/etcd.js";
 import { CommandEnded, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { reportDeclined } from "../../operations/session.js";

@@ -4,16 +4,16 @@
  * It adds notes on the installation. The key file, disk, time service and runtime are checked on the local node only.
  */
 
-import { isImpaired } from "../../../core/impact/assessment.js";
 import { groupBy } from "../../../core/model/collections.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { isKeptApart } from "../../../core/quorum/missing-votes.js";
+import { isImpaired } from "../../../core/services/assessment.js";
 import { DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
-import { assessmentOf, describeRedundancy, essentialServices } from "../../../status/assessment.js";
-import { findProblems, type Topic } from "../../../status/health.js";
-import { failedLinks } from "../../../status/membership.js";
+import { failedLinks } from "../../../status/cluster/membership.js";
+import { assessmentOf, describeRedundancy, essentialServices } from "../../../status/health/assessment.js";
+import { findProblems, type Topic } from "../../../status/health/problems.js";
 import { buildStatusModel, type StatusModel } from "../../../status/model.js";
 import type { BundledRuntime } from "../../common/installation.js";
 import { currentTiming, describeTimingChange } from "../../operations/timing.js";

@@ -6,7 +6,7 @@
  */
 
 import { readFileSync } from "node:fs";
-import { DEFAULT_QUORUM, type MembershipConfig } from "../../../core/cib/membership-config.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../../core/cib/membership/membership-config.js";
 import { effectiveValues, optionsOf } from "../../../core/cib/options/attribute-sets.js";
 import { clusterProperty } from "../../../core/cib/options/registry.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";

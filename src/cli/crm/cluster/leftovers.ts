@@ -10,7 +10,7 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type JoinWelcome, keyId } from "../../../client/join-client.js";
-import { describeMembershipChanges } from "../../../core/cib/membership-changes.js";
+import { describeMembershipChanges } from "../../../core/cib/membership/membership-changes.js";
 import type { NodeName } from "../../../core/model/names.js";
 import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";

@@ -3,7 +3,7 @@
  */
 
 import type { Values } from "../../../core/cib/configuration.js";
-import { linkCount, type MembershipConfig } from "../../../core/cib/membership-config.js";
+import { linkCount, type MembershipConfig } from "../../../core/cib/membership/membership-config.js";
 import { QUORUM_OPTION_NAMES, QUORUM_OPTIONS, UNSUPPORTED_OPTIONS } from "../../../core/cib/options/quorum-options.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
 import type { MembershipEdit } from "../../../core/quorum/membership-edits.js";

@@ -3,7 +3,7 @@
 import { constants, readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { allResources } from "../../../core/cib/configuration.js";
-import { findFile } from "../../../core/cib/managed-files.js";
+import { findFile } from "../../../core/cib/files/managed-files.js";
 import { primitiveValues } from "../../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";

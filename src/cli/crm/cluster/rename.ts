@@ -6,7 +6,7 @@
  */
 
 import { isNodeName } from "../../../core/model/names.js";
-import { clusterName } from "../../../status/cluster-name.js";
+import { clusterName } from "../../../status/cluster/cluster-name.js";
 import { alreadyExists, usageError } from "../../common/command-error.js";
 import type { Command, Invocation } from "../command.js";
 

@@ -9,7 +9,7 @@
 import { execFile } from "node:child_process";
 import { lookup } from "node:dns/promises";
 import { promisify } from "node:util";
-import { ETCD_WITNESS } from "../../../core/cib/membership-config.js";
+import { ETCD_WITNESS } from "../../../core/cib/membership/membership-config.js";
 import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { QUORATED } from "../../common/installation.js";

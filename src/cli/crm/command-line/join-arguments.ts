@@ -1,6 +1,6 @@
 /** Joins command arguments back into a line, either for the crm syntax parser or for the configuration history. */
-import { isSecretName, OBSCURED } from "../../../core/cib/passwords.js";
-import { obscureWebhooks } from "../../../core/cib/url-secrets.js";
+import { isSecretName, OBSCURED } from "../../../core/cib/secrets/passwords.js";
+import { obscureWebhooks } from "../../../core/cib/secrets/url-secrets.js";
 
 /** Restores the quotes that the user's shell removed. In `name=value`, only the value is quoted. */
 export function joinAsCrmSyntax(words: readonly string[]): string {

@@ -1,7 +1,7 @@
 /** `crm configure history`: lists the stored revisions, newest first. All nodes store the same ones. */
 
-import { findOrphans, isEmptyVersion } from "../../../core/cib/history.js";
-import { formatVersion, type Revision } from "../../../core/cib/revision.js";
+import { findOrphans, isEmptyVersion } from "../../../core/cib/revisions/history.js";
+import { formatVersion, type Revision } from "../../../core/cib/revisions/revision.js";
 import { formatDate } from "../../../status/text/date.js";
 import { usageError } from "../../common/command-error.js";
 import { multiLine } from "../../common/output.js";

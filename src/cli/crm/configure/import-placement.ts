@@ -1,12 +1,13 @@
 /** Shows what Quorate would do with the cluster in a CIB that Pacemaker has saved: now, and at the next failure. */
+
+import { forecastTakeover, stateAfterProbes } from "../../../core/change/imported-placement.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
-import { type Location, locations, NOWHERE, schedulerInput } from "../../../core/impact/forecast.js";
-import { forecastTakeover, stateAfterProbes } from "../../../core/impact/imported-placement.js";
-import { forecastNodeFailures, type NodeEvent, type NodeFailure } from "../../../core/impact/node-failures.js";
 import type { ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { currentView } from "../../../core/scheduler/current.js";
 import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
+import { type Location, locations, NOWHERE, schedulerInput } from "../../../core/services/forecast.js";
+import { forecastNodeFailures, type NodeEvent, type NodeFailure } from "../../../core/services/node-failures.js";
 import { readCib } from "../../../formats/cib-xml/reader.js";
 import { CommandError } from "../../common/command-error.js";
 import { documentState } from "../../operations/backends/file-state.js";

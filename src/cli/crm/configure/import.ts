@@ -8,7 +8,7 @@
 import { lookup } from "node:dns/promises";
 import { hostname } from "node:os";
 import { CopiedFiles } from "../../../agents/keepalived-files.js";
-import type { MembershipConfig } from "../../../core/cib/membership-config.js";
+import type { MembershipConfig } from "../../../core/cib/membership/membership-config.js";
 import { isNodeName } from "../../../core/model/names.js";
 import { formatImportNotes, type ImportNote } from "../../../formats/common/import-notes.js";
 import { formatProblem, type Problem } from "../../../formats/common/problem.js";

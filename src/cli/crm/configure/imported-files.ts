@@ -3,7 +3,7 @@
  * for a resource that exists. So one step precedes the commit of the configuration, and the other follows it.
  */
 import type { Values } from "../../../core/cib/configuration.js";
-import { type FileUpdate, findFile } from "../../../core/cib/managed-files.js";
+import { type FileUpdate, findFile } from "../../../core/cib/files/managed-files.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
 import type { ImportedFile } from "../../../formats/keepalived/lvs.js";

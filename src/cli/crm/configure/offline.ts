@@ -3,7 +3,7 @@
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { mentionedNodes } from "../../../core/cib/mentioned-nodes.js";
 import { clusterProperty } from "../../../core/cib/options/registry.js";
-import { secretParameters } from "../../../core/cib/secret-values.js";
+import { secretParameters } from "../../../core/cib/secrets/secret-values.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { hasNodeStates } from "../../../formats/cib-xml/status.js";
 import { CommandError, RequestError } from "../../common/command-error.js";

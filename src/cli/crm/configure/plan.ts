@@ -1,13 +1,13 @@
 /** `crm configure simulate` and `plan`: preview the effect of a change by running the scheduler on the current status. */
 
 import { buildSchedulerInput } from "../../../client/scheduler-input.js";
+import { describeImpact } from "../../../core/change/consequence.js";
+import { droppedAddresses } from "../../../core/change/dropped-addresses.js";
+import { redefinedChecks, withCheckResults } from "../../../core/change/health-checks.js";
+import { isInterruption } from "../../../core/change/predict.js";
+import { deferredStops } from "../../../core/change/services.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
-import { formatVersion } from "../../../core/cib/revision.js";
-import { describeImpact } from "../../../core/impact/consequence.js";
-import { droppedAddresses } from "../../../core/impact/dropped-addresses.js";
-import { redefinedChecks, withCheckResults } from "../../../core/impact/health-checks.js";
-import { isInterruption } from "../../../core/impact/predict.js";
-import { deferredStops } from "../../../core/impact/services.js";
+import { formatVersion } from "../../../core/cib/revisions/revision.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { observedView } from "../../../core/scheduler/current.js";
 import { outageLines } from "../../../core/scheduler/explain/outages.js";

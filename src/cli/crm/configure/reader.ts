@@ -3,9 +3,9 @@
 import { ALERT_USER, fillAlertUsers, keepAlertUsers, PACEMAKER_ALERT_USER } from "../../../core/cib/alert-users.js";
 import type { DeclaredFile } from "../../../core/cib/applied-file/declarations.js";
 import { mergeFile } from "../../../core/cib/applied-file/merge.js";
-import { findUserChanges } from "../../../core/cib/check-users.js";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
-import { nodeIdsByName } from "../../../core/cib/membership-config.js";
+import { findUserChanges } from "../../../core/cib/health/check-users.js";
+import { nodeIdsByName } from "../../../core/cib/membership/membership-config.js";
 import { describeOperatingState, keepOperatingState } from "../../../core/cib/operating-state.js";
 import { definedNames, effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { changeUnconditionalSets } from "../../../core/cib/options/changes.js";

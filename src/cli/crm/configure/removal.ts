@@ -4,8 +4,8 @@
 import { EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { removeObjects, sectionIds } from "../../../core/cib/editing/removal.js";
 import { renameObject } from "../../../core/cib/editing/renaming.js";
-import { expandResourceName } from "../../../core/cib/resource-names.js";
-import { findSetup } from "../../../core/cib/setups.js";
+import { expandResourceName } from "../../../core/cib/setups/resource-names.js";
+import { findSetup } from "../../../core/cib/setups/setups.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { alreadyExists, unsafe, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";

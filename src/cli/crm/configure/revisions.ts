@@ -1,9 +1,9 @@
 /** `crm configure diff` and `rollback`. Revisions are identified by the versions that `history` lists. */
 
 import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
-import { findRevision, isEmptyVersion } from "../../../core/cib/history.js";
 import { upgradeSetups } from "../../../core/cib/legacy/setups.js";
-import { formatVersion, type Revision, versionKey } from "../../../core/cib/revision.js";
+import { findRevision, isEmptyVersion } from "../../../core/cib/revisions/history.js";
+import { formatVersion, type Revision, versionKey } from "../../../core/cib/revisions/revision.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { formatChanges } from "../../operations/change-lines.js";
 import { validateAndStage } from "../../operations/staging.js";

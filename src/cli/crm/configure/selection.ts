@@ -6,8 +6,8 @@
  * primitive to its agent.
  */
 import type { Configuration } from "../../../core/cib/configuration.js";
-import { nodeIdsByName } from "../../../core/cib/membership-config.js";
-import { expandResourceName, resourceNames } from "../../../core/cib/resource-names.js";
+import { nodeIdsByName } from "../../../core/cib/membership/membership-config.js";
+import { expandResourceName, resourceNames } from "../../../core/cib/setups/resource-names.js";
 import { parseIpAddress } from "../../../core/model/ip-address.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";

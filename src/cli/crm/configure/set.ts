@@ -24,7 +24,7 @@ import { changeUnconditionalSets } from "../../../core/cib/options/changes.js";
 import { findOption } from "../../../core/cib/options/option.js";
 import { ALERT_META, RESOURCE_META } from "../../../core/cib/options/registry.js";
 import { formatPath } from "../../../core/cib/path.js";
-import { resolveConstraintNames, resourceNames } from "../../../core/cib/resource-names.js";
+import { resolveConstraintNames, resourceNames } from "../../../core/cib/setups/resource-names.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";

@@ -3,12 +3,12 @@
 import { writePrivateFile } from "../../../agents/safe-path.js";
 import { allResources, type Configuration, descendantsOf } from "../../../core/cib/configuration.js";
 import { filterSections, sectionIds } from "../../../core/cib/editing/removal.js";
-import { nodeIdsByName } from "../../../core/cib/membership-config.js";
+import { nodeIdsByName } from "../../../core/cib/membership/membership-config.js";
 import { describeOperatingState } from "../../../core/cib/operating-state.js";
-import { describeParamOwner, isSecretName, mapParams, obscureSecrets } from "../../../core/cib/passwords.js";
 import { formatPath, type Path } from "../../../core/cib/path.js";
-import type { Revision } from "../../../core/cib/revision.js";
-import { SECRET_PLACEHOLDER } from "../../../core/cib/secret-values.js";
+import type { Revision } from "../../../core/cib/revisions/revision.js";
+import { describeParamOwner, isSecretName, mapParams, obscureSecrets } from "../../../core/cib/secrets/passwords.js";
+import { SECRET_PLACEHOLDER } from "../../../core/cib/secrets/secret-values.js";
 import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { failingAs, invalidConfiguration, usageError } from "../../common/command-error.js";

@@ -2,8 +2,8 @@
 
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
-import { isSameData } from "../../../core/cib/file-changes.js";
-import { fileState } from "../../../core/cib/file-status.js";
+import { isSameData } from "../../../core/cib/files/file-changes.js";
+import { fileState } from "../../../core/cib/files/file-status.js";
 import {
   type FileData,
   type FileSettings,
@@ -11,12 +11,12 @@ import {
   type FileUpdate,
   findFile,
   listPaths,
-} from "../../../core/cib/managed-files.js";
+} from "../../../core/cib/files/managed-files.js";
 import { deepEqual } from "../../../core/model/deep-equal.js";
 import { pick } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { containsPrivateKey } from "../../../formats/managed-files/content.js";
-import { fileProblems } from "../../../status/files.js";
+import { fileProblems } from "../../../status/resources/files.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { requireResource } from "../../operations/object-names.js";

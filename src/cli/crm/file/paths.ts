@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { findFile, type ManagedFile } from "../../../core/cib/managed-files.js";
+import { findFile, type ManagedFile } from "../../../core/cib/files/managed-files.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";

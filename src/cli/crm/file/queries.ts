@@ -2,12 +2,12 @@
 
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { noPreviousVersion } from "../../../core/cib/file-changes.js";
-import { findFile, type ManagedFile, valuesOn } from "../../../core/cib/managed-files.js";
+import { noPreviousVersion } from "../../../core/cib/files/file-changes.js";
+import { findFile, type ManagedFile, valuesOn } from "../../../core/cib/files/managed-files.js";
 import { describeRolloutEvent } from "../../../core/journal/rollout-text.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { renderTemplate } from "../../../formats/managed-files/template.js";
-import { type FileRow, fileProblems, fileRows, formatExpiry } from "../../../status/files.js";
+import { type FileRow, fileProblems, fileRows, formatExpiry } from "../../../status/resources/files.js";
 import { formatDate } from "../../../status/text/date.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";

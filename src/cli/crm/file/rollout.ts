@@ -1,8 +1,8 @@
 /** Starts a rollout, and reports its progress and outcome. The cluster finishes it even if the command is interrupted. */
 import { randomUUID } from "node:crypto";
-import { type FileUpdate, listPaths } from "../../../core/cib/managed-files.js";
+import { type FileUpdate, listPaths } from "../../../core/cib/files/managed-files.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { describeRolloutStep, fileProblems, fileRows } from "../../../status/files.js";
+import { describeRolloutStep, fileProblems, fileRows } from "../../../status/resources/files.js";
 import { RequestError } from "../../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";

@@ -2,7 +2,7 @@
 import type { ReadStream } from "node:fs";
 import { open, readlink, stat } from "node:fs/promises";
 import { examinePath, hasTrustedOwner } from "../../../agents/trusted-path.js";
-import { FILE_LIMITS } from "../../../core/cib/managed-files.js";
+import { FILE_LIMITS } from "../../../core/cib/files/managed-files.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { isDescriptor } from "../../operations/configuration-text.js";

@@ -6,7 +6,7 @@ import {
   type ManagedFile,
   missingValues,
   valuesOn,
-} from "../../../core/cib/managed-files.js";
+} from "../../../core/cib/files/managed-files.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";

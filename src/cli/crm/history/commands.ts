@@ -5,8 +5,8 @@
  * once, so that they are useful as single commands.
  */
 
-import { expandResourceName } from "../../../core/cib/resource-names.js";
-import { findSetup } from "../../../core/cib/setups.js";
+import { expandResourceName } from "../../../core/cib/setups/resource-names.js";
+import { findSetup } from "../../../core/cib/setups/setups.js";
 import type { JournalEvent } from "../../../core/journal/event.js";
 import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
 import { defined } from "../../../formats/common/defined.js";

@@ -4,10 +4,10 @@
  */
 
 import { obscureAlerts } from "../../../core/access/secret-masking.js";
-import { findRevision, isEmptyVersion } from "../../../core/cib/history.js";
-import { nodeIdsByName } from "../../../core/cib/membership-config.js";
-import { compareVersions, formatVersion, type Revision } from "../../../core/cib/revision.js";
-import { obscureUrlPasswords } from "../../../core/cib/url-secrets.js";
+import { nodeIdsByName } from "../../../core/cib/membership/membership-config.js";
+import { findRevision, isEmptyVersion } from "../../../core/cib/revisions/history.js";
+import { compareVersions, formatVersion, type Revision } from "../../../core/cib/revisions/revision.js";
+import { obscureUrlPasswords } from "../../../core/cib/secrets/url-secrets.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
 import { escapeText } from "../../../formats/xml/printer.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";

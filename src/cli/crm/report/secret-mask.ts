@@ -2,7 +2,7 @@
  * Masks secret values in arbitrary text such as logs: `passwd=...`, `password: ...` (YAML, JSON) and `name="passwd"
  * value="..."` (XML).
  */
-import { OBSCURED } from "../../../core/cib/passwords.js";
+import { OBSCURED } from "../../../core/cib/secrets/passwords.js";
 import { usageError } from "../../common/command-error.js";
 
 /** Returns a function that masks `passw*` and `names`. In a name, `*` or `.*` matches any characters. */

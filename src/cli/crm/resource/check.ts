@@ -1,7 +1,7 @@
 /** `crm resource check`: runs health checks now, and prints each node's result. */
 
-import type { CheckAttempt } from "../../../core/cib/check-results.js";
-import { listChecks } from "../../../core/cib/checks.js";
+import type { CheckAttempt } from "../../../core/cib/health/check-results.js";
+import { listChecks } from "../../../core/cib/health/checks.js";
 import { memberNames } from "../../../core/membership/view.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { getOwn } from "../../../core/model/records.js";

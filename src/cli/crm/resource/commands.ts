@@ -1,18 +1,18 @@
 /** `crm resource`: starts, stops, moves and inspects resources. */
 
+import { applyChange } from "../../../core/change/change.js";
 import { descendantsOf } from "../../../core/cib/configuration.js";
 import type { Edit } from "../../../core/cib/editing/edits.js";
 import { possibleValues } from "../../../core/cib/options/attribute-sets.js";
-import { applyChange } from "../../../core/impact/change.js";
-import { schedulerInput } from "../../../core/impact/forecast.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { INFINITY } from "../../../core/model/score.js";
 import type { ClusterState, Request, RequestOf } from "../../../core/protocol/client-api.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
+import { schedulerInput } from "../../../core/services/forecast.js";
 import { defined } from "../../../formats/common/defined.js";
 import { DEFAULT_DISPLAY } from "../../../status/display-options.js";
 import { buildStatusModel } from "../../../status/model.js";
-import { findResource } from "../../../status/resources.js";
+import { findResource } from "../../../status/resources/resources.js";
 import { plainText } from "../../../status/text/lines.js";
 import { resourceLines } from "../../../status/text/resource-lines.js";
 import { CommandError, commandFailed, usageError } from "../../common/command-error.js";

@@ -1,12 +1,12 @@
 /** Asks the nodes what the programs behind some findings have said (core/protocol/diagnosis.ts). */
 
 import { setTimeout as delay } from "node:timers/promises";
-import { WHOLE_NODE } from "../../../core/cib/readiness.js";
+import { WHOLE_NODE } from "../../../core/cib/health/readiness.js";
 import { at, groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../../core/model/names.js";
 import type { Excerpt } from "../../../core/protocol/diagnosis.js";
-import { type Finding, listFindings, withoutTimesAndPids } from "../../../status/findings.js";
+import { type Finding, listFindings, withoutTimesAndPids } from "../../../status/health/findings.js";
 import type { StatusModel } from "../../../status/model.js";
 import { CommandError } from "../../common/command-error.js";
 import { refusalExitCode } from "../../common/exit-codes.js";

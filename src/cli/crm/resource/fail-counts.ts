@@ -5,7 +5,7 @@
 
 import { withDefaultMonitor } from "../../../core/cib/agent-defaults.js";
 import { allResources } from "../../../core/cib/configuration.js";
-import { failureAttributes } from "../../../core/cib/failure-attributes.js";
+import { failureAttributes } from "../../../core/cib/operations/failure-attributes.js";
 import { formatScore, parseScore } from "../../../core/model/score.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import { failCountAttributes } from "../../../core/transition/clear-history.js";

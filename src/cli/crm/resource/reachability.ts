@@ -1,15 +1,15 @@
 /** Looks at a service from the network. The monitors are local, so they notice neither a firewall nor a duplicate address. */
 
 import { setTimeout as delay } from "node:timers/promises";
-import { findCheck } from "../../../core/cib/checks.js";
 import type { Primitive } from "../../../core/cib/configuration.js";
-import { addressesOf } from "../../../core/cib/setups.js";
+import { findCheck } from "../../../core/cib/health/checks.js";
+import { addressesOf } from "../../../core/cib/setups/setups.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../../core/model/names.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { HOST_PROXIES, type HostReport } from "../../../core/protocol/host-tasks.js";
-import type { Finding } from "../../../status/findings.js";
+import type { Finding } from "../../../status/health/findings.js";
 import { CommandError } from "../../common/command-error.js";
 import { primitivesIn } from "../../operations/object-names.js";
 import { findActiveNodes } from "../../operations/resource-location.js";

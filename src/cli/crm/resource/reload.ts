@@ -1,6 +1,6 @@
 /** `crm resource reload`: makes a running resource read its files again, without a restart. */
 
-import { fileProblems, fileRows } from "../../../status/files.js";
+import { fileProblems, fileRows } from "../../../status/resources/files.js";
 import { primitivesIn, requireNode, requireResource } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
 

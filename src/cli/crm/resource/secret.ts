@@ -1,10 +1,10 @@
 /**
- * `crm resource secret`: manages parameters that are stored outside the configuration (core/cib/secret-values.ts). The
+ * `crm resource secret`: manages parameters that are stored outside the configuration (core/cib/secrets/secret-values.ts). The
  * value `-` reads the first line of standard input, which keeps the secret out of the process list.
  */
 
-import { OBSCURED } from "../../../core/cib/passwords.js";
-import { lookUpSecret, SECRET_CHANGES, secretNames } from "../../../core/cib/secret-values.js";
+import { OBSCURED } from "../../../core/cib/secrets/passwords.js";
+import { lookUpSecret, SECRET_CHANGES, secretNames } from "../../../core/cib/secrets/secret-values.js";
 import { suggestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { commandFailed, noSuchObject, usageError } from "../../common/command-error.js";

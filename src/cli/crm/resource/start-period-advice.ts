@@ -1,7 +1,7 @@
 /** The advice of `crm why` for a resource that may merely be slow to start. */
-import { MAX_DEFAULT_START_PERIOD_MS } from "../../../core/cib/check-settings.js";
-import { findCheck } from "../../../core/cib/checks.js";
-import { setupOf } from "../../../core/cib/setups.js";
+import { MAX_DEFAULT_START_PERIOD_MS } from "../../../core/cib/health/check-settings.js";
+import { findCheck } from "../../../core/cib/health/checks.js";
+import { setupOf } from "../../../core/cib/setups/setups.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { primitiveId, type ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";

@@ -3,9 +3,8 @@
  * program say, what does the cluster do next, and what should I do.
  */
 
-import { listChecks } from "../../../core/cib/checks.js";
-import { addressesOf, setupOf } from "../../../core/cib/setups.js";
-import { isImpaired, type ServiceAssessment } from "../../../core/impact/assessment.js";
+import { listChecks } from "../../../core/cib/health/checks.js";
+import { addressesOf, setupOf } from "../../../core/cib/setups/setups.js";
 import { formatRoundedDuration } from "../../../core/model/duration.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -17,14 +16,15 @@ import {
   type Paragraph,
 } from "../../../core/scheduler/explain/explain.js";
 import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
-import { assessmentOf } from "../../../status/assessment.js";
-import { type Finding, listFindings } from "../../../status/findings.js";
-import { findProblems } from "../../../status/health.js";
-import { failureBans } from "../../../status/history.js";
-import { maintenanceNotes } from "../../../status/maintenance.js";
+import { isImpaired, type ServiceAssessment } from "../../../core/services/assessment.js";
+import { assessmentOf } from "../../../status/health/assessment.js";
+import { type Finding, listFindings } from "../../../status/health/findings.js";
+import { findProblems } from "../../../status/health/problems.js";
+import { describeWithheldRetry } from "../../../status/health/withheld-retries.js";
 import { buildStatusModel, type StatusModel } from "../../../status/model.js";
-import { buildOverview } from "../../../status/overview.js";
-import { describeWithheldRetry } from "../../../status/withheld-retries.js";
+import { buildOverview } from "../../../status/overview/overview.js";
+import { failureBans } from "../../../status/resources/history.js";
+import { maintenanceNotes } from "../../../status/resources/maintenance.js";
 import { explanationLines, missingVotesLines, scheduleCurrentState } from "../../operations/explanation.js";
 import { definitionOf, primitivesIn } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";

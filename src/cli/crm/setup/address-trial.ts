@@ -1,8 +1,9 @@
 /** Repeats the local checks of a set-up through its addresses. A local check passes despite a firewall or a wrong `bind`. */
-import { type CheckTarget, checkedPort, parseCheck, passwordOrigin } from "../../../core/cib/check-settings.js";
-import { type ConfiguredCheck, findCheck } from "../../../core/cib/checks.js";
+
 import type { Values } from "../../../core/cib/configuration.js";
-import { addressesOf } from "../../../core/cib/setups.js";
+import { type CheckTarget, checkedPort, parseCheck, passwordOrigin } from "../../../core/cib/health/check-settings.js";
+import { type ConfiguredCheck, findCheck } from "../../../core/cib/health/checks.js";
+import { addressesOf } from "../../../core/cib/setups/setups.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";

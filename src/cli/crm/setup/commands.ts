@@ -1,6 +1,6 @@
 /** The `crm setup` level. */
 
-import type { SetupKind } from "../../../core/cib/setup-owner.js";
+import type { SetupKind } from "../../../core/cib/setups/setup-owner.js";
 import { runToCompletion } from "../../common/terminal.js";
 import { type Command, type CommandOption, type Commands, NO_UNDO } from "../command.js";
 

@@ -1,15 +1,15 @@
 /** Has every node run the readiness checks of a proposed set-up. See docs/internals/readiness.md. */
 
 import { DEFAULT_CONFIGURATIONS } from "../../../agents/host-programs.js";
-import { checkAgentType } from "../../../core/cib/check-settings.js";
-import { type ConfiguredCheck, findCheck } from "../../../core/cib/checks.js";
+import { withCheckResults } from "../../../core/change/health-checks.js";
 import { allResources, type Primitive, type Values } from "../../../core/cib/configuration.js";
-import { configuredOptions } from "../../../core/cib/configured-operations.js";
-import { findFile } from "../../../core/cib/managed-files.js";
+import { findFile } from "../../../core/cib/files/managed-files.js";
+import { checkAgentType } from "../../../core/cib/health/check-settings.js";
+import { type ConfiguredCheck, findCheck } from "../../../core/cib/health/checks.js";
+import { configuredOptions } from "../../../core/cib/operations/configured-operations.js";
+import { jobTimeoutVariables } from "../../../core/cib/operations/unit-timeouts.js";
 import { effectiveValues, optionsOf } from "../../../core/cib/options/attribute-sets.js";
-import { addressesOf } from "../../../core/cib/setups.js";
-import { jobTimeoutVariables } from "../../../core/cib/unit-timeouts.js";
-import { withCheckResults } from "../../../core/impact/health-checks.js";
+import { addressesOf } from "../../../core/cib/setups/setups.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -22,7 +22,7 @@ import { printDifferences, readCopies } from "../../operations/changes/files.js"
 import type { Session } from "../../operations/session.js";
 
 const CHECK_TIMEOUT_MS = 15_000;
-/** A node refuses more than eight checks at a time (core/node/readiness/proposals.ts), and other commands may need some. */
+/** A node refuses more than eight checks at a time (core/node/readiness/trials.ts), and other commands may need some. */
 const BATCH_SIZE = 4;
 
 interface Finding {

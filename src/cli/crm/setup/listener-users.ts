@@ -1,7 +1,8 @@
 /** Records who listens on the port of a check that has a password, so that no other user can collect the password later. */
-import { passwordOrigin } from "../../../core/cib/check-settings.js";
-import { listChecks } from "../../../core/cib/checks.js";
+
 import type { Values } from "../../../core/cib/configuration.js";
+import { passwordOrigin } from "../../../core/cib/health/check-settings.js";
+import { listChecks } from "../../../core/cib/health/checks.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { applySetup } from "../../../formats/setups/configuration.js";

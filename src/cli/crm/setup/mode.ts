@@ -13,7 +13,7 @@ import {
 } from "../../../core/scheduler/protection.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import type { SetupPlan } from "../../../formats/setups/configuration.js";
-import { describePauseRisk } from "../../../status/fencing-readiness.js";
+import { describePauseRisk } from "../../../status/cluster/fencing-readiness.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { refusal } from "./hosts.js";

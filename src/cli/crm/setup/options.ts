@@ -1,7 +1,7 @@
 /** Combines the options of `crm setup KIND` with those of the set-up that the command changes. */
 import type { Configuration } from "../../../core/cib/configuration.js";
-import type { SetupKind } from "../../../core/cib/setup-owner.js";
-import { listSetups, type StoredSetup } from "../../../core/cib/setups.js";
+import type { SetupKind } from "../../../core/cib/setups/setup-owner.js";
+import { listSetups, type StoredSetup } from "../../../core/cib/setups/setups.js";
 import {
   type CurrentSetup,
   defaultName,

@@ -1,15 +1,15 @@
 /** Describes the change of a set-up in the words of its options, without the resources that implement it. */
 import { isDeepStrictEqual } from "node:util";
-import { CHECK_USER } from "../../../core/cib/check-users.js";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { constraintReferences } from "../../../core/cib/editing/references.js";
+import { CHECK_USER } from "../../../core/cib/health/check-users.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
-import { findSetup } from "../../../core/cib/setups.js";
-import { schedulerInput } from "../../../core/impact/forecast.js";
+import { findSetup } from "../../../core/cib/setups/setups.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { outageLines } from "../../../core/scheduler/explain/outages.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
+import { schedulerInput } from "../../../core/services/forecast.js";
 import { splitCommandOption } from "../../../formats/setups/command-option.js";
 import type { SetupOption } from "../../../formats/setups/options.js";
 import { readSetup } from "../../../formats/setups/stored.js";

@@ -1,8 +1,8 @@
 /** `crm setup list` and `crm setup show`. */
 import { EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { differingObjects } from "../../../core/cib/objects.js";
-import { OBSCURED } from "../../../core/cib/passwords.js";
-import { addressesOf, listSetups, type StoredSetup } from "../../../core/cib/setups.js";
+import { OBSCURED } from "../../../core/cib/secrets/passwords.js";
+import { addressesOf, listSetups, type StoredSetup } from "../../../core/cib/setups/setups.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { applySetup } from "../../../formats/setups/configuration.js";
 import { parseSetup, SetupOptionError } from "../../../formats/setups/options.js";

@@ -2,11 +2,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { changeOptions } from "../../../core/cib/options/changes.js";
-import type { SetupKind } from "../../../core/cib/setup-owner.js";
-import { schedulerInput } from "../../../core/impact/forecast.js";
+import type { SetupKind } from "../../../core/cib/setups/setup-owner.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
+import { schedulerInput } from "../../../core/services/forecast.js";
 import { problemText } from "../../../formats/common/problem.js";
 import { applySetup, removeSetup, SetupConflict, type SetupPlan } from "../../../formats/setups/configuration.js";
 import type { Setup } from "../../../formats/setups/options.js";

@@ -9,8 +9,8 @@ import {
   primitivesOf,
   type Resource,
 } from "../../../core/cib/configuration.js";
-import { addressesOf } from "../../../core/cib/setups.js";
-import { obscureUrlPasswords } from "../../../core/cib/url-secrets.js";
+import { obscureUrlPasswords } from "../../../core/cib/secrets/url-secrets.js";
+import { addressesOf } from "../../../core/cib/setups/setups.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorMessage } from "../../../core/model/invariant.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../../core/model/names.js";
@@ -18,7 +18,7 @@ import { INFINITY } from "../../../core/model/score.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import type { HOST_CHANGES } from "../../../core/protocol/host-tasks.js";
 import { activeNodeNames, currentView, instanceViews } from "../../../core/scheduler/current.js";
-import { describeDrain, listDrains } from "../../../status/drains.js";
+import { describeDrain, listDrains } from "../../../status/resources/drains.js";
 import { CommandError, commandFailed } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";

@@ -6,7 +6,7 @@ import type { AgentMetadata } from "../../../agents/metadata.js";
 import { type Configuration, EMPTY_CONFIGURATION, formatAgent, parseAgent } from "../../../core/cib/configuration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import { sortedKeys } from "../../../core/model/names.js";
-import { backendServers, serverName } from "../../../status/backends.js";
+import { backendServers, serverName } from "../../../status/health/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { ignoring } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";

@@ -7,8 +7,8 @@
  */
 
 import { definedNames } from "../../../core/cib/options/attribute-sets.js";
-import { resourceNames } from "../../../core/cib/resource-names.js";
-import { listSetups } from "../../../core/cib/setups.js";
+import { resourceNames } from "../../../core/cib/setups/resource-names.js";
+import { listSetups } from "../../../core/cib/setups/setups.js";
 import { sortedNames } from "../../../core/model/names.js";
 import { isPrintable } from "../../../core/model/printable.js";
 import { splitStatements } from "../../../formats/crm/lexer.js";

@@ -15,7 +15,7 @@ import {
   propertyNames,
   RESOURCE_META,
 } from "../../../core/cib/options/registry.js";
-import { resourceNames } from "../../../core/cib/resource-names.js";
+import { resourceNames } from "../../../core/cib/setups/resource-names.js";
 import type { CompletionSource } from "./completion-source.js";
 
 interface PartialStatement {

@@ -1,9 +1,9 @@
 /** The commands for automatic tickets: `crm site ticket add|remove` and `crm site switchover`. */
-import { DEFAULT_TICKET_LEASE_MS, type TicketOptions } from "../../../core/cib/membership-config.js";
+import { DEFAULT_TICKET_LEASE_MS, type TicketOptions } from "../../../core/cib/membership/membership-config.js";
 import { findTicket } from "../../../core/cib/tickets.js";
 import { formatDuration, parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { constraintWarnings, watchdogWarnings } from "../../../status/ticket-warnings.js";
+import { constraintWarnings, watchdogWarnings } from "../../../status/cluster/ticket-warnings.js";
 import { commandFailed, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";

@@ -1,5 +1,5 @@
 /** The interface through which all commands read and change a CIB: the live cluster's, a shadow CIB or a file. */
-import type { RevisionVersion } from "../../../core/cib/revision.js";
+import type { RevisionVersion } from "../../../core/cib/revisions/revision.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import type { XmlElement } from "../../../formats/xml/element.js";
 import { CommandError } from "../../common/command-error.js";

@@ -1,7 +1,7 @@
 /** Presents a CIB document as the state that a daemon would report, so that commands need not know the difference. */
 
 import { hostname } from "node:os";
-import { DEFAULT_QUORUM } from "../../../core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../core/cib/membership/membership-config.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { idleStatus } from "../../../core/cib/status.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";

@@ -11,7 +11,7 @@ import { realpath } from "node:fs/promises";
 import { createServer, type Server } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { applyEdit } from "../../../core/cib/editing/edits.js";
-import { isSameVersion } from "../../../core/cib/revision.js";
+import { isSameVersion } from "../../../core/cib/revisions/revision.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import type { CibDocument } from "../../../formats/cib-xml/reader.js";
 import { quoted } from "../../../formats/common/problem.js";

@@ -1,6 +1,6 @@
 /** The CIB of the running cluster. Agents call tools often, so the XML code is loaded on demand. */
 import type { Configuration } from "../../../core/cib/configuration.js";
-import { formatVersion, isSameVersion } from "../../../core/cib/revision.js";
+import { formatVersion, isSameVersion } from "../../../core/cib/revisions/revision.js";
 import { type ClusterState, confirmationRequest, type Request } from "../../../core/protocol/client-api.js";
 import type { XmlElement } from "../../../formats/xml/element.js";
 import { CommandError } from "../../common/command-error.js";

@@ -1,27 +1,27 @@
 /**
- * Gathers the facts for a prediction (core/impact). The first prediction uses only the cluster state. The nodes are
+ * Gathers the facts for a prediction (core/change). The first prediction uses only the cluster state. The nodes are
  * asked for more only if a running service is affected, or if a health check, a unit or a proxy is redefined.
  */
 
 import { EXPOSED_PATH_RC, PathAudit } from "../../../agents/path-audit.js";
 import { isSystemdRunning } from "../../../agents/systemd/unit-name.js";
+import type { Change } from "../../../core/change/change.js";
+import type { Impact } from "../../../core/change/consequence.js";
+import { proposedHealthChecks } from "../../../core/change/health-checks.js";
+import { applyChanges, isInterruption, predictImpact } from "../../../core/change/predict.js";
+import { type ProposedCheck, proposedChecks } from "../../../core/change/trials.js";
 import { traitsOf } from "../../../core/cib/agent-traits.js";
+import { haproxyResources, serverStatesOf } from "../../../core/cib/health/server-states.js";
 import { listPrivilegedPaths, type PrivilegedPath } from "../../../core/cib/privileged-paths.js";
-import { haproxyResources, serverStatesOf } from "../../../core/cib/server-states.js";
-import { listSetups } from "../../../core/cib/setups.js";
-import type { Change } from "../../../core/impact/change.js";
-import { type ProposedCheck, proposedChecks } from "../../../core/impact/checks.js";
-import type { Impact } from "../../../core/impact/consequence.js";
-import type { FailedCheck } from "../../../core/impact/forecast.js";
-import { proposedHealthChecks } from "../../../core/impact/health-checks.js";
-import { applyChanges, isInterruption, predictImpact } from "../../../core/impact/predict.js";
+import { listSetups } from "../../../core/cib/setups/setups.js";
 import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { type NodeName, primitiveId, sortedNames } from "../../../core/model/names.js";
 import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { type BackendServer, backendServers } from "../../../status/backends.js";
+import type { FailedCheck } from "../../../core/services/forecast.js";
+import { type BackendServer, backendServers } from "../../../status/health/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";

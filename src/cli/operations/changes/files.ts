@@ -1,6 +1,7 @@
 /** Finds the copies of a file whose content a rollout would destroy, and prints how they differ. */
 
-import { fileState } from "../../../core/cib/file-status.js";
+import type { Impact, Severity } from "../../../core/change/consequence.js";
+import { fileState } from "../../../core/cib/files/file-status.js";
 import {
   type FileData,
   type FileUpdate,
@@ -8,8 +9,7 @@ import {
   type ManagedFile,
   NO_FILES,
   valuesOn,
-} from "../../../core/cib/managed-files.js";
-import type { Impact, Severity } from "../../../core/impact/consequence.js";
+} from "../../../core/cib/files/managed-files.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { contentHash } from "../../../formats/managed-files/content.js";

@@ -1,9 +1,8 @@
 /** The last step of a change with `--wait`: compares the idle cluster with what the change asked for. */
 
+import type { Change } from "../../../core/change/change.js";
+import type { Consequence } from "../../../core/change/consequence.js";
 import { isStateless } from "../../../core/cib/agent-traits.js";
-import type { Change } from "../../../core/impact/change.js";
-import type { Consequence } from "../../../core/impact/consequence.js";
-import { schedulerInput } from "../../../core/impact/forecast.js";
 import { at, groupBy } from "../../../core/model/collections.js";
 import { type NodeName, primitiveId } from "../../../core/model/names.js";
 import { INFINITY } from "../../../core/model/score.js";
@@ -11,6 +10,7 @@ import { tryView } from "../../../core/scheduler/checked-view.js";
 import { belongsTo } from "../../../core/scheduler/compile/policy.js";
 import { isAttributeSet } from "../../../core/scheduler/observe/nodes.js";
 import type { Observation, ObservedInstance } from "../../../core/scheduler/observe/observation.js";
+import { schedulerInput } from "../../../core/services/forecast.js";
 import { commandFailed } from "../../common/command-error.js";
 import type { Session } from "../session.js";
 

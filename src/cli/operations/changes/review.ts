@@ -2,9 +2,9 @@
  * The step that every change passes before it is made: validate it, predict its impact, and report that or ask.
  * `Session.approve` is the only caller. See docs/internals/changes.md.
  */
-import type { Change } from "../../../core/impact/change.js";
-import { type Consequence, describeImpact, type Impact, type Severity } from "../../../core/impact/consequence.js";
-import { applyChanges } from "../../../core/impact/predict.js";
+import type { Change } from "../../../core/change/change.js";
+import { type Consequence, describeImpact, type Impact, type Severity } from "../../../core/change/consequence.js";
+import { applyChanges } from "../../../core/change/predict.js";
 import type { Request } from "../../../core/protocol/client-api.js";
 import { CommandEnded, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";

@@ -6,15 +6,14 @@
  * Never: the command fails after its commit without saying whether the change stands.
  */
 import { isDeepStrictEqual } from "node:util";
+import { checksToStartFirst } from "../../../core/change/health-checks.js";
+import { applyChanges } from "../../../core/change/predict.js";
+import { awaitsManualCleanup, mayCleanUpAfterUndo } from "../../../core/change/undo-cleanup.js";
+import { describeWork, newFailures, planWatch, type Watch } from "../../../core/change/watch.js";
 import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
-import { findCheck } from "../../../core/cib/checks.js";
 import { type Configuration, primitivesOf, type Resource } from "../../../core/cib/configuration.js";
-import { type AppliedFile, formatVersion, type Revision } from "../../../core/cib/revision.js";
-import { schedulerInput } from "../../../core/impact/forecast.js";
-import { checksToStartFirst } from "../../../core/impact/health-checks.js";
-import { applyChanges } from "../../../core/impact/predict.js";
-import { awaitsManualCleanup, mayCleanUpAfterUndo } from "../../../core/impact/undo-cleanup.js";
-import { describeWork, newFailures, planWatch, type Watch } from "../../../core/impact/watch.js";
+import { findCheck } from "../../../core/cib/health/checks.js";
+import { type AppliedFile, formatVersion, type Revision } from "../../../core/cib/revisions/revision.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import type { ResourceId } from "../../../core/model/names.js";
 import { mapValues } from "../../../core/model/records.js";
@@ -25,6 +24,7 @@ import {
   type RequestOf,
 } from "../../../core/protocol/client-api.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
+import { schedulerInput } from "../../../core/services/forecast.js";
 import { asCommandError, CommandError, commandFailed, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Confirmation } from "../pending-changes.js";

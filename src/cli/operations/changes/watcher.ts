@@ -1,6 +1,6 @@
-/** Polls the cluster until core/impact/watch.ts has a lasting verdict. */
+/** Polls the cluster until core/change/watch.ts has a lasting verdict. */
 import { setTimeout as delay } from "node:timers/promises";
-import { judgeServices, type Verdict, type Watch } from "../../../core/impact/watch.js";
+import { judgeServices, type Verdict, type Watch } from "../../../core/change/watch.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { asCommandError, CommandError, commandFailed } from "../../common/command-error.js";

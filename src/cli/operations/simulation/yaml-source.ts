@@ -5,7 +5,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { MembershipConfig } from "../../../core/cib/membership-config.js";
+import type { MembershipConfig } from "../../../core/cib/membership/membership-config.js";
 import { idleStatus } from "../../../core/cib/status.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { mapValues } from "../../../core/model/records.js";

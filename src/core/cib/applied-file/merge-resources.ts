@@ -8,7 +8,7 @@ import {
   type Primitive,
   type Resource,
 } from "../configuration.js";
-import { findSetup, listSetups, type StoredSetup } from "../setups.js";
+import { findSetup, listSetups, type StoredSetup } from "../setups/setups.js";
 import { resourceKey } from "./declarations.js";
 import { interleave, mergeOperations, mergeOptions, type Ownership } from "./merge-options.js";
 

@@ -12,7 +12,7 @@ import { allResources, type Configuration, type NodeConfig } from "../configurat
 import { rewriteReferences } from "../editing/references.js";
 import { withoutEmptyLists } from "../editing/removal.js";
 import { withoutOperatingState } from "../operating-state.js";
-import type { AppliedFile } from "../revision.js";
+import type { AppliedFile } from "../revisions/revision.js";
 import { type DeclaredFile, type ListSection, levelKey } from "./declarations.js";
 import { mergeList, mergeOptions, type Ownership } from "./merge-options.js";
 import { mergeResources } from "./merge-resources.js";

@@ -1,7 +1,7 @@
 /** Maintains `Revision.applied`, the record of the file that was applied last. */
 import { md5 } from "../../model/md5.js";
 import { isRecord } from "../../model/records.js";
-import type { AppliedFile } from "../revision.js";
+import type { AppliedFile } from "../revisions/revision.js";
 import { type DeclaredFile, declarationKeys } from "./declarations.js";
 
 const MAX_DIGESTS = 50;

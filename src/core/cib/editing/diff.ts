@@ -17,8 +17,8 @@ import {
   type Values,
 } from "../configuration.js";
 import { isPlain } from "../options/attribute-sets.js";
-import { isSecretName, OBSCURED } from "../passwords.js";
-import { obscureUrlPasswords, obscureWebhooks } from "../url-secrets.js";
+import { isSecretName, OBSCURED } from "../secrets/passwords.js";
+import { obscureUrlPasswords, obscureWebhooks } from "../secrets/url-secrets.js";
 
 /** Formatters for rules and complex constraints, which the core cannot print in crm syntax. The default is JSON. */
 interface DiffFormatters {

@@ -2,7 +2,6 @@ import { type NodeName, type ResourceId, sortedNames } from "../../model/names.j
 import { suggestName } from "../../model/nearest-name.js";
 import { getOwn } from "../../model/records.js";
 import type { RefusalCode } from "../../model/refusal.js";
-import { cliConstraint, isCliConstraint } from "../cli-constraints.js";
 import {
   allResources,
   type Configuration,
@@ -13,7 +12,8 @@ import {
   type Resource,
   type Template,
 } from "../configuration.js";
-import { hasExpired } from "../constraint-expiry.js";
+import { cliConstraint, isCliConstraint } from "../constraints/cli-constraints.js";
+import { hasExpired } from "../constraints/constraint-expiry.js";
 import { changeProperties } from "../options/agent-properties.js";
 import { changeOptions, OverriddenOptionError, type ValueChanges } from "../options/changes.js";
 import { findOption, optionNames } from "../options/option.js";

@@ -1,8 +1,8 @@
 /** Renames nodes throughout a configuration. All names change at once, so two nodes can swap theirs. */
 import type { NodeName } from "../../model/names.js";
-import { cliConstraint } from "../cli-constraints.js";
 import type { Configuration, Constraint } from "../configuration.js";
-import { mapParams } from "../passwords.js";
+import { cliConstraint } from "../constraints/cli-constraints.js";
+import { mapParams } from "../secrets/passwords.js";
 
 type Rename = (node: NodeName) => NodeName;
 

@@ -7,9 +7,9 @@
 import { deepEqual } from "../../model/deep-equal.js";
 import { getOwn, isRecord } from "../../model/records.js";
 import type { Configuration, Options, Values } from "../configuration.js";
+import { formatServerStates, parseServerStates, SERVER_STATES, type ServerOverride } from "../health/server-states.js";
 import { effectiveValues, isPlain, optionsOf } from "../options/attribute-sets.js";
 import type { Path } from "../path.js";
-import { formatServerStates, parseServerStates, SERVER_STATES, type ServerOverride } from "../server-states.js";
 
 export type MergeResult =
   | { readonly kind: "merged"; readonly configuration: Configuration }

@@ -1,8 +1,8 @@
 /** Converts the set-ups of earlier builds, which marked their resources only with a description. */
 import { allResources, type Configuration, type Resource } from "../configuration.js";
 import { mapResources } from "../editing/map-resources.js";
-import { parseSetupOwner, type SetupOwner } from "../setup-owner.js";
-import { listSetups, withSetupOwner } from "../setups.js";
+import { parseSetupOwner, type SetupOwner } from "../setups/setup-owner.js";
+import { listSetups, withSetupOwner } from "../setups/setups.js";
 
 /** Returns the same object if there is nothing to convert. A configuration that has a set-up is not from such a build. */
 export function upgradeSetups(configuration: Configuration): Configuration {

@@ -1,7 +1,7 @@
 /** When an operation first runs: `start-delay` and `interval-origin` (Pacemaker Explained, "Operation Properties"). */
 import type { Millis } from "../../model/duration.js";
 import type { Values } from "../configuration.js";
-import type { OperationSpec } from "../operation-spec.js";
+import type { OperationSpec } from "../operations/operation-spec.js";
 import { readOption } from "./option.js";
 import { OPERATION_OPTIONS } from "./registry.js";
 

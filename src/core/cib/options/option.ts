@@ -11,7 +11,7 @@ import { parseRole, type Role } from "../../model/role.js";
 import { INFINITY, parseScore } from "../../model/score.js";
 import { parseTiming, TIMING_PROFILES, TIMING_SYNTAX } from "../../model/timing.js";
 import type { Values } from "../configuration.js";
-import { parseSetupOwner, SETUP_KINDS } from "../setup-owner.js";
+import { parseSetupOwner, SETUP_KINDS } from "../setups/setup-owner.js";
 
 export type ValueKind =
   | { readonly kind: "boolean" }

@@ -20,7 +20,7 @@ import {
   type QuorumOptions,
   type TieBreaker,
   type WitnessOptions,
-} from "../membership-config.js";
+} from "../membership/membership-config.js";
 
 /** The description of each option, for help and the option reference. Each ends with its default in parentheses. */
 export const QUORUM_OPTIONS = {

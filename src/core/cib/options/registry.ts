@@ -9,7 +9,7 @@
 
 import { ALERT_USER } from "../alert-users.js";
 import type { Configuration, Values } from "../configuration.js";
-import { SETUP_META } from "../setup-owner.js";
+import { SETUP_META } from "../setups/setup-owner.js";
 import { LIMITS } from "../validation/limits.js";
 import { effectiveValues } from "./attribute-sets.js";
 import {

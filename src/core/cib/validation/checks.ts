@@ -1,13 +1,13 @@
 /** Validates health checks, so that a typo is refused instead of failing the check on every node. */
 
 import { parseBoolean } from "../../model/boolean.js";
-import { checkMetaName, parseCheck, passwordOrigin } from "../check-settings.js";
-import { userOptionOf } from "../check-users.js";
-import { type ConfiguredCheck, findCheck } from "../checks.js";
 import type { Configuration, Primitive, Values } from "../configuration.js";
+import { checkMetaName, parseCheck, passwordOrigin } from "../health/check-settings.js";
+import { userOptionOf } from "../health/check-users.js";
+import { type ConfiguredCheck, findCheck } from "../health/checks.js";
 import { primitiveValues } from "../options/attribute-sets.js";
 import type { Path } from "../path.js";
-import { SECRET_PLACEHOLDER } from "../secret-values.js";
+import { SECRET_PLACEHOLDER } from "../secrets/secret-values.js";
 import type { Issues } from "./issue.js";
 import { resourcesWithPaths } from "./resource-paths.js";
 

@@ -18,7 +18,7 @@ import {
   type ResourceSet,
   type TicketConstraint,
 } from "../configuration.js";
-import { expiryTime } from "../constraint-expiry.js";
+import { expiryTime } from "../constraints/constraint-expiry.js";
 import type { Path } from "../path.js";
 import { type Issues, quoteInput, reportUnknownName, warnOfUnknownNode } from "./issue.js";
 import { checkId, checkName, checkText } from "./options.js";

@@ -11,7 +11,7 @@ import {
   type Constraint,
   type OrderSetConstraint,
 } from "../configuration.js";
-import { adjacentPairs, dependentsIn, firstInOrder, lastInOrder, primariesIn } from "../resource-set.js";
+import { adjacentPairs, dependentsIn, firstInOrder, lastInOrder, primariesIn } from "../constraints/resource-set.js";
 import type { KnownNames } from "./constraints.js";
 import { type Edge, findCycle } from "./find-cycle.js";
 import type { Issues } from "./issue.js";

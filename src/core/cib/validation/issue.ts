@@ -1,7 +1,7 @@
 /** Validation issues. An error causes a configuration to be refused; a warning does not. */
 import { nearestName } from "../../model/nearest-name.js";
 import type { Path } from "../path.js";
-import { obscureUrlPasswords } from "../url-secrets.js";
+import { obscureUrlPasswords } from "../secrets/url-secrets.js";
 
 export interface Issue {
   readonly severity: "error" | "warning";

@@ -5,7 +5,7 @@
 
 import { isValidDuration, MAX_DURATION_DAYS, parseDuration } from "../../model/duration.js";
 import { assertNever } from "../../model/invariant.js";
-import { LOOPBACK_PROBLEM } from "../address-agents.js";
+import { LOOPBACK_PROBLEM } from "../addresses/address-agents.js";
 import {
   type AgentName,
   type Clone,
@@ -23,8 +23,8 @@ import { effectiveValues } from "../options/attribute-sets.js";
 import { parseHosts } from "../options/host-map.js";
 import { FENCE_DEVICE_PARAMS, OPERATION_NAMES, OPERATION_OPTIONS } from "../options/registry.js";
 import { TRACE, TRACE_DIRECTORY, traceError } from "../options/tracing.js";
-import { isSecretName, OBSCURED } from "../passwords.js";
 import { type Path, setPath } from "../path.js";
+import { isSecretName, OBSCURED } from "../secrets/passwords.js";
 import type { KnownNames } from "./constraints.js";
 import { type Issues, likelyName, quoteInput, reportUnknownName, warnOfUnknownNode } from "./issue.js";
 import { checkMeta } from "./meta.js";

@@ -1,9 +1,9 @@
 /**
- * Decides from ARP or NDP probes whether a node without its peer may have an address (cib/two-node.ts).
+ * Decides from ARP or NDP probes whether a node without its peer may have an address (cib/health/two-node.ts).
  *
  * The two nodes cannot talk, so each decides alone, and the counts below order their decisions.
  */
-import type { GatewayState } from "../../cib/two-node.js";
+import type { GatewayState } from "../../cib/health/two-node.js";
 import type { Millis } from "../../model/duration.js";
 import type { UseTracker } from "./state.js";
 

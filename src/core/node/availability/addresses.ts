@@ -1,12 +1,12 @@
 /**
  * Watches the network of each leased address in `two-node-mode=availability`, and records the findings
- * (cib/two-node.ts). The gateway is pinged at all times, and the address is probed while the peer is absent.
+ * (cib/health/two-node.ts). The gateway is pinged at all times, and the address is probed while the peer is absent.
  */
 
-import type { OperationSpec } from "../../cib/operation-spec.js";
+import type { AddressFindings } from "../../cib/health/two-node.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { isDown } from "../../cib/status.js";
-import type { AddressFindings } from "../../cib/two-node.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { actingView } from "../../membership/membership.js";
 import { hasLossyPeer } from "../../membership/path-quality.js";
@@ -17,7 +17,7 @@ import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import type { NetworkProbe, NodeInput, OperationResult } from "../../protocol/host-io.js";
 import { currentQuorum, isInMaintenance, isInStandby, newestRevision } from "../context/queries.js";
-import { computePlan } from "../context/takeover-plan.js";
+import { computePlan } from "../context/readiness-plan.js";
 import type { Call } from "../executor/state.js";
 import { failsClientsOf } from "../fitness/services.js";
 import { probeWaitMs, trackUse } from "./address-use.js";

@@ -5,8 +5,8 @@
  * when it is done. The stop is delayed, so that the neighbours have switched before the address disappears.
  */
 
-import { addsAddress } from "../../cib/address-operations.js";
-import type { OperationSpec } from "../../cib/operation-spec.js";
+import { addsAddress } from "../../cib/addresses/address-operations.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import type { NodeStatus, OperationRecord } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";

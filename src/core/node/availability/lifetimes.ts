@@ -7,7 +7,7 @@
  * Never: an address is renewed after its lifetime has ended, because a renewal would add it again.
  */
 
-import { addsAddress } from "../../cib/address-operations.js";
+import { addsAddress } from "../../cib/addresses/address-operations.js";
 import { implementsLease } from "../../cib/agent-traits.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { deepEqual } from "../../model/deep-equal.js";

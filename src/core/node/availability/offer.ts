@@ -4,7 +4,7 @@
  *
  * Never: an address stays down because both nodes fail.
  */
-import type { AddressUse } from "../../cib/two-node.js";
+import type { AddressUse } from "../../cib/health/two-node.js";
 import type { Millis } from "../../model/duration.js";
 import { LOSSY_DELAY_MS, YIELD_MS } from "./address-use.js";
 import type { Offer } from "./state.js";

@@ -1,9 +1,9 @@
 /** State of `two-node-mode=availability`. All times are monotonic. */
 
-import type { NodeConditions } from "../../cib/conditions.js";
 import type { Values } from "../../cib/configuration.js";
-import type { Revision } from "../../cib/revision.js";
-import type { AddressUse, GatewayState } from "../../cib/two-node.js";
+import type { NodeConditions } from "../../cib/health/conditions.js";
+import type { AddressUse, GatewayState } from "../../cib/health/two-node.js";
+import type { Revision } from "../../cib/revisions/revision.js";
 import type { ResourceId } from "../../model/names.js";
 import type { ProbeTarget } from "../../protocol/host-io.js";
 import type { Slice } from "../context/state.js";

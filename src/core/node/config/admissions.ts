@@ -8,8 +8,13 @@
  * Scenarios: test/scenario/reconfiguration/join-*.scn
  */
 
-import { type AdmissionRecord, type Credentials, withAdmission, withoutAdmission } from "../../cib/credentials.js";
-import { credentialsOf } from "../../cib/revision.js";
+import {
+  type AdmissionRecord,
+  type Credentials,
+  withAdmission,
+  withoutAdmission,
+} from "../../cib/membership/credentials.js";
+import { credentialsOf } from "../../cib/revisions/revision.js";
 import { admitNode, isInvited, quorumForSize, undoAdmission } from "../../joining/admission.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";

@@ -6,9 +6,9 @@
  * Scenarios: test/scenario/first-configuration
  */
 
-import { isEmptyVersion } from "../../cib/history.js";
-import type { MembershipConfig } from "../../cib/membership-config.js";
-import { compareVersions } from "../../cib/revision.js";
+import type { MembershipConfig } from "../../cib/membership/membership-config.js";
+import { isEmptyVersion } from "../../cib/revisions/history.js";
+import { compareVersions } from "../../cib/revisions/revision.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";

@@ -12,21 +12,21 @@
  * Never: a revision number is used twice.
  */
 
-import { findAddressConflicts } from "../../cib/address-conflicts.js";
+import { findAddressConflicts } from "../../cib/addresses/address-conflicts.js";
 import { type Configuration, primitivesOf } from "../../cib/configuration.js";
-import type { Credentials } from "../../cib/credentials.js";
-import { newestFeatureUsed } from "../../cib/feature-level.js";
-import { isEmptyVersion } from "../../cib/history.js";
-import type { ManagedFiles } from "../../cib/managed-files.js";
-import { confirmedOffNodes, type MembershipConfig } from "../../cib/membership-config.js";
+import type { ManagedFiles } from "../../cib/files/managed-files.js";
+import type { Credentials } from "../../cib/membership/credentials.js";
+import { confirmedOffNodes, type MembershipConfig } from "../../cib/membership/membership-config.js";
+import { newestFeatureUsed } from "../../cib/revisions/feature-level.js";
+import { isEmptyVersion } from "../../cib/revisions/history.js";
 import {
   type AppliedFile,
   formatVersion,
   type PendingChange,
   type Revision,
   type SecretValues,
-} from "../../cib/revision.js";
-import { referencedSecrets } from "../../cib/secret-values.js";
+} from "../../cib/revisions/revision.js";
+import { referencedSecrets } from "../../cib/secrets/secret-values.js";
 import { isError, validateChange } from "../../cib/validation/validate.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { memberNames } from "../../membership/view.js";

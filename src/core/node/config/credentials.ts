@@ -5,8 +5,13 @@
  * a change of DC can exceed its limit. admissions.ts continues the join.
  */
 
-import { type Credentials, type JoinTokenInfo, withAdmission, withRotationRequested } from "../../cib/credentials.js";
-import { credentialsOf } from "../../cib/revision.js";
+import {
+  type Credentials,
+  type JoinTokenInfo,
+  withAdmission,
+  withRotationRequested,
+} from "../../cib/membership/credentials.js";
+import { credentialsOf } from "../../cib/revisions/revision.js";
 import {
   admitNode,
   MAX_TOKEN_TTL_MS,

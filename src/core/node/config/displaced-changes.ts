@@ -1,7 +1,7 @@
 /** Reports the acknowledged changes that the configuration of a returning node has displaced. */
 
-import { isSameVersion, type RevisionVersion } from "../../cib/revision.js";
-import { findDisplacedVersions, withUnmergedVersions } from "../../cib/unmerged-revisions.js";
+import { isSameVersion, type RevisionVersion } from "../../cib/revisions/revision.js";
+import { findDisplacedVersions, withUnmergedVersions } from "../../cib/revisions/unmerged-revisions.js";
 import { cause, traceCause } from "../../model/trace.js";
 import { hasCompleteHistory } from "../replication/history-sync.js";
 import { findWriteObstacle, proposeRevision } from "./commit.js";

@@ -20,9 +20,9 @@ import {
   knownKeys,
   resolveKeyring,
   WITNESS,
-} from "../../cib/credentials.js";
-import { isEtcdWitness } from "../../cib/membership-config.js";
-import { credentialsOf } from "../../cib/revision.js";
+} from "../../cib/membership/credentials.js";
+import { isEtcdWitness } from "../../cib/membership/membership-config.js";
+import { credentialsOf } from "../../cib/revisions/revision.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";

@@ -8,7 +8,7 @@
  * Never: the address of a member changes without a passed test, even if the change is forced.
  */
 
-import { isEtcdWitness, linkCount, type MembershipConfig } from "../../cib/membership-config.js";
+import { isEtcdWitness, linkCount, type MembershipConfig } from "../../cib/membership/membership-config.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";

@@ -31,13 +31,18 @@
  * its heartbeats therefore send it their newest revision.
  */
 
-import { pendingRepairs, withRepairs } from "../../cib/address-repair.js";
 import type { Configuration } from "../../cib/configuration.js";
-import { type Credentials, withAdmission, withRemovals, withRotationRequested } from "../../cib/credentials.js";
 import { nodeReferences, sharedDevicesForNode, withoutNode } from "../../cib/editing/node-references.js";
-import { findRevision } from "../../cib/history.js";
-import { type MembershipConfig, nodeIdsByName } from "../../cib/membership-config.js";
-import { compareVersions, credentialsOf, originOf, type Revision } from "../../cib/revision.js";
+import { pendingRepairs, withRepairs } from "../../cib/membership/address-repair.js";
+import {
+  type Credentials,
+  withAdmission,
+  withRemovals,
+  withRotationRequested,
+} from "../../cib/membership/credentials.js";
+import { type MembershipConfig, nodeIdsByName } from "../../cib/membership/membership-config.js";
+import { findRevision } from "../../cib/revisions/history.js";
+import { compareVersions, credentialsOf, originOf, type Revision } from "../../cib/revisions/revision.js";
 import { isDown } from "../../cib/status.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";

@@ -1,9 +1,9 @@
 /** State of configuration commits, membership changes and cluster keys. */
 
 import type { Configuration } from "../../cib/configuration.js";
-import type { ClusterKey, Credentials, Keyring } from "../../cib/credentials.js";
-import type { MembershipConfig } from "../../cib/membership-config.js";
-import type { Revision, RevisionVersion } from "../../cib/revision.js";
+import type { ClusterKey, Credentials, Keyring } from "../../cib/membership/credentials.js";
+import type { MembershipConfig } from "../../cib/membership/membership-config.js";
+import type { Revision, RevisionVersion } from "../../cib/revisions/revision.js";
 import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
 import type { Timing } from "../../model/timing.js";

@@ -1,7 +1,7 @@
 /** Applies the membership configuration, the timing and the keys. The DC commits revisions. */
 
-import { isRotating } from "../../cib/credentials.js";
-import type { Revision } from "../../cib/revision.js";
+import { isRotating } from "../../cib/membership/credentials.js";
+import type { Revision } from "../../cib/revisions/revision.js";
 import { cause } from "../../model/trace.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { hasJustStartedListening } from "../peers/discovery.js";

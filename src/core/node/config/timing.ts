@@ -7,9 +7,9 @@
  */
 
 import type { Configuration } from "../../cib/configuration.js";
-import { isEtcdWitness } from "../../cib/membership-config.js";
+import { isEtcdWitness } from "../../cib/membership/membership-config.js";
 import { clusterProperty } from "../../cib/options/registry.js";
-import { compareVersions } from "../../cib/revision.js";
+import { compareVersions } from "../../cib/revisions/revision.js";
 import { minWatchdogTimeout } from "../../fencing/watchdog.js";
 import { leaseExpiredAt } from "../../lease/timing.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";

@@ -1,11 +1,11 @@
 /** Read-only queries on the node state that most subsystems need. */
 
-import { pendingRepairs, withRepairs } from "../../cib/address-repair.js";
-import { isEmptyVersion } from "../../cib/history.js";
-import type { MembershipConfig, MembershipNode } from "../../cib/membership-config.js";
+import { pendingRepairs, withRepairs } from "../../cib/membership/address-repair.js";
+import type { MembershipConfig, MembershipNode } from "../../cib/membership/membership-config.js";
 import { effectiveValues } from "../../cib/options/attribute-sets.js";
 import { clusterProperty } from "../../cib/options/registry.js";
-import type { Revision } from "../../cib/revision.js";
+import { isEmptyVersion } from "../../cib/revisions/history.js";
+import type { Revision } from "../../cib/revisions/revision.js";
 import type { QuorumStatus } from "../../cib/status.js";
 import { actingView } from "../../membership/membership.js";
 import { invariant } from "../../model/invariant.js";

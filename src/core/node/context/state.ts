@@ -5,9 +5,9 @@
  * are fast to copy.
  */
 
-import { buildHistory } from "../../cib/history.js";
-import { type MembershipConfig, nodeIdsByName } from "../../cib/membership-config.js";
-import type { Revision } from "../../cib/revision.js";
+import { type MembershipConfig, nodeIdsByName } from "../../cib/membership/membership-config.js";
+import { buildHistory } from "../../cib/revisions/history.js";
+import type { Revision } from "../../cib/revisions/revision.js";
 import type { ClusterStatus } from "../../cib/status.js";
 import { createMembership } from "../../membership/membership.js";
 import type { MembershipState } from "../../membership/state.js";

@@ -5,7 +5,7 @@
  * the same step.
  */
 
-import type { MembershipConfig } from "../../cib/membership-config.js";
+import type { MembershipConfig } from "../../cib/membership/membership-config.js";
 import type { JournalEntry } from "../../journal/entry.js";
 import { actingView } from "../../membership/membership.js";
 import type { MembershipInput } from "../../membership/state.js";

@@ -1,8 +1,8 @@
 /** Processes operation results on the DC: updates the status, fail counts, journal and current transition. */
 
 import type { Configuration } from "../../cib/configuration.js";
-import { arrivedDuringStop, unconfirmedOnCompletion } from "../../cib/migrations.js";
-import { isFailedOperation, isProbe, isRecordedInStatus } from "../../cib/operation-result.js";
+import { arrivedDuringStop, unconfirmedOnCompletion } from "../../cib/operations/migrations.js";
+import { isFailedOperation, isProbe, isRecordedInStatus } from "../../cib/operations/operation-result.js";
 import { lastFailureKey, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import type { Millis } from "../../model/duration.js";

@@ -1,7 +1,7 @@
 /** The DC's part in restoring addresses during maintenance. See docs/internals/maintenance.md. */
 
-import { type AddressHolder, mergeHolders } from "../../cib/address-holders.js";
-import { forgettingChanges } from "../../cib/migrations.js";
+import { type AddressHolder, mergeHolders } from "../../cib/addresses/address-holders.js";
+import { forgettingChanges } from "../../cib/operations/migrations.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { cause } from "../../model/trace.js";
 import { changeStatus } from "../replication/broadcast.js";

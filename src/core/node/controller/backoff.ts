@@ -6,7 +6,7 @@
  * resets the backoff.
  */
 
-import { isProbe } from "../../cib/operation-result.js";
+import { isProbe } from "../../cib/operations/operation-result.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import type { OperationRecord } from "../../cib/status.js";
 import { formatDuration, type Millis } from "../../model/duration.js";

@@ -4,8 +4,8 @@
  * Never: an action that could activate a resource is sent before every member has recorded it as pending.
  */
 
-import { forgettingChanges } from "../../cib/migrations.js";
-import { migrationEndpoints } from "../../cib/operation-result.js";
+import { forgettingChanges } from "../../cib/operations/migrations.js";
+import { migrationEndpoints } from "../../cib/operations/operation-result.js";
 import { lastFailureKey, type OperationRecord, operationKey } from "../../cib/status.js";
 import { clearingChanges, type StatusChange } from "../../cib/status-changes.js";
 import { invariant } from "../../model/invariant.js";

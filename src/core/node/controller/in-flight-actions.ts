@@ -14,7 +14,7 @@
  */
 
 import { isSameAgent } from "../../cib/configuration.js";
-import { isRecordedInStatus } from "../../cib/operation-result.js";
+import { isRecordedInStatus } from "../../cib/operations/operation-result.js";
 import { operationKey } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
 import { getOwn } from "../../model/records.js";

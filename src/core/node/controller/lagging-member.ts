@@ -7,7 +7,7 @@
  * therefore includes one of them, or has to fence them (docs/internals/safety.md).
  */
 
-import { migrationEndpoints } from "../../cib/operation-result.js";
+import { migrationEndpoints } from "../../cib/operations/operation-result.js";
 import { overdueAfterMs, silenceMs } from "../../membership/state.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
@@ -45,7 +45,7 @@ function isLagging({ state: { membership }, dc, now }: StepContext, node: NodeNa
   );
 }
 
-/** A migration can make a resource active on its target, which must therefore know of it (cib/migrations.ts). */
+/** A migration can make a resource active on its target, which must therefore know of it (cib/operations/migrations.ts). */
 function isMigrationTarget(context: StepContext, node: NodeName): boolean {
   return context
     .runningActions()

@@ -1,6 +1,6 @@
 /** Announces and records the retries that the scheduler plans for resources that can run nowhere. */
 
-import { RETRY_AT_PREFIX, retryCountAttribute } from "../../cib/failure-attributes.js";
+import { RETRY_AT_PREFIX, retryCountAttribute } from "../../cib/operations/failure-attributes.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { formatDuration } from "../../model/duration.js";
 import type { TransitionPlan } from "../../planner/scheduler-job.js";

@@ -1,9 +1,9 @@
 /** Builds the scheduler's input from the DC's current state. */
 
 import type { Configuration } from "../../cib/configuration.js";
-import { confirmedOffNodes } from "../../cib/membership-config.js";
-import { isProbe } from "../../cib/operation-result.js";
-import { withSecretValues } from "../../cib/secret-values.js";
+import { confirmedOffNodes } from "../../cib/membership/membership-config.js";
+import { isProbe } from "../../cib/operations/operation-result.js";
+import { withSecretValues } from "../../cib/secrets/secret-values.js";
 import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { memberNames } from "../../membership/view.js";

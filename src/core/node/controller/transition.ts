@@ -10,8 +10,8 @@
  */
 
 import { type Configuration, primitivesOf } from "../../cib/configuration.js";
-import { forgettingChanges } from "../../cib/migrations.js";
-import { isProbe } from "../../cib/operation-result.js";
+import { forgettingChanges } from "../../cib/operations/migrations.js";
+import { isProbe } from "../../cib/operations/operation-result.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { describeSchedulerError } from "../../cib/status.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";

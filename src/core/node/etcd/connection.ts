@@ -2,7 +2,7 @@
  * This node's access to etcd, shared by the quorum device and the tickets. It registers the cluster's name
  * (core/etcd/registration.ts), and checks the result of every transaction for a rollback.
  */
-import type { EtcdOptions } from "../../cib/membership-config.js";
+import type { EtcdOptions } from "../../cib/membership/membership-config.js";
 import type { EtcdHeader, EtcdRequest, EtcdResult } from "../../etcd/messages.js";
 import {
   deregistrationRequest,

@@ -1,6 +1,6 @@
 /** State of this node's use of etcd. */
 
-import type { EtcdOptions } from "../../cib/membership-config.js";
+import type { EtcdOptions } from "../../cib/membership/membership-config.js";
 import type { EtcdHeader } from "../../etcd/messages.js";
 import { INITIAL_REGISTRATION, type Registration } from "../../etcd/registration.js";
 import type { Slice } from "../context/state.js";

@@ -5,8 +5,8 @@
  * configuration but not stopped (deleted-resources.ts).
  */
 
-import { isProbe } from "../../cib/operation-result.js";
-import type { OperationSpec } from "../../cib/operation-spec.js";
+import { isProbe } from "../../cib/operations/operation-result.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import type { ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";

@@ -6,14 +6,14 @@
  */
 
 import { mayBeUnit } from "../../cib/agent-traits.js";
-import { peerSeries } from "../../cib/check-evidence.js";
-import type { CheckResult, CheckResults } from "../../cib/check-results.js";
-import { type CheckRun, checkAgentType, parseCheck } from "../../cib/check-settings.js";
-import { type ConfiguredCheck, findCheck, listChecks } from "../../cib/checks.js";
 import type { Values } from "../../cib/configuration.js";
-import type { OperationSpec } from "../../cib/operation-spec.js";
-import { isSecretName } from "../../cib/passwords.js";
-import { withSecretValues } from "../../cib/secret-values.js";
+import { peerSeries } from "../../cib/health/check-evidence.js";
+import type { CheckResult, CheckResults } from "../../cib/health/check-results.js";
+import { type CheckRun, checkAgentType, parseCheck } from "../../cib/health/check-settings.js";
+import { type ConfiguredCheck, findCheck, listChecks } from "../../cib/health/checks.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
+import { isSecretName } from "../../cib/secrets/passwords.js";
+import { withSecretValues } from "../../cib/secrets/secret-values.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";

@@ -9,9 +9,9 @@
  */
 
 import { isSameAgent, type Values } from "../../cib/configuration.js";
-import { configuredOptions, withTimeoutFrom } from "../../cib/configured-operations.js";
-import { isProbe } from "../../cib/operation-result.js";
-import type { OperationSpec } from "../../cib/operation-spec.js";
+import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
+import { isProbe } from "../../cib/operations/operation-result.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";

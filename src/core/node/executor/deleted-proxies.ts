@@ -7,9 +7,9 @@
 
 import { traitsOf } from "../../cib/agent-traits.js";
 import { primitivesOf } from "../../cib/configuration.js";
-import type { OperationSpec } from "../../cib/operation-spec.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { clusterProperty } from "../../cib/options/registry.js";
-import type { Revision } from "../../cib/revision.js";
+import type { Revision } from "../../cib/revisions/revision.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
 import type { ProxyRelease } from "../../protocol/host-io.js";

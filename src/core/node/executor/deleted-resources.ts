@@ -5,7 +5,7 @@
  */
 
 import { clusterProperty } from "../../cib/options/registry.js";
-import type { Revision } from "../../cib/revision.js";
+import type { Revision } from "../../cib/revisions/revision.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";

@@ -7,8 +7,8 @@
  */
 
 import { allResources, type Primitive } from "../../cib/configuration.js";
-import { configuredOptions, withTimeoutFrom } from "../../cib/configured-operations.js";
-import type { OperationSpec } from "../../cib/operation-spec.js";
+import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { primitiveValues } from "../../cib/options/attribute-sets.js";
 import { formatDuration } from "../../model/duration.js";
 import { OcfRc } from "../../model/ocf.js";

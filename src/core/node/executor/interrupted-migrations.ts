@@ -1,6 +1,6 @@
-/** Forces a new probe on nodes that an interrupted migration may have reached. cib/migrations.ts finds those nodes. */
+/** Forces a new probe on nodes that an interrupted migration may have reached. cib/operations/migrations.ts finds those nodes. */
 
-import { reprobeChanges, type UnconfirmedMigration } from "../../cib/migrations.js";
+import { reprobeChanges, type UnconfirmedMigration } from "../../cib/operations/migrations.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { sortedNames } from "../../model/names.js";
 import { cause } from "../../model/trace.js";

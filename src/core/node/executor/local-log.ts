@@ -1,11 +1,11 @@
 /** Logs what happens to this node's checks, resources and addresses, with or without a DC. Failures are warnings. */
 
-import { addsAddress } from "../../cib/address-operations.js";
+import { addsAddress } from "../../cib/addresses/address-operations.js";
 import { isAddressAgent } from "../../cib/agent-traits.js";
-import type { CheckResult } from "../../cib/check-results.js";
-import { findCheck, isNeededBy, listChecks } from "../../cib/checks.js";
-import { isDegraded, isFailedOperation } from "../../cib/operation-result.js";
-import type { OperationSpec } from "../../cib/operation-spec.js";
+import type { CheckResult } from "../../cib/health/check-results.js";
+import { findCheck, isNeededBy, listChecks } from "../../cib/health/checks.js";
+import { isDegraded, isFailedOperation } from "../../cib/operations/operation-result.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import type { OperationRecord } from "../../cib/status.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode } from "../../model/ocf.js";

@@ -4,9 +4,9 @@
  * See docs/internals/maintenance.md.
  */
 
-import type { AddressHolder } from "../../cib/address-holders.js";
+import type { AddressHolder } from "../../cib/addresses/address-holders.js";
 import { implementsLease } from "../../cib/agent-traits.js";
-import type { OperationSpec } from "../../cib/operation-spec.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";

@@ -5,14 +5,14 @@
  * Never: an operation dispatched in another view is run; two runs of a recurring monitor overlap; its schedule drifts.
  */
 
-import { changesAddresses, PREVIOUS_ADDRESSES, possibleAddresses } from "../../cib/address-operations.js";
+import { changesAddresses, PREVIOUS_ADDRESSES, possibleAddresses } from "../../cib/addresses/address-operations.js";
 import { traitsOf } from "../../cib/agent-traits.js";
-import { configuredOptions, withTimeoutFrom } from "../../cib/configured-operations.js";
-import { isDegraded, isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
-import type { OperationSpec } from "../../cib/operation-spec.js";
+import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
+import { isDegraded, isRecordedInStatus, migrationEndpoints } from "../../cib/operations/operation-result.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { firstRunDelayMs } from "../../cib/options/first-run.js";
 import { traceForRun } from "../../cib/options/tracing.js";
-import { secretNames } from "../../cib/secret-values.js";
+import { secretNames } from "../../cib/secrets/secret-values.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { unmanagedPrimitives } from "../../cib/unmanaged.js";

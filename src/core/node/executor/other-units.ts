@@ -1,7 +1,7 @@
 /** Tells an operation on a unit which units belong to other resources, so that it does not treat them as its parts. */
 import { mayBeUnit } from "../../cib/agent-traits.js";
 import { primitivesOf } from "../../cib/configuration.js";
-import type { OperationSpec } from "../../cib/operation-spec.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { unmanagedPrimitives } from "../../cib/unmanaged.js";
 import { primitiveId } from "../../model/names.js";
 import { newestRevision } from "../context/queries.js";

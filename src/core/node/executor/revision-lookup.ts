@@ -3,8 +3,8 @@
 import { type Primitive, primitivesOf, type Values } from "../../cib/configuration.js";
 import { definedNames, primitiveValues } from "../../cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../cib/options/operation-attributes.js";
-import type { Revision } from "../../cib/revision.js";
-import { withSecretValues } from "../../cib/secret-values.js";
+import type { Revision } from "../../cib/revisions/revision.js";
+import { withSecretValues } from "../../cib/secrets/secret-values.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
 import { computeDigest } from "../../scheduler/resolve/digest.js";

@@ -4,9 +4,9 @@
  *
  * A node learns from the failure records of all nodes. It also remembers its own period, because a retry clears its record.
  */
-import type { CheckResult } from "../../cib/check-results.js";
-import { type CheckSettings, MAX_DEFAULT_START_PERIOD_MS } from "../../cib/check-settings.js";
-import type { ConfiguredCheck } from "../../cib/checks.js";
+import type { CheckResult } from "../../cib/health/check-results.js";
+import { type CheckSettings, MAX_DEFAULT_START_PERIOD_MS } from "../../cib/health/check-settings.js";
+import type { ConfiguredCheck } from "../../cib/health/checks.js";
 import { lastFailureKey } from "../../cib/status.js";
 import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";

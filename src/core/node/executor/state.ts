@@ -1,10 +1,10 @@
 /** State of the resource operations that run on this node. */
 
 import { implementsLease } from "../../cib/agent-traits.js";
-import type { CheckResults } from "../../cib/check-results.js";
-import type { CheckRun } from "../../cib/check-settings.js";
-import type { OperationSpec } from "../../cib/operation-spec.js";
-import type { Revision } from "../../cib/revision.js";
+import type { CheckResults } from "../../cib/health/check-results.js";
+import type { CheckRun } from "../../cib/health/check-settings.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
+import type { Revision } from "../../cib/revisions/revision.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import type { OperationResult } from "../../protocol/host-io.js";

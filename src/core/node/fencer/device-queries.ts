@@ -2,7 +2,7 @@
  * Runs a fence agent's monitor, list or status action on this node for a local client. No node is fenced, and the DC is
  * not involved.
  */
-import { withSecretValues } from "../../cib/secret-values.js";
+import { withSecretValues } from "../../cib/secrets/secret-values.js";
 import type { FenceAgentResult } from "../../fencing/agent-call.js";
 import { buildAgentSpec, fenceDevices } from "../../fencing/device.js";
 import { devicePort, isValidAnswer } from "../../fencing/targets.js";

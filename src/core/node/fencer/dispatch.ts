@@ -5,8 +5,8 @@
  * Never: a device is told to fence before every member has recorded the action; the last remaining node fences itself.
  */
 
-import { unconfirmedFromSource } from "../../cib/migrations.js";
-import { withSecretValues } from "../../cib/secret-values.js";
+import { unconfirmedFromSource } from "../../cib/operations/migrations.js";
+import { withSecretValues } from "../../cib/secrets/secret-values.js";
 import { type FencingAction, NEW_NODE_STATUS, type NodeStatus, type OneShotRequest } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import type { FenceAgentSpec } from "../../fencing/agent-call.js";

@@ -16,7 +16,7 @@
  */
 
 import { type Configuration, type Primitive, primitivesOf } from "../../cib/configuration.js";
-import { mayHaveArrived, pendingMigrationsTo } from "../../cib/migrations.js";
+import { mayHaveArrived, pendingMigrationsTo } from "../../cib/operations/migrations.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import type { ClusterStatus, FencingRecord } from "../../cib/status.js";
 import { WATCHDOG } from "../../fencing/watchdog.js";

@@ -6,7 +6,7 @@
  * fences itself. sbd's `msgwait` covers that time: see docs/internals/safety.md.
  */
 
-import type { MachineFacts } from "../../cib/conditions.js";
+import type { MachineFacts } from "../../cib/health/conditions.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { fenceDevices } from "../../fencing/device.js";
 import { isSbdDevice } from "../../fencing/sbd.js";

@@ -1,7 +1,7 @@
 /** State of fencing, the watchdog and the restart grace period. */
 
-import type { MachineFacts } from "../../cib/conditions.js";
-import type { Revision } from "../../cib/revision.js";
+import type { MachineFacts } from "../../cib/health/conditions.js";
+import type { Revision } from "../../cib/revisions/revision.js";
 import type { FenceAgentResult, PowerCommandOrigin } from "../../fencing/agent-call.js";
 import { type FencerState, newFencer } from "../../fencing/fencer-state.js";
 import type { Member } from "../../membership/view.js";

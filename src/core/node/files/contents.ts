@@ -7,9 +7,9 @@
  * Never: a content is erased while a revision that may still come into effect names it.
  */
 
-import { findRevision } from "../../cib/history.js";
-import { allVersions, type ContentRef, findFile, type ManagedFile, NO_FILES } from "../../cib/managed-files.js";
-import { compareVersions, type Revision } from "../../cib/revision.js";
+import { allVersions, type ContentRef, findFile, type ManagedFile, NO_FILES } from "../../cib/files/managed-files.js";
+import { findRevision } from "../../cib/revisions/history.js";
+import { compareVersions, type Revision } from "../../cib/revisions/revision.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";

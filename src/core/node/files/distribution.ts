@@ -4,8 +4,8 @@
  *
  * Never: the DC proposes a revision that brings in a content before every member of the view has that on disk.
  */
-import { requestedData } from "../../cib/file-changes.js";
-import { allVersions, type ContentRef, NO_FILES } from "../../cib/managed-files.js";
+import { requestedData } from "../../cib/files/file-changes.js";
+import { allVersions, type ContentRef, NO_FILES } from "../../cib/files/managed-files.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";

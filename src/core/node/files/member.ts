@@ -2,7 +2,7 @@
  * Keeps this node's managed files at the wanted versions: the current ones, plus the candidates of a rollout while the
  * DC says so. Catching up, installing and rolling back are therefore one procedure: write, reload, monitor, record.
  */
-import type { RolloutVerdict } from "../../cib/conditions.js";
+
 import {
   forNode,
   listPaths,
@@ -12,8 +12,9 @@ import {
   type Rollout,
   resourcesOf,
   withFiles,
-} from "../../cib/managed-files.js";
-import { isFailedOperation, isProbe } from "../../cib/operation-result.js";
+} from "../../cib/files/managed-files.js";
+import type { RolloutVerdict } from "../../cib/health/conditions.js";
+import { isFailedOperation, isProbe } from "../../cib/operations/operation-result.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId } from "../../model/names.js";
@@ -22,8 +23,8 @@ import { getOwn } from "../../model/records.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
-import { computePlan } from "../context/takeover-plan.js";
-import { recheck } from "../readiness/checks.js";
+import { computePlan } from "../context/readiness-plan.js";
+import { recheck } from "../readiness/schedule.js";
 import { findUnstored, runTask, sweepSoon, updateContents } from "./contents.js";
 import { type InstallationPlan, planInstallation } from "./record.js";
 import { activeInstances, advanceReloads, queueReload } from "./reload.js";

@@ -1,12 +1,12 @@
 /**
  * Keeps resources away from members that lack the cluster's version of their files, with the condition
- * `outdated` (cib/conditions.ts). A member that has not reported yet counts as outdated.
+ * `outdated` (cib/health/conditions.ts). A member that has not reported yet counts as outdated.
  *
  * Never: the scheduler runs on a status in which this condition is older than the revision or the reports.
  */
 
-import { fileState } from "../../cib/file-status.js";
-import { type ManagedFiles, NO_FILES } from "../../cib/managed-files.js";
+import { fileState } from "../../cib/files/file-status.js";
+import { type ManagedFiles, NO_FILES } from "../../cib/files/managed-files.js";
 import { clearingChanges, conditionsChange } from "../../cib/status-changes.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";

@@ -6,7 +6,7 @@
  * that is interrupted at any point is therefore repeated.
  */
 import type { Values } from "../../cib/configuration.js";
-import { findFile, type ManagedFile, type ManagedFiles, resourcesOf } from "../../cib/managed-files.js";
+import { findFile, type ManagedFile, type ManagedFiles, resourcesOf } from "../../cib/files/managed-files.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { ResourceId } from "../../model/names.js";
 import { getOwn, mapValues } from "../../model/records.js";

@@ -5,15 +5,15 @@
  * Never: an instance that is stopped or stopping is reloaded. Some agents would start it.
  */
 
-import { configuredOptions, withTimeoutFrom } from "../../cib/configured-operations.js";
-import type { OperationSpec } from "../../cib/operation-spec.js";
+import { configuredOptions, withTimeoutFrom } from "../../cib/operations/configured-operations.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { actingView } from "../../membership/membership.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
-import { computePlan } from "../context/takeover-plan.js";
+import { computePlan } from "../context/readiness-plan.js";
 import { ACTIVE_CODES } from "../executor/active-resources.js";
 import { CANCELS_MONITORS } from "../executor/operations.js";
 import { withOtherUnits } from "../executor/other-units.js";

@@ -1,7 +1,7 @@
 /** A member's report on its managed files, which the DC stores in the node's conditions. */
 
-import type { FileReport } from "../../cib/conditions.js";
-import { findFile, type ManagedFile } from "../../cib/managed-files.js";
+import { findFile, type ManagedFile } from "../../cib/files/managed-files.js";
+import type { FileReport } from "../../cib/health/conditions.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";

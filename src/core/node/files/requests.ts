@@ -1,6 +1,6 @@
 /** The requests that change managed files, and `reload`. */
-import { beginRollout, findReloadTarget, unregisterFiles } from "../../cib/file-changes.js";
-import { NO_FILES } from "../../cib/managed-files.js";
+import { beginRollout, findReloadTarget, unregisterFiles } from "../../cib/files/file-changes.js";
+import { NO_FILES } from "../../cib/files/managed-files.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";

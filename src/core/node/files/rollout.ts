@@ -6,9 +6,9 @@
  * committed while one of the `rolloutMembers` lacks its files.
  */
 
-import { endRollout } from "../../cib/file-changes.js";
-import { rolloutMembers, rolloutProgress } from "../../cib/file-status.js";
-import { type ManagedFiles, type Rollout, type RolloutResult, resourcesOf } from "../../cib/managed-files.js";
+import { endRollout } from "../../cib/files/file-changes.js";
+import { rolloutMembers, rolloutProgress } from "../../cib/files/file-status.js";
+import { type ManagedFiles, type Rollout, type RolloutResult, resourcesOf } from "../../cib/files/managed-files.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
 import { describeRolloutEvent, type RolloutEvent } from "../../journal/rollout-text.js";

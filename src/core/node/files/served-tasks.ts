@@ -2,8 +2,8 @@
  * The tasks that a node runs for others: it stores and reads chunks for its clients, reads chunks for other members, and
  * reads a file from its disk (`read-node-file`), so that a command can show what a rollout would overwrite.
  */
-import { isContentHash } from "../../cib/file-changes.js";
-import { FILE_LIMITS } from "../../cib/managed-files.js";
+import { isContentHash } from "../../cib/files/file-changes.js";
+import { FILE_LIMITS } from "../../cib/files/managed-files.js";
 import type { RequestOf, Response } from "../../protocol/client-api.js";
 import { batchChunks, type ChunkRef } from "../../protocol/content-chunks.js";
 import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";

@@ -4,18 +4,18 @@
  * Never: a node looks better because it has lost quorum and stopped what was failing. The votes would go back and forth.
  */
 
-import { backendsIn, belongsToProxy, hasNoServerUp } from "../../cib/backend-attributes.js";
-import { failsOn } from "../../cib/checks.js";
-import { latestRecords, showsRunning } from "../../cib/latest-records.js";
-import { isFailedOperation } from "../../cib/operation-result.js";
-import { preventsStart, readinessProblem } from "../../cib/readiness.js";
+import { backendsIn, belongsToProxy, hasNoServerUp } from "../../cib/health/backend-attributes.js";
+import { failsOn } from "../../cib/health/checks.js";
+import { preventsStart, readinessProblem } from "../../cib/health/readiness.js";
+import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
+import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import type { NodeStatus, OperationRecord } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { isInMaintenance, isInStandby } from "../context/queries.js";
-import { computePlan } from "../context/takeover-plan.js";
+import { computePlan } from "../context/readiness-plan.js";
 import { hasNoCarrier } from "../peers/links.js";
 import {
   type AddressService,

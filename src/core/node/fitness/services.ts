@@ -2,9 +2,9 @@
 
 import { defaultRequires } from "../../cib/agent-defaults.js";
 import { isAddressAgent } from "../../cib/agent-traits.js";
-import { backendsIn, hasNoServerUp } from "../../cib/backend-attributes.js";
-import { type ConfiguredCheck, failsOn, isNeededBy, listChecks } from "../../cib/checks.js";
-import { totalFailCount } from "../../cib/failure-attributes.js";
+import { backendsIn, hasNoServerUp } from "../../cib/health/backend-attributes.js";
+import { type ConfiguredCheck, failsOn, isNeededBy, listChecks } from "../../cib/health/checks.js";
+import { totalFailCount } from "../../cib/operations/failure-attributes.js";
 import { idleStatus } from "../../cib/status.js";
 import type { ResourceId } from "../../model/names.js";
 import { tryView } from "../../scheduler/checked-view.js";

@@ -1,7 +1,7 @@
 /** What this node knows of its own ability to serve. */
 
-import type { ConfiguredCheck } from "../../cib/checks.js";
 import type { Configuration } from "../../cib/configuration.js";
+import type { ConfiguredCheck } from "../../cib/health/checks.js";
 import type { ResourceId } from "../../model/names.js";
 import type { Fitness } from "../../witness/messages.js";
 import type { Slice } from "../context/state.js";

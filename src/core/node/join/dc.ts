@@ -13,16 +13,16 @@
  * Never: a node that dropped out of the view has a state other than `lost`, unless it left cleanly or was fenced.
  */
 
-import { mergeHolders } from "../../cib/address-holders.js";
-import { findRevision, isEmptyVersion } from "../../cib/history.js";
-import { confirmedOffNodes } from "../../cib/membership-config.js";
+import { mergeHolders } from "../../cib/addresses/address-holders.js";
+import { confirmedOffNodes } from "../../cib/membership/membership-config.js";
 import {
   migrationsUnknownToSource,
   reprobeChanges,
   unconfirmedAtViewChange,
   unconfirmedFromSource,
-} from "../../cib/migrations.js";
-import { compareVersions, type Revision } from "../../cib/revision.js";
+} from "../../cib/operations/migrations.js";
+import { findRevision, isEmptyVersion } from "../../cib/revisions/history.js";
+import { compareVersions, type Revision } from "../../cib/revisions/revision.js";
 import { lockAttributes } from "../../cib/shutdown-locks.js";
 import { type ClusterStatus, NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
 import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
@@ -234,7 +234,7 @@ function lastKnownStatus(replicas: readonly ClusterStatus[], node: NodeName): No
   return replicas.flatMap((replica) => replica.nodes[node] ?? []).reduce(newerStatus, undefined);
 }
 
-/** Changes that force a probe wherever an interrupted migration may have arrived (cib/migrations.ts). */
+/** Changes that force a probe wherever an interrupted migration may have arrived (cib/operations/migrations.ts). */
 function reprobeInterruptedMigrations(
   context: StepContext,
   nodes: ClusterStatus["nodes"],

@@ -1,8 +1,8 @@
 /** A member's side of the join: reports this node's revisions, status and observations to the DC of a new view. */
 
-import { ancestryOf } from "../../cib/history.js";
-import { incomingMigrations } from "../../cib/migrations.js";
-import { originOf } from "../../cib/revision.js";
+import { incomingMigrations } from "../../cib/operations/migrations.js";
+import { ancestryOf } from "../../cib/revisions/history.js";
+import { originOf } from "../../cib/revisions/revision.js";
 import { NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
 import { revokedGrants } from "../../cib/tickets.js";
 import type { View } from "../../membership/view.js";

@@ -1,11 +1,12 @@
 /**
  * The part of the join that merges the revisions of a pair whose nodes have written without each other
- * (cib/revision-merge.ts). The DC stores the result as the newest revision, and the join then distributes it.
+ * (cib/revisions/revision-merge.ts). The DC stores the result as the newest revision, and the join then distributes it.
  *
  * Never: the DC stores a revision of the other side before the merge, which would hide its own from the next join.
  */
-import { findRevision, isEmptyVersion } from "../../cib/history.js";
+
 import { formatPath } from "../../cib/path.js";
+import { findRevision, isEmptyVersion } from "../../cib/revisions/history.js";
 import {
   compareVersions,
   formatVersion,
@@ -15,9 +16,9 @@ import {
   type Revision,
   type RevisionVersion,
   versionKey,
-} from "../../cib/revision.js";
-import { type MergedRevision, mergeRevisions } from "../../cib/revision-merge.js";
-import { unmergedVersions, withUnmergedVersions } from "../../cib/unmerged-revisions.js";
+} from "../../cib/revisions/revision.js";
+import { type MergedRevision, mergeRevisions } from "../../cib/revisions/revision-merge.js";
+import { unmergedVersions, withUnmergedVersions } from "../../cib/revisions/unmerged-revisions.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { pick } from "../../model/records.js";

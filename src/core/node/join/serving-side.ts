@@ -1,8 +1,9 @@
 /** Finds the node of a pair that serves the clients at a join. */
-import type { Revision } from "../../cib/revision.js";
-import { withSecretValues } from "../../cib/secret-values.js";
+
+import { compareHolders } from "../../cib/health/two-node.js";
+import type { Revision } from "../../cib/revisions/revision.js";
+import { withSecretValues } from "../../cib/secrets/secret-values.js";
 import { type ClusterStatus, NEW_NODE_STATUS } from "../../cib/status.js";
-import { compareHolders } from "../../cib/two-node.js";
 import type { NodeName } from "../../model/names.js";
 import { getOwn, mapValues } from "../../model/records.js";
 import { sharedResources } from "../../scheduler/checked-view.js";

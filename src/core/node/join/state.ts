@@ -1,7 +1,7 @@
 /** State of the join, in which the DC of a new view brings all members to the same revision and status. */
 
-import type { Revision, RevisionVersion } from "../../cib/revision.js";
-import type { MergeSides } from "../../cib/revision-merge.js";
+import type { Revision, RevisionVersion } from "../../cib/revisions/revision.js";
+import type { MergeSides } from "../../cib/revisions/revision-merge.js";
 import type { ClusterStatus } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
 import type { NodeState as Availability } from "../availability/state.js";

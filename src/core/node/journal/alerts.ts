@@ -12,7 +12,7 @@
 
 import { type AlertEvent, type AlertRun, alertRuns, describeEvent, testAlertRuns } from "../../alerts/alert-runs.js";
 import { type AlertResult, applyAlertResult, currentAlertFailures } from "../../alerts/failures.js";
-import type { AlertFailure } from "../../cib/conditions.js";
+import type { AlertFailure } from "../../cib/health/conditions.js";
 import type { OperationRecord } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import type { JournalEntry } from "../../journal/entry.js";

@@ -5,9 +5,9 @@
  * the event that triggered the run.
  */
 
-import type { CheckResults } from "../../cib/check-results.js";
-import { findCheck } from "../../cib/checks.js";
 import type { Edit } from "../../cib/editing/edits.js";
+import type { CheckResults } from "../../cib/health/check-results.js";
+import { findCheck } from "../../cib/health/checks.js";
 import type { FencingRecord, OperationRecord } from "../../cib/status.js";
 import { fallbackComment } from "../../handover/reports.js";
 import { isAttributeUpdate } from "../../journal/bookkeeping.js";

@@ -15,7 +15,7 @@
  * Never: two entries have the same ID. An ID includes the view, and only that view's DC assigns it.
  */
 
-import type { Revision } from "../../cib/revision.js";
+import type { Revision } from "../../cib/revisions/revision.js";
 import { KEPT_ENTRIES, mergeEntries, selectNewEntries } from "../../journal/entries.js";
 import { compareEntryIds, type EntryId, type JournalEntry, type JournalNote } from "../../journal/entry.js";
 import type { JournalEvent } from "../../journal/event.js";

@@ -4,12 +4,12 @@
  * Never: an expired address is reported to a new DC as running.
  */
 
-import { addsAddress } from "../../cib/address-operations.js";
+import { addsAddress } from "../../cib/addresses/address-operations.js";
 import { implementsLease, isRoutedAddress } from "../../cib/agent-traits.js";
 import { primitivesOf } from "../../cib/configuration.js";
-import { isEmptyVersion } from "../../cib/history.js";
-import type { OperationSpec } from "../../cib/operation-spec.js";
-import { isSameVersion, type Revision } from "../../cib/revision.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
+import { isEmptyVersion } from "../../cib/revisions/history.js";
+import { isSameVersion, type Revision } from "../../cib/revisions/revision.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { assumeFirstLeases } from "../../lease/acks.js";
 import { type HolderEffect, type HolderInput, stepHolder } from "../../lease/holder.js";

@@ -1,6 +1,6 @@
 /** Answers the questions that the state machine of leased addresses (lease/holder.ts) asks about this node. */
 
-import { addsAddress } from "../../cib/address-operations.js";
+import { addsAddress } from "../../cib/addresses/address-operations.js";
 import type { ClusterStatus, OperationRecord } from "../../cib/status.js";
 import { acknowledgedByQuorum } from "../../lease/acks.js";
 import type { HolderEnvironment } from "../../lease/holder.js";

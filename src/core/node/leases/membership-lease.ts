@@ -6,7 +6,7 @@
  * quorum of acknowledgements. Clusters that use neither send no acknowledgements.
  */
 
-import { generationOf } from "../../cib/revision.js";
+import { generationOf } from "../../cib/revisions/revision.js";
 import {
   acknowledgedByView,
   isAbsenceUnconfirmed,

@@ -1,6 +1,6 @@
 /** State of the address leases and the membership lease. */
 
-import type { Revision } from "../../cib/revision.js";
+import type { Revision } from "../../cib/revisions/revision.js";
 import { type AckState, NO_ACKS } from "../../lease/acks.js";
 import { type HolderState, INITIAL_HOLDER } from "../../lease/state.js";
 import type { ClaimEnds } from "../../lease/takeover.js";

@@ -5,9 +5,9 @@
  * replayed.
  */
 
-import { type ClusterKey, removalTime } from "../../cib/credentials.js";
-import { isEmptyVersion } from "../../cib/history.js";
-import { compareVersions, credentialsOf } from "../../cib/revision.js";
+import { type ClusterKey, removalTime } from "../../cib/membership/credentials.js";
+import { isEmptyVersion } from "../../cib/revisions/history.js";
+import { compareVersions, credentialsOf } from "../../cib/revisions/revision.js";
 import { silenceMs } from "../../membership/state.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";

@@ -7,8 +7,8 @@
  *
  * Never: a node stores, acknowledges or builds on a revision that it has decoded only in part.
  */
-import { BASE_FEATURE_LEVEL, newestFeatureUsed, supportedLevel } from "../../cib/feature-level.js";
-import { compareVersions, formatVersion, type RevisionVersion } from "../../cib/revision.js";
+import { BASE_FEATURE_LEVEL, newestFeatureUsed, supportedLevel } from "../../cib/revisions/feature-level.js";
+import { compareVersions, formatVersion, type RevisionVersion } from "../../cib/revisions/revision.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";

@@ -5,7 +5,7 @@
  * A peer's record outlasts its silence, because the peer may still be serving. Only its next heartbeat lowers it.
  */
 
-import { generationOf } from "../../cib/revision.js";
+import { generationOf } from "../../cib/revisions/revision.js";
 import type { HeardGeneration, Heartbeat } from "../../membership/heartbeat.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";

@@ -8,8 +8,8 @@
  * Never: a hint affects anything but the display, or contradicts a peer whose heartbeats are being accepted.
  */
 
-import { type ClusterKey, knownKeys } from "../../cib/credentials.js";
-import { nodesById } from "../../cib/membership-config.js";
+import { type ClusterKey, knownKeys } from "../../cib/membership/credentials.js";
+import { nodesById } from "../../cib/membership/membership-config.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { silenceMs } from "../../membership/state.js";
 import { memberNames } from "../../membership/view.js";

@@ -5,8 +5,8 @@
  * has shown it for some time, and a single heartbeat without skew clears it.
  */
 
-import { BASE_FEATURE_LEVEL, supportedLevel } from "../../cib/feature-level.js";
-import { isEmptyVersion } from "../../cib/history.js";
+import { BASE_FEATURE_LEVEL, supportedLevel } from "../../cib/revisions/feature-level.js";
+import { isEmptyVersion } from "../../cib/revisions/history.js";
 import type { Heartbeat, PeerInfo } from "../../membership/heartbeat.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";

@@ -5,8 +5,8 @@
  * nothing. The sender may be out of date, or may have been removed itself, so a newer node list can refute its notice.
  */
 
-import { removalTime } from "../../cib/credentials.js";
-import { compareVersions, credentialsOf, generationOf } from "../../cib/revision.js";
+import { removalTime } from "../../cib/membership/credentials.js";
+import { compareVersions, credentialsOf, generationOf } from "../../cib/revisions/revision.js";
 import { actingView } from "../../membership/membership.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";

@@ -6,7 +6,7 @@
  * See docs/internals/joining.md.
  */
 
-import type { ClusterKey } from "../../cib/credentials.js";
+import type { ClusterKey } from "../../cib/membership/credentials.js";
 import { md5 } from "../../model/md5.js";
 import type { SealedAnnouncement } from "../../protocol/announcement.js";
 import { hasConfiguration } from "../context/queries.js";

@@ -1,6 +1,6 @@
 /** State about the other nodes: links, epochs, stalls and faults. */
 
-import type { RevisionVersion } from "../../cib/revision.js";
+import type { RevisionVersion } from "../../cib/revisions/revision.js";
 import { createLinks, type LinksState } from "../../links/links.js";
 import type { NodeFault } from "../../membership/faults.js";
 import type { HeardGeneration, PeerInfo, Stall } from "../../membership/heartbeat.js";

@@ -1,5 +1,5 @@
 /** Runs the etcd quorum device (core/witness/etcd) on this node's connection to etcd. */
-import type { EtcdOptions } from "../../cib/membership-config.js";
+import type { EtcdOptions } from "../../cib/membership/membership-config.js";
 import { quorumDirectory } from "../../etcd/keys.js";
 import type { EtcdResult } from "../../etcd/messages.js";
 import type { WitnessClientInput } from "../../witness/client.js";

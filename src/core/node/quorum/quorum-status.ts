@@ -5,7 +5,7 @@
  * result is valid for its own view only. A node without a view, or whose DC has not sent a result yet, has no quorum.
  */
 
-import type { MembershipConfig } from "../../cib/membership-config.js";
+import type { MembershipConfig } from "../../cib/membership/membership-config.js";
 import type { ClusterStatus, QuorumStatus } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";

@@ -1,6 +1,6 @@
 /** State of the quorum evaluation and the witness client. */
 
-import type { Revision } from "../../cib/revision.js";
+import type { Revision } from "../../cib/revisions/revision.js";
 import type { AckState } from "../../lease/acks.js";
 import type { HolderState } from "../../lease/state.js";
 import type { NodeName } from "../../model/names.js";

@@ -12,9 +12,9 @@
  * Scenarios: test/scenario/reconfiguration/remove-node-returns-uncommitted.scn, add-node-uncommitted.scn
  */
 
-import { findRevision } from "../../cib/history.js";
-import { confirmedOffNodes, type MembershipConfig } from "../../cib/membership-config.js";
-import { compareVersions, type Revision } from "../../cib/revision.js";
+import { confirmedOffNodes, type MembershipConfig } from "../../cib/membership/membership-config.js";
+import { findRevision } from "../../cib/revisions/history.js";
+import { compareVersions, type Revision } from "../../cib/revisions/revision.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";

@@ -15,7 +15,7 @@ import {
   type MembershipConfig,
   type WitnessOptions,
   witnessIdentity,
-} from "../../cib/membership-config.js";
+} from "../../cib/membership/membership-config.js";
 import type { EtcdResult } from "../../etcd/messages.js";
 import { currentClaimMs } from "../../lease/claims.js";
 import { memberNames } from "../../membership/view.js";

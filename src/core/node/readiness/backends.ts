@@ -2,14 +2,15 @@
  * The DC records which backends have kept their state for long enough to move an address. A proxy cannot be asked to test
  * its servers now, so only time tells a node's own failure from one that the other proxies are about to notice.
  */
+
+import { primitivesOf } from "../../cib/configuration.js";
 import {
   type BackendTrend,
   backendsIn,
   belongsToProxy,
   checkIntervalOf,
   isEmptyBackend,
-} from "../../cib/backend-attributes.js";
-import { primitivesOf } from "../../cib/configuration.js";
+} from "../../cib/health/backend-attributes.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";

@@ -1,7 +1,7 @@
 /** The DC's side of health checks: stores a member's results, together with the node attributes that follow from them. */
 
-import { type CheckResult, type CheckResults, checkAttributes } from "../../cib/check-results.js";
-import { listChecks } from "../../cib/checks.js";
+import { type CheckResult, type CheckResults, checkAttributes } from "../../cib/health/check-results.js";
+import { listChecks } from "../../cib/health/checks.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";

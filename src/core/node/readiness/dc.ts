@@ -1,9 +1,14 @@
 /** The DC's side of the readiness protocol: replicates the members' reports, and asks for fresh ones. */
 
-import { NO_CONDITIONS, type NodeConditions } from "../../cib/conditions.js";
-import { isProbe } from "../../cib/operation-result.js";
+import { NO_CONDITIONS, type NodeConditions } from "../../cib/health/conditions.js";
+import {
+  preventsStart,
+  type ReadinessProblems,
+  resourcesWithProblems,
+  WHOLE_NODE,
+} from "../../cib/health/readiness.js";
+import { isProbe } from "../../cib/operations/operation-result.js";
 import { guardsPromotion } from "../../cib/promotion-guard.js";
-import { preventsStart, type ReadinessProblems, resourcesWithProblems, WHOLE_NODE } from "../../cib/readiness.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { clearingChanges, conditionsChange } from "../../cib/status-changes.js";
 import { estimateBytes, LIMITS } from "../../cib/validation/limits.js";

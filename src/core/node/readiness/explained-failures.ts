@@ -5,11 +5,11 @@
  * the check too slow for that, or makes the start time out.
  */
 import type { Configuration } from "../../cib/configuration.js";
-import { configuredOptions } from "../../cib/configured-operations.js";
-import { failureAttributes } from "../../cib/failure-attributes.js";
-import { isFailedOperation } from "../../cib/operation-result.js";
+import { preventsStart, type ReadinessProblem, type ReadinessProblems } from "../../cib/health/readiness.js";
+import { configuredOptions } from "../../cib/operations/configured-operations.js";
+import { failureAttributes } from "../../cib/operations/failure-attributes.js";
+import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import { guardsPromotion } from "../../cib/promotion-guard.js";
-import { preventsStart, type ReadinessProblem, type ReadinessProblems } from "../../cib/readiness.js";
 import { lastFailureKey, type NodeStatus, operationKey } from "../../cib/status.js";
 import type { RecordsToClear } from "../../cib/status-changes.js";
 import { primitiveId } from "../../model/names.js";

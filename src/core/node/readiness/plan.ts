@@ -1,13 +1,13 @@
 /** Keeps the list of checks in line with the configuration and with this node's attributes, which rules can use. */
 
+import { WHOLE_NODE } from "../../cib/health/readiness.js";
 import { clusterProperty } from "../../cib/options/registry.js";
-import { WHOLE_NODE } from "../../cib/readiness.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { newestRevision } from "../context/queries.js";
-import { computePlan, NOTHING_TO_CHECK } from "../context/takeover-plan.js";
-import { getCheck, setChecks } from "./checks.js";
+import { computePlan, NOTHING_TO_CHECK } from "../context/readiness-plan.js";
+import { getCheck, setChecks } from "./schedule.js";
 import type { Check, CheckPlan, NodeState, StepContext } from "./state.js";
 import { setReadinessState } from "./writer.js";
 

@@ -1,6 +1,6 @@
 /** A member's side of the readiness protocol: reports its problems to the DC, and repeats its checks on request. */
 
-import { NO_CONDITIONS } from "../../cib/conditions.js";
+import { NO_CONDITIONS } from "../../cib/health/conditions.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
@@ -8,7 +8,7 @@ import { currentQuorum } from "../context/queries.js";
 import { ownCheckResults } from "../executor/checks.js";
 import { ownAlertFailures } from "../journal/alerts.js";
 import { showsCheckResults } from "./check-results.js";
-import { recheck } from "./checks.js";
+import { recheck } from "./schedule.js";
 import type { StepContext } from "./state.js";
 import { setReadinessState } from "./writer.js";
 

@@ -7,10 +7,10 @@
  */
 
 import { isAddressAgent } from "../../cib/agent-traits.js";
-import { withoutDegraded } from "../../cib/operation-result.js";
-import type { OperationSpec } from "../../cib/operation-spec.js";
+import { preventsStart, type ReadinessProblem } from "../../cib/health/readiness.js";
+import { withoutDegraded } from "../../cib/operations/operation-result.js";
+import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import { guardsPromotion } from "../../cib/promotion-guard.js";
-import { preventsStart, type ReadinessProblem } from "../../cib/readiness.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
@@ -19,11 +19,11 @@ import { recordLostRace } from "../availability/addresses.js";
 import { newestRevision } from "../context/queries.js";
 import { handleOperationFinished } from "../executor/operations.js";
 import type { Call } from "../executor/state.js";
-import { getCheck, nextDue, PROBLEM_INTERVAL_MS, recheck, startCheck, updateCheck } from "./checks.js";
 import { hasEnded } from "./explained-failures.js";
-import { finishResourceCheck } from "./proposals.js";
 import { reportReadiness } from "./report.js";
+import { getCheck, nextDue, PROBLEM_INTERVAL_MS, recheck, startCheck, updateCheck } from "./schedule.js";
 import type { Check, HeldFailure, StepContext } from "./state.js";
+import { finishResourceCheck } from "./trials.js";
 import { activeResources, interpretResult, isSelfContained } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
 

@@ -1,15 +1,15 @@
 /** State of the readiness checks. All times are monotonic. */
 
-import type { NodeConditions } from "../../cib/conditions.js";
 import type { Values } from "../../cib/configuration.js";
-import type { ReadinessProblem, ReadinessProblems } from "../../cib/readiness.js";
-import type { Revision } from "../../cib/revision.js";
+import type { NodeConditions } from "../../cib/health/conditions.js";
+import type { ReadinessProblem, ReadinessProblems } from "../../cib/health/readiness.js";
+import type { Revision } from "../../cib/revisions/revision.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { OperationResult, ReadinessResult } from "../../protocol/host-io.js";
-import type { TakeoverPlan } from "../../scheduler/takeover.js";
+import type { TakeoverPlan } from "../../scheduler/readiness-plan.js";
 import type { NodeState as Availability } from "../availability/state.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";

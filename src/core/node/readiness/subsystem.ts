@@ -2,13 +2,13 @@
 
 import type { Subsystem } from "../context/subsystem.js";
 import { backendDeadline, trackBackends } from "./backends.js";
-import { handleNetworkChange, runDueChecks, trackImpairment } from "./checks.js";
 import { answerReadinessRequests, handleReadinessReport } from "./dc.js";
 import { isPlanPending, updatePlan } from "./plan.js";
-import { startResourceCheck } from "./proposals.js";
 import { handleCheckRequest, reportReadiness } from "./report.js";
 import { dropDiscardedFailures, finishOperation, handleCheckResult, releaseOverdueFailures } from "./results.js";
+import { handleNetworkChange, runDueChecks, trackImpairment } from "./schedule.js";
 import { INITIAL_READINESS_DC_STATE, INITIAL_READINESS_STATE, type NodeState } from "./state.js";
+import { startResourceCheck } from "./trials.js";
 
 export const READINESS = {
   name: "readiness",

@@ -6,7 +6,7 @@
  * and is not reported.
  */
 import type { AgentName } from "../../cib/configuration.js";
-import { mayExplainFailure, mayProvideFor, type ReadinessProblem } from "../../cib/readiness.js";
+import { mayExplainFailure, mayProvideFor, type ReadinessProblem } from "../../cib/health/readiness.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";

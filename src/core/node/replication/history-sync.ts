@@ -7,8 +7,8 @@
  *
  * Never: anything waits for history sync. The scheduler needs only the current revision, which the join distributes.
  */
-import { findRevision, isEmptyVersion, truncateHistory } from "../../cib/history.js";
-import { compareVersions, includesVersion, type RevisionVersion, versionKey } from "../../cib/revision.js";
+import { findRevision, isEmptyVersion, truncateHistory } from "../../cib/revisions/history.js";
+import { compareVersions, includesVersion, type RevisionVersion, versionKey } from "../../cib/revisions/revision.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { replicate } from "./broadcast.js";

@@ -1,6 +1,6 @@
 /** The DC's record of each member's stored revisions and storage health. */
 
-import { compareVersions, type RevisionVersion } from "../../cib/revision.js";
+import { compareVersions, type RevisionVersion } from "../../cib/revisions/revision.js";
 import type { NodeName } from "../../model/names.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
 import type { MemberStore, StepContext } from "./state.js";

@@ -12,14 +12,14 @@ import {
   type Orphan,
   truncateHistory,
   withRevision,
-} from "../../cib/history.js";
+} from "../../cib/revisions/history.js";
 import {
   formatVersion,
   includesVersion,
   isSameVersion,
   type Revision,
   type RevisionVersion,
-} from "../../cib/revision.js";
+} from "../../cib/revisions/revision.js";
 import { storedText } from "../../model/trace.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
 import type { WritePurpose } from "../context/state.js";

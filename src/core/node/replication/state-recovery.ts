@@ -27,8 +27,8 @@
  * that its epoch has gone back, but that would not help: a view with such a peer already has what the node lost.
  */
 
-import { isEmptyVersion } from "../../cib/history.js";
-import type { MembershipConfig } from "../../cib/membership-config.js";
+import type { MembershipConfig } from "../../cib/membership/membership-config.js";
+import { isEmptyVersion } from "../../cib/revisions/history.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { MemberReport, MessageOf } from "../../protocol/peer-messages.js";

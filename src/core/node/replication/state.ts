@@ -1,6 +1,6 @@
 /** State of this node's replicas (status and revisions) and of the DC's broadcasts. */
 
-import type { Revision, RevisionVersion } from "../../cib/revision.js";
+import type { Revision, RevisionVersion } from "../../cib/revisions/revision.js";
 import type { OperationRecord } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";

@@ -1,6 +1,6 @@
 /** This node's replica of the status section. Every write to it is in this file. */
 
-import type { MembershipConfig } from "../../cib/membership-config.js";
+import type { MembershipConfig } from "../../cib/membership/membership-config.js";
 import {
   type ClusterStatus,
   NEW_NODE_STATUS,

@@ -1,6 +1,6 @@
 /** Holds the status replica and the revisions. The DC broadcasts changes and collects acknowledgements. */
 
-import { findRevision } from "../../cib/history.js";
+import { findRevision } from "../../cib/revisions/history.js";
 import { replyToClient } from "../context/reply.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { replicationDeadline } from "./broadcast.js";

@@ -2,10 +2,10 @@
 
 import type { Configuration } from "../../cib/configuration.js";
 import { applyEdit } from "../../cib/editing/edits.js";
-import { followRenames } from "../../cib/file-changes.js";
-import { type ManagedFiles, NO_FILES } from "../../cib/managed-files.js";
-import { compareVersions, formatVersion, type Revision } from "../../cib/revision.js";
-import { changeSecret, referencedSecrets, withSecretValues } from "../../cib/secret-values.js";
+import { followRenames } from "../../cib/files/file-changes.js";
+import { type ManagedFiles, NO_FILES } from "../../cib/files/managed-files.js";
+import { compareVersions, formatVersion, type Revision } from "../../cib/revisions/revision.js";
+import { changeSecret, referencedSecrets, withSecretValues } from "../../cib/secrets/secret-values.js";
 import { limitIssues } from "../../cib/validation/limits.js";
 import { sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";

@@ -4,8 +4,14 @@
  * A request ID is stored in the same record as its change (the revision, or the status), so that a view change keeps
  * both or neither.
  */
-import { ancestryOf, findRevision, NO_REVISION, revisionChain } from "../../cib/history.js";
-import { compareVersions, formatVersion, includesVersion, isSameVersion, type Revision } from "../../cib/revision.js";
+import { ancestryOf, findRevision, NO_REVISION, revisionChain } from "../../cib/revisions/history.js";
+import {
+  compareVersions,
+  formatVersion,
+  includesVersion,
+  isSameVersion,
+  type Revision,
+} from "../../cib/revisions/revision.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Refusal } from "../../model/refusal.js";

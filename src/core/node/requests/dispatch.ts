@@ -5,7 +5,7 @@
  * Never: a request is answered with "done" before every member has the change (on disk, if it is a revision).
  */
 
-import { formatVersion } from "../../cib/revision.js";
+import { formatVersion } from "../../cib/revisions/revision.js";
 import { assertNever } from "../../model/invariant.js";
 import type { Refusal } from "../../model/refusal.js";
 import {
@@ -22,7 +22,7 @@ import { attributeChangeError } from "../controller/attribute-dampening.js";
 import { distributeContents, needsDistribution } from "../files/distribution.js";
 import { changeFiles, reloadResource } from "../files/requests.js";
 import { checkReadiness } from "../readiness/dc.js";
-import { relayResourceCheck } from "../readiness/proposals.js";
+import { relayResourceCheck } from "../readiness/trials.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { switchTicket } from "../tickets/requests.js";
 import { absorbAttributeUpdate, confirmAttributes, setAttributes } from "./attributes.js";

@@ -6,7 +6,7 @@
  * ordinary membership change (quorum/adaptation.ts).
  */
 
-import { isEmptyVersion } from "../../cib/history.js";
+import { isEmptyVersion } from "../../cib/revisions/history.js";
 import { silenceMs } from "../../membership/state.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";

@@ -1,8 +1,8 @@
 /** Requests that act on resources: move, restart, cleanup, refresh and fail. */
 
 import { allResources } from "../../cib/configuration.js";
-import { forgettingChanges } from "../../cib/migrations.js";
-import { isFailedOperation } from "../../cib/operation-result.js";
+import { forgettingChanges } from "../../cib/operations/migrations.js";
+import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import { lastFailureKey, type NodeStatus, type OperationRecord } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../model/names.js";

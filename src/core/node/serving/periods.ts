@@ -1,16 +1,16 @@
 /** Begins and ends the periods in which this node provides each service, from its own operations, leases and checks. */
 
+import { constraintReferences } from "../../cib/editing/references.js";
 import {
   type Backend,
   backendsIn,
   type EstimatedTime,
   hasNoServerUp,
   newServerChange,
-} from "../../cib/backend-attributes.js";
-import { isNeededBy, listChecks } from "../../cib/checks.js";
-import { constraintReferences } from "../../cib/editing/references.js";
-import { latestRecords, showsRunning } from "../../cib/latest-records.js";
-import { isFailedOperation } from "../../cib/operation-result.js";
+} from "../../cib/health/backend-attributes.js";
+import { isNeededBy, listChecks } from "../../cib/health/checks.js";
+import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
+import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import { idleStatus, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import type { ServingEnd, ServingPeriod } from "../../journal/event.js";
 import { describeServingEnd } from "../../journal/serving-text.js";

@@ -1,6 +1,6 @@
 /** The services that this node provides, and how much of that the journal knows. */
 
-import type { Revision } from "../../cib/revision.js";
+import type { Revision } from "../../cib/revisions/revision.js";
 import type { NodeStatus } from "../../cib/status.js";
 import type { JournalEntry } from "../../journal/entry.js";
 import type { ServingPeriod } from "../../journal/event.js";

@@ -1,4 +1,4 @@
-/** Journals when this node provides each service. status/outages.ts derives the time without service from that. */
+/** Journals when this node provides each service. status/incidents/availability.ts derives the time without service from that. */
 
 import type { Subsystem } from "../context/subsystem.js";
 import { noteSignalledFault, updatePeriods } from "./periods.js";

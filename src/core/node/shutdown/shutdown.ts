@@ -11,7 +11,7 @@ import {
   reprobeChanges,
   unconfirmedAtTarget,
   unconfirmedFromSource,
-} from "../../cib/migrations.js";
+} from "../../cib/operations/migrations.js";
 import { lockAttributes } from "../../cib/shutdown-locks.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { actingView } from "../../membership/membership.js";

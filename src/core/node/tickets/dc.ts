@@ -4,7 +4,7 @@
  * Never: the scheduler of a new view sees a grant whose lease no member knows to be running.
  * Never: a DC without quorum renews a lease. It keeps the grant until the lease ends, in case quorum returns.
  */
-import type { TicketOptions } from "../../cib/membership-config.js";
+import type { TicketOptions } from "../../cib/membership/membership-config.js";
 import { findTicket, REVOKED_TICKET, type TicketArbitration, type TicketStatus } from "../../cib/tickets.js";
 import type { EtcdResult } from "../../etcd/messages.js";
 import { actingView } from "../../membership/membership.js";

@@ -1,6 +1,6 @@
 /** Switchovers, and the checks that automatic tickets impose on other requests. DC only. */
 import type { Configuration } from "../../cib/configuration.js";
-import type { MembershipConfig } from "../../cib/membership-config.js";
+import type { MembershipConfig } from "../../cib/membership/membership-config.js";
 import { findTicket } from "../../cib/tickets.js";
 import type { Millis } from "../../model/duration.js";
 import type { Refusal } from "../../model/refusal.js";

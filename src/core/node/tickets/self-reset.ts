@@ -2,7 +2,7 @@
  * Resets a node that cannot stop the dependents of a lost automatic ticket. The other sites' waiting time counts on the
  * fencing of such a node, but there may be no peer or no quorum to do that. Needs a watchdog or a reboot command.
  */
-import { MIN_TICKET_LEASE_MS } from "../../cib/membership-config.js";
+import { MIN_TICKET_LEASE_MS } from "../../cib/membership/membership-config.js";
 import { findTicket } from "../../cib/tickets.js";
 import type { Millis } from "../../model/duration.js";
 import { isWatchdogArmed } from "../fencer/watchdog.js";

@@ -1,7 +1,7 @@
 /** Describes this site to the arbitration of a ticket. DC only, except for `examine`. */
 
 import type { Configuration } from "../../cib/configuration.js";
-import type { TicketOptions } from "../../cib/membership-config.js";
+import type { TicketOptions } from "../../cib/membership/membership-config.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { findTicket } from "../../cib/tickets.js";
 import type { Millis } from "../../model/duration.js";

@@ -1,5 +1,5 @@
 /** The relations that groups and clones imply among their own instances. */
-import { adjacentPairs } from "../../cib/resource-set.js";
+import { adjacentPairs } from "../../cib/constraints/resource-set.js";
 import { INFINITY } from "../../model/score.js";
 import type { ObservedInstance } from "../observe/observation.js";
 import { type CloneSettings, type GroupSettings, primitivesIn } from "../resolve/settings.js";

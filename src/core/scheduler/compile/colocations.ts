@@ -3,7 +3,7 @@
  * Resources").
  */
 import type { ColocationConstraint, ColocationSetConstraint } from "../../cib/configuration.js";
-import { adjacentPairs, dependentsIn, primariesIn } from "../../cib/resource-set.js";
+import { adjacentPairs, dependentsIn, primariesIn } from "../../cib/constraints/resource-set.js";
 import type { Role } from "../../model/role.js";
 import { INFINITY, type Score } from "../../model/score.js";
 import type { ObservedInstance } from "../observe/observation.js";

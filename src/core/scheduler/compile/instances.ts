@@ -1,8 +1,8 @@
 /** Collects, for each instance, its policy and every preference that does not involve another instance. */
 
 import { traitsOf } from "../../cib/agent-traits.js";
+import { compareHolders } from "../../cib/health/two-node.js";
 import { effectiveValues } from "../../cib/options/attribute-sets.js";
-import { compareHolders } from "../../cib/two-node.js";
 import { addScores, INFINITY, parseScore, type Score } from "../../model/score.js";
 import { hasGlobalCallIds } from "../input.js";
 import type { Activity, FailureBan, ObservedInstance } from "../observe/observation.js";

@@ -3,9 +3,9 @@
  * Pacemaker Explained, "Using Rules to Determine Resource Location").
  */
 
-import { failsOn, listChecks } from "../../cib/checks.js";
 import type { LocationConstraint, LocationRuleConstraint, ResourceDiscovery } from "../../cib/configuration.js";
-import { hasExpired } from "../../cib/constraint-expiry.js";
+import { hasExpired } from "../../cib/constraints/constraint-expiry.js";
+import { failsOn, listChecks } from "../../cib/health/checks.js";
 import { append } from "../../model/collections.js";
 import { compilePattern } from "../../model/pattern.js";
 import type { Role } from "../../model/role.js";

@@ -2,7 +2,7 @@
  * Quorate rule: an address that is lost while it is unmanaged or in maintenance keeps its place, and is started there
  * again. That start waits for probes, quorum, leases and fencing like any other. See docs/internals/maintenance.md.
  */
-import type { AddressHolder } from "../../cib/address-holders.js";
+import type { AddressHolder } from "../../cib/addresses/address-holders.js";
 import { implementsLease } from "../../cib/agent-traits.js";
 import { OcfRc } from "../../model/ocf.js";
 import { INFINITY } from "../../model/score.js";

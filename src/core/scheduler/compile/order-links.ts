@@ -1,6 +1,6 @@
 /** Expands order constraints, with their sets, interleaving and symmetry, to one-way links between resources. */
 import type { OrderAction, OrderConstraint, OrderSetConstraint } from "../../cib/configuration.js";
-import { adjacentPairs, firstInOrder, lastInOrder } from "../../cib/resource-set.js";
+import { adjacentPairs, firstInOrder, lastInOrder } from "../../cib/constraints/resource-set.js";
 import type { ResourceSettings } from "../resolve/settings.js";
 import { type CompileContext, cloneOf, expandSets, resourcesNamed } from "./context.js";
 import type { Source } from "./source.js";

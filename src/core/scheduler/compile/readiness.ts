@@ -1,5 +1,5 @@
 /**
- * Quorate rule: keeps instances away from nodes that are not ready for them (cib/readiness.ts).
+ * Quorate rule: keeps instances away from nodes that are not ready for them (cib/health/readiness.ts).
  *
  * A check can be wrong or out of date, so on its own it yields only a penalty. The solver ranks what runs above all
  * scores, so the node is still used if there is no other. Only a failed operation turns the penalty into a ban.
@@ -7,8 +7,8 @@
  * Never: a check stops or moves a healthy instance.
  */
 
-import type { NodeConditions } from "../../cib/conditions.js";
-import { preventsStart, readinessProblem, resourcesWithProblems, WHOLE_NODE } from "../../cib/readiness.js";
+import type { NodeConditions } from "../../cib/health/conditions.js";
+import { preventsStart, readinessProblem, resourcesWithProblems, WHOLE_NODE } from "../../cib/health/readiness.js";
 import { append, at } from "../../model/collections.js";
 import { getOwn } from "../../model/records.js";
 import { INFINITY } from "../../model/score.js";

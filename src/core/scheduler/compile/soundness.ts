@@ -6,9 +6,9 @@
  */
 
 import { isAddressAgent } from "../../cib/agent-traits.js";
-import { backendsIn, belongsToProxy, hasNoServerUp, isEmptyBackend } from "../../cib/backend-attributes.js";
-import { isConfirmedDifference } from "../../cib/check-evidence.js";
-import { type ConfiguredCheck, failsOn, listChecks } from "../../cib/checks.js";
+import { backendsIn, belongsToProxy, hasNoServerUp, isEmptyBackend } from "../../cib/health/backend-attributes.js";
+import { isConfirmedDifference } from "../../cib/health/check-evidence.js";
+import { type ConfiguredCheck, failsOn, listChecks } from "../../cib/health/checks.js";
 import { at } from "../../model/collections.js";
 import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";

@@ -1,11 +1,11 @@
 /**
  * Quorate rule: places leased addresses in `two-node-mode=availability` by what the nodes have found on the network
- * (cib/two-node.ts).
+ * (cib/health/two-node.ts).
  *
  * Never: these rules leave an address without a node while both are online. They yield a penalty, for one node only.
  */
 
-import { type AddressUse, compareHolders } from "../../cib/two-node.js";
+import { type AddressUse, compareHolders } from "../../cib/health/two-node.js";
 import { getOwn } from "../../model/records.js";
 import { INFINITY } from "../../model/score.js";
 import type { NodeSettings } from "../resolve/settings.js";

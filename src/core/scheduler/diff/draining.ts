@@ -1,7 +1,7 @@
 /** Postpones the moves and stops that must wait for a drain or another slow stop. */
 
 import { implementsLease, isStateless } from "../../cib/agent-traits.js";
-import { findCheck, isNeededBy } from "../../cib/checks.js";
+import { findCheck, isNeededBy } from "../../cib/health/checks.js";
 import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
 import { at } from "../../model/collections.js";
 import type { Model, Source } from "../compile/model.js";

@@ -3,7 +3,7 @@
  * one that it depends on is not (Pacemaker Explained, "Symmetric and asymmetric ordering").
  */
 
-import { listSetups } from "../../cib/setups.js";
+import { listSetups } from "../../cib/setups/setups.js";
 import { append, at } from "../../model/collections.js";
 import type { InstanceOrder, Model } from "../compile/model.js";
 import type { Placement } from "../solve/problem.js";

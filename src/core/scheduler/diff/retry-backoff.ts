@@ -1,5 +1,5 @@
 /** When a failed resource is due for its next retry on a node. */
-import { readRetryCount } from "../../cib/failure-attributes.js";
+import { readRetryCount } from "../../cib/operations/failure-attributes.js";
 import { at } from "../../model/collections.js";
 import type { Millis } from "../../model/duration.js";
 import type { ObservedInstance, RetryableFailure } from "../observe/observation.js";

@@ -8,10 +8,10 @@
  */
 
 import { implementsLease, isStateless, waitsForDrain } from "../../cib/agent-traits.js";
-import { backendsIn, hasNoServerUp } from "../../cib/backend-attributes.js";
-import { isConfirmedDifference } from "../../cib/check-evidence.js";
-import { findCheck, isNeededBy, listChecks } from "../../cib/checks.js";
 import type { AgentName } from "../../cib/configuration.js";
+import { backendsIn, hasNoServerUp } from "../../cib/health/backend-attributes.js";
+import { isConfirmedDifference } from "../../cib/health/check-evidence.js";
+import { findCheck, isNeededBy, listChecks } from "../../cib/health/checks.js";
 import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
 import { append, at } from "../../model/collections.js";
 import type { NodeName, ResourceId } from "../../model/names.js";

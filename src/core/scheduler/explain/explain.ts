@@ -1,7 +1,7 @@
 /** The answers of `crm why` and `crm explain`. An unknown resource or node has no paragraphs. */
 
-import { backendsIn, hasNoServerUp } from "../../cib/backend-attributes.js";
-import { isNeededBy, listChecks } from "../../cib/checks.js";
+import { backendsIn, hasNoServerUp } from "../../cib/health/backend-attributes.js";
+import { isNeededBy, listChecks } from "../../cib/health/checks.js";
 import { at } from "../../model/collections.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";

@@ -2,7 +2,7 @@
 
 import { type Configuration, primitivesOf } from "../../cib/configuration.js";
 import { primitiveValues } from "../../cib/options/attribute-sets.js";
-import { addressesOf } from "../../cib/setups.js";
+import { addressesOf } from "../../cib/setups/setups.js";
 import { groupBy } from "../../model/collections.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";

@@ -1,7 +1,7 @@
 /** The wording of scores, bans and node states, each with the command that changes it. */
 
-import { isCliConstraint } from "../../cib/cli-constraints.js";
 import type { AttributeCondition, Rule } from "../../cib/configuration.js";
+import { isCliConstraint } from "../../cib/constraints/cli-constraints.js";
 import { alternativeToDevice } from "../../cib/validation/fencing.js";
 import { at } from "../../model/collections.js";
 import { formatRoundedDuration } from "../../model/duration.js";

@@ -4,8 +4,8 @@
  */
 
 import type { Values } from "../../cib/configuration.js";
-import { OBSCURED } from "../../cib/passwords.js";
-import { SECRET_PLACEHOLDER } from "../../cib/secret-values.js";
+import { OBSCURED } from "../../cib/secrets/passwords.js";
+import { SECRET_PLACEHOLDER } from "../../cib/secrets/secret-values.js";
 import { ExecutionStatus } from "../../cib/status.js";
 import type { OperationHistory } from "../node-reports.js";
 import { computeDigest, computeNamedDigest, operationDigest } from "../resolve/digest.js";

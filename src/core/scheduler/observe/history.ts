@@ -1,6 +1,6 @@
 /** Folds the operation history of one resource on one node into its state there. */
 
-import { isProbe, withoutDegraded } from "../../cib/operation-result.js";
+import { isProbe, withoutDegraded } from "../../cib/operations/operation-result.js";
 import { ExecutionStatus, isLastFailureKey } from "../../cib/status.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { OperationHistory } from "../node-reports.js";

@@ -1,7 +1,7 @@
 /** The failures that outlast their `failure-timeout`, because their expiry would do harm. */
 
-import { INITIAL_FAILURE_TIMEOUT } from "../../cib/failure-attributes.js";
-import { isProbe } from "../../cib/operation-result.js";
+import { INITIAL_FAILURE_TIMEOUT } from "../../cib/operations/failure-attributes.js";
+import { isProbe } from "../../cib/operations/operation-result.js";
 import { guardedClones } from "../../cib/promotion-guard.js";
 import type { ScheduleInput } from "../input.js";
 import type { ReportedInstance } from "./instances.js";

@@ -1,7 +1,7 @@
 /** Combines one node's history and fail counts of a resource with the resource's current definition. */
 
 import { type AgentName, isSameAgent } from "../../cib/configuration.js";
-import { isProbe } from "../../cib/operation-result.js";
+import { isProbe } from "../../cib/operations/operation-result.js";
 import { ExecutionStatus } from "../../cib/status.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { OperationHistory, ResourceHistory } from "../node-reports.js";

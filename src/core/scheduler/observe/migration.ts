@@ -9,7 +9,7 @@
  * to a daemon restart. So the records of one node must suffice to show that only the cleanup remains (`isCleaningUp`).
  */
 
-import { isProbe } from "../../cib/operation-result.js";
+import { isProbe } from "../../cib/operations/operation-result.js";
 import type { OperationHistory } from "../node-reports.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
 import type { LocalStatus } from "./local-status.js";

@@ -1,6 +1,6 @@
 /** Interprets single operation records, and sorts records chronologically. */
 
-import { isProbe, withoutDegraded } from "../../cib/operation-result.js";
+import { isProbe, withoutDegraded } from "../../cib/operations/operation-result.js";
 import { ExecutionStatus } from "../../cib/status.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import type { OperationHistory } from "../node-reports.js";

@@ -1,7 +1,7 @@
 /** Node attributes, capacities and health scores. */
 
-import { NO_CONDITIONS } from "../../cib/conditions.js";
 import type { Values } from "../../cib/configuration.js";
+import { NO_CONDITIONS } from "../../cib/health/conditions.js";
 import { addScores, INFINITY, type Score } from "../../model/score.js";
 import { clusterNodes, type ScheduleInput } from "../input.js";
 import { nodeReports } from "../node-reports.js";

@@ -1,9 +1,9 @@
 /** Effective options of a primitive's operations (Pacemaker Explained, "Operation Properties"). */
 import type { AgentName, OperationConfig, Options, Values } from "../../cib/configuration.js";
+import { defaultUnitTimeout } from "../../cib/operations/unit-timeouts.js";
 import { NO_VALUES, optionsOf, override } from "../../cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../cib/options/operation-attributes.js";
 import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
-import { defaultUnitTimeout } from "../../cib/unit-timeouts.js";
 import type { Millis } from "../../model/duration.js";
 import { pick } from "../../model/records.js";
 import { parseRole, type Role } from "../../model/role.js";

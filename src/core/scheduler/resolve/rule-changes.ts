@@ -8,7 +8,7 @@ import {
   type Rule,
   type Template,
 } from "../../cib/configuration.js";
-import { expiryTime } from "../../cib/constraint-expiry.js";
+import { expiryTime } from "../../cib/constraints/constraint-expiry.js";
 import { memoize } from "../../model/records.js";
 import { nextDateChange } from "./dates.js";
 import { leafConditions } from "./rules.js";

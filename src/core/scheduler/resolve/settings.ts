@@ -4,8 +4,9 @@
  * Later stages read typed values from here and never parse an option themselves. Constraints are not part of the
  * settings: the compile stage reads them from the configuration and evaluates their rules with rules.ts.
  */
-import type { NodeConditions } from "../../cib/conditions.js";
+
 import type { AgentName, Values } from "../../cib/configuration.js";
+import type { NodeConditions } from "../../cib/health/conditions.js";
 import type { OptionValue } from "../../cib/options/option.js";
 import type { CLUSTER_PROPERTIES, PropertyName } from "../../cib/options/registry.js";
 import type { Millis } from "../../model/duration.js";

@@ -1,6 +1,6 @@
 /** The parameters and `CRM_meta_*` variables of an agent call (Pacemaker Administration, "Environment Variables"). */
 import type { Values } from "../../cib/configuration.js";
-import { timeoutOriginVariable } from "../../cib/unit-timeouts.js";
+import { timeoutOriginVariable } from "../../cib/operations/unit-timeouts.js";
 import type { NodeName } from "../../model/names.js";
 import type { ExitCode } from "../../model/ocf.js";
 import type { CloneSettings, NodeSettings, OperationSettings, PrimitiveSettings } from "../resolve/settings.js";

@@ -3,7 +3,7 @@
  * transition, so a step that waits for it never acts on a wrong assumption.
  */
 import { isSameAgent } from "../../cib/configuration.js";
-import { SETUP_META } from "../../cib/setup-owner.js";
+import { SETUP_META } from "../../cib/setups/setup-owner.js";
 import { at, groupBy } from "../../model/collections.js";
 import type { Model } from "../compile/model.js";
 import { activityOn, instanceAt, isActivation, relatedInstances } from "../diff/lookup.js";

@@ -1,5 +1,5 @@
 /** Quorate rule: when verification fails, the affected resources are left alone and all others are still managed. */
-import { isProbe } from "../../cib/operation-result.js";
+import { isProbe } from "../../cib/operations/operation-result.js";
 import type { Model } from "../compile/model.js";
 import type { Action, TransitionGraph } from "../graph.js";
 import { Precedence } from "./precedence.js";

@@ -1,6 +1,6 @@
 /** Reads a transition graph back: which actions belong to which instance, and in which state they leave it. */
 
-import { isProbe } from "../../cib/operation-result.js";
+import { isProbe } from "../../cib/operations/operation-result.js";
 import type { Model } from "../compile/model.js";
 import { type Action, describeAction, type FenceAction, type ResourceAction, type TransitionGraph } from "../graph.js";
 import type { ObservedInstance, ObservedNode } from "../observe/observation.js";

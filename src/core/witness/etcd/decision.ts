@@ -4,7 +4,7 @@
  *
  * A waiting time has ended only if the latest read was sent after its end, because the holder may have changed since.
  */
-import { compareVersions, type RevisionVersion } from "../../cib/revision.js";
+import { compareVersions, type RevisionVersion } from "../../cib/revisions/revision.js";
 import { memberNames, type View } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";

@@ -5,7 +5,7 @@
  * Never: a view's lease is running, and is neither the holder, nor in `formerHolders`, nor covered by `unknownUntil`.
  * This holds even if etcd has been rolled back unnoticed.
  */
-import { compareVersions, type RevisionVersion } from "../../cib/revision.js";
+import { compareVersions, type RevisionVersion } from "../../cib/revisions/revision.js";
 import type { EtcdHeader } from "../../etcd/messages.js";
 import { claimExpiredAt, forgottenClaimsExpiredAt } from "../../lease/timing.js";
 import { memberNames } from "../../membership/view.js";

@@ -1,5 +1,5 @@
 /** The keys of the quorum device in etcd, and their JSON values. docs/internals/etcd-quorum.md describes them. */
-import type { RevisionVersion } from "../../cib/revision.js";
+import type { RevisionVersion } from "../../cib/revisions/revision.js";
 import type { EtcdEntry } from "../../etcd/messages.js";
 import type { View } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";

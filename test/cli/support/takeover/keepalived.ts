@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { returnToKeepalived } from "../../../../src/cli/crm/setup/keepalived/give-back.js";
-import { listChecks } from "../../../../src/core/cib/checks.js";
-import { NO_CONDITIONS } from "../../../../src/core/cib/conditions.js";
+import { listChecks } from "../../../../src/core/cib/health/checks.js";
+import { NO_CONDITIONS } from "../../../../src/core/cib/health/conditions.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
 import type { ResourceAction } from "../../../../src/core/scheduler/graph.js";
 import { ADDRESS, type Machine, Model } from "./model.js";

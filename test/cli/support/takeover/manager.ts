@@ -3,12 +3,12 @@ import { idleState } from "../../../../src/cli/operations/backends/file-state.js
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import { clusterProperty } from "../../../../src/core/cib/options/registry.js";
 import type { NodeStatus } from "../../../../src/core/cib/status.js";
-import { schedulerInput } from "../../../../src/core/impact/forecast.js";
 import { mapValues } from "../../../../src/core/model/records.js";
 import { applyGraph } from "../../../../src/core/planner/apply-graph.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import type { ResourceAction } from "../../../../src/core/scheduler/graph.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
+import { schedulerInput } from "../../../../src/core/services/forecast.js";
 
 const MAX_TRANSITIONS = 30;
 

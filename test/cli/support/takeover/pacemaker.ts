@@ -4,8 +4,8 @@ import { readConfiguration } from "../../../../sim/scenario/configuration-text.j
 import { commandFailed } from "../../../../src/cli/common/command-error.js";
 import { returnToPacemaker } from "../../../../src/cli/crm/setup/pacemaker/give-back.js";
 import { stateElement } from "../../../../src/cli/operations/backends/conversion.js";
-import { nodeIdsByName } from "../../../../src/core/cib/membership-config.js";
-import { type PlacementChange, withMaintenance } from "../../../../src/core/impact/imported-placement.js";
+import { type PlacementChange, withMaintenance } from "../../../../src/core/change/imported-placement.js";
+import { nodeIdsByName } from "../../../../src/core/cib/membership/membership-config.js";
 import type { ResourceAction } from "../../../../src/core/scheduler/graph.js";
 import { readCib } from "../../../../src/formats/cib-xml/reader.js";
 import { printXml } from "../../../../src/formats/xml/printer.js";

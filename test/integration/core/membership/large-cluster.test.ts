@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { productionCore } from "../../../../sim/node-core.js";
 import { World } from "../../../../sim/world/world.js";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership/membership-config.js";
 import { memberNames } from "../../../../src/core/membership/view.js";
 
 const NODES = 128;

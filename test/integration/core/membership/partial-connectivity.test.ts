@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { productionCore } from "../../../../sim/node-core.js";
 import { Random } from "../../../../sim/random.js";
 import { World } from "../../../../sim/world/world.js";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership/membership-config.js";
 
 const CASES: readonly (readonly [nodes: number, cut: number, networks: number])[] = [
   [4, 0.4, 6],

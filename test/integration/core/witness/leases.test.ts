@@ -9,7 +9,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import type { WitnessOptions } from "../../../../src/core/cib/membership-config.js";
+import type { WitnessOptions } from "../../../../src/core/cib/membership/membership-config.js";
 import { memberNames, type View } from "../../../../src/core/membership/view.js";
 import { withDrift } from "../../../../src/core/model/duration.js";
 import type { NodeName } from "../../../../src/core/model/names.js";

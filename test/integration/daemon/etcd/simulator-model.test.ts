@@ -8,7 +8,7 @@ import { Etcd, whyEtcdUnavailable } from "../../../../lab/services/etcd.js";
 import { EventQueue } from "../../../../sim/event-queue.js";
 import { Random } from "../../../../sim/random.js";
 import { Etcd as EtcdModel } from "../../../../sim/world/etcd.js";
-import { DEFAULT_ETCD_PREFIX } from "../../../../src/core/cib/membership-config.js";
+import { DEFAULT_ETCD_PREFIX } from "../../../../src/core/cib/membership/membership-config.js";
 import {
   type EtcdOperation,
   type EtcdRequest,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import type { OperationSpec } from "../../../../src/core/cib/operation-spec.js";
+import type { OperationSpec } from "../../../../src/core/cib/operations/operation-spec.js";
 import type { FenceAgentSpec } from "../../../../src/core/fencing/agent-call.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { runFenceAgent } from "../../../../src/daemon/executor/fence-agent.js";

@@ -16,7 +16,7 @@ import {
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import { formatVersion, type Revision, type RevisionVersion } from "../../../../src/core/cib/revision.js";
+import { formatVersion, type Revision, type RevisionVersion } from "../../../../src/core/cib/revisions/revision.js";
 import { formatLine } from "../../../../src/daemon/store/checksummed-line.js";
 import { Store } from "../../../../src/daemon/store/store.js";
 import { revision as revisionCodec } from "../../../../src/wire/codecs/revision.js";

@@ -9,7 +9,7 @@ import { type TestContext, test } from "node:test";
 import fc from "fast-check";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
-import { compareVersions, type Revision } from "../../../../src/core/cib/revision.js";
+import { compareVersions, type Revision } from "../../../../src/core/cib/revisions/revision.js";
 import type { DiskState } from "../../../../src/core/protocol/host-io.js";
 import { StateDirectoryError } from "../../../../src/daemon/store/state-owner.js";
 import { Store } from "../../../../src/daemon/store/store.js";

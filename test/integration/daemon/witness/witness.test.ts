@@ -7,7 +7,7 @@ import { type TestContext, test } from "node:test";
 import { connect } from "node:tls";
 import fc from "fast-check";
 import { assertSafety } from "../../../../lab/common/safety.js";
-import type { WitnessOptions } from "../../../../src/core/cib/membership-config.js";
+import type { WitnessOptions } from "../../../../src/core/cib/membership/membership-config.js";
 import type { WitnessQueryOutcome } from "../../../../src/core/protocol/host-io.js";
 import type { WitnessRequest } from "../../../../src/core/witness/messages.js";
 import { WitnessClient } from "../../../../src/daemon/witness/client.js";

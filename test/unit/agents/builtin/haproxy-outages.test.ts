@@ -8,7 +8,7 @@ import {
   checkIntervalOf,
   newServerChange,
   serverChangeAttribute,
-} from "../../../../src/core/cib/backend-attributes.js";
+} from "../../../../src/core/cib/health/backend-attributes.js";
 
 const NOW = 1_000_000;
 

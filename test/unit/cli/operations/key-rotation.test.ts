@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { waitForRotation } from "../../../../src/cli/operations/key-rotation.js";
 import type { Session } from "../../../../src/cli/operations/session.js";
-import { WITNESS } from "../../../../src/core/cib/credentials.js";
+import { WITNESS } from "../../../../src/core/cib/membership/credentials.js";
 import { clusterState } from "../../status/cluster-states.js";
 
 /** Follows a rotation that finishes only after the command has printed something. */

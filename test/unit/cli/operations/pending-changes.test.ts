@@ -6,7 +6,7 @@ import { ExitCode } from "../../../../src/cli/common/exit-codes.js";
 import { PendingChanges } from "../../../../src/cli/operations/pending-changes.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
 import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
-import { compareVersions } from "../../../../src/core/cib/revision.js";
+import { compareVersions } from "../../../../src/core/cib/revisions/revision.js";
 import type { ClusterState, Request } from "../../../../src/core/protocol/client-api.js";
 import { CONFIGURATION, clusterState } from "../../status/cluster-states.js";
 

@@ -3,11 +3,11 @@ import { type TestContext, test } from "node:test";
 import { RequestError } from "../../../../src/cli/common/command-error.js";
 import { ExitCode } from "../../../../src/cli/common/exit-codes.js";
 import { Watcher } from "../../../../src/cli/operations/changes/watcher.js";
+import { planWatch } from "../../../../src/core/change/watch.js";
 import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../../../../src/core/handover/settings.js";
-import { planWatch } from "../../../../src/core/impact/watch.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { useVirtualTime } from "../../../virtual-time.js";
-import { ban, stateOf } from "../../core/impact/watch-states.js";
+import { ban, stateOf } from "../../core/change/watch-states.js";
 import { clusterState, member, NOW, primitive, record, VIP } from "../../status/cluster-states.js";
 
 test("a watch outlasts a restart of the daemon, and judges nothing until that has rejoined", async (context) => {

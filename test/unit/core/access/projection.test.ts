@@ -4,8 +4,8 @@ import { PUBLIC_PROJECTION, projectResponse } from "../../../../src/core/access/
 import { reportProjection } from "../../../../src/core/access/redaction.js";
 import { RefusalBudget } from "../../../../src/core/access/refusal-budget.js";
 import { maskExitReason } from "../../../../src/core/access/secret-masking.js";
-import { NO_CONDITIONS } from "../../../../src/core/cib/conditions.js";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
+import { NO_CONDITIONS } from "../../../../src/core/cib/health/conditions.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { DENIED_LIMITS } from "../../../../src/core/journal/truncation.js";
 import { publicText } from "../../../../src/core/model/public-text.js";

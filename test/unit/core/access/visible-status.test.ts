@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { visibleStatus } from "../../../../src/core/access/visible-status.js";
-import type { NodeConditions } from "../../../../src/core/cib/conditions.js";
+import type { NodeConditions } from "../../../../src/core/cib/health/conditions.js";
 import { NEW_NODE_STATUS } from "../../../../src/core/cib/status.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
 

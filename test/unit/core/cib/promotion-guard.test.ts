@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { guardsPromotion } from "../../../../src/core/cib/promotion-guard.js";
-import { stateOf } from "../impact/watch-states.js";
+import { stateOf } from "../change/watch-states.js";
 
 const IDS = ["a", "b", "db"];
 const CLONE = [...IDS.map((id) => `primitive ${id} ocf:test:Dummy`), "clone dbs db meta promotable=true"].join("\n");

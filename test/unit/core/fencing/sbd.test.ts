@@ -1,7 +1,7 @@
 // Tags: long
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { NO_CONDITIONS } from "../../../../src/core/cib/conditions.js";
+import { NO_CONDITIONS } from "../../../../src/core/cib/health/conditions.js";
 import { NEW_NODE_STATUS } from "../../../../src/core/cib/status.js";
 import { sbdProblem } from "../../../../src/core/fencing/sbd.js";
 

@@ -5,7 +5,7 @@ import {
   DEFAULT_QUORUM,
   type MembershipConfig,
   type QuorumOptions,
-} from "../../../../src/core/cib/membership-config.js";
+} from "../../../../src/core/cib/membership/membership-config.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { admitNode, quorumForSize } from "../../../../src/core/joining/admission.js";
 import { applyMembershipEdits } from "../../../../src/core/quorum/membership-edits.js";

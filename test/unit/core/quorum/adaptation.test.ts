@@ -1,7 +1,7 @@
 /** Automatic changes of the voters and the tie-breaker as nodes join and leave. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { MembershipConfig, QuorumAdjustments } from "../../../../src/core/cib/membership-config.js";
+import type { MembershipConfig, QuorumAdjustments } from "../../../../src/core/cib/membership/membership-config.js";
 import { adaptMembership } from "../../../../src/core/quorum/adaptation.js";
 import { membershipConfig } from "./membership-configs.js";
 

@@ -6,7 +6,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { DEFAULT_QUORUM, type MembershipConfig, type TieBreaker } from "../../../../src/core/cib/membership-config.js";
+import {
+  DEFAULT_QUORUM,
+  type MembershipConfig,
+  type TieBreaker,
+} from "../../../../src/core/cib/membership/membership-config.js";
 import { adaptMembership } from "../../../../src/core/quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../../../src/core/quorum/membership-edits.js";
 import { validateMembership } from "../../../../src/core/quorum/membership-validation.js";

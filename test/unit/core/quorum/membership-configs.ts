@@ -4,7 +4,7 @@ import {
   type MembershipConfig,
   type QuorumAdjustments,
   type QuorumOptions,
-} from "../../../../src/core/cib/membership-config.js";
+} from "../../../../src/core/cib/membership/membership-config.js";
 
 /** `a:3 b c:0`: three nodes with 3, 1 and no votes; ids count from 1. */
 export function membershipConfig(

@@ -1,7 +1,7 @@
 /** Editing and validating the membership configuration. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { MembershipConfig } from "../../../../src/core/cib/membership-config.js";
+import type { MembershipConfig } from "../../../../src/core/cib/membership/membership-config.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../../../src/core/quorum/membership-edits.js";
 import { validateMembership } from "../../../../src/core/quorum/membership-validation.js";
 import { membershipConfig } from "./membership-configs.js";

@@ -1,7 +1,7 @@
 /** The advice that a partition without quorum gives. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM, type QuorumOptions } from "../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM, type QuorumOptions } from "../../../../src/core/cib/membership/membership-config.js";
 import { describeMissingVotes } from "../../../../src/core/quorum/missing-votes.js";
 import { evaluateQuorum } from "../../../../src/core/quorum/quorum.js";
 

@@ -5,7 +5,7 @@ import {
   type MembershipConfig,
   type QuorumAdjustments,
   type QuorumOptions,
-} from "../../../../src/core/cib/membership-config.js";
+} from "../../../../src/core/cib/membership/membership-config.js";
 import { evaluateQuorum, type QuorumInput } from "../../../../src/core/quorum/quorum.js";
 import { membershipConfig } from "./membership-configs.js";
 

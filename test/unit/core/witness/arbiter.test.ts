@@ -1,7 +1,7 @@
 /** Which view gets the witness's votes. test/integration/core/witness/leases.test.ts checks mutual exclusion. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { TieBreaker, WitnessOptions } from "../../../../src/core/cib/membership-config.js";
+import type { TieBreaker, WitnessOptions } from "../../../../src/core/cib/membership/membership-config.js";
 import type { View } from "../../../../src/core/membership/view.js";
 import { withDrift } from "../../../../src/core/model/duration.js";
 import type { NodeName } from "../../../../src/core/model/names.js";

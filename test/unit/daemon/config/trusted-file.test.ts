@@ -4,7 +4,7 @@ import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { readText } from "../../../../src/cli/operations/configuration-text.js";
-import { containsPassword } from "../../../../src/core/cib/secret-values.js";
+import { containsPassword } from "../../../../src/core/cib/secrets/secret-values.js";
 import { KeyFile } from "../../../../src/daemon/config/cluster-key.js";
 import {
   readKeyOrCopy,

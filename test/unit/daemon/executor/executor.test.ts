@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { AGENT_TOOLS, SEARCH_PATH } from "../../../../src/agents/agent-files.js";
 import type { AgentName } from "../../../../src/core/cib/configuration.js";
-import type { OperationSpec } from "../../../../src/core/cib/operation-spec.js";
+import type { OperationSpec } from "../../../../src/core/cib/operations/operation-spec.js";
 import type { OperationResult } from "../../../../src/core/protocol/host-io.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { ocfEnvironment } from "../../../../src/daemon/executor/ocf-environment.js";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { SystemdBus } from "../../../../src/agents/systemd/systemd-bus.js";
-import type { OperationSpec } from "../../../../src/core/cib/operation-spec.js";
+import type { OperationSpec } from "../../../../src/core/cib/operations/operation-spec.js";
 import type { NodeInput } from "../../../../src/core/protocol/host-io.js";
 import { Daemon } from "../../../../src/daemon/daemon.js";
 import type { ExecutorProxy } from "../../../../src/daemon/executor/executor-proxy.js";

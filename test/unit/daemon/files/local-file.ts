@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { userInfo } from "node:os";
-import type { ManagedFile } from "../../../../src/core/cib/managed-files.js";
+import type { ManagedFile } from "../../../../src/core/cib/files/managed-files.js";
 import type { LocalFile } from "../../../../src/daemon/files/install.js";
 import { toFileData } from "../../../../src/formats/managed-files/content.js";
 

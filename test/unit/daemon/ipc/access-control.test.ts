@@ -8,8 +8,8 @@ import {
 } from "../../../../src/cli/operations/backends/conversion.js";
 import { createElement } from "../../../../src/cli/tools/cib-xml/edits.js";
 import { allResources, type Configuration } from "../../../../src/core/cib/configuration.js";
+import { withServerStates } from "../../../../src/core/cib/health/server-states.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
-import { withServerStates } from "../../../../src/core/cib/server-states.js";
 import type { ClusterState, Request } from "../../../../src/core/protocol/client-api.js";
 import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
 import { readCib } from "../../../../src/formats/cib-xml/reader.js";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PUBLIC_PROJECTION, projectResponse } from "../../../../src/core/access/projection.js";
-import { type FileUpdate, NO_FILES } from "../../../../src/core/cib/managed-files.js";
+import { type FileUpdate, NO_FILES } from "../../../../src/core/cib/files/managed-files.js";
 import type { Request } from "../../../../src/core/protocol/client-api.js";
 import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
-import { fileRows } from "../../../../src/status/files.js";
+import { fileRows } from "../../../../src/status/resources/files.js";
 import { SITE_PEM, stateWithFile } from "../../status/file-states.js";
 
 const state = stateWithFile({ lb2: { installed: {}, error: "quoted line" } });

@@ -1,7 +1,7 @@
 /** Datagrams between nodes whose node lists or keys differ. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership/membership-config.js";
 import type { Announcement } from "../../../../src/core/protocol/announcement.js";
 import { AnnouncementSeal } from "../../../../src/daemon/links/announcement-seal.js";
 import { HeartbeatOpener, HeartbeatSealer } from "../../../../src/daemon/links/heartbeat-seal.js";

@@ -6,7 +6,7 @@ import { type TestContext, test } from "node:test";
 import { connect } from "node:tls";
 import { type JoinToken, parseJoinToken, requestJoin } from "../../../../src/client/join-client.js";
 import { findBlockedPorts } from "../../../../src/client/join-path-test.js";
-import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/membership/membership-config.js";
 import type { Request, Response } from "../../../../src/core/protocol/client-api.js";
 import { HeartbeatLinks } from "../../../../src/daemon/links/heartbeat-links.js";
 import { JoinServer, type JoinServerHost, newToken } from "../../../../src/daemon/links/join-server.js";

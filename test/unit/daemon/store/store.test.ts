@@ -5,9 +5,9 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmdirS
 import { join } from "node:path";
 import { test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import { HISTORY_LIMIT } from "../../../../src/core/cib/history.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
-import type { Revision } from "../../../../src/core/cib/revision.js";
+import { HISTORY_LIMIT } from "../../../../src/core/cib/revisions/history.js";
+import type { Revision } from "../../../../src/core/cib/revisions/revision.js";
 import { Store } from "../../../../src/daemon/store/store.js";
 import { processStartTime } from "../../../../src/linux/process-start-time.js";
 import { logLines } from "../log-lines.js";

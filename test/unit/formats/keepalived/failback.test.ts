@@ -2,7 +2,7 @@
 /** Failback of imported keepalived configurations, in the simulator. The expectations come from keepalived 2.2.7. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { listChecks } from "../../../../src/core/cib/checks.js";
+import { listChecks } from "../../../../src/core/cib/health/checks.js";
 import { simulateHolders } from "./holders.js";
 import { runImport } from "./run-import.js";
 

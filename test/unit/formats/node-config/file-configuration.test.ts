@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { recordFile } from "../../../../src/core/cib/applied-file/record.js";
-import { NO_REVISION } from "../../../../src/core/cib/history.js";
 import { effectiveValues } from "../../../../src/core/cib/options/attribute-sets.js";
+import { NO_REVISION } from "../../../../src/core/cib/revisions/history.js";
 import { describeFileDrift } from "../../../../src/core/joining/file-drift.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import { parseFileConfiguration } from "../../../../src/formats/node-config/file-configuration.js";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership/membership-config.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import { parseQuorateYaml } from "../../../../src/formats/node-config/quorate-yaml.js";
 import { sampled } from "../../../runner/sample.js";

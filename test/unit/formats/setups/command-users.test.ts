@@ -1,9 +1,9 @@
 /** The user of a command check: its option, and what later runs of the set-up do to it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { listChecks } from "../../../../src/core/cib/checks.js";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import { listSetups } from "../../../../src/core/cib/setups.js";
+import { listChecks } from "../../../../src/core/cib/health/checks.js";
+import { listSetups } from "../../../../src/core/cib/setups/setups.js";
 import { formatCommandOption } from "../../../../src/formats/setups/command-option.js";
 import { applySetup } from "../../../../src/formats/setups/configuration.js";
 import { parseSetup } from "../../../../src/formats/setups/options.js";

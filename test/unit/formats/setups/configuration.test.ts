@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
-import { listChecks } from "../../../../src/core/cib/checks.js";
 import { allResources, type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { listChecks } from "../../../../src/core/cib/health/checks.js";
 import { effectiveValues } from "../../../../src/core/cib/options/attribute-sets.js";
-import type { SetupKind } from "../../../../src/core/cib/setup-owner.js";
+import type { SetupKind } from "../../../../src/core/cib/setups/setup-owner.js";
 import { applySetup, removeSetup } from "../../../../src/formats/setups/configuration.js";
 import { parseSetup, type SetupValues } from "../../../../src/formats/setups/options.js";
 

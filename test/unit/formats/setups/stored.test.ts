@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
-import { listChecks } from "../../../../src/core/cib/checks.js";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { diffConfigurations } from "../../../../src/core/cib/editing/diff.js";
 import { mapResources } from "../../../../src/core/cib/editing/map-resources.js";
 import { renameObject } from "../../../../src/core/cib/editing/renaming.js";
+import { listChecks } from "../../../../src/core/cib/health/checks.js";
 import { upgradeSetups } from "../../../../src/core/cib/legacy/setups.js";
 import { changeOptions } from "../../../../src/core/cib/options/changes.js";
-import { SETUP_KINDS, SETUP_META, type SetupKind } from "../../../../src/core/cib/setup-owner.js";
-import { findSetup, listSetups } from "../../../../src/core/cib/setups.js";
+import { SETUP_KINDS, SETUP_META, type SetupKind } from "../../../../src/core/cib/setups/setup-owner.js";
+import { findSetup, listSetups } from "../../../../src/core/cib/setups/setups.js";
 import { crmStatements } from "../../../../src/formats/crm/printer.js";
 import { parseFileConfiguration } from "../../../../src/formats/node-config/file-configuration.js";
 import { applySetup, removeSetup } from "../../../../src/formats/setups/configuration.js";

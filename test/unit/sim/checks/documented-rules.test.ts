@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { heldUpBy, proofOfStop, waitingForDevice, writtenPrimitives } from "../../../../sim/checks/documented-rules.js";
 import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership/membership-config.js";
 
 const RESOURCES = [
   "primitive vip ocf:quorate:vip params ip=198.18.0.100",

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Invariants, MARK_PREFIX } from "../../../../sim/checks/invariants.js";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/membership/membership-config.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
-import type { Revision } from "../../../../src/core/cib/revision.js";
+import type { Revision } from "../../../../src/core/cib/revisions/revision.js";
 
 const AGENT = { class: "ocf", provider: "test", type: "Dummy" } as const;
 const DB = { kind: "primitive", id: "db", agent: AGENT, params: [], meta: [], operations: [] } as const;

@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { MembershipConfig } from "../../../../src/core/cib/membership-config.js";
+import type { MembershipConfig } from "../../../../src/core/cib/membership/membership-config.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
-import { voteCounts } from "../../../../src/status/membership.js";
+import { voteCounts } from "../../../../src/status/cluster/membership.js";
 import { quorumLines, quorumToolLines } from "../../../../src/status/text/quorum-lines.js";
 import { membershipConfig } from "../../core/quorum/membership-configs.js";
 import { clusterState, NOW } from "../cluster-states.js";

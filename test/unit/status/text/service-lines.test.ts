@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseStatusArguments } from "../../../../src/cli/crm/status.js";
-import { NO_CONDITIONS } from "../../../../src/core/cib/conditions.js";
 import { type Configuration, primitivesOf } from "../../../../src/core/cib/configuration.js";
+import { NO_CONDITIONS } from "../../../../src/core/cib/health/conditions.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { initialConfiguration } from "../../../../src/core/joining/initial-configuration.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
@@ -13,7 +13,7 @@ import { applySetup } from "../../../../src/formats/setups/configuration.js";
 import { parseSetup } from "../../../../src/formats/setups/options.js";
 import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
-import { buildOverview } from "../../../../src/status/overview.js";
+import { buildOverview } from "../../../../src/status/overview/overview.js";
 import { plainText } from "../../../../src/status/text/lines.js";
 import { serviceLines } from "../../../../src/status/text/service-lines.js";
 import { applyState, newLiveModel } from "../../../../src/tui/model.js";

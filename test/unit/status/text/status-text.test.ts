@@ -16,7 +16,7 @@ import {
   withoutSections,
   withSections,
 } from "../../../../src/status/display-options.js";
-import { findProblems } from "../../../../src/status/health.js";
+import { findProblems } from "../../../../src/status/health/problems.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
 import { colouredText, plainText } from "../../../../src/status/text/lines.js";
 import { ringStatusLines } from "../../../../src/status/text/link-lines.js";

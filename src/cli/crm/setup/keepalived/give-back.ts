@@ -9,7 +9,7 @@
 
 import { type Configuration, primitivesOf, type Resource } from "../../../../core/cib/configuration.js";
 import { removeObjects } from "../../../../core/cib/editing/removal.js";
-import { KEEPALIVED_TAG } from "../../../../core/cib/setup-owner.js";
+import { KEEPALIVED_TAG } from "../../../../core/cib/setups/setup-owner.js";
 import { errorMessage } from "../../../../core/model/invariant.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import { HOST_PROGRAMS, HOST_PROXIES } from "../../../../core/protocol/host-tasks.js";

@@ -1,15 +1,15 @@
 /** `crm setup from-keepalived`. See docs/internals/takeover.md for the order of the steps. */
 
 import { DEFAULT_CONFIGURATIONS } from "../../../../agents/host-programs.js";
+import { proposedChecks } from "../../../../core/change/trials.js";
 import { primitivesOf, type Resource } from "../../../../core/cib/configuration.js";
 import { effectiveValues, optionsOf } from "../../../../core/cib/options/attribute-sets.js";
-import { proposedChecks } from "../../../../core/impact/checks.js";
-import { forecast, locations } from "../../../../core/impact/forecast.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import { primitiveId } from "../../../../core/model/names.js";
 import { OcfRc } from "../../../../core/model/ocf.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import type { HostProgram } from "../../../../core/protocol/host-tasks.js";
+import { forecast, locations } from "../../../../core/services/forecast.js";
 import { formatImportNotes } from "../../../../formats/common/import-notes.js";
 import { problemText } from "../../../../formats/common/problem.js";
 import { TAKEOVER_LVS_FILE } from "../../../../formats/keepalived/lvs.js";

@@ -1,11 +1,11 @@
 /** `crm setup to-pacemaker`. It starts from what it finds on the nodes, so it can follow an interrupted command. */
 
+import { interrupts, keepPlacement, lastingAttributes } from "../../../../core/change/imported-placement.js";
 import { type Configuration, primitivesOf } from "../../../../core/cib/configuration.js";
-import { nodeIdsByName } from "../../../../core/cib/membership-config.js";
+import { nodeIdsByName } from "../../../../core/cib/membership/membership-config.js";
 import { changeUnconditionalSets } from "../../../../core/cib/options/changes.js";
 import { clusterProperty } from "../../../../core/cib/options/registry.js";
 import { ticketAttributes } from "../../../../core/cib/tickets.js";
-import { interrupts, keepPlacement, lastingAttributes } from "../../../../core/impact/imported-placement.js";
 import { initialConfiguration } from "../../../../core/joining/initial-configuration.js";
 import { errorMessage } from "../../../../core/model/invariant.js";
 import { primitiveId, sortedKeys } from "../../../../core/model/names.js";

@@ -5,21 +5,21 @@
  * Never: Pacemaker stops outside maintenance mode, because it would stop its resources.
  */
 
-import type { Configuration } from "../../../../core/cib/configuration.js";
-import { clusterProperty } from "../../../../core/cib/options/registry.js";
-import { type ClusterStatus, NEW_NODE_STATUS } from "../../../../core/cib/status.js";
-import { ticketAttributes } from "../../../../core/cib/tickets.js";
-import { NOWHERE } from "../../../../core/impact/forecast.js";
 import {
   type KeptPlacement,
   lastingAttributes,
   type PlacementChange,
   withMaintenance,
-} from "../../../../core/impact/imported-placement.js";
+} from "../../../../core/change/imported-placement.js";
+import type { Configuration } from "../../../../core/cib/configuration.js";
+import { clusterProperty } from "../../../../core/cib/options/registry.js";
+import { type ClusterStatus, NEW_NODE_STATUS } from "../../../../core/cib/status.js";
+import { ticketAttributes } from "../../../../core/cib/tickets.js";
 import { errorMessage, unlessThrown } from "../../../../core/model/invariant.js";
 import { formatScore } from "../../../../core/model/score.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import { PACEMAKER_PROGRAMS } from "../../../../core/protocol/host-tasks.js";
+import { NOWHERE } from "../../../../core/services/forecast.js";
 import { readCib } from "../../../../formats/cib-xml/reader.js";
 import { commandFailed } from "../../../common/command-error.js";
 import { documentState } from "../../../operations/backends/file-state.js";

@@ -1,14 +1,14 @@
 /** Reads the cluster that Pacemaker runs, and refuses what Quorate cannot take over safely. */
 
 import { readPacemakerSecret } from "../../../../agents/pacemaker-secrets.js";
+import { forecastTakeover, keepPlacement } from "../../../../core/change/imported-placement.js";
 import type { Configuration } from "../../../../core/cib/configuration.js";
 import { effectiveValues } from "../../../../core/cib/options/attribute-sets.js";
 import { changeUnconditionalSets } from "../../../../core/cib/options/changes.js";
 import { quorumValues } from "../../../../core/cib/options/quorum-options.js";
 import { clusterProperty } from "../../../../core/cib/options/registry.js";
-import type { SecretValues } from "../../../../core/cib/revision.js";
-import { secretParameters } from "../../../../core/cib/secret-values.js";
-import { forecastTakeover, keepPlacement } from "../../../../core/impact/imported-placement.js";
+import type { SecretValues } from "../../../../core/cib/revisions/revision.js";
+import { secretParameters } from "../../../../core/cib/secrets/secret-values.js";
 import { formatDuration } from "../../../../core/model/duration.js";
 import { errorMessage } from "../../../../core/model/invariant.js";
 import { sortedKeys } from "../../../../core/model/names.js";

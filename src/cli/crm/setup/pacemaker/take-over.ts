@@ -1,7 +1,7 @@
 /** `crm setup from-pacemaker`. See docs/internals/takeover.md for the order of the steps. */
 
+import { forecastTakeover, lastingAttributes, withMaintenance } from "../../../../core/change/imported-placement.js";
 import { clusterProperty } from "../../../../core/cib/options/registry.js";
-import { forecastTakeover, lastingAttributes, withMaintenance } from "../../../../core/impact/imported-placement.js";
 import type { ClusterState, RequestOf } from "../../../../core/protocol/client-api.js";
 import { PACEMAKER_PROGRAMS } from "../../../../core/protocol/host-tasks.js";
 import { commandFailed } from "../../../common/command-error.js";

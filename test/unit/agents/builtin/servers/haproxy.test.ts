@@ -20,7 +20,7 @@ import {
   resourceOf,
   stateAttributes,
 } from "../../../../../src/agents/builtin/servers/server-attributes.js";
-import type { ServerOverrides } from "../../../../../src/core/cib/server-states.js";
+import type { ServerOverrides } from "../../../../../src/core/cib/health/server-states.js";
 import { agentCall } from "../agent-call.js";
 
 const OVERRIDES: ServerOverrides = new Map([

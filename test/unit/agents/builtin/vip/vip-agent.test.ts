@@ -10,7 +10,7 @@ import { Announcer } from "../../../../../src/agents/builtin/vip/announcer.js";
 import { type Assignment, Network } from "../../../../../src/agents/builtin/vip/network.js";
 import { readSettings } from "../../../../../src/agents/builtin/vip/settings.js";
 import { VipAgent } from "../../../../../src/agents/builtin/vip/vip-agent.js";
-import { PREVIOUS_ADDRESSES } from "../../../../../src/core/cib/address-operations.js";
+import { PREVIOUS_ADDRESSES } from "../../../../../src/core/cib/addresses/address-operations.js";
 import type { Values } from "../../../../../src/core/cib/configuration.js";
 import { SystemError } from "../../../../../src/linux/libc.js";
 import { temporaryDirectory } from "../../../daemon/temporary-directory.js";

@@ -5,7 +5,7 @@ import { waitForServers } from "../../../../../src/cli/crm/backend/change.js";
 import type { Session } from "../../../../../src/cli/operations/session.js";
 import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import type { ClusterState } from "../../../../../src/core/protocol/client-api.js";
-import { backendServers } from "../../../../../src/status/backends.js";
+import { backendServers } from "../../../../../src/status/health/backends.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
 import { CONFIGURATION, clusterState, HAPROXY, member, NOW, running, stopped } from "../../../status/cluster-states.js";
 

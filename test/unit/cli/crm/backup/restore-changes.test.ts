@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { describeOverwrite } from "../../../../../src/cli/crm/backup/restore-changes.js";
-import { type ManagedFile, NO_FILES } from "../../../../../src/core/cib/managed-files.js";
+import { type ManagedFile, NO_FILES } from "../../../../../src/core/cib/files/managed-files.js";
 import { parseCrmText } from "../../../../../src/formats/crm/parser.js";
 
 function file(path: string, hash: string, mode = 0o644): ManagedFile {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { matchNodes, parseNodeMap, planRestore } from "../../../../../src/cli/crm/backup/restore-plan.js";
-import { NO_REVISION } from "../../../../../src/core/cib/history.js";
-import { type MembershipConfig, nodeIdsByName } from "../../../../../src/core/cib/membership-config.js";
+import { type MembershipConfig, nodeIdsByName } from "../../../../../src/core/cib/membership/membership-config.js";
 import { readQuorumOptions } from "../../../../../src/core/cib/options/quorum-options.js";
+import { NO_REVISION } from "../../../../../src/core/cib/revisions/history.js";
 import { fenceDevices } from "../../../../../src/core/fencing/device.js";
 import { applyMembershipEdits } from "../../../../../src/core/quorum/membership-edits.js";
 import { parseCrmText, printCrmText } from "../../../../../src/formats/crm/parser.js";

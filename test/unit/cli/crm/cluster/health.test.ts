@@ -4,7 +4,7 @@ import { checkHealth, type LocalHealth } from "../../../../../src/cli/crm/cluste
 import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { INFINITY } from "../../../../../src/core/model/score.js";
 import type { ClusterState } from "../../../../../src/core/protocol/client-api.js";
-import { checkHealth as monitor } from "../../../../../src/status/health.js";
+import { checkHealth as monitor } from "../../../../../src/status/health/problems.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
 import { CONFIGURATION, clusterState } from "../../../status/cluster-states.js";
 

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readConfiguration } from "../../../../../src/cli/crm/configure/reader.js";
-import { listChecks } from "../../../../../src/core/cib/checks.js";
-import { stateOf } from "../../../core/impact/watch-states.js";
+import { listChecks } from "../../../../../src/core/cib/health/checks.js";
+import { stateOf } from "../../../core/change/watch-states.js";
 
 const textOf = (checks: readonly string[]) =>
   checks.map((params, index) => `primitive c${index} ocf:quorate:check params ${params}`).join("\n");

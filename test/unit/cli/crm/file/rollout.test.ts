@@ -4,7 +4,7 @@ import { describe, test } from "node:test";
 import { RequestError } from "../../../../../src/cli/common/command-error.js";
 import { rollOut } from "../../../../../src/cli/crm/file/rollout.js";
 import type { Session } from "../../../../../src/cli/operations/session.js";
-import { NO_FILES, type RolloutResult } from "../../../../../src/core/cib/managed-files.js";
+import { NO_FILES, type RolloutResult } from "../../../../../src/core/cib/files/managed-files.js";
 import type { RequestOf } from "../../../../../src/core/protocol/client-api.js";
 import { SITE_PEM, stateWithFile } from "../../../status/file-states.js";
 

@@ -14,7 +14,7 @@ import { RestartProgress } from "../../../../../src/cli/crm/resource/restart.js"
 import { locationLines } from "../../../../../src/cli/operations/resource-location.js";
 import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
-import { findResource } from "../../../../../src/status/resources.js";
+import { findResource } from "../../../../../src/status/resources/resources.js";
 import {
   CONFIGURATION,
   clusterState,

@@ -10,7 +10,7 @@ import { show } from "../../../../../src/cli/crm/setup/queries.js";
 import type { Session } from "../../../../../src/cli/operations/session.js";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
-import type { SetupKind } from "../../../../../src/core/cib/setup-owner.js";
+import type { SetupKind } from "../../../../../src/core/cib/setups/setup-owner.js";
 import { printCrmText } from "../../../../../src/formats/crm/printer.js";
 import { applySetup, removeSetup } from "../../../../../src/formats/setups/configuration.js";
 import { parseSetup, type SetupValues } from "../../../../../src/formats/setups/options.js";

@@ -20,13 +20,13 @@ import {
   optionsOf,
 } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { changeOptions, OverriddenOptionError } from "../../../../../src/core/cib/options/changes.js";
-import { obscureSecrets, restoreSecrets } from "../../../../../src/core/cib/passwords.js";
+import { obscureSecrets, restoreSecrets } from "../../../../../src/core/cib/secrets/passwords.js";
 import {
   changeSecret,
   referencedSecrets,
   secretNames,
   withSecretValues,
-} from "../../../../../src/core/cib/secret-values.js";
+} from "../../../../../src/core/cib/secrets/secret-values.js";
 import { fenceDevices } from "../../../../../src/core/fencing/device.js";
 
 const RULE: Rule = {

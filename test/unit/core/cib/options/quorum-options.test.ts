@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import {
   editedQuorumValues,
   QUORUM_OPTION_NAMES,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { productionCore } from "../../../../../sim/node-core.js";
 import { World } from "../../../../../sim/world/world.js";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 
 /** Makes a change; one member fails both the write and its revert with `error`. */
 function failWrite(error: string, isInDoubt = false) {

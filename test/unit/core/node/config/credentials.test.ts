@@ -6,8 +6,8 @@ import { type NodeCore, productionCore } from "../../../../../sim/node-core.js";
 import { commandRequest } from "../../../../../sim/scenario/commands.js";
 import { World } from "../../../../../sim/world/world.js";
 import { EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
-import { type Keyring, resolveKeyring } from "../../../../../src/core/cib/credentials.js";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { type Keyring, resolveKeyring } from "../../../../../src/core/cib/membership/credentials.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import { type NodeState, stepNode } from "../../../../../src/core/node/node.js";
 import type { CredentialChange, Request } from "../../../../../src/core/protocol/client-api.js";
 

@@ -8,12 +8,12 @@ import { readConfiguration } from "../../../../../sim/scenario/configuration-tex
 import { redeemJoinToken } from "../../../../../sim/world/joining.js";
 import { World } from "../../../../../sim/world/world.js";
 import { withPairQuorum } from "../../../../../src/cli/operations/pair-quorum.js";
-import { DEFAULT_QUORUM, type QuorumOptions } from "../../../../../src/core/cib/membership-config.js";
-import { versionKey } from "../../../../../src/core/cib/revision.js";
-import { unmergedVersions } from "../../../../../src/core/cib/unmerged-revisions.js";
+import { DEFAULT_QUORUM, type QuorumOptions } from "../../../../../src/core/cib/membership/membership-config.js";
+import { versionKey } from "../../../../../src/core/cib/revisions/revision.js";
+import { unmergedVersions } from "../../../../../src/core/cib/revisions/unmerged-revisions.js";
 import { memberNames } from "../../../../../src/core/membership/view.js";
 import type { Request } from "../../../../../src/core/protocol/client-api.js";
-import { findProblems } from "../../../../../src/status/health.js";
+import { findProblems } from "../../../../../src/status/health/problems.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
 
 const FENCED = ["primitive power stonith:fence_sim", "primitive db ocf:test:Dummy", "property dc-deadtime=1s"];

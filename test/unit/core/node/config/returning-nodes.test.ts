@@ -9,7 +9,7 @@ import { membershipConfig } from "../../../../../sim/world/options.js";
 import { World } from "../../../../../sim/world/world.js";
 import { renderStatus } from "../../../../../src/cli/operations/render-status.js";
 import { EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import { hasJoined } from "../../../../../src/core/client/join-progress.js";
 import { memberNames } from "../../../../../src/core/membership/view.js";
 import { stepNode } from "../../../../../src/core/node/node.js";
@@ -17,7 +17,7 @@ import { mismatchReports } from "../../../../../src/core/node/peers/mismatches.j
 import type { Announcement } from "../../../../../src/core/protocol/announcement.js";
 import type { MembershipEdit } from "../../../../../src/core/quorum/membership-edits.js";
 import { DEFAULT_DISPLAY } from "../../../../../src/status/display-options.js";
-import { findProblems } from "../../../../../src/status/health.js";
+import { findProblems } from "../../../../../src/status/health/problems.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
 
 const NODES = ["a", "b", "c"];

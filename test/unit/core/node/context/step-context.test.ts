@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import type { MembershipState } from "../../../../../src/core/membership/state.js";
 import { beginStep, createNode } from "../../../../../src/core/node/node.js";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
-import { NO_REVISION } from "../../../../../src/core/cib/history.js";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
+import { NO_REVISION } from "../../../../../src/core/cib/revisions/history.js";
 import { createNode, nextDeadline, stepNode } from "../../../../../src/core/node/node.js";
 import { runSchedulerJob } from "../../../../../src/core/planner/scheduler-job.js";
 import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";

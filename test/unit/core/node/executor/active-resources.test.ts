@@ -1,7 +1,7 @@
 /** Which resources count as active, and which parameters a stop gets after the configuration has changed. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import { handleRepairResult } from "../../../../../src/core/node/executor/address-repair.js";
 import {
   executeOperation,

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import { type OperationRecord, operationKey } from "../../../../../src/core/cib/status.js";
 import { ownOperations } from "../../../../../src/core/node/executor/operations.js";
 import { setExecutorState } from "../../../../../src/core/node/executor/writer.js";

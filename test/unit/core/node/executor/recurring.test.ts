@@ -1,7 +1,7 @@
 /** A recurring monitor runs a whole number of intervals after its first run, and runs never overlap. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import {
   executeOperation,
   executionDeadline,

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_CONFIGURATION, type Values } from "../../../../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { OcfRc } from "../../../../../src/core/model/ocf.js";
 import { newestRevision } from "../../../../../src/core/node/context/queries.js";

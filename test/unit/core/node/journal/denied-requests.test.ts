@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import { createNode, stepNode } from "../../../../../src/core/node/node.js";
 
 test("a denied request is recorded without its values, even when there is no DC", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import { clusterState, createNode, type NodeState, stepNode } from "../../../../../src/core/node/node.js";
 import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
 

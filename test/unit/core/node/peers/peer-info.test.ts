@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { productionCore } from "../../../../../sim/node-core.js";
 import { World } from "../../../../../sim/world/world.js";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import { clusterState, type NodeState } from "../../../../../src/core/node/node.js";
 
 function reportedSkewSeconds(world: World<NodeState>): readonly number[] {

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { productionCore } from "../../../../../sim/node-core.js";
 import { commandRequest } from "../../../../../sim/scenario/commands.js";
 import { World } from "../../../../../sim/world/world.js";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import { stepNode } from "../../../../../src/core/node/node.js";
 import type { PeerMessage } from "../../../../../src/core/protocol/peer-messages.js";
 

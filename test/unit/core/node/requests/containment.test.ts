@@ -7,7 +7,7 @@ import { productionCore } from "../../../../../sim/node-core.js";
 import { readConfiguration } from "../../../../../sim/scenario/configuration-text.js";
 import { Scenario } from "../../../../../sim/scenario/scenario.js";
 import type { Configuration, Primitive, Rule, Values } from "../../../../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
 import { effectiveValues, optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { newestRevision } from "../../../../../src/core/node/context/queries.js";
 import { setControllerState } from "../../../../../src/core/node/controller/writer.js";
@@ -16,7 +16,7 @@ import { guardRequest } from "../../../../../src/core/node/requests/guard.js";
 import { initialDcState } from "../../../../../src/core/node/subsystems.js";
 import type { Request } from "../../../../../src/core/protocol/client-api.js";
 import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
-import { checkHealth } from "../../../../../src/status/health.js";
+import { checkHealth } from "../../../../../src/status/health/problems.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
 
 const BASE = readConfiguration(

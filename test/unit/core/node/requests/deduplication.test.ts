@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { productionCore } from "../../../../../sim/node-core.js";
 import { World } from "../../../../../sim/world/world.js";
-import { HISTORY_LIMIT } from "../../../../../src/core/cib/history.js";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership/membership-config.js";
+import { HISTORY_LIMIT } from "../../../../../src/core/cib/revisions/history.js";
 import { confirmationRequest, type Request } from "../../../../../src/core/protocol/client-api.js";
 
 const FIRST_ATTEMPT = { attempt: { id: "first" } };

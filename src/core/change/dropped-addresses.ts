@@ -1,0 +1,70 @@
+/** Finds the addresses that a change takes away from a service that goes on. */
+import { traitsOf } from "../cib/agent-traits.js";
+import { type Configuration, primitivesOf } from "../cib/configuration.js";
+import { addressesOf, findSetup, listSetups, setupOf } from "../cib/setups/setups.js";
+import type { ClusterView } from "../scheduler/current.js";
+import { locations } from "../services/forecast.js";
+import type { Consequence } from "./consequence.js";
+
+/** The deletion of a whole service is reported as a stop instead, and the change of another agent as a restart. */
+export function droppedAddresses(current: ClusterView, before: Configuration, after: Configuration): Consequence[] {
+  const remaining = addressResources(after);
+  const kept = new Set(remaining.flatMap(addressesOf));
+  const places = locations(current);
+  return addressResources(before).flatMap((vip) => {
+    const addresses = addressesOf(vip).filter((address) => !kept.has(address));
+    const nodes = places.get(vip.id)?.active ?? [];
+    if (addresses.length === 0 || nodes.length === 0) return [];
+    const setup = setupOf(vip);
+    const isInSetup = setup !== undefined && findSetup(after, setup.name) !== undefined;
+    const goesOn = isInSetup || remaining.some((each) => each.id === vip.id && addressesOf(each).length > 0);
+    return goesOn ? { kind: "drop-address", addresses, nodes, isInSetup } : [];
+  });
+}
+
+/**
+ * The served addresses that a set-up takes from another resource. The scheduler orders the release before the claim only
+ * if the one resource is deleted and the other is new, as when a set-up is renamed.
+ */
+export function reassignedAddresses(current: ClusterView, before: Configuration, after: Configuration): Consequence[] {
+  const remaining = addressResources(after);
+  const places = locations(current);
+  return addressResources(before)
+    .filter(({ id }) => places.get(id)?.active.length)
+    .flatMap((donor) => {
+      const successor = remaining.find(({ id }) => id === donor.id);
+      const kept = successor ? addressesOf(successor) : [];
+      const released = addressesOf(donor).filter((address) => !kept.includes(address));
+      return remaining.flatMap((taker) => {
+        const addresses = addressesOf(taker).filter((address) => released.includes(address));
+        const isRenamed = !successor && !current.settings.resourcesById.has(taker.id);
+        if (addresses.length === 0 || isRenamed || !setupOf(taker)) return [];
+        return { kind: "reassign-address", addresses, from: donor.id, to: taker.id } as const;
+      });
+    });
+}
+
+/** Names the successor in the stops of a deleted set-up, if another one serves all of its addresses in `future`. */
+export function withSuccessors(
+  consequences: readonly Consequence[],
+  before: Configuration,
+  future: ClusterView,
+): Consequence[] {
+  const after = future.input.configuration;
+  const deleted = listSetups(before).filter(({ name, vips }) => vips.length > 0 && !findSetup(after, name));
+  return consequences.map((each) => {
+    if (each.kind !== "stop") return each;
+    const setup = deleted.find(({ resources }) => resources.some(({ id }) => id === each.resource));
+    if (!setup) return each;
+    const places = locations(future);
+    const successor = listSetups(after).find(({ vips }) => {
+      const served = vips.filter(({ id }) => places.get(id)?.active.length).flatMap(addressesOf);
+      return setup.vips.flatMap(addressesOf).every((address) => served.includes(address));
+    });
+    return successor ? { ...each, successor: successor.name } : each;
+  });
+}
+
+function addressResources({ resources }: Configuration) {
+  return resources.flatMap(primitivesOf).filter(({ agent }) => traitsOf(agent).reloadsAddresses);
+}

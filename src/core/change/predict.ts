@@ -1,0 +1,197 @@
+/**
+ * Predicts the impact of a change, by comparing the cluster's future with and without it.
+ * docs/internals/changes.md describes the method and its limits.
+ *
+ * Never: the impact includes something that the cluster would do anyway.
+ */
+
+import { findCheck } from "../cib/health/checks.js";
+import { deepEqual } from "../model/deep-equal.js";
+import { type ResourceId, sortedKeys } from "../model/names.js";
+import { mapValues } from "../model/records.js";
+import type { ClusterState } from "../protocol/client-api.js";
+import { assertWithinLimits } from "../scheduler/checked-view.js";
+import { type ClusterView, currentView } from "../scheduler/current.js";
+import type { Settings } from "../scheduler/resolve/settings.js";
+import { repairableFailures, resumedFailures } from "../scheduler/suspended-failures.js";
+import { type FailedCheck, type Forecast, forecast, schedulerInput } from "../services/forecast.js";
+import { applyChange, type Change, isPartOf } from "./change.js";
+import type { Consequence, Impact, Severity } from "./consequence.js";
+import { droppedAddresses, reassignedAddresses, withSuccessors } from "./dropped-addresses.js";
+import { failingChecks, redefinedChecks, withCheckResults } from "./health-checks.js";
+import { lostProtection, lostService } from "./resilience.js";
+import { deferredStops, serviceChanges, withReasons } from "./services.js";
+import { isActiveInSetup, isNewInSetup, redefinedPrimitives } from "./trials.js";
+
+/**
+ * `failures` are those of the `proposedChecks` and `proposedHealthChecks`, and `now` is in milliseconds since 1970. Throws
+ * if the scheduler cannot read the configuration before or after the changes.
+ */
+export function predictImpact(
+  state: ClusterState,
+  changes: readonly Change[],
+  failures: readonly FailedCheck[],
+  now: number,
+): Impact {
+  const changed = applyChanges(state, changes, now);
+  if (changed === state) return [];
+  const input = schedulerInput(changed, now);
+  assertWithinLimits(input);
+  const current = currentView(schedulerInput(state, now));
+  const next = currentView(input);
+  const { settings } = next;
+  const redefined = redefinedPrimitives(current.settings, settings);
+  const checks = failures.filter(({ isHealthCheck }) => !isHealthCheck);
+  const unhealthy = failures.filter(({ isHealthCheck }) => isHealthCheck);
+  // A check that only the last change adds has no result at first, and the scheduler acts on that.
+  const { configuration: prepared } = applyChanges(state, changes.slice(0, -1), now).revision;
+  const running = redefinedChecks(current.input.configuration, input.configuration).filter(
+    ({ id, owner }) => owner === "resource" || findCheck(prepared, id),
+  );
+  const checked = withCheckResults(changed, running, unhealthy);
+  const future = forecast(withoutProblems(applyChanges(checked, cleanups(current, next), now), redefined), checks, now);
+  let unchanged: Forecast | undefined;
+  const baseline = () => (unchanged ??= forecast(state, [], now));
+
+  const all = serviceChanges(current, future);
+  const anyway = all.length > 0 ? serviceChanges(current, baseline()) : [];
+  const services = all.filter((each) => !anyway.some((other) => deepEqual(each, other)));
+  const interrupted = services.flatMap((each) => (isInterruption(each) ? each.resource : []));
+  const remaining = sortedKeys(future.state.status.nodes).filter(
+    (node) => future.state.status.nodes[node]?.state === "member",
+  );
+  const losesQuorum = !future.state.quorate && remaining.length > 0 && baseline().state.quorate;
+  const rate = (consequence: Consequence) => ({ ...consequence, severity: severityOf(consequence, changes, state) });
+  const failedChecks = [...new Set([...future.failures, ...checks])].flatMap((check) => {
+    const isNew = !current.settings.resourcesById.has(check.resource);
+    const isToBlame = (id: ResourceId) => isNew || serviceOf(id, settings) === serviceOf(check.resource, settings);
+    const causesOutage = future.failures.includes(check) && interrupted.some(isToBlame);
+    if (!causesOutage && !checks.includes(check)) return [];
+    // A backup may be restored before the nodes have their software.
+    const breaksSetup =
+      changes.some(({ kind }) => kind === "replace-configuration") &&
+      isNewInSetup(check.resource, current.input.configuration, input.configuration);
+    // In maintenance, the outage would come only when that ends.
+    const failsOn = (node: string) => checks.some((each) => each.resource === check.resource && each.node === node);
+    const leavesNoNode = isActiveInSetup(check.resource, current) && remaining.every(failsOn);
+    const isDangerous = causesOutage || breaksSetup || leavesNoNode;
+    return { kind: "failed-check", ...check, severity: isDangerous ? "dangerous" : "harmful" } as const;
+  });
+  return [
+    ...(losesQuorum
+      ? [{ kind: "lose-quorum", remaining, severity: interrupted.length > 0 ? "dangerous" : "harmful" } as const]
+      : []),
+    ...failedChecks,
+    ...failingChecks(state, current, future, unhealthy),
+    ...withSuccessors(withReasons(services, future), state.revision.configuration, future.view).map(rate),
+    ...droppedAddresses(current, state.revision.configuration, changed.revision.configuration).map(rate),
+    ...reassignedAddresses(current, state.revision.configuration, changed.revision.configuration).map(rate),
+    ...deferredStops(future.view)
+      .filter(({ resource }) => current.settings.resourcesById.has(resource))
+      .map(rate),
+    ...[...lostProtection(future, baseline), ...lostService(future, baseline, checks)].map(rate),
+  ];
+}
+
+export function applyChanges(state: ClusterState, changes: readonly Change[], now: number): ClusterState {
+  return changes.reduce((each, change) => applyChange(each, change, now), state);
+}
+
+/** The cleanups that the DC makes by itself when the change ends some maintenance. */
+function cleanups(before: ClusterView, after: ClusterView): Change[] {
+  const resumed = resumedFailures(repairableFailures(before), repairableFailures(after));
+  return resumed.map(({ resource, node }) => ({ kind: "cleanup", resource, node }));
+}
+
+/** Whether a service leaves its place, even if only for a moment. */
+export function isInterruption(
+  consequence: Consequence,
+): consequence is Consequence & { readonly resource: ResourceId } {
+  return ["stop", "demote", "restart", "move"].includes(consequence.kind);
+}
+
+function serviceOf(id: ResourceId, { resourcesById }: Settings): ResourceId {
+  const primitive = resourcesById.get(id);
+  return primitive?.kind === "primitive" ? (primitive.clone ?? primitive.group ?? primitive).id : id;
+}
+
+/** The nodes checked the earlier definitions of these resources, so their results no longer apply. */
+function withoutProblems(state: ClusterState, resources: readonly ResourceId[]): ClusterState {
+  const nodes = mapValues(state.status.nodes, (node) => {
+    if (!node.conditions) return node;
+    const kept = Object.entries(node.conditions.readiness).filter(([id]) => !resources.includes(id));
+    return { ...node, conditions: { ...node.conditions, readiness: Object.fromEntries(kept) } };
+  });
+  return { ...state, status: { ...state.status, nodes } };
+}
+
+function severityOf(consequence: Consequence, changes: readonly Change[], state: ClusterState): Severity {
+  switch (consequence.kind) {
+    case "start":
+    case "promote":
+    case "reload":
+    case "stop-instances":
+      return "harmless";
+    case "move":
+      return consequence.keepsSessions || changes.some((change) => asksForMove(change, consequence, state))
+        ? "harmless"
+        : "harmful";
+    case "stop":
+    case "demote":
+    case "restart":
+      // The administrator expects maintenance to keep the address up.
+      if (consequence.endsLease) return "dangerous";
+      return changes.some((change) => asksForInterruption(change, consequence.resource, state))
+        ? "requested"
+        : "harmful";
+    case "reassign-address":
+      return "dangerous";
+    case "no-failover":
+      return consequence.unmanaged ? "harmless" : "harmful";
+    default:
+      return "harmful";
+  }
+}
+
+/** Whether the change names the resource, or the node that the resource leaves. */
+function asksForMove(
+  change: Change,
+  { resource, from }: Extract<Consequence, { kind: "move" }>,
+  state: ClusterState,
+): boolean {
+  const named = change.kind === "edit" ? change.edit : change;
+  switch (named.kind) {
+    case "stop-nodes":
+      return from.some((node) => named.nodes.includes(node));
+    case "fence":
+      return from.includes(named.node);
+    case "node-attribute":
+    case "set-status-attributes":
+      return "standby" in named.set && from.includes(named.node);
+    case "move":
+    case "add-location":
+    case "clear-locations": {
+      const service = state.revision.configuration.resources.find(({ id }) => isPartOf(state, named.resource, id));
+      return service !== undefined && isPartOf(state, resource, service.id);
+    }
+    default:
+      return false;
+  }
+}
+
+function asksForInterruption(change: Change, resource: ResourceId, state: ClusterState): boolean {
+  const named = change.kind === "edit" ? change.edit : change;
+  switch (named.kind) {
+    case "resource-meta":
+      return "target-role" in named.set && isPartOf(state, resource, named.resource);
+    case "restart":
+    case "fail":
+      return isPartOf(state, resource, named.resource);
+    case "stop-nodes":
+      return sortedKeys(state.membership.nodes).every((node) => named.nodes.includes(node));
+    case "switch-ticket":
+      return true;
+    default:
+      return false;
+  }
+}

@@ -1,0 +1,81 @@
+/** Finds the services that a change leaves without protection, without a sound node, or unable to fail over. */
+import type { NodeName } from "../model/names.js";
+import { excludesSecondInstance, protectionOf } from "../scheduler/protection.js";
+import type { PrimitiveSettings } from "../scheduler/resolve/settings.js";
+import { assessServices, type ServiceAssessment } from "../services/assessment.js";
+import { isAbsence } from "../services/faults.js";
+import { type FailedCheck, type Forecast, locations } from "../services/forecast.js";
+import type { Consequence } from "./consequence.js";
+
+/** Every change waits for its review, so it simulates less than the status does. */
+const MAX_SIMULATION_SIZE = 5000;
+
+interface Holding {
+  readonly primitive: PrimitiveSettings;
+  readonly node: NodeName;
+}
+
+/** `baseline` is the forecast without the change. It is called only if needed. */
+export function lostProtection(future: Forecast, baseline: () => Forecast): Consequence[] {
+  const protection = ({ view }: Forecast, { primitive, node }: Holding) => protectionOf(view, primitive, node);
+  return holdings(future).flatMap((holding) => {
+    const remaining = protection(future, holding);
+    if (excludesSecondInstance(remaining)) return [];
+    const { id } = holding.primitive;
+    const earlier = baseline().view.settings.resourcesById.get(id);
+    if (earlier?.kind !== "primitive") return [];
+    if (!excludesSecondInstance(protection(baseline(), { ...holding, primitive: earlier }))) return [];
+    return { kind: "unprotected", resource: id, protection: remaining } as const;
+  });
+}
+
+/** Compares the assessments with and without the change. A change can rename a service, so it is matched by its parts. */
+export function lostService(future: Forecast, baseline: () => Forecast, checks: readonly FailedCheck[]): Consequence[] {
+  const assess = ({ state, view }: Forecast, failing: readonly FailedCheck[]) =>
+    assessServices(state, view, { checks: failing, maxSize: MAX_SIMULATION_SIZE });
+  const atRisk = assess(future, checks).filter((each) => isUnsound(each) || fatalLoss(each));
+  if (atRisk.length === 0) return [];
+  const served = assess(baseline(), []).filter(({ nodes }) => nodes.length > 0);
+  const partsOf = (services: readonly ServiceAssessment[]) =>
+    services.flatMap(({ parts }) => parts.map(({ id }) => id));
+  const wereServed = partsOf(served);
+  const couldFailOver = partsOf(served.filter((each) => !fatalLoss(each)));
+  const single = holdings(future).map(({ primitive }) => primitive.id);
+  return atRisk.flatMap((service): Consequence[] => {
+    const loss = fatalLoss(service);
+    const parts = partsOf([service]);
+    if (loss)
+      return parts
+        .filter((id) => single.includes(id) && couldFailOver.includes(id))
+        .map((resource) => ({
+          kind: "no-failover",
+          resource,
+          node: loss.node,
+          reason: loss.reason,
+          unmanaged: loss.unmanaged === true,
+        }));
+    const isNew = wereServed.includes(parts[0] ?? "");
+    return isNew ? [{ kind: "unsound", resource: service.id, reason: service.cause ?? "" }] : [];
+  });
+}
+
+/** The service runs, but only on nodes where a check fails or no server is up. */
+function isUnsound({ state, faults }: ServiceAssessment): boolean {
+  return state === "down" && !faults.some(isAbsence);
+}
+
+/** The loss of the node that provides the service, if the service would not survive it. */
+function fatalLoss({ nodes, losses }: ServiceAssessment) {
+  const loss = losses.find(({ node }) => nodes.includes(node));
+  return loss?.outcome === "fails" ? loss : undefined;
+}
+
+/** The services that depend on one node: primitives outside clones, and the only promoted instance of a clone. */
+function holdings({ view }: Forecast): Holding[] {
+  const placed = locations(view);
+  return view.settings.primitives.flatMap((primitive) => {
+    const [node, other] = placed.get(primitive.id)?.serving ?? [];
+    const isSingle = other === undefined && (!primitive.clone || primitive.clone.promotable);
+    return node !== undefined && isSingle ? { primitive, node } : [];
+  });
+}

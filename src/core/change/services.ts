@@ -1,0 +1,138 @@
+/** Reads from a forecast which services start, stop, restart or move. */
+
+import { isAddressAgent, isRoutedAddress, waitsForDrain } from "../cib/agent-traits.js";
+import { at, groupBy } from "../model/collections.js";
+import { parseDuration } from "../model/duration.js";
+import { type NodeName, primitiveId, type ResourceId, sortedNames } from "../model/names.js";
+import type { ClusterView } from "../scheduler/current.js";
+import { summarize } from "../scheduler/explain/summary.js";
+import type { ResourceAction } from "../scheduler/graph.js";
+import { protectionOf } from "../scheduler/protection.js";
+import { directDependencies } from "../scheduler/readiness-plan.js";
+import { isHelper } from "../scheduler/services.js";
+import { type Forecast, type Location, locations, NOWHERE } from "../services/forecast.js";
+import type { Consequence, ServiceChange } from "./consequence.js";
+
+const LEASE_ENDS =
+  "a leased address ends with its daemon, even if it is not managed; move it first, or use `crm cluster restart`";
+
+/** The fate of each primitive, from `current` to the end of the forecast. */
+export function serviceChanges(current: ClusterView, future: Forecast): Consequence[] {
+  const before = locations(current);
+  const after = locations(future.view);
+  const operations = groupBy(
+    future.actions.filter((action) => action.kind === "resource"),
+    ({ resource }) => primitiveId(resource),
+  );
+  const fenced = future.actions.flatMap((action) =>
+    action.kind === "fence" && action.action !== "on" ? action.node : [],
+  );
+  return [
+    ...[...new Set(fenced)].map((node) => ({ kind: "fence", node }) as const),
+    ...[...new Set([...before.keys(), ...after.keys()])].flatMap((id) => {
+      const from = before.get(id) ?? NOWHERE;
+      const own = operations.get(id) ?? [];
+      const abandoned = from.active.filter(
+        (node) => future.state.status.nodes[node]?.state === "left" && !nodesOf(own, "stop").includes(node),
+      );
+      const settings = current.settings.resourcesById.get(id);
+      // A deleted check needs no successor. If a service depends on it, that service has a consequence of its own.
+      if (settings?.kind === "primitive" && isHelper(settings) && !future.view.settings.resourcesById.has(id))
+        return [];
+      const isLeased = (node: NodeName) =>
+        settings?.kind === "primitive" && protectionOf(current, settings, node).kind === "lease";
+      if (abandoned.length > 0 && !abandoned.some(isLeased))
+        return abandoned.map((node) => ({ kind: "abandon", resource: id, node }) as const);
+      const changes = primitiveChanges(id, from, after.get(id) ?? NOWHERE, own, () =>
+        keepsSessions(id, from.serving, operations, future),
+      );
+      return changes.map((each) =>
+        each.kind === "stop" && abandoned.length > 0 ? { ...each, reason: LEASE_ENDS, endsLease: true } : each,
+      );
+    }),
+  ];
+}
+
+/** The deleted resources that keep running only because of maintenance. */
+export function deferredStops({ settings, observation: { instances, nodes } }: ClusterView) {
+  return instances.flatMap(({ resource, active }) => {
+    if (!resource.orphan || !settings.options["stop-orphan-resources"]) return [];
+    const hosts = active.map(({ node }) => at(nodes, node)).filter((node) => resource.maintenance || node.maintenance);
+    const names = hosts.map(({ name }) => name);
+    return names.length > 0
+      ? ({ kind: "deferred-stop", resource: primitiveId(resource.id), nodes: names } as const)
+      : [];
+  });
+}
+
+function nodesOf(operations: readonly ResourceAction[], ...names: readonly string[]): NodeName[] {
+  return sortedNames(new Set(operations.flatMap(({ operation, node }) => (names.includes(operation) ? node : []))));
+}
+
+function primitiveChanges(
+  resource: ResourceId,
+  from: Location,
+  to: Location,
+  operations: readonly ResourceAction[],
+  survives: () => boolean,
+): Consequence[] {
+  const on = (kind: ServiceChange, nodes: readonly NodeName[]) => (nodes.length > 0 ? [{ kind, resource, nodes }] : []);
+  const without = (nodes: readonly NodeName[], others: readonly NodeName[]) =>
+    nodes.filter((node) => !others.includes(node));
+  if (to.active.length === 0) return on("stop", from.active);
+  const instanceChanges = [
+    ...on("start", without(to.active, from.active)),
+    ...on("stop-instances", without(from.active, to.active)),
+    ...on("reload", nodesOf(operations, "reload", "reload-agent")),
+  ];
+  if (from.serving.length === 0) return [...instanceChanges, ...on("promote", nodesOf(operations, "promote"))];
+  if (to.serving.length === 0) return on("demote", from.serving);
+  const undisturbed = without(from.serving, nodesOf(operations, "stop", "demote", "migrate_to"));
+  if (undisturbed.some((node) => to.serving.includes(node))) return instanceChanges;
+  if (without(to.serving, from.serving).length === 0) return on("restart", from.serving);
+  return [{ kind: "move", resource, from: from.serving, to: to.serving, keepsSessions: survives() }];
+}
+
+/**
+ * Sessions survive a live migration. For an address, the source must also drain them (docs/internals/handover.md), which
+ * a server prevents if it stops there at once.
+ */
+function keepsSessions(
+  id: ResourceId,
+  sources: readonly NodeName[],
+  operations: ReadonlyMap<ResourceId, readonly ResourceAction[]>,
+  { runs, failures }: Forecast,
+): boolean {
+  const own = operations.get(id) ?? [];
+  const migration = own.find(({ operation }) => operation === "migrate_to");
+  if (!migration || nodesOf(own, "start").length > 0 || failures.some(({ resource }) => resource === id)) return false;
+  if (!isAddressAgent(migration.agent)) return true;
+  if (isRoutedAddress(migration.agent) || parseDuration(migration.params.drain_timeout ?? "") === 0) return false;
+  const related = [...directDependencies(at(runs, 0).model)].flatMap(([dependent, primaries]) => {
+    if (dependent.id === id) return primaries;
+    return primaries.includes(id) ? dependent.id : [];
+  });
+  return related
+    .flatMap((other) => operations.get(other) ?? [])
+    .filter(({ operation, node }) => operation === "stop" && sources.includes(node))
+    .every(({ agent }) => isAddressAgent(agent) || waitsForDrain(agent));
+}
+
+/** Adds the scheduler's first reason to each stop and demotion. */
+export function withReasons(consequences: readonly Consequence[], { runs, view, failures }: Forecast): Consequence[] {
+  const isOutage = ({ kind }: Consequence) => kind === "stop" || kind === "demote";
+  const lines = consequences.some(isOutage) ? runs.flatMap(summarize) : [];
+  const reasons = new Map(
+    lines.map(({ change, subject, because }) => [`${change} ${primitiveId(subject)}`, because[0]]),
+  );
+  const reasonFor = (change: string, id: ResourceId) => {
+    if (!view.settings.resourcesById.has(id)) return "deleted from the configuration";
+    // The scheduler would quote a failed start that is only simulated.
+    return failures.some(({ resource }) => resource === id) ? "its check fails" : reasons.get(`${change} ${id}`);
+  };
+  return consequences.map((each) =>
+    each.kind === "stop" || each.kind === "demote"
+      ? { ...each, reason: each.reason ?? reasonFor(each.kind, each.resource) }
+      : each,
+  );
+}

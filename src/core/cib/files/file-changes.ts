@@ -1,0 +1,224 @@
+/** The changes of the managed files in a revision: beginning and ending a rollout, unregistering, and renames. */
+
+import { deepEqual } from "../../model/deep-equal.js";
+import type { ResourceId } from "../../model/names.js";
+import type { Refusal } from "../../model/refusal.js";
+import { shellQuote } from "../../model/shell.js";
+import { allResources, type Configuration, type Primitive, primitivesOf } from "../configuration.js";
+import { quoteInput } from "../validation/issue.js";
+import {
+  FILE_LIMITS,
+  type FileData,
+  type FileSettings,
+  type FileUpdate,
+  findFile,
+  findTemplateError,
+  listPaths,
+  type ManagedFile,
+  type ManagedFiles,
+  mapFiles,
+  type RolloutResult,
+  resourcesOf,
+  withFiles,
+} from "./managed-files.js";
+
+const KEPT_RESULTS = 10;
+const ROLLOUT_ID = /^[A-Za-z0-9-]{1,32}$/;
+const ACCOUNT = /^\w[\w.@$-]{0,63}$/;
+
+type Origin = Pick<ManagedFile, "rollout" | "author" | "time">;
+
+/** Returns `files` with a rollout of the updates in progress. */
+export function beginRollout(
+  files: ManagedFiles,
+  configuration: Configuration,
+  updates: readonly FileUpdate[],
+  origin: Origin,
+): ManagedFiles | Refusal {
+  const id = origin.rollout;
+  if (files.rollout) return rolloutInProgress(files.rollout.files);
+  if (!ROLLOUT_ID.test(id)) return invalid("the id of a rollout must be 1 to 32 letters, digits and hyphens");
+  if (files.results.some((result) => result.id === id) || files.current.some(({ rollout }) => rollout === id))
+    return { code: "already-exists", message: `the rollout id ${id} has been used before` };
+  if (updates.length === 0) return invalid("a rollout needs at least one file");
+  if (updates.length > FILE_LIMITS.files) return tooManyFiles();
+  const candidates: ManagedFile[] = [];
+  for (const update of updates) {
+    const candidate = buildCandidate(files, configuration, update, origin);
+    if ("code" in candidate) return candidate;
+    if (candidates.some(({ path }) => path === update.path)) return invalid(`${update.path} is named twice`);
+    candidates.push(candidate);
+  }
+  const after = withFiles(files.current, candidates);
+  if (after.length > FILE_LIMITS.files) return tooManyFiles();
+  if (totalSize(after) > FILE_LIMITS.totalBytes)
+    return invalid(
+      `all managed files would take ${mib(totalSize(after))}: the limit is ${mib(FILE_LIMITS.totalBytes)}`,
+    );
+  const values = after.flatMap(({ template }) => Object.entries(template?.values ?? {}).flat());
+  if (values.join("").length > FILE_LIMITS.templateValues)
+    return invalid(`the values of all templates may have at most ${FILE_LIMITS.templateValues} characters`);
+  // A rollback can be undone, like any other mistake.
+  const keepPrevious = updates.filter((update) => update.keepPrevious || update.previous).map(({ path }) => path);
+  return { ...files, rollout: { id, files: candidates, ...(keepPrevious.length > 0 && { keepPrevious }) } };
+}
+
+function buildCandidate(
+  files: ManagedFiles,
+  configuration: Configuration,
+  update: FileUpdate,
+  origin: Origin,
+): ManagedFile | Refusal {
+  const { path } = update;
+  if (!isNormalPath(path))
+    return invalid(`${quoteInput(path)} must be an absolute path of at most 255 characters, without "." or ".."`);
+  const current = findFile(files.current, path);
+  const requested = update.settings ?? current;
+  if (!requested) return notManaged(path);
+  // Stored settings too: after a resource was deleted, the rollout would succeed without any validation.
+  const settings = checkSettings(configuration, path, requested);
+  if ("code" in settings) return settings;
+  if (update.data && update.previous) return invalid(`${path}: give either a content or the previous version`);
+  const data = requestedData(files, update);
+  if (!data) return invalid(update.previous && current ? noPreviousVersion(current) : `${path} needs a content`);
+  const { hash, size, expires, template } = data;
+  if (size > FILE_LIMITS.fileBytes)
+    return invalid(`${path} has ${mib(size)}: the limit for a managed file is ${mib(FILE_LIMITS.fileBytes)}`);
+  if (!isContentHash(hash)) return invalid(`${path}: the hash of the content must be SHA-256, in hexadecimal`);
+  const templateError = template && findTemplateError(template);
+  if (templateError) return invalid(`${path}: ${templateError}`);
+  const { owner, group, mode, secret, resources } = settings;
+  const version = (current?.version ?? 0) + (current && isSameData(current, data) ? 0 : 1);
+  const optional = { ...(expires !== undefined && { expires }), ...(template && { template }) };
+  return { path, owner, group, mode, secret, resources, hash, size, ...optional, version, ...origin };
+}
+
+/** The content that an update installs. Undefined if there is none. */
+export function requestedData(files: ManagedFiles, { path, data, previous }: FileUpdate): FileData | undefined {
+  return data ?? findFile(previous ? files.previous : files.current, path);
+}
+
+/** Whether every node gets the same content from both. */
+export function isSameData(a: FileData, b: FileData): boolean {
+  return a.hash === b.hash && deepEqual(a.template, b.template);
+}
+
+export function isContentHash(text: string): boolean {
+  return /^[0-9a-f]{64}$/.test(text);
+}
+
+export function noPreviousVersion({ path, secret }: ManagedFile): string {
+  const reason = secret
+    ? ": a secret file is erased when it is replaced, unless it is pushed with --keep-previous"
+    : "";
+  return `${path} has no previous version${reason}`;
+}
+
+function isNormalPath(path: string): boolean {
+  const [root, ...names] = path.split("/");
+  const isName = (name: string) => !["", ".", ".."].includes(name) && !/\p{Cc}/u.test(name);
+  return root === "" && names.length > 0 && path.length <= FILE_LIMITS.pathLength && names.every(isName);
+}
+
+function checkSettings(configuration: Configuration, path: string, settings: FileSettings): FileSettings | Refusal {
+  const account = [settings.owner, settings.group].find((name) => !ACCOUNT.test(name));
+  if (account !== undefined) return invalid(`${path}: ${quoteInput(account)} is not the name of a user or group`);
+  if (settings.mode > 0o777) return invalid(`${path}: the mode must be between 0000 and 0777`);
+  const resources = new Set<ResourceId>();
+  for (const id of new Set(settings.resources)) {
+    const primitive = findReloadTarget(configuration, id);
+    if (typeof primitive !== "string")
+      return { ...primitive, message: `${path}: ${primitive.message}; ${registrationRemedy(path)}` };
+    resources.add(primitive);
+  }
+  return { ...settings, resources: [...resources] };
+}
+
+/** What to do about a file that is registered for the wrong resource, or for one that no longer exists. */
+export function registrationRemedy(path: string): string {
+  return `name its resource with \`crm file add ${shellQuote(path)} --resource RSC\`, or run \`crm file remove ${shellQuote(path)}\``;
+}
+
+/**
+ * Registers the files of renamed primitives under the new ids. Clients send whole configurations, so a rename is
+ * inferred: a primitive is gone, and exactly one new primitive has its agent and parameters. The files of a deleted
+ * primitive keep its id, and apply again if it is recreated.
+ */
+export function followRenames(files: ManagedFiles, before: Configuration, after: Configuration): ManagedFiles {
+  const used = resourcesOf([...files.current, ...(files.rollout?.files ?? [])]);
+  const added = primitivesOnlyIn(after, before);
+  const renames = new Map<ResourceId, ResourceId>();
+  for (const { id, agent, params } of primitivesOnlyIn(before, after).filter((each) => used.includes(each.id))) {
+    const [match, ...others] = added.filter((each) => deepEqual([each.agent, each.params], [agent, params]));
+    if (match && others.length === 0) renames.set(id, match.id);
+  }
+  if (renames.size === 0) return files;
+  const rename = (id: ResourceId) => renames.get(id) ?? id;
+  return mapFiles(files, (file) => ({ ...file, resources: [...new Set(file.resources.map(rename))] }));
+}
+
+function primitivesOnlyIn(configuration: Configuration, other: Configuration): readonly Primitive[] {
+  const ids = new Set(other.resources.flatMap(primitivesOf).map(({ id }) => id));
+  return configuration.resources.flatMap(primitivesOf).filter(({ id }) => !ids.has(id));
+}
+
+/** The primitive that `id` names, directly or as its clone. A group is refused: its address, say, cannot reload. */
+export function findReloadTarget(configuration: Configuration, id: ResourceId): ResourceId | Refusal {
+  const resource = allResources(configuration).find((each) => each.id === id);
+  if (!resource) return { code: "no-such-object", message: `Resource '${id}' not found` };
+  const ids = primitivesOf(resource).map((each) => each.id);
+  return (ids.length === 1 && ids[0]) || invalid(`${id} has several members: name one of ${ids.join(", ")}`);
+}
+
+/** Ends the rollout in progress. Only a committed one changes the current versions. */
+export function endRollout({ rollout, ...files }: ManagedFiles, result: RolloutResult): ManagedFiles {
+  const results = [...files.results, result].slice(-KEPT_RESULTS);
+  if (!rollout || result.outcome !== "committed") return { ...files, results };
+  const current = withFiles(files.current, rollout.files);
+  const replaced = files.current.filter((file) => !isSameData(file, findFile(current, file.path) ?? file));
+  const isErased = ({ path }: ManagedFile) =>
+    findFile(rollout.files, path) && findFile(files.current, path)?.secret && !rollout.keepPrevious?.includes(path);
+  // The most recently replaced come last, and always fit.
+  const previous = [...files.previous.filter(({ path }) => !findFile(replaced, path)), ...replaced]
+    .filter((file) => !isErased(file))
+    .map((file) => (findFile(current, file.path)?.secret ? { ...file, secret: true } : file));
+  while (totalSize(previous) > FILE_LIMITS.totalBytes) previous.shift();
+  return { current, previous, results };
+}
+
+export function unregisterFiles(files: ManagedFiles, paths: readonly string[]): ManagedFiles | Refusal {
+  if (files.rollout) return rolloutInProgress(files.rollout.files);
+  if (paths.length === 0) return invalid("name at least one path");
+  const unknown = paths.find((path) => !findFile(files.current, path));
+  if (unknown !== undefined) return notManaged(unknown);
+  const isKept = ({ path }: ManagedFile) => !paths.includes(path);
+  return { ...files, current: files.current.filter(isKept), previous: files.previous.filter(isKept) };
+}
+
+function notManaged(path: string): Refusal {
+  return {
+    code: "no-such-object",
+    message: `${quoteInput(path)} is not a managed file: root can register it with \`crm file add\``,
+  };
+}
+
+function rolloutInProgress(files: readonly ManagedFile[]): Refusal {
+  const paths = listPaths(files.map(({ path }) => path));
+  return { code: "conflict", message: `a rollout of ${paths} is in progress: try again when it has finished` };
+}
+
+function tooManyFiles(): Refusal {
+  return invalid(`at most ${FILE_LIMITS.files} files can be managed`);
+}
+
+function totalSize(files: readonly ManagedFile[]): number {
+  return files.reduce((sum, { size }) => sum + size, 0);
+}
+
+function mib(bytes: number): string {
+  return `${Math.ceil(bytes / 2 ** 20)} MiB`;
+}
+
+function invalid(message: string): Refusal {
+  return { code: "invalid", message };
+}

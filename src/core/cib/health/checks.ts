@@ -1,0 +1,215 @@
+/** The health checks of a configuration, and the resources that depend on them. Works on the public view too. */
+
+import { parseBoolean } from "../../model/boolean.js";
+import { type Millis, parseDuration } from "../../model/duration.js";
+import type { Name, ResourceId } from "../../model/names.js";
+import { compilePattern } from "../../model/pattern.js";
+import { getOwn, memoize } from "../../model/records.js";
+import type { Role } from "../../model/role.js";
+import { INFINITY } from "../../model/score.js";
+import { isAddressAgent, isRoutedAddress } from "../agent-traits.js";
+import {
+  allResources,
+  type Condition,
+  type Configuration,
+  type Constraint,
+  descendantsOf,
+  type LocationSubject,
+  type Primitive,
+  primitivesOf,
+  type Resource,
+  type Rule,
+  type Values,
+} from "../configuration.js";
+import { effectiveValues, primitiveValues } from "../options/attribute-sets.js";
+import { OBSCURED } from "../secrets/passwords.js";
+import { SECRET_PLACEHOLDER } from "../secrets/secret-values.js";
+import { obscureUrlPasswords } from "../secrets/url-secrets.js";
+import { KEEPALIVED_TAG } from "../setups/setup-owner.js";
+import { findSetup, setupOf } from "../setups/setups.js";
+import { type CheckOwner, checkAgentType, checkParameters } from "./check-settings.js";
+
+export interface ConfiguredCheck {
+  /** The id of the primitive, which is the key of its results in `NodeConditions.checks`. */
+  readonly id: ResourceId;
+  readonly owner: CheckOwner;
+  /** Undefined for the check of a managed resource. */
+  readonly attribute: Name | undefined;
+  /** For example "http://127.0.0.1:8080/health" or "ping 198.18.0.1". Private, unless the configuration is the public view. */
+  readonly description: string;
+  /** `one`: it passes on one node by design, as with a database primary. */
+  readonly passesOn: "all" | "one";
+  /** It tests nothing, and only counts the time since it has started (keepalived's `preempt_delay`). It is no health check. */
+  readonly isTimer: boolean;
+  /** It keeps its last result, because it is in maintenance itself or its monitors are disabled. */
+  readonly isPaused: boolean;
+  /** Its rules prefer the nodes where it fails, so a failure is no problem, and it has no dependents. */
+  readonly isReversed: boolean;
+  /** An address leaves a node where it fails only for one that is confirmed to be better (check-evidence.ts). */
+  readonly isCompared: boolean;
+  readonly dependents: readonly CheckDependent[];
+  /** The parameters for `parseCheck`, without those that depend on a rule. */
+  readonly params: Values;
+  /** The shortest interval of the resource's monitors. */
+  readonly monitorMs: Millis | undefined;
+  /** How long the DC delays a change of the attribute. */
+  readonly dampenMs: Millis;
+}
+
+/** A primitive with a location rule that reads the check's attribute. The rule may name its group, clone or tag. */
+interface CheckDependent {
+  readonly resource: ResourceId;
+  /**
+   * `required`: the rule can ban the resource. `fail-open`: it is the rule of a set-up, which bans only the nodes without a
+   * result, and avoids those where the check fails. `preference`: it is a weight.
+   */
+  readonly kind: "required" | "fail-open" | "preference";
+  readonly constraint: Name;
+  readonly role: Role | undefined;
+}
+
+/** In configuration order. */
+export const listChecks = memoize((configuration: Configuration): readonly ConfiguredCheck[] =>
+  configuration.resources.flatMap((top) =>
+    primitivesOf(top).flatMap((primitive) => configuredCheck(configuration, top, primitive) ?? []),
+  ),
+);
+
+export function findCheck(configuration: Configuration, id: ResourceId): ConfiguredCheck | undefined {
+  return listChecks(configuration).find((check) => check.id === id);
+}
+
+/** Whether the primitive is unsound where the check fails. A rule for the promoted role binds only a promoted instance. */
+export function isNeededBy(check: ConfiguredCheck, primitive: ResourceId, isPromoted: boolean) {
+  const binds = ({ resource, role }: CheckDependent) => resource === primitive && (role !== "Promoted" || isPromoted);
+  return check.owner === "resource" ? check.id === primitive : !check.isTimer && check.dependents.some(binds);
+}
+
+/** Reads the attribute, as rules do, because a CIB file has no results. */
+export function failsOn({ attribute = "" }: ConfiguredCheck, { attributes }: { readonly attributes: Values }): boolean {
+  return getOwn(attributes, attribute) === "0";
+}
+
+function configuredCheck(configuration: Configuration, top: Resource, primitive: Primitive) {
+  const { id } = primitive;
+  const own = primitiveValues(primitive, configuration);
+  const owner = checkAgentType(primitive.agent) ?? (own.meta.check ? "resource" : undefined);
+  if (!owner) return undefined;
+  const parents = [top, ...descendantsOf(top)].filter(
+    (each) => each !== primitive && primitivesOf(each).includes(primitive),
+  );
+  const inherited = effectiveValues(parents.flatMap(({ params = [] }) => params));
+  const params = owner === "resource" ? checkParameters(own.meta) : { ...inherited, ...own.params };
+  const attribute = owner === "resource" ? undefined : params.name || (owner === "ping" ? "pingd" : id);
+  const template = configuration.templates?.find((each) => each.id === primitive.template);
+  const [monitors = []] = [primitive.operations, template?.operations ?? []]
+    .map((operations) => operations.filter(({ name, interval }) => name === "monitor" && interval > 0))
+    .filter((each) => each.length > 0);
+  const isDisabled =
+    monitors.length > 0 && monitors.every(({ options }) => parseBoolean(options.enabled ?? "") === false);
+  const metas = [own.meta, ...parents.map(({ meta }) => effectiveValues(meta))];
+  const isTimer = parseBoolean(params.timer ?? "") === true;
+  const isOrdinary = owner === "check" && !isTimer && params.passes_on !== "one";
+  // keepalived gives up an address when a script without a weight fails.
+  const isTakenOver = configuration.tags?.some((tag) => tag.id === KEEPALIVED_TAG && tag.members.includes(top.id));
+  const isStrict = parseBoolean(params.strict ?? "") ?? isTakenOver;
+  const setup = isOrdinary && !isStrict ? setupOf(primitive)?.name : undefined;
+  const dependents = attribute === undefined ? [] : dependentsOf(configuration, attribute, setup);
+  return {
+    id,
+    owner,
+    attribute,
+    description: describe(owner, params),
+    passesOn: params.passes_on === "one" ? "one" : "all",
+    isTimer,
+    isPaused: owner !== "resource" && (isDisabled || metas.some((meta) => parseBoolean(meta.maintenance ?? ""))),
+    isReversed: attribute !== undefined && isReversed(configuration, attribute),
+    isCompared: isOrdinary && dependents.some(({ kind }) => kind !== "required"),
+    dependents,
+    params,
+    monitorMs: monitors.length > 0 ? Math.min(...monitors.map(({ interval }) => interval)) : undefined,
+    dampenMs: owner === "ping" ? (parseDuration(params.dampen || "5") ?? 0) : 0,
+  } satisfies ConfiguredCheck;
+}
+
+const MAX_DESCRIPTION = 60;
+
+function describe(owner: CheckOwner, { target, command, host_list: hosts }: Values): string {
+  const shown = (text: string | undefined) => (text === OBSCURED || text === SECRET_PLACEHOLDER ? "" : (text ?? ""));
+  const withoutPassword = shown(target).replace(/\/\/[^/]*@/, "//");
+  const text = owner === "ping" ? `ping ${shown(hosts)}` : command ? `command ${shown(command)}` : withoutPassword;
+  const line = obscureUrlPasswords(text).replace(/\s+/g, " ").trim() || "health check";
+  return line.length > MAX_DESCRIPTION ? `${line.slice(0, MAX_DESCRIPTION - 1)}…` : line;
+}
+
+/**
+ * The constraints by which a set-up follows one of its checks: for each resource, the first of the form `-inf: CHECK ne 1`.
+ * Any other is the administrator's. A routed address must be withdrawn, because another site may announce it too.
+ */
+function rulesOfSetup(configuration: Configuration, setup: string, attribute: Name): Constraint[] {
+  const isOwnRule = ({ score, conditions: [test, ...others] }: Rule) => {
+    if (score !== -INFINITY || test?.kind !== "attribute" || others.length > 0) return false;
+    return test.attribute === attribute && test.operation === "ne" && test.value === "1";
+  };
+  const candidates = configuration.constraints
+    .filter((constraint) => constraint.kind === "location-rule")
+    .filter(({ rules }) => rules.length === 1 && rules.every(isOwnRule));
+  return (findSetup(configuration, setup)?.resources ?? [])
+    .filter((resource) => primitivesOf(resource).some(({ agent }) => isAddressAgent(agent)))
+    .filter((resource) => !primitivesOf(resource).some(({ agent }) => isRoutedAddress(agent)))
+    .flatMap(({ id }) => candidates.find(({ of }) => of.kind === "resource" && of.id === id) ?? []);
+}
+
+/** The rules of the set-up `lenientSetup` fail open. */
+function dependentsOf(
+  configuration: Configuration,
+  attribute: Name,
+  lenientSetup: string | undefined,
+): CheckDependent[] {
+  const failOpen = lenientSetup === undefined ? [] : rulesOfSetup(configuration, lenientSetup, attribute);
+  return configuration.constraints.flatMap((constraint) => {
+    if (constraint.kind !== "location-rule") return [];
+    return constraint.rules
+      .filter((rule) => stance(rule, attribute) === "wants-passing")
+      .flatMap(({ score = 0, role = constraint.role }) => {
+        const written = score <= -INFINITY ? "required" : "preference";
+        const kind = failOpen.includes(constraint) ? "fail-open" : written;
+        const primitives = subjectsOf(configuration, constraint.of).flatMap(primitivesOf);
+        return primitives.map(({ id }): CheckDependent => ({ resource: id, kind, constraint: constraint.id, role }));
+      });
+  });
+}
+
+/** A rule wants a check to fail if it rewards `eq 0` or penalizes `eq 1`, as the import of keepalived's `reverse` does. */
+function stance(rule: Condition, attribute: Name, score = 0): "wants-passing" | "wants-failing" | undefined {
+  if (rule.kind === "rule") {
+    if (rule.scoreAttribute === attribute) return "wants-passing";
+    return rule.conditions
+      .map((each) => stance(each, attribute, score || rule.score))
+      .reduce((found, each) => (found === "wants-failing" ? found : (each ?? found)), undefined);
+  }
+  if (rule.kind !== "attribute" || rule.attribute !== attribute) return undefined;
+  const test = `${rule.operation} ${rule.value}`;
+  const opposite = score > 0 ? ["eq 0", "ne 1"] : ["eq 1", "ne 0"];
+  return opposite.includes(test) ? "wants-failing" : "wants-passing";
+}
+
+function isReversed({ constraints }: Configuration, attribute: Name): boolean {
+  const rules = constraints.flatMap((each) => (each.kind === "location-rule" ? each.rules : []));
+  const stances = rules.map((rule) => stance(rule, attribute));
+  return stances.includes("wants-failing") && !stances.includes("wants-passing");
+}
+
+/** Returns the resources that a constraint names, directly or through a tag, a template or a pattern. */
+export function subjectsOf(configuration: Configuration, subject: LocationSubject): readonly Resource[] {
+  if (subject.kind === "pattern") {
+    const isNegated = subject.pattern.startsWith("!");
+    const pattern = compilePattern(subject.pattern.slice(Number(isNegated)));
+    return configuration.resources.filter(({ id }) => pattern && !pattern.exec(id) === isNegated);
+  }
+  const named = subject.kind === "resource" ? [subject.id] : subject.sets.flatMap(({ members }) => members);
+  const ids = named.flatMap((id) => configuration.tags?.find((tag) => tag.id === id)?.members ?? [id]);
+  return allResources(configuration).filter(
+    (each) => ids.includes(each.id) || (each.kind === "primitive" && ids.includes(each.template ?? "")),
+  );
+}

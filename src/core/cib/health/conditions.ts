@@ -1,0 +1,71 @@
+/**
+ * The conditions of a node: what its subsystems have found, as the scheduler and the status need it. They last as long
+ * as transient attributes do, but only the cluster can change them, and rules cannot refer to them.
+ */
+
+import type { Name, ResourceId } from "../../model/names.js";
+import type { Values } from "../configuration.js";
+import type { BackendTrend } from "./backend-attributes.js";
+import type { CheckResults } from "./check-results.js";
+import type { ReadinessProblems } from "./readiness.js";
+import type { AddressFindings } from "./two-node.js";
+
+export interface NodeConditions {
+  /** The problems that the node's readiness checks have found. */
+  readonly readiness: ReadinessProblems;
+  /** Set by the DC: the resources whose managed files the node lacks. Each is `blocked`. */
+  readonly outdated: ReadinessProblems;
+  /** In `two-node-mode=availability`: what the node has found on the network of each leased address. */
+  readonly addresses: Readonly<Record<ResourceId, AddressFindings>>;
+  /** The results of the health checks that run on the node. */
+  readonly checks: CheckResults;
+  /** Set by the DC, by `Backend.backend`. A backend that has just appeared with servers has no entry yet. */
+  readonly backends?: Readonly<Record<string, BackendTrend>>;
+  /** Absent until the node has examined its managed files. */
+  readonly files?: FileReport;
+  /** Set by the DC: the id of the rollout whose files the node is to install. */
+  readonly installing?: Name;
+  readonly machine?: MachineFacts;
+  /** The alerts whose agents fail on the node. */
+  readonly alerts?: readonly AlertFailure[];
+}
+
+export interface AlertFailure {
+  /** The id of the alert. Empty in the public view. */
+  readonly alert: string;
+  readonly reason: string;
+}
+
+/** The facts about a node's machine on which fencing depends. */
+export interface MachineFacts {
+  /** A hypervisor can pause the machine, along with its watchdog. */
+  readonly virtual?: boolean;
+  /** Absent unless sbd is running. */
+  readonly sbd?: SbdDaemon;
+}
+
+export interface SbdDaemon {
+  /** The disks that it watches. Each has the path that sbd was given, followed by the other paths of the device. */
+  readonly disks: readonly { readonly paths: readonly string[] }[];
+  readonly hasWatchdog: boolean;
+}
+
+export const NO_CONDITIONS: NodeConditions = { readiness: {}, outdated: {}, addresses: {}, checks: {} };
+
+export interface FileReport {
+  /** By path, the `rollout` of the version that the node has installed and loaded. */
+  readonly installed: Readonly<Record<string, Name>>;
+  /** By path, how the file has been changed since. */
+  readonly drift: Values;
+  /** Why the last attempt to install the files, or to reload a resource after that, failed. */
+  readonly error?: string;
+  /** The node's verdict on a rollout. */
+  readonly rollout?: RolloutVerdict;
+}
+
+export interface RolloutVerdict {
+  readonly id: Name;
+  /** `valid`: validation passed. `invalid`: it failed. `failed`: the installation, reload or health check failed. */
+  readonly state: "valid" | "invalid" | "failed";
+  readonly reason: string;
+}

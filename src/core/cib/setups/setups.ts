@@ -1,0 +1,80 @@
+/**
+ * The set-ups of a configuration: the services that `crm setup`, or `setup:` in quorate.yaml, has created.
+ *
+ * Each resource names its set-up in the meta-attribute `crm-setup`, and its agent tells which part it is. Each option is
+ * stored once, in the object that it controls. So no edit, merge or export can make a set-up and its resources disagree.
+ */
+import { groupBy } from "../../model/collections.js";
+import { canonicalAddress } from "../../model/ip-address.js";
+import { memoize } from "../../model/records.js";
+import {
+  allResources,
+  type Configuration,
+  type LocationConstraint,
+  type Primitive,
+  type Resource,
+} from "../configuration.js";
+import { checkAgentType } from "../health/check-settings.js";
+import { effectiveValues, possibleValues } from "../options/attribute-sets.js";
+import { changeOptions } from "../options/changes.js";
+import { formatSetupOwner, parseSetupOwner, SETUP_META, type SetupOwner } from "./setup-owner.js";
+
+/** Any part may be missing, because an administrator can delete it. All lists are in configuration order. */
+export interface StoredSetup extends SetupOwner {
+  /** Includes groups, clones and their children. */
+  readonly resources: readonly Resource[];
+  readonly vips: readonly Primitive[];
+  /** The checks that every node runs. */
+  readonly checks: readonly Primitive[];
+  /** The proxy or the unit. */
+  readonly server: Primitive | undefined;
+  readonly preference: LocationConstraint | undefined;
+}
+
+/** The attribute is not inherited: a member that an administrator adds to the group of a set-up is not part of it. */
+export function setupOf({ meta }: Resource): SetupOwner | undefined {
+  return parseSetupOwner(effectiveValues(meta)[SETUP_META] ?? "");
+}
+
+/** The description is for readers, and for the nodes of a rolling upgrade that do not know the attribute yet. */
+export function withSetupOwner<R extends Resource>(resource: R, owner: SetupOwner): R {
+  const set = { [SETUP_META]: formatSetupOwner(owner) };
+  return {
+    description: `created by crm setup ${owner.kind}`,
+    ...resource,
+    meta: changeOptions(resource.meta, { set, remove: [] }),
+  };
+}
+
+export const listSetups = memoize((configuration: Configuration): readonly StoredSetup[] => {
+  const byName = groupBy(allResources(configuration), (resource) => setupOf(resource)?.name);
+  return [...byName.values()].flatMap((resources) => {
+    const owner = resources[0] && setupOf(resources[0]);
+    if (!owner) return [];
+    const primitives = resources.filter((resource) => resource.kind === "primitive");
+    const vips = primitives.filter((primitive) => addressesOf(primitive).length > 0);
+    const checks = primitives.filter(({ agent }) => checkAgentType(agent));
+    const server = primitives.find((primitive) => !vips.includes(primitive) && !checks.includes(primitive));
+    const preference = configuration.constraints
+      .filter((constraint) => constraint.kind === "location")
+      .find(({ id }) => id === preferenceId(owner.name));
+    return { ...owner, resources, vips, checks, server, preference };
+  });
+});
+
+export function findSetup(configuration: Configuration, name: string): StoredSetup | undefined {
+  return listSetups(configuration).find((setup) => setup.name === name);
+}
+
+export function preferenceId(name: string): string {
+  return `${name}-prefer`;
+}
+
+/** The addresses of an address resource, in canonical form. */
+export function addressesOf({ params }: Resource): string[] {
+  return [...possibleValues(params, "ip"), ...possibleValues(params, "ipv6addr")]
+    .join(" ")
+    .split(/[ ,]+/)
+    .filter(Boolean)
+    .map(canonicalAddress);
+}

@@ -1,0 +1,166 @@
+/**
+ * Schedules the checks of whether this node could start each resource that it may have to take over.
+ *
+ * A check runs periodically, and sooner after a change of the configuration or the network, after a stop, and on
+ * request. Checks run beside the resource's operations, so they never delay one.
+ */
+
+import { isAddressAgent, mayBeUnit, traitsOf } from "../../cib/agent-traits.js";
+import type { Values } from "../../cib/configuration.js";
+import { preventsStart, type ReadinessProblem, WHOLE_NODE } from "../../cib/health/readiness.js";
+import { listPrivilegedPaths } from "../../cib/privileged-paths.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import type { Millis } from "../../model/duration.js";
+import { primitiveId, type ResourceId } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
+import { answersReliably } from "../availability/gateway.js";
+import { newestRevision } from "../context/queries.js";
+import { withOtherUnits } from "../executor/other-units.js";
+import type { Check, StepContext } from "./state.js";
+import { activeResources } from "./verdict.js";
+import { setReadinessState } from "./writer.js";
+
+const MAX_CONCURRENT_CHECKS = 4;
+/** The longest time between two checks of a resource that has a problem. A repaired file causes no event. */
+export const PROBLEM_INTERVAL_MS: Millis = 10_000;
+/** The shortest time between two checks of a blocked resource. */
+const BLOCKED_INTERVAL_MS: Millis = 1000;
+/** Limits the checks of blocked resources to ten per second, so that all of them get a turn. */
+const BLOCKED_SPACING_MS: Millis = 100;
+/** Limits the additional checks of stopped units to two per second. */
+const UNIT_SPACING_MS: Millis = 500;
+/** Network events come in bursts. */
+const NETWORK_SETTLE_MS: Millis = 50;
+
+type Checks = Readonly<Record<ResourceId, Check>>;
+
+/** Replaces all checks, and updates what is derived from them. */
+export function setChecks(context: StepContext, checks: Checks): void {
+  const entries = Object.entries(checks);
+  const waiting = entries.filter(([, { running }]) => running === undefined);
+  const isFull = entries.length - waiting.length >= MAX_CONCURRENT_CHECKS;
+  const due = isFull ? Infinity : Math.min(...waiting.map(([, { due }]) => due));
+  setReadinessState(context, { checks, due });
+  const { impairment, plan } = context.state.readiness;
+  const problems = Object.fromEntries(
+    entries.flatMap(([id, { problem: found }]) => {
+      const agent = getOwn(plan?.targets, id)?.spec.agent;
+      const problem = impairment && agent && isAddressAgent(agent) && !preventsStart(found) ? impairment : found;
+      return problem ? [[id, problem]] : [];
+    }),
+  );
+  if (!deepEqual(problems, context.state.readiness.problems)) setReadinessState(context, { problems });
+}
+
+export function trackImpairment(context: StepContext): void {
+  const { state, now } = context;
+  const reason = findImpairment(context);
+  if (reason === state.readiness.impairment?.reason) return;
+  const since = Math.floor(now.wall / 1000);
+  setReadinessState(context, { impairment: reason ? { state: "unready", since, reason } : undefined });
+  setChecks(context, state.readiness.checks);
+}
+
+/**
+ * Why this node would serve clients badly. Either end may cause the loss on a single path, so that counts only if the
+ * node also loses pings to its gateway.
+ */
+function findImpairment({ state, self, now }: StepContext): string | undefined {
+  if (state.readiness.resultDue <= now.mono) return "its executor does not respond";
+  const losesPings = () =>
+    Object.values(state.availability.twoNode?.addresses ?? {}).some(
+      ({ gateway }) => gateway.streak !== 0 && !answersReliably(gateway),
+    );
+  const isLossy = state.membership.packetLoss.some(
+    ({ node, peers }) => (node === self && peers.length > 1) || losesPings(),
+  );
+  return isLossy ? "it has packet loss" : undefined;
+}
+
+export function getCheck({ state }: StepContext, resource: ResourceId): Check | undefined {
+  return getOwn(state.readiness.checks, resource);
+}
+
+export function updateCheck(context: StepContext, resource: ResourceId, changes: Partial<Check>): void {
+  const check = getCheck(context, resource);
+  if (check) setChecks(context, { ...context.state.readiness.checks, [resource]: { ...check, ...changes } });
+}
+
+/** Brings the selected checks forward to `due`. One that is running is repeated, because its result may be stale. */
+export function recheck(
+  context: StepContext,
+  due: number,
+  isSelected: (resource: ResourceId, check: Check, index: number) => boolean,
+): void {
+  const entries = Object.entries(context.state.readiness.checks).map(([id, check], index) => {
+    return [id, due < check.due && isSelected(id, check, index) ? { ...check, due } : check];
+  });
+  setChecks(context, Object.fromEntries(entries));
+}
+
+export function handleNetworkChange(context: StepContext): void {
+  recheck(context, context.now.mono + NETWORK_SETTLE_MS, (resource, { problem }) => {
+    const target = context.state.readiness.plan?.targets[resource];
+    return target !== undefined && (problem !== undefined || isAddressAgent(target.spec.agent));
+  });
+}
+
+export function runDueChecks(context: StepContext): void {
+  const { state, now } = context;
+  if (state.readiness.due > now.mono) return;
+  const active = activeResources(state);
+  for (const [resource, check] of Object.entries(state.readiness.checks)) {
+    if (state.readiness.due > now.mono) return;
+    if (check.running !== undefined || check.due > now.mono) continue;
+    // An agent could mistake its own server for an obstacle. The first check runs anyway, to learn the method.
+    const agent = state.readiness.plan?.targets[resource]?.spec.agent;
+    const isRunningWell = agent?.class === "ocf" && active.has(resource) && check.method && !check.problem;
+    if (!isRunningWell) startCheck(context, resource);
+    else if (traitsOf(agent).checksCertificates) startCheck(context, resource, { CRM_meta_only_certificates: "true" });
+    else updateCheck(context, resource, { due: nextDue(context, resource, undefined) });
+  }
+}
+
+export function startCheck(context: StepContext, resource: ResourceId, extraParams: Values = {}): void {
+  const correlationId = context.allocateCorrelationId();
+  const spec = resource === WHOLE_NODE ? undefined : context.state.readiness.plan?.targets[resource]?.spec;
+  const isStandby = spec && isUnit(context, resource) && isKnownStopped(context, resource);
+  const params = { ...spec?.params, ...extraParams, ...(isStandby && { CRM_meta_standby: "true" }) };
+  const operation = spec && { ...spec, params };
+  updateCheck(context, resource, { running: correlationId, due: Infinity });
+  const subject = operation
+    ? { operation: withOtherUnits(context.state, operation) }
+    : { paths: listPrivilegedPaths(newestRevision(context.state).configuration) };
+  context.emit({ kind: "check-readiness", correlationId, ...subject });
+}
+
+function isUnit({ state }: StepContext, resource: ResourceId): boolean {
+  const target = getOwn(state.readiness.plan?.targets, resource);
+  return target !== undefined && mayBeUnit(target.spec.agent);
+}
+
+/** Whether the resource has been probed here, and the cluster has neither found nor started it. */
+function isKnownStopped({ state, self }: StepContext, id: ResourceId): boolean {
+  const records = Object.values(state.status.nodes[self]?.operations ?? {}).filter(
+    ({ resource }) => primitiveId(resource) === id,
+  );
+  return records.length > 0 && records.every(({ outcome }) => outcome !== "pending") && !activeResources(state).has(id);
+}
+
+export function nextDue(context: StepContext, resource: ResourceId, problem: ReadinessProblem | undefined): number {
+  const { plan, checks } = context.state.readiness;
+  // Anyone can start a unit on a standby, and no monitor would notice.
+  const isWatched = isUnit(context, resource) && (problem || !activeResources(context.state).has(resource));
+  const unitMs = isWatched ? Math.max(PROBLEM_INTERVAL_MS, Object.keys(checks).length * UNIT_SPACING_MS) : Infinity;
+  const intervalMs = Math.min(plan?.intervalMs ?? Infinity, unitMs);
+  if (!problem || problem.state === "warning") return context.now.mono + intervalMs;
+  const backoffMs = problem.state === "blocked" ? blockedBackoff(context, problem) : Infinity;
+  return context.now.mono + Math.min(intervalMs, PROBLEM_INTERVAL_MS, backoffMs);
+}
+
+/** A service may be down until a block ends, so the wait for the next check adds at most a tenth to a long outage. */
+function blockedBackoff({ state, now }: StepContext, { since }: ReadinessProblem): Millis {
+  const blocked = Object.values(state.readiness.checks).filter(({ problem }) => problem?.state === "blocked");
+  const ageMs = now.wall - since * 1000;
+  return Math.max(BLOCKED_INTERVAL_MS, blocked.length * BLOCKED_SPACING_MS, Math.floor(ageMs / 10));
+}

@@ -1,0 +1,114 @@
+/** Lists the resources that the configuration allows on one node, which are those that the node may have to take over. */
+
+import type { OperationSpec } from "../cib/operations/operation-spec.js";
+import { jobTimeoutVariables } from "../cib/operations/unit-timeouts.js";
+import { append, at } from "../model/collections.js";
+import type { NodeName, ResourceId } from "../model/names.js";
+import { INFINITY } from "../model/score.js";
+import { assertWithinLimits } from "./checked-view.js";
+import { compile } from "./compile/compile.js";
+import type { Model, Source } from "./compile/model.js";
+import type { ScheduleInput } from "./input.js";
+import { observe } from "./observe/observe.js";
+import { resolve } from "./resolve/resolve.js";
+import type { NodeSettings, PrimitiveSettings } from "./resolve/settings.js";
+import { agentEnvironment } from "./sequence/agent-environment.js";
+
+interface TakeoverTarget {
+  /** The `ready` operation. For a unique clone it names the first instance. */
+  readonly spec: OperationSpec;
+  /** The primitives that it is colocated with or ordered after, directly. */
+  readonly dependencies: readonly ResourceId[];
+  readonly availability?: PrimitiveSettings["availability"];
+}
+
+export interface TakeoverPlan {
+  /** By primitive id. */
+  readonly targets: Readonly<Record<ResourceId, TakeoverTarget>>;
+  /** The wall-clock time (ms) at which a date rule can change the plan. */
+  readonly expiresAt: number;
+}
+
+/** Bans that express where the administrator wants a resource, as opposed to the current state of the cluster. */
+const LOCATION_BANS: readonly Source["kind"][] = ["constraint", "opt-in", "exclusive-discovery"];
+
+/** `now` omits resources that are stopped, unmanaged or in maintenance. `eventually` includes them. */
+export type TakeoverScope = "now" | "eventually";
+
+/** Omits fence devices. Throws if the scheduler cannot read the input. */
+export function planTakeover(input: ScheduleInput, name: NodeName, scope: TakeoverScope = "now"): TakeoverPlan {
+  assertWithinLimits(input);
+  const settings = resolve(input);
+  const model = compile(input, settings, observe(input, settings));
+  const expiresAt = settings.nextRuleChange ?? Infinity;
+  const node = settings.nodesByName.get(name);
+  const isNow = scope === "now";
+  if (!node || (isNow && at(model.observation.nodes, node.index).maintenance)) return { targets: {}, expiresAt };
+  const allowed = allowedResources(model, node.index, isNow ? [...LOCATION_BANS, "target-role"] : LOCATION_BANS);
+  const dependencies = directDependencies(model);
+  const targets = settings.primitives
+    .filter((each) => allowed.has(each) && (each.managed || !isNow) && !each.isFenceDevice)
+    .map((each) => [
+      each.id,
+      {
+        spec: readySpec(each, node),
+        dependencies: [...new Set(dependencies.get(each))],
+        ...(each.availability && { availability: each.availability }),
+      },
+    ]);
+  return { targets: Object.fromEntries(targets), expiresAt };
+}
+
+function allowedResources(model: Model, node: number, bans: readonly Source["kind"][]): ReadonlySet<PrimitiveSettings> {
+  const { instances } = model.observation;
+  const isBanned = (instance: number) =>
+    at(model.instances, instance).undiscovered.has(node) ||
+    model.termsOf(instance, node, false).some((term) => term.score <= -INFINITY && bans.includes(term.source.kind));
+  const local = instances.filter((each) => (each.node ?? node) === node).map(({ index }) => index);
+  const allowed = new Set(local.filter((instance) => !isBanned(instance)));
+  for (let previousSize = -1; previousSize !== allowed.size; ) {
+    previousSize = allowed.size;
+    for (const relation of model.problem.relations) {
+      if (relation.kind !== "colocation" || relation.score < INFINITY) continue;
+      if (relation.classes || relation.dependent.role || relation.primary.variables.some((each) => allowed.has(each)))
+        continue;
+      for (const dependent of relation.dependent.variables) allowed.delete(dependent);
+    }
+  }
+  return new Set([...allowed].map((instance) => at(instances, instance).resource));
+}
+
+/** For each primitive, those that it is colocated with or ordered after. */
+export function directDependencies({ observation, orders, problem }: Model): Map<PrimitiveSettings, ResourceId[]> {
+  const dependencies = new Map<PrimitiveSettings, ResourceId[]>();
+  const resourcesOf = (instances: readonly number[]) =>
+    new Set(instances.map((instance) => at(observation.instances, instance).resource));
+  const link = (dependents: readonly number[], primaries: readonly number[]) => {
+    for (const dependent of resourcesOf(dependents))
+      for (const primary of resourcesOf(primaries))
+        if (primary !== dependent) append(dependencies, dependent, primary.id);
+  };
+  for (const { first, then } of orders)
+    if (then.action === "start" && (first.action === "start" || first.action === "promote"))
+      link(then.instances, first.instances);
+  for (const relation of problem.relations)
+    if (relation.kind === "colocation" && relation.score >= INFINITY)
+      link(relation.dependent.variables, relation.primary.variables);
+  return dependencies;
+}
+
+function readySpec(primitive: PrimitiveSettings, node: NodeSettings): OperationSpec {
+  const { id, agent, clone } = primitive;
+  const operation = primitive.operation("ready", 0);
+  return {
+    resource: clone?.unique ? `${id}:0` : id,
+    agent,
+    operation: "ready",
+    interval: 0,
+    timeoutMs: operation.timeout,
+    params: {
+      ...agentEnvironment({ primitive, operation, node, instanceNumber: clone && 0 }),
+      ...jobTimeoutVariables(agent, (job) => primitive.operation(job, 0).meta),
+    },
+  };
+}

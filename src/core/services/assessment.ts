@@ -1,0 +1,136 @@
+/**
+ * The assessment of each service: its state as its clients see it, and what the loss of each node would do to it.
+ * Every screen, exit code, metric and endpoint shows this answer, and so does the review of a change.
+ *
+ * Never: a service is `up` while no node would answer a client, or `survives` a loss that would stop it.
+ * The simulator checks both (sim/checks/assessment.ts).
+ */
+
+import { findCheck } from "../cib/health/checks.js";
+import { isAvailabilityMode } from "../fencing/availability-mode.js";
+import type { NodeName, ResourceId } from "../model/names.js";
+import { getOwn } from "../model/records.js";
+import type { ClusterState } from "../protocol/client-api.js";
+import type { ClusterView } from "../scheduler/current.js";
+import { findServices, type Service } from "../scheduler/services.js";
+import { describeFaults, type Fault, isAbsence, listNames } from "./faults.js";
+import type { FailedCheck } from "./forecast.js";
+import { harmlessLoss, lossMayMatter, lossPredictor, type NodeLoss } from "./node-loss.js";
+import { passiveResources } from "./passive-resources.js";
+import { locateService, type ServiceLocation } from "./service-location.js";
+
+/** Plain data, so that a thread can send it. */
+export interface ServiceAssessment extends Service, ServiceLocation {
+  /**
+   * `degraded`: some clients are not served. `unknown`: the service may run where this partition cannot see it.
+   * `passive`: it only lacks a ticket, so it belongs to another site. `starting`: a part has not passed its check yet.
+   * `not monitored`: it has started, but the cluster does not watch one of its parts.
+   */
+  readonly state: "up" | "degraded" | "down" | "unknown" | "passive" | "starting" | "not monitored";
+  /** Both are present unless the service is up or passive. */
+  readonly cause?: string;
+  readonly nextStep?: string;
+  /** One for each online node, if the service is up or degraded. */
+  readonly losses: readonly NodeLoss[];
+}
+
+export interface AssessmentOptions {
+  /** Starts that are expected to fail, besides those that the nodes' readiness checks predict. */
+  readonly checks?: readonly FailedCheck[];
+  /** Bounds primitives × nodes × simulated losses. Beyond it, only the obstacles that need no simulation are found. */
+  readonly maxSize?: number;
+}
+
+const MAX_SIMULATION_SIZE = 50_000;
+
+/**
+ * `view` is the view of `state`. Runs the scheduler once for each node whose loss may matter, which is once for an address
+ * in front of a clone. Does not throw if the scheduler does.
+ */
+export function assessServices(
+  state: ClusterState,
+  view: ClusterView,
+  { checks = [], maxSize = MAX_SIMULATION_SIZE }: AssessmentOptions = {},
+): ServiceAssessment[] {
+  const services = findServices(view).map((service) => assessState(service, state, view));
+  const served = services.filter(isServed);
+  if (served.length === 0) return services;
+  const online = view.observation.nodes.filter(({ presence }) => presence === "online");
+  const relevant = online.filter((node) => lossMayMatter(node, served, state, view));
+  const simulationSize = view.settings.primitives.length * view.nodes.length * relevant.length;
+  const input = { state, view, checks, maySimulate: simulationSize <= maxSize };
+  const predictors = new Map(relevant.map((node) => [node, lossPredictor(node, input)]));
+  return services.map((service) => {
+    if (!isServed(service)) return service;
+    const losses = online.map((node) => predictors.get(node)?.(service) ?? harmlessLoss(service, node.name));
+    return { ...service, losses };
+  });
+}
+
+/** Whether some clients are not served, or this partition cannot tell. */
+export function isImpaired({ state }: Pick<ServiceAssessment, "state">): boolean {
+  return state !== "up" && state !== "not monitored" && state !== "passive";
+}
+
+function isServed({ nodes }: ServiceLocation): boolean {
+  return nodes.length > 0;
+}
+
+function assessState(service: Service, state: ClusterState, view: ClusterView): ServiceAssessment {
+  const { nodes, faults } = locateService(service, view);
+  const located = { ...service, nodes, faults, losses: [] };
+  const [firstFault] = faults;
+  if (!firstFault) return { ...located, ...stateWithoutFaults(located, view) };
+  const explained = { ...located, cause: describeFaults(faults), nextStep: nextStep(firstFault, service) };
+  if (isServed(located)) return { ...explained, state: "degraded" };
+  if (faults.every(({ kind }) => kind === "starting")) return { ...explained, state: "starting" };
+  if (lacksTicket(service, state, view)) return { ...located, faults: [], state: "passive" };
+  const doubt = whyItMayRunElsewhere(faults, state);
+  if (doubt) return { ...explained, state: "unknown", cause: doubt };
+  return { ...explained, state: firstFault.kind === "unobserved" ? "unknown" : "down" };
+}
+
+function stateWithoutFaults(
+  { parts, nodes }: Service & ServiceLocation,
+  view: ClusterView,
+): Pick<ServiceAssessment, "state" | "cause" | "nextStep"> {
+  const unwatched = parts.flatMap(({ id }) => (nodes.some((node) => isWatched(id, node, view)) ? [] : id));
+  if (unwatched.length === 0) return { state: "up" };
+  return {
+    state: "not monitored",
+    cause: `a failure of ${listNames(unwatched)} on ${listNames(nodes)} would not be noticed`,
+    nextStep: "end the maintenance, or add or enable a monitor",
+  };
+}
+
+/** Maintenance suspends the monitors of a primitive, but not its own check. */
+function isWatched(id: ResourceId, node: NodeName, { input, settings, observation }: ClusterView): boolean {
+  const primitive = settings.resourcesById.get(id);
+  if (primitive?.kind !== "primitive" || findCheck(input.configuration, id)) return true;
+  if (primitive.maintenance || observation.nodes.some(({ name, maintenance }) => name === node && maintenance))
+    return false;
+  return primitive.recurring.length > 0;
+}
+
+function lacksTicket({ parts }: Service, state: ClusterState, view: ClusterView): boolean {
+  const { stopped, unpromoted } = passiveResources(state, view.input.now);
+  return parts.some(({ id, mustBePromoted }) => stopped.has(id) || (mustBePromoted && unpromoted.has(id)));
+}
+
+/** Why the parts that this partition lacks may run outside it. Undefined if nothing suggests that. */
+function whyItMayRunElsewhere(faults: readonly Fault[], state: ClusterState): string | undefined {
+  const absent = faults.filter(isAbsence).map(({ resource }) => resource);
+  if (absent.length === 0) return undefined;
+  if (!state.quorate && !isAvailabilityMode(state.revision.configuration, state.membership))
+    return `${state.self} has no quorum`;
+  // The absent node of a pair may still serve the clients.
+  const findings = getOwn(state.status.nodes, state.self)?.conditions?.addresses;
+  const areInUse = absent.every((id) => getOwn(findings, id)?.use === "in-use");
+  return areInUse ? `the other node, or another host, answers for ${absent.join(", ")}` : undefined;
+}
+
+function nextStep(fault: Fault, { id }: Service): string {
+  if (fault.kind === "check") return `repair the service that it tests; \`crm why ${id}\` shows the results`;
+  if ("backend" in fault) return "`crm backend list` shows which servers to repair or enable";
+  return `\`crm why ${fault.resource}\` says what to do`;
+}

@@ -1,0 +1,167 @@
+/** Faults: the reasons why a node does not provide a service, or provides it only in part. */
+import { backendsIn, belongsToProxy, hasNoServerUp, isEmptyBackend } from "../cib/health/backend-attributes.js";
+import { type ConfiguredCheck, findCheck, isNeededBy, listChecks } from "../cib/health/checks.js";
+import { isFailedOperation } from "../cib/operations/operation-result.js";
+import { operationKey } from "../cib/status.js";
+import { at } from "../model/collections.js";
+import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
+import { getOwn } from "../model/records.js";
+import type { ClusterView } from "../scheduler/current.js";
+import type { Activity, ObservedInstance } from "../scheduler/observe/observation.js";
+import type { ServicePart } from "../scheduler/services.js";
+
+/** The ways in which a primitive does not run, from the most to the least telling. */
+export const ABSENCES = ["failed", "migrating", "unobserved", "unpromoted", "stopped"] as const;
+
+export type Fault =
+  /** `node` is absent if the primitive runs on no node. `unobserved`: it was left running when the daemon stopped. */
+  | { readonly kind: (typeof ABSENCES)[number]; readonly resource: ResourceId; readonly node?: NodeName }
+  /** `resource` is the check. `reason` is public. */
+  | { readonly kind: "check"; readonly resource: ResourceId; readonly node: NodeName; readonly reason: string }
+  /** The primitive runs, but its own check has no result yet. `restarting`: it has failed before. */
+  | { readonly kind: "starting" | "restarting"; readonly resource: ResourceId; readonly node: NodeName }
+  /** A backend of a proxy has no server up. With `no-server` that holds for all of its backends. */
+  | {
+      readonly kind: "no-server" | "empty-backend";
+      readonly resource: ResourceId;
+      readonly node: NodeName;
+      readonly backend: string;
+    };
+
+export function isAbsence({ kind }: Fault): boolean {
+  return ABSENCES.some((each) => each === kind);
+}
+
+/** Whether the node serves no client at all. */
+export function isFatal({ kind }: Fault): boolean {
+  return kind !== "empty-backend";
+}
+
+/** The faults of these primitives on a node. `node` is an index in `view.settings.nodes`. */
+export function faultsOn(view: ClusterView, parts: readonly ServicePart[], node: number): Fault[] {
+  return [
+    ...parts.flatMap(
+      (part) => absenceOf(view, part, node) ?? startingFault(view, part.id, node) ?? backendFaults(view, part.id, node),
+    ),
+    ...checkFaults(view, checksOf(view, parts), node),
+  ];
+}
+
+/** The checks of these primitives, and the checks that their rules read in the role that they need. */
+export function checksOf({ input }: ClusterView, parts: readonly ServicePart[]): ConfiguredCheck[] {
+  return listChecks(input.configuration).filter((check) =>
+    parts.some(({ id, mustBePromoted }) => isNeededBy(check, id, mustBePromoted)),
+  );
+}
+
+/** A CIB file has no results, so nothing follows from their absence. */
+function startingFault({ input, settings, observation }: ClusterView, id: ResourceId, node: number): Fault | undefined {
+  if (input.status.imported || findCheck(input.configuration, id)?.owner !== "resource") return undefined;
+  const { name, conditions } = at(settings.nodes, node);
+  if (getOwn(conditions.checks, id)) return undefined;
+  const hasFailed = observation.instancesOf.get(id)?.some(({ failCounts }) => failCounts.length > 0);
+  return { kind: hasFailed ? "restarting" : "starting", resource: id, node: name };
+}
+
+/** The checks that fail on the node. */
+export function checkFaults({ settings }: ClusterView, checks: readonly ConfiguredCheck[], node: number): Fault[] {
+  const { name, conditions } = at(settings.nodes, node);
+  return checks.flatMap(({ id }) => {
+    const result = getOwn(conditions.checks, id);
+    return result?.state === "failing"
+      ? ({ kind: "check", resource: id, node: name, reason: result.reason } as const)
+      : [];
+  });
+}
+
+function absenceOf(view: ClusterView, { id, mustBePromoted }: ServicePart, node: number): Fault | undefined {
+  const states = (view.observation.instancesOf.get(id) ?? []).flatMap((instance) =>
+    instance.active.flatMap((each) => (each.node === node ? activityState(view, instance, each, mustBePromoted) : [])),
+  );
+  if (states.includes("running")) return undefined;
+  const kind = ABSENCES.find((each) => states.includes(each)) ?? "stopped";
+  return { kind, resource: id, node: at(view.observation.nodes, node).name };
+}
+
+function activityState(
+  view: ClusterView,
+  instance: ObservedInstance,
+  { node, role, pending, failure, failureIgnored }: Activity,
+  mustBePromoted: boolean,
+): (typeof ABSENCES)[number] | "running" {
+  const { presence, unclean } = at(view.observation.nodes, node);
+  if (failure || (failureIgnored && hasFailingMonitor(view, instance, node))) return "failed";
+  if (unclean || presence === "awaited" || pending === "start" || pending === "stop") return "stopped";
+  // Without quorum no lease is renewed, whatever `no-quorum-policy` tells the scheduler.
+  if (instance.resource.requires === "lease" && !view.input.quorate) return "stopped";
+  if (presence === "offline") return "unobserved";
+  const { migration } = instance;
+  // A migration serves from the node that is working on it. If neither is, nobody knows where the resource runs.
+  if (migration && (migration.state === "failed" || !pending?.startsWith("migrate_"))) return "migrating";
+  const isPromoted = role === "Promoted" && pending !== "promote" && pending !== "demote";
+  return mustBePromoted && !isPromoted ? "unpromoted" : "running";
+}
+
+/** `on-fail=ignore` prevents the recovery, but clients notice the failure for as long as the monitor does. */
+function hasFailingMonitor(
+  { input, observation }: ClusterView,
+  { historyId, monitors }: ObservedInstance,
+  node: number,
+) {
+  const operations = input.status.nodes[at(observation.nodes, node).name]?.operations;
+  return monitors.some((monitor) => {
+    const record = getOwn(operations, operationKey(historyId, monitor.operation, monitor.interval));
+    return monitor.node === node && record !== undefined && isFailedOperation(record);
+  });
+}
+
+function backendFaults({ settings }: ClusterView, resource: ResourceId, node: number): Fault[] {
+  const backends = backendsIn(at(settings.nodes, node).attributes);
+  const kind = hasNoServerUp(backends, resource) ? "no-server" : "empty-backend";
+  return backends
+    .filter((each) => belongsToProxy(each.backend, resource) && isEmptyBackend(each))
+    .map(({ backend }) => {
+      return { kind, resource, node: at(settings.nodes, node).name, backend: backend.slice(resource.length + 1) };
+    });
+}
+
+/** One clause for the faults that resemble the first one. `label` names a primitive. Empty without faults. */
+export function describeFaults(faults: readonly Fault[], label = (id: ResourceId) => id): string {
+  const [first] = faults;
+  if (!first) return "";
+  const isDown = ({ kind }: Fault) => kind === "failed" || kind === "stopped";
+  const alike = faults.filter((each) => each.kind === first.kind || (isDown(each) && isDown(first)));
+  const names = listNames(alike.map(({ resource }) => label(resource)));
+  const nodesOf = (list: readonly Fault[]) => listNames(sortedNames(list.flatMap(({ node }) => node ?? [])));
+  const where = alike.every(({ node }) => node) ? ` on ${nodesOf(alike)}` : "";
+  switch (first.kind) {
+    case "failed":
+    case "stopped": {
+      const check = describeFaults(faults.filter(({ kind }) => kind === "check"));
+      return `${names} not running${where}${check && `, because ${check}`}`;
+    }
+    case "starting":
+      return `${names} has not passed its check${where} yet`;
+    case "restarting":
+      return `${names} has failed, and has not passed its check since it was restarted${where}`;
+    case "migrating":
+      return `the migration of ${names} has not finished`;
+    case "unobserved":
+      return `${names} was left running on a node whose daemon has stopped`;
+    case "unpromoted":
+      return `${names} has no promoted instance${where}`;
+    case "check":
+      return `check ${first.resource} fails on ${nodesOf(alike.filter((each) => each.resource === first.resource))} (${first.reason})`;
+    case "no-server":
+    case "empty-backend":
+      return `no server is up in backend ${listNames(alike.flatMap((each) => ("backend" in each ? each.backend : [])))}${where}`;
+  }
+}
+
+/** Drops duplicates, and abbreviates a list of more than three names. */
+export function listNames(all: readonly string[], separator = ", "): string {
+  const names = [...new Set(all)];
+  return names.length <= 3
+    ? names.join(separator)
+    : `${names.slice(0, 2).join(separator)} and ${names.length - 2} more`;
+}

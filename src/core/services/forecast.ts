@@ -1,0 +1,162 @@
+/** Runs the scheduler and simulates its transitions until the cluster has settled, and records what happens. */
+import { listChecks } from "../cib/health/checks.js";
+import { NO_CONDITIONS } from "../cib/health/conditions.js";
+import { preventsStart } from "../cib/health/readiness.js";
+import { withSecretValues } from "../cib/secrets/secret-values.js";
+import { extractSchedulerInput } from "../client/scheduler-input.js";
+import { at } from "../model/collections.js";
+import { type NodeName, primitiveId, type ResourceId, sortedKeys, sortedNames } from "../model/names.js";
+import { OcfRc } from "../model/ocf.js";
+import { publicText } from "../model/public-text.js";
+import { getOwn, mapValues } from "../model/records.js";
+import { applyGraph } from "../planner/apply-graph.js";
+import type { ClusterState } from "../protocol/client-api.js";
+import { type ClusterView, currentView, observedView } from "../scheduler/current.js";
+import type { Action, ResourceAction } from "../scheduler/graph.js";
+import { type ScheduleInput, withStatus } from "../scheduler/input.js";
+import { runScheduler, type SchedulerRun } from "../scheduler/pipeline.js";
+import { applyNodeEvents } from "./node-events.js";
+
+/** A readiness check which predicts that a primitive cannot start on a node. */
+export interface FailedCheck {
+  /** The primitive can start, but its health check would fail (health-checks.ts). */
+  readonly isHealthCheck?: boolean;
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  readonly reason: string;
+}
+
+export interface Forecast {
+  /** The settled cluster, after the nodes that are shutting down have left. */
+  readonly state: ClusterState;
+  readonly view: ClusterView;
+  readonly runs: readonly SchedulerRun[];
+  /** The actions that succeeded, in order. */
+  readonly actions: readonly Action[];
+  /** The checks that made an action fail. */
+  readonly failures: readonly FailedCheck[];
+}
+
+/** Where a primitive runs. `serving` has only the promoted instances, if the primitive is promotable. */
+export interface Location {
+  readonly active: readonly NodeName[];
+  readonly serving: readonly NodeName[];
+}
+
+export const NOWHERE: Location = { active: [], serving: [] };
+
+export function schedulerInput(state: ClusterState, now: number): ScheduleInput {
+  return { ...extractSchedulerInput(state, now), configuration: withSecretValues(state.revision) };
+}
+
+/** A start fails where the node's own check or one of `checks` says so. Throws if the scheduler does. */
+export function forecast(state: ClusterState, checks: readonly FailedCheck[], now: number): Forecast {
+  const drained = settle(withoutBlocks(schedulerInput(state, now)), checks);
+  const { nodes } = drained.input.status;
+  const down = sortedKeys(nodes).filter(
+    (node) => nodes[node]?.state === "member" && nodes[node].attributes.shutdown !== undefined,
+  );
+  const afterwards = down.length > 0 ? settle(applyNodeEvents(drained.input, state, { down }), checks) : undefined;
+  const { input, view } = afterwards ?? drained;
+  const phases = afterwards ? [drained, afterwards] : [drained];
+  return {
+    state: { ...state, status: { ...input.status, oneShotRequests: [] }, quorate: input.quorate },
+    view,
+    runs: phases.flatMap(({ runs }) => runs),
+    actions: phases.flatMap(({ actions }) => actions),
+    failures: phases.flatMap(({ failures }) => failures),
+  };
+}
+
+/** The cluster after it has recovered from the loss of a node, assuming that fencing works. */
+export function afterLoss(state: ClusterState, node: NodeName, checks: readonly FailedCheck[], now: number) {
+  const input = applyNodeEvents(schedulerInput(state, now), state, { fail: [node] });
+  const { view, failures } = settle(input, checks, "first-success");
+  return { view, failures };
+}
+
+/** By primitive, including deleted ones. Fence devices serve no clients, and are left out. */
+export function locations({ observation }: ClusterView): ReadonlyMap<ResourceId, Location> {
+  const result = new Map<ResourceId, Location>();
+  for (const { resource, active } of observation.instances) {
+    if (resource.isFenceDevice) continue;
+    const healthy = active.filter(
+      ({ node, failure }) => !failure && at(observation.nodes, node).presence !== "offline",
+    );
+    const serving = resource.clone?.promotable ? healthy.filter(({ role }) => role === "Promoted") : healthy;
+    const id = primitiveId(resource.id);
+    const known = result.get(id) ?? NOWHERE;
+    const add = (names: readonly NodeName[], more: typeof active) =>
+      sortedNames(new Set([...names, ...more.map(({ node }) => at(observation.nodes, node).name)]));
+    result.set(id, { active: add(known.active, healthy), serving: add(known.serving, serving) });
+  }
+  return result;
+}
+
+/** `first-success` ends after the first transition without a failure, which saves a scheduler run. */
+function settle(start: ScheduleInput, checks: readonly FailedCheck[], until: "idle" | "first-success" = "idle") {
+  // Each failed start takes a further transition.
+  const limit = Object.keys(start.nodeIds).length + 4;
+  const runs: SchedulerRun[] = [];
+  const actions: Action[] = [];
+  const failures: FailedCheck[] = [];
+  const execute = (action: Action) => {
+    const failure = action.kind === "resource" ? findFailure(start, action, checks) : undefined;
+    if (failure) failures.push(failure);
+    else actions.push(action);
+    return failure && OcfRc.notInstalled;
+  };
+  let input = withPassingResources(start);
+  while (runs.length < limit) {
+    const run = runScheduler(input);
+    runs.push(run);
+    if (run.graph.actions.every(changesNothing)) return { input, view: observedView(run), runs, actions, failures };
+    const applied = applyGraph(input, run.graph, { execute });
+    input = applied.input;
+    if (until === "first-success" && !applied.abortedBy) break;
+  }
+  return { input, view: currentView(input), runs, actions, failures };
+}
+
+/** A probe is not among these: it may be what a start is waiting for. */
+function changesNothing(action: Action): boolean {
+  return action.kind === "pseudo" || (action.kind === "resource" && action.interval > 0);
+}
+
+function findFailure(
+  { status }: ScheduleInput,
+  { operation, node, resource: historyId }: ResourceAction,
+  checks: readonly FailedCheck[],
+): FailedCheck | undefined {
+  const isStart = operation === "start" || operation === "migrate_from";
+  if (!isStart && !operation.startsWith("reload")) return undefined;
+  const resource = primitiveId(historyId);
+  const problem = getOwn(status.nodes[node]?.conditions?.readiness, resource);
+  if (isStart && preventsStart(problem)) return { resource, node, reason: problem.reason };
+  return checks.find((check) => check.resource === resource && check.node === node);
+}
+
+/** The scheduler then tries a blocked node as a last resort. The outcome is the same, but the failure has a reason. */
+function withoutBlocks(input: ScheduleInput): ScheduleInput {
+  const nodes = mapValues(input.status.nodes, (node) => {
+    const { conditions = NO_CONDITIONS } = node;
+    const readiness = mapValues(conditions.readiness, (problem) =>
+      problem.state === "blocked" ? { ...problem, state: "unready" as const } : problem,
+    );
+    return node.conditions ? { ...node, conditions: { ...conditions, readiness } } : node;
+  });
+  return withStatus(input, { nodes });
+}
+
+/** A resource that starts is expected to pass its own check. */
+function withPassingResources(input: ScheduleInput): ScheduleInput {
+  const own = listChecks(input.configuration).filter(({ owner }) => owner === "resource");
+  if (own.length === 0) return input;
+  const result = { state: "passing", since: input.now, reason: publicText`expected to pass` } as const;
+  const expected = Object.fromEntries(own.map(({ id }) => [id, result]));
+  const nodes = mapValues(input.status.nodes, (node) => {
+    const { conditions = NO_CONDITIONS } = node;
+    return { ...node, conditions: { ...conditions, checks: { ...expected, ...conditions.checks } } };
+  });
+  return withStatus(input, { nodes });
+}

@@ -1,0 +1,226 @@
+/**
+ * Predicts what the loss of one node would do to a service. Obstacles that the present state shows come first. Only
+ * without one does the scheduler simulate the recovery, once for all services.
+ */
+
+import { checkAttributes } from "../cib/health/check-results.js";
+import { type ConfiguredCheck, listChecks } from "../cib/health/checks.js";
+import { NO_CONDITIONS } from "../cib/health/conditions.js";
+import { preventsStart, readinessProblem } from "../cib/health/readiness.js";
+import { usesWatchdogFencing } from "../cib/options/registry.js";
+import { at } from "../model/collections.js";
+import type { NodeName, ResourceId } from "../model/names.js";
+import { getOwn, mapValues, pick } from "../model/records.js";
+import type { ClusterState } from "../protocol/client-api.js";
+import type { ClusterView } from "../scheduler/current.js";
+import type { ObservedInstance, ObservedNode } from "../scheduler/observe/observation.js";
+import { allowsFailover, protectionOf } from "../scheduler/protection.js";
+import type { PrimitiveSettings } from "../scheduler/resolve/settings.js";
+import { isHelper, type Service } from "../scheduler/services.js";
+import { checkFaults, checksOf, describeFaults, type Fault, isAbsence } from "./faults.js";
+import { afterLoss, type FailedCheck, locations } from "./forecast.js";
+import { hasQuorumAfter } from "./node-events.js";
+import { locateService, type ServiceLocation } from "./service-location.js";
+
+type LocatedService = Service & ServiceLocation;
+
+type LossOutcome =
+  | { readonly outcome: "survives"; readonly nodes: readonly NodeName[] }
+  /** `unmanaged`: the service is in maintenance, whose purpose is that the cluster does not react. */
+  | { readonly outcome: "fails"; readonly reason: string; readonly unmanaged?: true }
+  /** `conditional`: it depends on the service's own failover or agent. `unknown`: the loss was not simulated. */
+  | { readonly outcome: "conditional" | "unknown"; readonly reason: string };
+
+export type NodeLoss = { readonly node: NodeName } & LossOutcome;
+
+/** The cluster after it has reacted to the loss. */
+type Recovery = ReturnType<typeof afterLoss>;
+
+type Simulation =
+  | { readonly kind: "finished"; readonly recovery: Recovery }
+  | { readonly kind: "too-large" }
+  | { readonly kind: "scheduler-failed" };
+
+interface LossInput {
+  readonly state: ClusterState;
+  readonly view: ClusterView;
+  /** Starts that are expected to fail. */
+  readonly checks: readonly FailedCheck[];
+  readonly maySimulate: boolean;
+}
+
+/** The facts about a loss that are the same for every service. */
+interface LossContext extends LossInput {
+  readonly lost: ObservedNode;
+  readonly keepsQuorum: boolean;
+  /** The other nodes that can run resources. */
+  readonly survivors: readonly ObservedNode[];
+  /** The checks that pass on one node by design, and now do so on the lost one. */
+  readonly primaryChecks: readonly ConfiguredCheck[];
+}
+
+const UNMANAGED: LossOutcome = { outcome: "fails", reason: "it is not managed", unmanaged: true };
+const QUORUM_LOST: LossOutcome = { outcome: "fails", reason: "quorum would be lost" };
+
+/** A loss cannot matter if quorum remains, and the node runs only replicas that no other node depends on. */
+export function lossMayMatter(
+  lost: ObservedNode,
+  served: readonly LocatedService[],
+  state: ClusterState,
+  view: ClusterView,
+): boolean {
+  if (!hasQuorumAfter(state, { fail: [lost.name] })) return true;
+  if (served.some((service) => isServedOnlyBy(service, lost))) return true;
+  return view.observation.instances.some((instance) => isNeededOn(instance, lost, view));
+}
+
+function isServedOnlyBy({ nodes }: LocatedService, { name }: ObservedNode): boolean {
+  return nodes.every((node) => node === name);
+}
+
+/** Whether the instance runs on the node, and the instances on other nodes cannot stand in for it. */
+function isNeededOn({ resource, active }: ObservedInstance, { index }: ObservedNode, view: ClusterView): boolean {
+  const local = active.find(({ node }) => node === index);
+  if (!local || isHelper(resource)) return false;
+  if (!resource.clone || local.role === "Promoted") return true;
+  const replicas = view.observation.instancesOf.get(resource.id) ?? [];
+  const elsewhere = replicas.filter((replica) => replica.active.some(({ node }) => node !== index));
+  return elsewhere.length < Math.max(1, resource.clone.cloneMin);
+}
+
+/** The prediction for a loss that cannot matter. */
+export function harmlessLoss({ nodes }: LocatedService, node: NodeName): NodeLoss {
+  return { node, outcome: "survives", nodes: nodes.filter((each) => each !== node) };
+}
+
+/** The returned function simulates the loss when it first needs to. It does not throw if the scheduler does. */
+export function lossPredictor(lost: ObservedNode, input: LossInput): (service: LocatedService) => NodeLoss {
+  const context: LossContext = {
+    ...input,
+    lost,
+    keepsQuorum: hasQuorumAfter(input.state, { fail: [lost.name] }),
+    survivors: input.view.observation.nodes.filter((node) => node !== lost && node.available),
+    primaryChecks: primaryChecksOn(lost, input.view),
+  };
+  let simulation: Simulation | undefined;
+  return (service) => {
+    const failure = evidentFailure(service, context);
+    if (failure) return { node: lost.name, ...failure };
+    simulation ??= simulate(context);
+    return { node: lost.name, ...simulatedOutcome(service, simulation, context) };
+  };
+}
+
+function primaryChecksOn({ index }: ObservedNode, view: ClusterView): ConfiguredCheck[] {
+  const results = at(view.settings.nodes, index).conditions.checks;
+  return listChecks(view.input.configuration).filter(
+    ({ id, passesOn }) => passesOn === "one" && getOwn(results, id)?.state === "passing",
+  );
+}
+
+/** A failure that needs no simulation. */
+function evidentFailure(service: LocatedService, context: LossContext): LossOutcome | undefined {
+  const { view, lost, keepsQuorum, survivors } = context;
+  if (isServedOnlyBy(service, lost)) {
+    const moving = movingPrimitives(service, view);
+    if (moving.some(({ managed }) => !managed)) return UNMANAGED;
+    if (survivors.length === 0) return { outcome: "fails", reason: "no other node is available" };
+    if (keepsQuorum && moving.some((primitive) => !allowsFailover(protectionOf(view, primitive, lost.name))))
+      return { outcome: "fails", reason: `${lost.name} cannot be fenced` };
+  }
+  // Whatever `no-quorum-policy` says, the watchdog resets a node that runs resources without quorum.
+  return !keepsQuorum && usesWatchdogFencing(view.input.configuration) ? QUORUM_LOST : undefined;
+}
+
+/** The parts that another node would have to start or promote. */
+function movingPrimitives({ parts }: Service, view: ClusterView): PrimitiveSettings[] {
+  return parts.flatMap(({ id, mustBePromoted }) => {
+    const primitive = view.settings.resourcesById.get(id) as PrimitiveSettings;
+    return !primitive.clone || mustBePromoted ? primitive : [];
+  });
+}
+
+function simulate({ state, view, checks, maySimulate, lost, primaryChecks }: LossContext): Simulation {
+  if (!maySimulate) return { kind: "too-large" };
+  try {
+    const assumed = withPassingChecks(state, lost.name, primaryChecks);
+    return { kind: "finished", recovery: afterLoss(assumed, lost.name, checks, view.input.now) };
+  } catch {
+    return { kind: "scheduler-failed" };
+  }
+}
+
+/** Assumes that the services behind these checks fail over by themselves, so that other obstacles show. */
+function withPassingChecks(state: ClusterState, lost: NodeName, checks: readonly ConfiguredCheck[]): ClusterState {
+  if (checks.length === 0) return state;
+  const passing = state.status.nodes[lost]?.conditions?.checks ?? {};
+  const nodes = mapValues(state.status.nodes, (node) => {
+    const { conditions = NO_CONDITIONS } = node;
+    const results = pick(passing, ...checks.flatMap(({ id }) => (getOwn(conditions.checks, id) ? id : [])));
+    const attributes = { ...node.attributes, ...checkAttributes(results) };
+    return { ...node, attributes, conditions: { ...conditions, checks: { ...conditions.checks, ...results } } };
+  });
+  return { ...state, status: { ...state.status, nodes } };
+}
+
+function simulatedOutcome(service: Service, simulation: Simulation, context: LossContext): LossOutcome {
+  switch (simulation.kind) {
+    case "too-large":
+      return { outcome: "unknown", reason: "the losses of nodes were not simulated" };
+    case "scheduler-failed":
+      return { outcome: "fails", reason: "the scheduler fails" };
+    case "finished":
+      return outcomeOfRecovery(service, simulation.recovery, context);
+  }
+}
+
+function outcomeOfRecovery(service: Service, recovery: Recovery, context: LossContext): LossOutcome {
+  const { view, lost, keepsQuorum, primaryChecks } = context;
+  const { nodes, faults } = locateService(service, recovery.view);
+  const awaited = faults.find(
+    ({ kind, resource }) => kind === "unpromoted" && hasNewInstance(resource, view, recovery.view),
+  );
+  if (awaited) return { outcome: "conditional", reason: `a new instance of ${awaited.resource} can then be promoted` };
+  if (nodes.length === 0) {
+    if (!keepsQuorum) return QUORUM_LOST;
+    // A node in maintenance is recovered from like any other, but only once it is known to run nothing.
+    if (lost.maintenance) return UNMANAGED;
+    return { outcome: "fails", reason: findObstacle(service, faults, recovery, context) };
+  }
+  const primary = checksOf(view, service.parts).find((check) => primaryChecks.includes(check));
+  if (primary) return { outcome: "conditional", reason: `${primary.id} then passes on another node` };
+  return { outcome: "survives", nodes };
+}
+
+/** An agent sets a promotion score only where it runs, so the scheduler cannot foresee the promotion of a new instance. */
+function hasNewInstance(id: ResourceId, before: ClusterView, after: ClusterView): boolean {
+  const earlier = locations(before).get(id)?.active ?? [];
+  const later = locations(after).get(id)?.active ?? [];
+  return later.some((node) => !earlier.includes(node));
+}
+
+/** The likeliest reason why no survivor would provide the service. `faults` are those after the loss. */
+function findObstacle(
+  { parts }: Service,
+  faults: readonly Fault[],
+  recovery: Recovery,
+  { view, survivors }: LossContext,
+): string {
+  if (!faults.some(isAbsence)) return describeFaults(faults);
+  const failing = survivors.flatMap(({ index }) => checkFaults(recovery.view, checksOf(view, parts), index));
+  if (failing.length > 0) return describeFaults(failing);
+  const [obstacle] = survivors.flatMap((node) => parts.flatMap(({ id }) => obstacleToStart(id, node, view) ?? []));
+  if (obstacle) return obstacle;
+  const [failure] = recovery.failures;
+  if (failure) return `${failure.resource} cannot start on ${failure.node}: ${failure.reason}`;
+  const unpromoted = faults.find(({ kind }) => kind === "unpromoted");
+  return unpromoted ? `no other node can promote ${unpromoted.resource}` : "constraints allow no other node";
+}
+
+function obstacleToStart(id: ResourceId, { index, name }: ObservedNode, view: ClusterView): string | undefined {
+  const problem = readinessProblem(at(view.settings.nodes, index).conditions, id);
+  if (preventsStart(problem)) return `${name} is not ready: ${problem.reason}`;
+  const instances = view.observation.instancesOf.get(id) ?? [];
+  const isBanned = instances.some(({ bans }) => bans.some(({ node }) => node === index));
+  return isBanned ? `${id} has failed on ${name}` : undefined;
+}

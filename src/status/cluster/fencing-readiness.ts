@@ -1,0 +1,154 @@
+/**
+ * Assesses whether fencing can be expected to work: disabled, without a device, never tested, or last tested some time
+ * ago.
+ *
+ * Passwords, cabling and firmware change, so a successful test expires. The node with the oldest test determines the
+ * result for the cluster. A node with an armed watchdog needs no test. Disabling fencing is safe if addresses are
+ * leased (core/lease) and all other resources are declared safe to run on two nodes.
+ */
+
+import { isStateless } from "../../core/cib/agent-traits.js";
+import {
+  alternativeToDevice,
+  describeUnprotectedPair,
+  describeWaitForDevice,
+} from "../../core/cib/validation/fencing.js";
+import { lastConfirmedFencing } from "../../core/fencing/summary.js";
+import { groupBy } from "../../core/model/collections.js";
+import { formatRoundedDuration } from "../../core/model/duration.js";
+import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
+import type { ClusterView } from "../../core/scheduler/current.js";
+import {
+  allowsFailover,
+  describeGap,
+  nodeFencing,
+  type Protection,
+  type ProtectionScope,
+  pairRemedies,
+  protectionOf,
+  survivesFencingIfPaused,
+} from "../../core/scheduler/protection.js";
+import { needsFencing } from "../../core/scheduler/resolve/settings.js";
+import { awaitedNodes, type StatusModel } from "../model.js";
+import { hasArmedWatchdog } from "./membership.js";
+
+export interface FencingReadiness {
+  /** `warning`: fencing might not work. `bad`: it cannot work. */
+  readonly style: "good" | "warning" | "bad";
+  readonly text: string;
+}
+
+const DAY_MS = 86_400_000;
+const MAX_TEST_AGE_MS = 180 * DAY_MS;
+
+/** Assesses the whole cluster. Returns undefined if every node has a watchdog. */
+export function assessClusterFencing(model: StatusModel): FencingReadiness | undefined {
+  const { state, view } = model;
+  if (awaitedNodes(state).length > 0) return undefined;
+  if (!view.settings.options["stonith-enabled"]) {
+    return isSafeWithoutFencing(view)
+      ? { style: "good", text: "off (not needed: addresses are leased)" }
+      : { style: "bad", text: "off (unsafe)" };
+  }
+  if (view.resources.length === 0)
+    return view.settings.hasFenceDevice
+      ? undefined
+      : { style: "good", text: "no device (addresses and proxies need none; add one before services that write data)" };
+  if (!view.settings.hasFenceDevice) return assessWithoutDevice(view);
+  const nodes = sortedKeys(state.membership.nodes);
+  const gaps = describeGaps(nodes, view);
+  const pauseRisk = describePauseRisk(nodes, view);
+  const readiness: FencingReadiness | undefined = gaps ? { style: "bad", text: gaps } : assessTests(nodes, model);
+  if (!pauseRisk) return readiness;
+  if (!readiness || readiness.style === "good") return { style: "warning", text: pauseRisk };
+  return { style: readiness.style, text: `${readiness.text}; ${pauseRisk}` };
+}
+
+function assessWithoutDevice(view: ClusterView): FencingReadiness {
+  const { primitives, runsWithoutDevice } = view.settings;
+  const waiting = primitives.filter((each) => needsFencing(each) || !(runsWithoutDevice || isStateless(each.agent)));
+  const [first] = waiting;
+  if (!first) {
+    const reason = resourcesProtectedBy("lease", view).length > 0 ? "addresses are leased" : "no resource requires it";
+    return { style: "good", text: `no device (not needed: ${reason})` };
+  }
+  const [remedies] = waiting.flatMap((each) => pairRemedies(view, each) ?? []);
+  if (remedies && waiting.every((each) => pairRemedies(view, each)))
+    return { style: "bad", text: describeUnprotectedPair(waiting, remedies) };
+  const text = describeWaitForDevice(waiting, remedies ? `or ${remedies}` : alternativeToDevice(first));
+  return { style: "bad", text };
+}
+
+/** Names the virtual machines that only a watchdog or SBD fences, with the remedy. Undefined if there are none. */
+export function describePauseRisk(nodes: readonly NodeName[], scope: ProtectionScope): string | undefined {
+  const names = nodes.filter((node) => survivesFencingIfPaused(scope, node));
+  if (names.length === 0) return undefined;
+  return (
+    `${names.join(" ")} ${names.length === 1 ? "is a virtual machine" : "are virtual machines"}, ` +
+    "which a watchdog or SBD cannot reset while paused (add a fence device for the hypervisor)"
+  );
+}
+
+function assessTests(nodes: readonly NodeName[], { state, now }: StatusModel): FencingReadiness | undefined {
+  const nodesWithoutWatchdog = nodes.filter((node) => !hasArmedWatchdog(node, state));
+  const tests = nodesWithoutWatchdog.map((node) => ({
+    node,
+    time: lastConfirmedFencing(state.status.fencing, node)?.time,
+  }));
+  const untested = tests.flatMap(({ node, time }) => (time === undefined ? [node] : []));
+  if (untested.length > 0)
+    return { style: "warning", text: `never tested on ${untested.join(" ")}${testHint(untested)}` };
+  const oldest = tests.sort((a, b) => (a.time ?? 0) - (b.time ?? 0))[0];
+  if (oldest?.time === undefined) return undefined;
+  const ageMs = now - oldest.time;
+  if (ageMs < MAX_TEST_AGE_MS) return { style: "good", text: `tested ${formatRoundedDuration(ageMs)} ago` };
+  return {
+    style: "warning",
+    text: `tested ${formatRoundedDuration(ageMs)} ago on ${oldest.node}${testHint([oldest.node])}`,
+  };
+}
+
+function isSafeWithoutFencing(view: ClusterView): boolean {
+  return resourcesProtectedBy("lease", view).length > 0 && resourcesProtectedBy("nothing", view).length === 0;
+}
+
+/** The primitives that have this kind of protection on at least one node. */
+function resourcesProtectedBy(kind: Protection["kind"], view: ClusterView): ResourceId[] {
+  return view.settings.primitives
+    .filter((resource) => view.nodes.some(({ name }) => protectionOf(view, resource, name).kind === kind))
+    .map(({ id }) => id);
+}
+
+/** Names the nodes that cannot be fenced, with the reason. Empty if there are none. */
+function describeGaps(nodes: readonly NodeName[], view: ClusterView): string {
+  const gaps = nodes.flatMap((node) => {
+    const fencing = nodeFencing(view, node);
+    return fencing.kind === "nothing" && !allowsFailover(fencing) ? { node, cause: fencing.cause } : [];
+  });
+  const texts = [...groupBy(gaps, ({ cause }) => cause)].map(([cause, group]) => {
+    const names = group.map(({ node }) => node).join(" ");
+    return cause === "no-device" ? `no device for ${names}` : `${names} cannot be fenced (${describeGap(cause)})`;
+  });
+  return texts.join("; ");
+}
+
+/** Assesses one node. Returns undefined if fencing is disabled or the cluster has no fence device. */
+export function assessNodeFencing(node: NodeName, { state, view, now }: StatusModel): FencingReadiness | undefined {
+  if (!view.settings.options["stonith-enabled"] || !view.settings.hasFenceDevice) return undefined;
+  const fencing = nodeFencing(view, node);
+  if (fencing.kind === "nothing" && !allowsFailover(fencing))
+    return { style: "bad", text: fencing.cause === "no-device" ? "no fence device" : describeGap(fencing.cause) };
+  if (survivesFencingIfPaused(view, node)) return { style: "warning", text: "cannot be fenced while paused" };
+  if (hasArmedWatchdog(node, state)) return { style: "good", text: "watchdog armed" };
+  const lastTest = lastConfirmedFencing(state.status.fencing, node);
+  if (!lastTest) return { style: "warning", text: "never tested" };
+  const ageMs = now - lastTest.time;
+  return {
+    style: ageMs < MAX_TEST_AGE_MS ? "good" : "warning",
+    text: `tested ${formatRoundedDuration(ageMs)} ago`,
+  };
+}
+
+function testHint([node]: readonly NodeName[]): string {
+  return ` (run: crm fence test ${node})`;
+}

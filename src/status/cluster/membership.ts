@@ -1,0 +1,72 @@
+/** Queries about the membership: node ids, votes, links, watchdogs and the witness. */
+
+import { ETCD_WITNESS, type MembershipConfig } from "../../core/cib/membership/membership-config.js";
+import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
+import type { LinkStatus } from "../../core/links/links.js";
+import type { NodeName } from "../../core/model/names.js";
+import { printable } from "../../core/model/printable.js";
+import type { ClusterState, WitnessStatus } from "../../core/protocol/client-api.js";
+import { expectedVotes, majority, maxWitnessVotes, votingConfig } from "../../core/quorum/quorum.js";
+import type { NodeView } from "../../core/scheduler/current.js";
+import type { StatusModel } from "../model.js";
+
+export function nodeId(name: string, { nodes }: MembershipConfig): number {
+  return nodes[name]?.id ?? 0;
+}
+
+/** The votes of the current partition, the expected votes of the whole cluster, and the votes needed for quorum. */
+export interface VoteCounts {
+  readonly votes: number;
+  readonly expected: number;
+  readonly requiredVotes: number;
+}
+
+/** Returns the vote counts that the DC published for the current view. Until then, or outside a view, `votes` is 0. */
+export function voteCounts({ membership, status, view, quorate }: ClusterState): VoteCounts {
+  const published = status.quorum;
+  if (
+    view &&
+    published &&
+    published.view.epoch === view.id.epoch &&
+    published.view.node === view.id.node &&
+    published.quorate === quorate
+  ) {
+    return { votes: published.votes, expected: published.expected, requiredVotes: published.requiredVotes };
+  }
+  const voting = votingConfig(membership);
+  const expected = expectedVotes(voting) + maxWitnessVotes(voting);
+  return { votes: 0, expected, requiredVotes: membership.quorum.twoNode ? 1 : majority(expected) };
+}
+
+/** Returns the failed links to peers that are still reachable. Unreachable peers appear in the node list instead. */
+export function failedLinks({ links }: ClusterState): readonly LinkStatus[] {
+  const reachable = new Set(links.flatMap(({ peer, up }) => (up ? [peer] : [])));
+  return links.filter(({ peer, up }) => !up && reachable.has(peer));
+}
+
+export function hasArmedWatchdog(node: NodeName, { status, revision }: ClusterState): boolean {
+  return status.nodes[node]?.watchdogMs !== undefined && usesWatchdogFencing(revision.configuration);
+}
+
+/** Returns a warning if the local node cannot reach the witness. */
+export function witnessWarning({ witness, self }: ClusterState): string | undefined {
+  if (witness?.contact !== "silent") return undefined;
+  return printable(
+    `${witnessAddress(witness)} is ${witness.address === ETCD_WITNESS ? "not usable" : "unreachable"} from ${self} (${witness.reason})`,
+  );
+}
+
+export function witnessAddress({ address, port }: WitnessStatus): string {
+  if (address === ETCD_WITNESS) return address;
+  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
+}
+
+/** Whether nothing is known about what runs on the node: it has neither left cleanly nor been fenced. */
+export function isUnreachable({ state }: Pick<NodeView, "state">): boolean {
+  return state === "lost" || state === "unseen";
+}
+
+/** Whether a resource that is stopped in this partition may be running in another one. */
+export function mayRunElsewhere({ state, view }: StatusModel): boolean {
+  return !state.quorate && view.nodes.some(isUnreachable);
+}

@@ -1,0 +1,59 @@
+/** The assessment of the services (core/services/assessment.ts), and its summary of what the loss of a node would do. */
+
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { assessServices, type ServiceAssessment } from "../../core/services/assessment.js";
+import { listNames } from "../../core/services/faults.js";
+import { isUnreachable } from "../cluster/membership.js";
+import type { StatusModel } from "../model.js";
+import type { Verdict } from "../overview/schema.js";
+
+export type Assessment = readonly ServiceAssessment[];
+
+/** Date rules and failure timeouts change the result although the state is the same. */
+const MAX_AGE_MS = 60_000;
+const cache = new WeakMap<ClusterState, { readonly time: number; readonly services: Assessment }>();
+
+/** The first call for a cluster state runs the scheduler. */
+export function assessmentOf({ state, view, now }: StatusModel): Assessment {
+  const cached = cache.get(state);
+  if (cached && Math.abs(now - cached.time) < MAX_AGE_MS) return cached.services;
+  const services = assessServices(state, view);
+  cache.set(state, { time: now, services });
+  return services;
+}
+
+/** The services that decide the verdict. */
+export function essentialServices(services: Assessment): Assessment {
+  return services.filter(({ kind, state }) => kind !== "optional" && state !== "passive");
+}
+
+/** The services that are not certain to survive the loss of a node. */
+export function risksOfLosing(node: string, services: Assessment) {
+  return services.flatMap(({ id, losses }) =>
+    losses.flatMap((loss) => (loss.node === node && "reason" in loss ? { id, ...loss } : [])),
+  );
+}
+
+export function describeRedundancy({ state, view }: StatusModel, services: Assessment): Verdict["redundancy"] {
+  const noPromise = (tone: "quiet" | "warning", text: string) => ({ survives: false, tone, text });
+  const essential = essentialServices(services);
+  const served = essential.filter(({ nodes }) => nodes.length > 0);
+  const where = view.nodes.some(isUnreachable) ? " on the reachable nodes" : "";
+  if (served.length === 0) return noPromise("quiet", `No service is up${where}`);
+  const risks = view.nodes.flatMap(({ name }) => risksOfLosing(name, served));
+  const worst = risks.find(({ outcome }) => outcome === "fails") ?? risks[0];
+  const alike = risks.filter(({ reason }) => reason === worst?.reason);
+  const nodes = listNames(
+    alike.map(({ node }) => node),
+    " or ",
+  );
+  const ids = [...new Set(alike.map(({ id }) => id))];
+  const would = ids.length === essential.length ? "Would" : `${listNames(ids)} would`;
+  if (worst?.outcome === "fails") return noPromise("warning", `${would} not survive losing ${nodes}: ${worst.reason}`);
+  if (state.dc === undefined) return noPromise("warning", "Unknown: there is no DC");
+  if (worst?.outcome === "unknown") return noPromise("quiet", `Unknown: ${worst.reason}`);
+  if (worst) return noPromise("quiet", `${would} survive losing ${nodes} only if ${worst.reason}`);
+  if (served.length < essential.length)
+    return noPromise("quiet", "Only the services that are up survive the loss of a node");
+  return { survives: true, tone: "good", text: "Survives the loss of any one node" };
+}

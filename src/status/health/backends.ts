@@ -1,0 +1,147 @@
+/** The state of proxy backends, as reported by resource agents. */
+
+import { type Backend, backendsIn } from "../../core/cib/health/backend-attributes.js";
+import {
+  haproxyResources,
+  parseServerStates,
+  reportingProxies,
+  type ServerOverride,
+  serverStatesOf,
+} from "../../core/cib/health/server-states.js";
+import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../../core/model/names.js";
+import type { ProxyInstance } from "../../core/protocol/traffic.js";
+import { instanceViews } from "../../core/scheduler/current.js";
+import { nodeAttributes } from "../cluster/attributes.js";
+import type { StatusModel } from "../model.js";
+
+/** Returns the backends that proxy agents report on a node, or none if the node is offline. */
+export function nodeBackends(name: NodeName, model: StatusModel): readonly Backend[] {
+  return backendsIn(onlineAttributes(name, model));
+}
+
+function onlineAttributes(name: NodeName, model: StatusModel) {
+  return model.view.nodes.find((node) => node.name === name)?.online ? nodeAttributes(name, model) : {};
+}
+
+/** HAProxy's administrative states. `maint` is what `crm backend disable` sets. */
+type ServerState = "ready" | "drain" | "maint";
+
+/** A server as one instance of its proxy sees it. */
+interface ServerReport {
+  readonly node: NodeName;
+  readonly state: ServerState;
+  /** `unchecked` if the server has no health check, or is in maintenance. */
+  readonly health: "up" | "down" | "unchecked";
+  readonly weight: number;
+  /** Includes queued requests and old workers. Counted only while the cluster drains or disables the server. */
+  readonly sessions?: number;
+}
+
+/** A backend server, across all instances of its proxy. */
+export interface BackendServer {
+  readonly resource: ResourceId;
+  /** The name in haproxy.cfg, such as `app`, or a virtual server of LVS, such as `192.0.2.10:80`. */
+  readonly backend: string;
+  readonly server: string;
+  /** The state set with `crm backend`, or else the one that the instances report. */
+  readonly state: ServerState;
+  /** `partial`: down on some nodes. `missing`: not in haproxy.cfg. `unknown`: no instance reports any server. */
+  readonly health: ServerReport["health"] | "partial" | "missing" | "unknown";
+  /** Unknown while the server is drained, because a reload then sets it to 0. */
+  readonly weight?: number;
+  /** The sum over all nodes, if every one has counted them. */
+  readonly sessions?: number;
+  /** The overrides from `crm backend`. Empty if the server follows haproxy.cfg. */
+  readonly override: ServerOverride;
+  /** The nodes on which the override is not in force yet. */
+  readonly pendingOn: readonly NodeName[];
+  readonly reports: readonly ServerReport[];
+}
+
+/** Returns the servers of all HAProxy and LVS resources, including those that have an override but no longer exist. */
+export function backendServers(model: StatusModel): BackendServer[] {
+  const { configuration } = model.state.revision;
+  return reportingProxies(configuration).flatMap((resource) => {
+    const overrides = parseServerStates(serverStatesOf(resource, configuration));
+    const reports = serverReports(resource.id, model);
+    return [...new Set([...reports.keys(), ...overrides.keys()])].map((name) => {
+      const [backend = "", server = ""] = name.split("/");
+      const summary = summarize(reports.get(name) ?? [], overrides.get(name) ?? {});
+      const health = reports.size === 0 ? "unknown" : summary.health;
+      return { resource: resource.id, backend, server, ...summary, health };
+    });
+  });
+}
+
+/** `BACKEND/SERVER`, as HAProxy and `crm backend` write it. */
+export function serverName({ backend, server }: BackendServer): string {
+  return `${backend}/${server}`;
+}
+
+/** The state, and the nodes that have not applied it yet. */
+export function describeServerState({ state, pendingOn }: BackendServer): string {
+  return pendingOn.length > 0 ? `${state} (pending on ${pendingOn.join(" ")})` : state;
+}
+
+function summarize(
+  reports: readonly ServerReport[],
+  override: ServerOverride,
+): Omit<BackendServer, "resource" | "backend" | "server"> {
+  const weight = override.weight ?? (override.state === "drain" ? undefined : reports[0]?.weight);
+  const isCounted = reports.length > 0 && reports.every(({ sessions }) => sessions !== undefined);
+  return {
+    state: override.state ?? reports.find(({ state }) => state !== "ready")?.state ?? "ready",
+    health: combinedHealth(reports),
+    ...(weight === undefined ? {} : { weight }),
+    ...(isCounted ? { sessions: reports.reduce((sum, { sessions = 0 }) => sum + sessions, 0) } : {}),
+    override,
+    pendingOn: reports.filter((report) => !isInForce(override, report)).map(({ node }) => node),
+    reports,
+  };
+}
+
+function combinedHealth(reports: readonly ServerReport[]): BackendServer["health"] {
+  const downCount = reports.filter(({ health }) => health === "down").length;
+  return downCount > 0 && downCount < reports.length ? "partial" : (reports[0]?.health ?? "missing");
+}
+
+/** The agent counts sessions exactly while it holds a server out of service. The weight has no effect until then. */
+function isInForce({ state, weight }: ServerOverride, report: ServerReport): boolean {
+  if (state !== undefined) return report.state === state && report.sessions !== undefined;
+  return report.sessions === undefined && (weight ?? report.weight) === report.weight;
+}
+
+const SERVER_REPORT = /^([\w.:-]+),(ready|drain|maint),(up|down|unchecked),(\d{1,10})(?:,(\d{1,9}))?$/;
+
+/**
+ * Reads the node attributes servers.RESOURCE.BACKEND, whose value is the backend's name followed by one
+ * `SERVER,STATE,HEALTH,WEIGHT[,SESSIONS]` per server. The result is keyed by `BACKEND/SERVER`.
+ */
+function serverReports(resource: ResourceId, model: StatusModel): Map<string, ServerReport[]> {
+  const reports = new Map<string, ServerReport[]>();
+  for (const { name: node } of model.view.nodes) {
+    const attributes = onlineAttributes(node, model);
+    for (const key of sortedKeys(attributes)) {
+      const [backend = "", ...entries] = attributes[key]?.split(" ") ?? [];
+      if (key !== `servers.${resource}.${backend}` || !/^[\w.:-]+$/.test(backend)) continue;
+      for (const [, server, state, health, weight, sessions] of entries.map((each) => SERVER_REPORT.exec(each) ?? [])) {
+        if (server === undefined) continue;
+        const counted = sessions === undefined ? {} : { sessions: Number(sessions) };
+        const report = { node, state, health, weight: Number(weight), ...counted } as ServerReport;
+        reports.set(`${backend}/${server}`, [...(reports.get(`${backend}/${server}`) ?? []), report]);
+      }
+    }
+  }
+  return reports;
+}
+
+/** The HAProxy instances that can report their traffic. */
+export function runningProxies({ state, view }: StatusModel): ProxyInstance[] {
+  const proxies = haproxyResources(state.revision.configuration).map(({ id }) => id);
+  return view.resources
+    .flatMap(instanceViews)
+    .filter(({ historyId }) => proxies.includes(primitiveId(historyId)))
+    .flatMap(({ historyId: resource, on }) =>
+      on.flatMap(({ node, failed, unclean }) => (failed || unclean ? [] : { resource, node })),
+    );
+}

@@ -1,0 +1,38 @@
+/** The result of each health check on each online node. */
+import { listChecks } from "../../core/cib/health/checks.js";
+import { getOwn } from "../../core/model/records.js";
+import type { StatusModel } from "../model.js";
+import type { CheckRow, Label } from "../overview/schema.js";
+
+/** In configuration order, then by node. A node that does not run the check has no row, and neither has a timer. */
+export function checkRows({ view }: StatusModel): CheckRow[] {
+  const checks = listChecks(view.input.configuration).filter(({ isTimer }) => !isTimer);
+  return checks.flatMap(({ id, description, passesOn, isPaused, isReversed }) => {
+    const results = view.nodes.flatMap(({ name: node, online }) => {
+      const result = online ? getOwn(view.settings.nodesByName.get(node)?.conditions.checks, id) : undefined;
+      return result ? { node, ...result } : [];
+    });
+    const passing = results.filter(({ state }) => state === "passing").length;
+    return results.map(({ node, state, since, reason, output }) => {
+      const { text, tone } = isReversed
+        ? ({ text: `${state} (reversed)`, tone: "quiet" } as const)
+        : labelOf(state, passesOn === "one" ? passing : undefined);
+      const status = { text: isPaused ? `${text} (paused)` : text, tone };
+      return { id, description, node, state, status, since, reason, ...(output && { output }) };
+    });
+  });
+}
+
+/** `passing` is the number of nodes that pass a check which should pass on one node only. */
+function labelOf(state: CheckRow["state"], passing: number | undefined): Label {
+  if (state === "failing")
+    return passing ? { text: "failing, as expected", tone: "quiet" } : { text: "FAILING", tone: "bad" };
+  return passing && passing > 1
+    ? { text: `passing on ${passing} nodes`, tone: "warning" }
+    : { text: state, tone: "good" };
+}
+
+/** For example `exit code 127: sh: crul: not found`. */
+export function describeResult({ reason, output }: CheckRow): string {
+  return output ? `${reason}: ${output}` : reason;
+}

@@ -1,0 +1,145 @@
+/** Lists the problems of primitives, in the words of their programs. Each finding is stated once, with all its nodes. */
+
+import { WHOLE_NODE } from "../../core/cib/health/readiness.js";
+import { isDegraded } from "../../core/cib/operations/operation-result.js";
+import type { OperationRecord } from "../../core/cib/status.js";
+import { at, groupBy } from "../../core/model/collections.js";
+import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
+import { describeExitCode } from "../../core/model/ocf.js";
+import { memoize } from "../../core/model/records.js";
+import { instanceViews } from "../../core/scheduler/current.js";
+import { DEFAULT_DISPLAY } from "../display-options.js";
+import type { StatusModel } from "../model.js";
+import { failedActions } from "../resources/history.js";
+import { backendServers, serverName } from "./backends.js";
+import { checkRows, describeResult } from "./checks.js";
+import { takeoverProblems } from "./readiness.js";
+import { describeWithheldRetry } from "./withheld-retries.js";
+
+export interface Finding {
+  readonly kind: "failure" | "warning" | "check" | "server" | "not-ready" | "pending";
+  readonly resource: ResourceId;
+  readonly nodes: readonly NodeName[];
+  /** For example `db failed to start on lb1, lb2: no such file`. */
+  readonly text: string;
+  /** When it last happened or began, in milliseconds since 1970, if that is known. */
+  readonly time: number | undefined;
+}
+
+interface Report extends Pick<Finding, "kind" | "resource"> {
+  readonly node: NodeName;
+  /** The parts of the text before and after the nodes. */
+  readonly statement: string;
+  readonly reason: string;
+  readonly time?: number;
+}
+
+/** `ids` are primitives, including checks. The problems of a node as a whole concern all of them. */
+export function listFindings(model: StatusModel, ids: readonly ResourceId[], onlyOn?: NodeName): Finding[] {
+  const operations = operationReports(model);
+  const isNew = ({ node, reason }: Report) => !operations.some((each) => each.node === node && each.reason === reason);
+  const reports = [
+    ...operations,
+    ...checkReports(model),
+    ...serverReports(model),
+    ...readinessReports(model).filter(isNew),
+    ...pendingReports(model),
+  ].filter(({ node }) => !onlyOn || node === onlyOn);
+  return merge(reports.filter(({ resource }) => resource === WHOLE_NODE || ids.includes(resource)));
+}
+
+/** The newest failure of these instances with the program's own error, and the next step. Undefined if none has failed. */
+export function failureAdvice(model: StatusModel, instances: readonly ResourceId[]): string | undefined {
+  const ids = instances.map(primitiveId);
+  const failure = listFailures(model).find(({ resource }) => ids.includes(resource));
+  if (!failure) return undefined;
+  const nextStep = describeWithheldRetry(model, failure.resource) ?? `run \`crm why ${failure.resource}\``;
+  return `${failure.text}; ${nextStep}`;
+}
+
+const listFailures = memoize((model: StatusModel) =>
+  merge(operationReports(model).filter(({ kind }) => kind === "failure")),
+);
+
+/** Reduces a program's message to what is the same on all nodes, by removing its times and pids. */
+export function withoutTimesAndPids(text: string): string {
+  return text.replace(/\d\d:\d\d:\d\d[.,\d]*|[[(]\d+[\])]|pid \d+|\d+#\d+/g, "");
+}
+
+function merge(reports: readonly Report[]): Finding[] {
+  const groups = groupBy(
+    reports,
+    ({ resource, statement, reason }) => `${resource} ${statement} ${withoutTimesAndPids(reason)}`,
+  );
+  return [...groups.values()].map((group) => {
+    const { kind, resource, statement, reason, time } = at(group, 0);
+    const nodes = [...new Set(group.map(({ node }) => node))].sort();
+    return { kind, resource, nodes, time, text: `${statement} on ${nodes.join(", ")}${reason && `: ${reason}`}` };
+  });
+}
+
+function operationReports(model: StatusModel): Report[] {
+  return failedActions(model, DEFAULT_DISPLAY)
+    .sort((a, b) => b.record.lastRcChange - a.record.lastRcChange)
+    .map(({ node, record }) => ({
+      kind: isDegraded(record) ? "warning" : "failure",
+      resource: primitiveId(record.resource),
+      node,
+      statement: `${record.resource} ${describeOutcome(record)}`,
+      reason: record.exitReason || (record.outcome === "timed-out" ? "timed out" : describeExitCode(record.rc)),
+      time: record.lastRcChange,
+    }));
+}
+
+function describeOutcome(record: OperationRecord): string {
+  if (isDegraded(record)) return "is degraded";
+  return record.operation === "monitor" ? "failed" : `failed to ${record.operation.replace(/[_-].*/, "")}`;
+}
+
+function checkReports(model: StatusModel): Report[] {
+  return checkRows(model)
+    .filter(({ status }) => status.tone === "bad" || status.tone === "warning")
+    .map((row) => ({
+      kind: "check",
+      resource: row.id,
+      node: row.node,
+      statement: `check ${row.id} (${row.description}) ${row.state === "passing" ? "passes" : "fails"}`,
+      reason: row.state === "passing" ? "only one node should be the primary" : describeResult(row),
+      time: row.since,
+    }));
+}
+
+function serverReports(model: StatusModel): Report[] {
+  return backendServers(model).flatMap((server) =>
+    server.reports.flatMap(({ node, state, health }): Report | [] => {
+      const name = serverName(server);
+      const report = { kind: "server", resource: server.resource, node } as const;
+      if (state === "ready")
+        return health === "down" ? { ...report, statement: `server ${name} is down for the proxy`, reason: "" } : [];
+      const statement = `server ${name} is ${state === "drain" ? "drained" : "disabled"}`;
+      const reason = server.override.state
+        ? `to end that, run \`crm backend enable ${name}\``
+        : "that was set in the proxy itself";
+      return { ...report, statement, reason };
+    }),
+  );
+}
+
+function readinessReports({ view }: StatusModel): Report[] {
+  return takeoverProblems(view).map(({ resource, node, state, reason }) => {
+    const verdict = state === "warning" ? "has a warning" : "cannot start";
+    const statement = resource === WHOLE_NODE ? "the machine has a problem" : `${resource} ${verdict}`;
+    return { kind: "not-ready", resource, node, statement, reason };
+  });
+}
+
+function pendingReports({ view }: StatusModel): Report[] {
+  return view.resources.flatMap(instanceViews).flatMap(({ historyId, on }) =>
+    on
+      .filter(({ pending }) => pending === "Starting" || pending === "Stopping")
+      .map(({ node, pending }) => {
+        const statement = `${historyId} is still ${pending?.toLowerCase()}`;
+        return { kind: "pending", resource: primitiveId(historyId), node, statement, reason: "" } as const;
+      }),
+  );
+}

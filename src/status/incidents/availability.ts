@@ -1,0 +1,177 @@
+/**
+ * Finds the times at which no node provided a service. Each node journals the periods in which it provides one
+ * (core/node/serving). A node that dies cannot report the end of a period, so that comes from the view that lost it.
+ *
+ * Times are in milliseconds since 1970, by the clocks of several nodes. Clock skew between them enters the result.
+ */
+
+import type { JournalEntry } from "../../core/journal/entry.js";
+import type { ServingEnd, ServingPeriod } from "../../core/journal/event.js";
+import { append } from "../../core/model/collections.js";
+import type { NodeName, ResourceId } from "../../core/model/names.js";
+import { isolatedSince } from "../cluster/isolation.js";
+
+export interface Outage {
+  readonly service: ResourceId;
+  readonly start: number;
+  /** Omitted while no node is known to provide the service. */
+  readonly end?: number;
+  /** Set if the outage has no end: this node has been cut off since then, so the service may be up elsewhere. */
+  readonly unknownSince?: number;
+  /** The node that provided the service until `start`. */
+  readonly node: NodeName;
+  readonly cause: OutageCause;
+}
+
+type OutageCause =
+  | ({ readonly kind: "reported" } & Omit<ServingEnd, "time">)
+  | { readonly kind: "node-lost" }
+  /** No node witnessed the end of the service, as after a power failure of all nodes. It lies between `after` and `start`. */
+  | { readonly kind: "unwitnessed"; readonly after: number };
+
+interface ServiceRecord {
+  /** Sorted by start. */
+  readonly outages: readonly Outage[];
+  /** For each service, the time from which the journal accounts for it. */
+  readonly since: ReadonlyMap<ResourceId, number>;
+}
+
+/** The newest report of a period. */
+interface Report extends ServingPeriod {
+  readonly node: NodeName;
+  readonly reportedAt: number;
+  /** When its node first reported without it, although it had not ended. The daemon had restarted by then. */
+  droppedAt?: number;
+}
+
+interface End {
+  readonly time: number;
+  readonly cause: OutageCause;
+}
+
+/** A view without some node, or a daemon's announcement that it waits for one. */
+type Absence = JournalEntry & { readonly event: { readonly kind: "view" | "awaited" } };
+
+export function findOutages(entries: readonly JournalEntry[]): ServiceRecord {
+  const sorted = entries.toSorted((a, b) => a.time - b.time);
+  const absences = sorted.filter((entry): entry is Absence => ["view", "awaited"].includes(entry.event.kind));
+  const journalStart = sorted[0]?.time ?? 0;
+  const unknownSince = isolatedSince(entries);
+  const outages: Outage[] = [];
+  const since = new Map<ResourceId, number>();
+  for (const [service, reports] of reportsByService(sorted)) {
+    since.set(service, Math.max(journalStart, reports[0]?.since ?? 0));
+    for (const gap of findGaps(reports, absences))
+      outages.push(gap.end === undefined && unknownSince !== undefined ? { ...gap, unknownSince } : gap);
+  }
+  return { outages: outages.sort((a, b) => a.start - b.start), since };
+}
+
+/** The reports of each service, sorted by the start of their periods. */
+function reportsByService(entries: readonly JournalEntry[]): Map<ResourceId, Report[]> {
+  const reports = new Map<string, Report>();
+  const previous = new Map<NodeName, Report[]>();
+  for (const { event, node, time } of entries) {
+    if (event.kind !== "serving") continue;
+    for (const report of previous.get(node) ?? []) report.droppedAt = time;
+    const current = event.periods.map((period): Report => ({ ...period, node, reportedAt: time }));
+    for (const report of current) reports.set(`${node} ${report.service} ${report.since}`, report);
+    previous.set(node, current);
+  }
+  const byService = new Map<ResourceId, Report[]>();
+  for (const report of [...reports.values()].sort((a, b) => a.since - b.since))
+    append(byService, report.service, report);
+  return byService;
+}
+
+function findGaps(reports: readonly Report[], absences: readonly Absence[]): Outage[] {
+  const gaps: Outage[] = [];
+  let last: (End & { readonly report: Report }) | undefined;
+  const addGap = (until: number) => {
+    if (!last || last.time >= until) return;
+    const { time: start, cause, report } = last;
+    if (cause.kind === "reported" && cause.reason === "disabled") return;
+    gaps.push({ service: report.service, start, ...(until < Infinity && { end: until }), node: report.node, cause });
+  };
+  for (const [index, report] of reports.entries()) {
+    addGap(report.since);
+    const end = findEnd(report, reports.slice(index + 1), absences);
+    if (!last || end.time >= last.time) last = { ...end, report };
+  }
+  addGap(Number.POSITIVE_INFINITY);
+  return gaps;
+}
+
+/** The time is Infinity while the period lasts. `later` are the periods that began after it, on any node. */
+function findEnd(report: Report, later: readonly Report[], absences: readonly Absence[]): End {
+  const { node, end, reportedAt, droppedAt, isLeased } = report;
+  if (end) return reportedEnd(node, end, absences);
+  const lost = (time: number): End => ({ time, cause: { kind: "node-lost" } });
+  const following = absences.filter(({ time }) => time >= reportedAt && time <= (droppedAt ?? Infinity));
+  const absence = following.find(({ event }) => event.kind === "view" && !event.members.includes(node));
+  const next = later.find((each) => each.node === node);
+  // The service outlived its daemon. An address does that only as long as its lease lasts.
+  if (next?.wasFound && !(isLeased && absence)) return lost(next.since);
+  const nextStart = later[0]?.since ?? Number.POSITIVE_INFINITY;
+  if (absence?.event.kind !== "view") {
+    if (droppedAt === undefined) return lost(Number.POSITIVE_INFINITY);
+    return { time: following.at(-1)?.time ?? droppedAt, cause: { kind: "unwitnessed", after: reportedAt } };
+  }
+  // A node that leaves with a resource running, as in maintenance, provides the service until there is other evidence.
+  if (absence.event.left.includes(node)) return lost(isLeased ? absence.time : nextStart);
+  if (!absence.event.lost.includes(node))
+    return { time: absence.time, cause: { kind: "unwitnessed", after: reportedAt } };
+  const wait = following.find(({ event }) => event.kind === "awaited" && event.peer === node);
+  if (wait?.event.kind !== "awaited") return lost(faultTime(absence.time, absence.event.silentMs));
+  // Only the daemon has exited. An address then lasts for its lease, which an announced restart extends.
+  return lost(isLeased && !wait.event.announced ? absence.time : Math.min(nextStart, wait.time + wait.event.forMs));
+}
+
+/** A node that is cut off ends its service a token later than its clients lose it. */
+function reportedEnd(node: NodeName, { time, ...end }: ServingEnd, absences: readonly Absence[]): End {
+  for (const { event, time: viewTime } of absences) {
+    if (event.kind !== "view" || !event.lost.includes(node)) continue;
+    const { silentMs = 0 } = event;
+    if (Math.abs(time - viewTime) < silentMs)
+      return { time: faultTime(viewTime, silentMs), cause: { kind: "node-lost" } };
+  }
+  return { time, cause: { kind: "reported", ...end } };
+}
+
+/** A token has five heartbeats, and a node fails halfway between two of them on average. */
+function faultTime(viewTime: number, silentMs = 0): number {
+  return viewTime - 0.9 * silentMs;
+}
+
+/** Returns the time for which any outage is known to have lasted, in milliseconds. Overlapping time counts once. */
+export function totalOutageMs(outages: readonly Pick<Outage, "start" | "end" | "unknownSince">[], now: number): number {
+  let total = 0;
+  let coveredUntil = Number.NEGATIVE_INFINITY;
+  for (const { start, unknownSince, end = unknownSince ?? now } of outages.toSorted((a, b) => a.start - b.start)) {
+    total += Math.max(0, end - Math.max(start, coveredUntil));
+    coveredUntil = Math.max(coveredUntil, end);
+  }
+  return total;
+}
+
+export interface Availability {
+  readonly service: ResourceId;
+  /** The start and the length of the time that the journal accounts for. */
+  readonly since: number;
+  readonly spanMs: number;
+  readonly outageMs: number;
+  /** False if an outage began at an unknown time. It then counts from the last entry that shows the service running. */
+  readonly isExact: boolean;
+}
+
+export function findAvailability(entries: readonly JournalEntry[], now: number): Availability[] {
+  const { outages, since } = findOutages(entries);
+  return [...since].map(([service, start]) => {
+    const own = outages.filter((outage) => outage.service === service);
+    const longest = own.map((each) =>
+      each.cause.kind === "unwitnessed" ? { ...each, start: each.cause.after } : each,
+    );
+    const isExact = own.every(({ cause }) => cause.kind !== "unwitnessed");
+    return { service, since: start, spanMs: now - start, outageMs: totalOutageMs(longest, now), isExact };
+  });
+}

@@ -1,0 +1,91 @@
+/** The state of the managed files on each node, and their problems: drift, outdated nodes and expiring certificates. */
+
+import { primitivesOf } from "../../core/cib/configuration.js";
+import { registrationRemedy } from "../../core/cib/files/file-changes.js";
+import { type FileState, fileState, rolloutProgress } from "../../core/cib/files/file-status.js";
+import { type ManagedFile, NO_FILES } from "../../core/cib/files/managed-files.js";
+import { type NodeName, sortedKeys } from "../../core/model/names.js";
+import { shellQuote } from "../../core/model/shell.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+
+/** The proxy agents use the same period for certificates that are not managed (agents/builtin/servers/readiness.ts). */
+export const EXPIRY_WARNING_MS = 14 * 86_400_000;
+
+/** Has nothing that depends on the content. */
+export interface FileRow extends Omit<ManagedFile, "template" | "hash" | "size" | "rollout"> {
+  readonly nodes: readonly (FileState & { readonly node: NodeName })[];
+}
+
+export interface FileProblem {
+  readonly kind: "drifted" | "outdated" | "expiring" | "expired" | "orphaned";
+  readonly path: string;
+  /** Absent if the problem is the same on all nodes. */
+  readonly node?: NodeName;
+  readonly text: string;
+  readonly remedy: string;
+}
+
+export function fileRows({ revision: { files = NO_FILES }, status, membership }: ClusterState): FileRow[] {
+  return files.current.map((file) => {
+    const { template: _template, hash: _hash, size: _size, rollout: _rollout, ...row } = file;
+    return {
+      ...row,
+      nodes: sortedKeys(membership.nodes).map((node) => ({ node, ...fileState(files, file, status, node) })),
+    };
+  });
+}
+
+/** `now` is in milliseconds since 1970. Files that are being rolled out are in flux, and have no problems. */
+export function fileProblems(state: ClusterState, now: number): FileProblem[] {
+  const changing = state.revision.files?.rollout?.files.map(({ path }) => path) ?? [];
+  const rows = fileRows(state).filter(({ path }) => !changing.includes(path));
+  return rows.flatMap((row) => [...expiryProblems(row, now), ...orphanProblems(row, state), ...nodeProblems(row)]);
+}
+
+/** For example `installing on lb2`. Undefined if the rollout has finished. */
+export function describeRolloutStep(
+  { revision: { files = NO_FILES }, status }: ClusterState,
+  id: string,
+): string | undefined {
+  const progress = rolloutProgress(files, status, id);
+  if (!progress) return "starting";
+  if (progress.phase === "finished") return undefined;
+  const step = progress.phase === "rolling-back" ? "rolling back" : progress.phase;
+  return progress.nodes.length > 0 ? `${step} on ${progress.nodes.join(" ")}` : step;
+}
+
+/** The day in UTC, as certificates state it. */
+export function formatExpiry(expires: number): string {
+  return new Date(expires).toISOString().slice(0, 10);
+}
+
+function expiryProblems({ path, expires }: FileRow, now: number): FileProblem[] {
+  if (expires === undefined || expires >= now + EXPIRY_WARNING_MS) return [];
+  const [kind, verb] = expires < now ? (["expired", "expired"] as const) : (["expiring", "expires"] as const);
+  const remedy = `renew it, and run \`crm file push ${shellQuote(path)}\``;
+  return [{ kind, path, text: `certificate ${path} ${verb} on ${formatExpiry(expires)}`, remedy }];
+}
+
+/** Rollouts of such a file are refused, which should be known before a certificate is due. */
+function orphanProblems({ path, resources }: FileRow, { revision }: ClusterState): FileProblem[] {
+  const primitives = revision.configuration.resources.flatMap(primitivesOf);
+  const missing = resources.filter((id) => !primitives.some((each) => each.id === id));
+  return missing.map((id) => ({
+    kind: "orphaned",
+    path,
+    text: `${path} is registered for ${id}, which no longer exists`,
+    remedy: registrationRemedy(path),
+  }));
+}
+
+function nodeProblems({ path, nodes }: FileRow): FileProblem[] {
+  return nodes.flatMap(({ node, state, detail }) => {
+    if (state !== "drifted" && state !== "outdated") return [];
+    const text = `${path} ${state === "drifted" ? "has drifted" : "is outdated"} on ${node}${detail && `: ${detail}`}`;
+    const remedy =
+      state === "drifted"
+        ? `keep the change with \`crm file push ${shellQuote(path)}\` on ${node}, or undo it with \`crm file restore ${shellQuote(path)}\``
+        : `${node} cannot take over until it has installed the file, which it keeps trying`;
+    return { kind: state, path, node, text, remedy };
+  });
+}
