@@ -5,7 +5,7 @@
  * are sound. Those resources and checks are read from the configuration as written, not from the product's derivation.
  */
 
-import { extractSchedulerInput } from "../../src/core/client/scheduler-input.js";
+import { inputWithoutSecrets } from "../../src/core/client/scheduler-input.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
@@ -24,7 +24,7 @@ const READINESS_MS: Millis = 60_000;
 const IDLE_MS: Millis = 120_000;
 
 function assess<State>(world: World<State>, state: ClusterState): ServiceAssessment[] {
-  return assessServices(state, currentView(extractSchedulerInput(state, world.machine(state.self).wall)));
+  return assessServices(state, currentView(inputWithoutSecrets(state, world.machine(state.self).wall)));
 }
 
 /** How the assessment of each DC differs from the truth. Call this when the cluster is idle. */
@@ -85,6 +85,6 @@ function settle<State>(world: World<State>): void {
 
 /** The status makes no claim about a node that waits to be fenced. */
 function isClean<State>(world: World<State>, state: ClusterState, node: NodeName): boolean {
-  const { nodes } = currentView(extractSchedulerInput(state, world.machine(state.self).wall));
+  const { nodes } = currentView(inputWithoutSecrets(state, world.machine(state.self).wall));
   return nodes.some(({ name, online, unclean }) => name === node && online && unclean === undefined);
 }

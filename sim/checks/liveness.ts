@@ -48,7 +48,7 @@ export function checkLiveness<State>(world: World<State>): undefined {
   if (fault.kind === "hang" && fault.component === "executor") {
     world.request(victim, "refresh", { kind: "refresh", node: victim });
     world.runFor(PROBE_MS);
-    // Nothing is probed while every resource waits for unfencing. A readiness check that hangs evicts no node.
+    // Nothing is probed while every resource waits for unfencing. A readiness test that hangs evicts no node.
     if (!world.machine(victim).daemon?.components.executor.holds("operation"))
       return requireServices("the hung executor has no operation");
   }

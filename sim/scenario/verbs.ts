@@ -64,7 +64,7 @@
  *   op-fail RSC OP rc=7 [leaves=running] | op-hang RSC OP [leaves=running]
  *   op-lie RSC OP rc=0 | op-slow RSC OP takes=5s | op-conflict RSC OP
  *   kill-resource RSC on NODE [silent|address]
- *   precondition RSC missing|misjudged|met NODE... [event=none]     misjudged: only the readiness check fails
+ *   precondition RSC missing|misjudged|met NODE... [event=none]     misjudged: only the readiness test fails
  *   health CHECK passes|fails|hangs NODE...   the service that a check tests; hangs: until the resource is stopped
  *   checks                                    the results in the DC's status
  *   attribute NODE NAME [VALUE] [delay=5s]    set or delete a transient attribute, as an agent would

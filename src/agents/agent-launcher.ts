@@ -23,7 +23,7 @@ import { trySpawn } from "./try-spawn.js";
 const PROGRAM = join(PACKAGE_ROOT, "bin", "agent-launcher");
 /** A launcher that does not confirm a start within this time is considered hung. */
 const START_TIMEOUT_MS: Millis = 10_000;
-/** Longer than the interval of readiness checks, so that a standby node keeps it if its agents are programs. */
+/** Longer than the interval of readiness tests, so that a standby node keeps it if its agents are programs. */
 const IDLE_MS: Millis = 65_000;
 /** Longer than the usual intervals of monitors, because each new scope has a new task limit. */
 const SCOPED_IDLE_MS: Millis = 65 * 60_000;

@@ -8,7 +8,7 @@
 import { EMPTY_CONFIGURATION } from "../core/cib/configuration.js";
 import { isEmptyVersion } from "../core/cib/revisions/history.js";
 import { NEW_NODE_STATUS } from "../core/cib/status.js";
-import { extractSchedulerInput } from "../core/client/scheduler-input.js";
+import { inputWithoutSecrets } from "../core/client/scheduler-input.js";
 import { errorSummary } from "../core/model/invariant.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
@@ -29,7 +29,7 @@ export interface StatusModel extends BaseStatusModel {
 
 /** If the scheduler cannot read the configuration, the model has the nodes and the error, but no resources. */
 export function buildStatusModel(state: ClusterState, now: number): StatusModel {
-  const input = extractSchedulerInput(withAwaitedNodesOffline(state), now);
+  const input = inputWithoutSecrets(withAwaitedNodesOffline(state), now);
   try {
     const view = checkedView(input);
     return { state, now, view };

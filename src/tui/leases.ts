@@ -1,7 +1,7 @@
 /** Countdowns for leased addresses (core/lease) that a lost node may still hold, with the node that will take over. */
 
 import type { LeaseStatus } from "../core/cib/status.js";
-import { extractSchedulerInput } from "../core/client/scheduler-input.js";
+import { inputWithoutSecrets } from "../core/client/scheduler-input.js";
 import { sortedNames } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { instanceViews } from "../core/scheduler/current.js";
@@ -20,7 +20,7 @@ export function awaitedLeases({ status: { leases }, quorate }: ClusterState): Le
 export function predictTakeovers(state: ClusterState): TakeoverPlacements {
   const leases = awaitedLeases(state);
   if (!leases) return {};
-  return schedule({ ...extractSchedulerInput(state, leases.until), leases: "over" }).placements;
+  return schedule({ ...inputWithoutSecrets(state, leases.until), leases: "over" }).placements;
 }
 
 export function leaseTexts({ state, view, now }: StatusModel, takeovers: TakeoverPlacements): string[] {

@@ -1,8 +1,8 @@
 /** The thread that runs the scheduler for overviews, explanations and failure simulations (analysis.ts). */
 import { setFlagsFromString } from "node:v8";
 import { parentPort } from "node:worker_threads";
-import { buildSchedulerInput } from "../client/scheduler-input.js";
 import { isLarge } from "../core/cib/configuration.js";
+import { inputWithSecrets } from "../core/client/scheduler-input.js";
 import { shellLine } from "../core/model/shell.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { explainChecks, explainPlacement } from "../core/scheduler/explain/explain.js";
@@ -38,7 +38,7 @@ function analyse({ kind, subject, state, time }: AnalysisJob): object {
   if (kind === "assessment") return assessmentOf(model);
   if (kind === "status") return statusJson(model);
   if (kind === "overview") return buildOverview(model);
-  const input = buildSchedulerInput(state, time);
+  const input = inputWithSecrets(state, time);
   if (kind === "explanation")
     return { ...explain(input, subject), actions: resourceActions(subject, model).map(toCommand) };
   const unrecovered = risksOfLosing(subject, assessmentOf(model)).flatMap(({ id: resource, outcome, reason }) => {

@@ -19,7 +19,7 @@ import { type Assessment, assessmentOf } from "../status/health/assessment.js";
 import { backendServers, nodeBackends } from "../status/health/backends.js";
 import { checkRows } from "../status/health/checks.js";
 import { checkHealth } from "../status/health/problems.js";
-import { takeoverProblems } from "../status/health/readiness.js";
+import { readinessProblems } from "../status/health/readiness.js";
 import type { StatusModel } from "../status/model.js";
 import { failureBans, nodeHistory } from "../status/resources/history.js";
 
@@ -143,9 +143,9 @@ const METRICS: Readonly<Record<string, Metric>> = {
       ]),
   },
   readiness_problem: {
-    help: "Always 1, while a readiness check reports a problem. Unless the state is warning, the node cannot take over the service",
+    help: "Always 1, while a readiness test reports a problem. Unless the state is warning, the node cannot take over the service",
     samples: ({ view }) =>
-      takeoverProblems(view).map(({ node, service, resource, state, reason }) => [
+      readinessProblems(view).map(({ node, service, resource, state, reason }) => [
         { node, service, resource, state, reason },
         1,
       ]),

@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { describeImpact } from "../../src/core/change/consequence.js";
 import { predictImpact } from "../../src/core/change/predict.js";
+import { inputWithSecrets } from "../../src/core/client/scheduler-input.js";
 import { outages } from "../../src/core/scheduler/explain/outages.js";
 import { runScheduler } from "../../src/core/scheduler/pipeline.js";
-import { schedulerInput } from "../../src/core/services/forecast.js";
 import { applySetup, removeSetup } from "../../src/formats/setups/configuration.js";
 import { parseSetup } from "../../src/formats/setups/options.js";
 import { CommandRunner } from "./support/command-runner.js";
@@ -59,7 +59,7 @@ test("addresses of both families come and go without a restart, and dropping one
 });
 
 test("a renamed set-up is probed only after its predecessor has stopped", () => {
-  const input = schedulerInput(cluster.state, Date.now());
+  const input = inputWithSecrets(cluster.state, Date.now());
   const { configuration } = applySetup(removeSetup(input.configuration, "web"), { ...SETUP, name: "shop" });
   const actions = runScheduler({ ...input, configuration }).graph.actions.filter((each) => each.kind === "resource");
   for (const part of ["vip", "unit"]) {
@@ -73,7 +73,7 @@ test("a renamed set-up is probed only after its predecessor has stopped", () => 
 });
 
 test("the downtime of a renamed set-up ends, unlike that of a deleted one", () => {
-  const input = schedulerInput(cluster.state, Date.now());
+  const input = inputWithSecrets(cluster.state, Date.now());
   const deleted = removeSetup(input.configuration, "web");
   const renamed = applySetup(
     deleted,
@@ -97,7 +97,7 @@ test("the removal of a check interrupts nothing", async (context) => {
   const { configuration } = applySetup(checked.state.revision.configuration, parseSetup("address", options));
   const change = { kind: "replace-configuration", configuration, comment: "" } as const;
   assert.deepEqual(describeImpact(predictImpact(checked.state, [change], [], Date.now())), []);
-  assert.deepEqual(outages(runScheduler({ ...schedulerInput(checked.state, Date.now()), configuration })), []);
+  assert.deepEqual(outages(runScheduler({ ...inputWithSecrets(checked.state, Date.now()), configuration })), []);
 });
 
 test("the preview names the set-up that takes over the address of a deleted one", () => {

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { awaitsManualCleanup, mayCleanUpAfterUndo } from "../../src/core/change/undo-cleanup.js";
+import { inputWithSecrets } from "../../src/core/client/scheduler-input.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { runScheduler } from "../../src/core/scheduler/pipeline.js";
-import { schedulerInput } from "../../src/core/services/forecast.js";
 import { stateOf } from "../unit/core/change/watch-states.js";
 import { clusterState, member, NOW, primitive, record, stopped } from "../unit/status/cluster-states.js";
 import { cannedDaemon, doneResponse } from "./support/canned-daemon.js";
@@ -32,7 +32,7 @@ function bannedReplica({
 }
 
 function liftsBan(options: Parameters<typeof bannedReplica>[0]): boolean {
-  return runScheduler(schedulerInput(bannedReplica(options), NOW)).graph.actions.some(({ kind }) => kind === "clear");
+  return runScheduler(inputWithSecrets(bannedReplica(options), NOW)).graph.actions.some(({ kind }) => kind === "clear");
 }
 
 test("a retry lifts the ban only if the clone has opted in", () => {

@@ -33,7 +33,7 @@ export interface BatchSettings {
   readonly deadlineMs: Millis;
 }
 
-/** Lets the work that follows a start end, such as the first readiness checks. */
+/** Lets the work that follows a start end, such as the first readiness tests. */
 const IDLE_WARM_UP_MS: Millis = 15_000;
 /** Idle runs take a minute each, so they overlap. */
 const IDLE_SPACING_MS: Millis = 10_000;

@@ -11,7 +11,7 @@ import { isProgram, type LabProcess } from "../../namespaces/processes.js";
 import { cpuMsWithChildren, memoryBytes, readTraffic } from "../process-usage.js";
 import type { Metrics } from "./outcome.js";
 
-/** A multiple of the interval of all recurring work. The longest is that of Quorate's readiness checks. */
+/** A multiple of the interval of all recurring work. The longest is that of Quorate's readiness tests. */
 const MEASURE_MS: Millis = 60_000;
 const MIB = 1024 * 1024;
 

@@ -34,12 +34,12 @@ export async function simulate({ options, session }: Invocation): Promise<void> 
   const nodes = { down: nodesOption("down"), fail: nodesOption("fail"), up: nodesOption("up") };
   if (Object.values(nodes).every(({ length }) => length === 0))
     throw usageError("specify an event with --down NODE, --fail NODE or --up NODE; crm_simulate supports more events");
-  const [{ applyNodeEvents }, { runScheduler }, { buildSchedulerInput }] = await Promise.all([
+  const [{ applyNodeEvents }, { runScheduler }, { inputWithSecrets }] = await Promise.all([
     import("../../core/services/node-events.js"),
     import("../../core/scheduler/pipeline.js"),
-    import("../../client/scheduler-input.js"),
+    import("../../core/client/scheduler-input.js"),
   ]);
-  const input = applyNodeEvents(buildSchedulerInput(state, Date.now()), state, nodes);
+  const input = applyNodeEvents(inputWithSecrets(state, Date.now()), state, nodes);
   const lines = [
     ...nodes.up.map((node) => `Bringing node ${node} online`),
     ...nodes.down.map((node) => `Taking node ${node} offline`),

@@ -34,11 +34,11 @@ export function missingVotesLines(state: ClusterState): readonly string[] {
 
 /** Runs the scheduler on the current state. It is loaded on demand, so that other commands start faster. */
 export async function scheduleCurrentState(state: ClusterState): Promise<SchedulerRun> {
-  const [{ runScheduler }, { buildSchedulerInput }] = await Promise.all([
+  const [{ runScheduler }, { inputWithSecrets }] = await Promise.all([
     import("../../core/scheduler/pipeline.js"),
-    import("../../client/scheduler-input.js"),
+    import("../../core/client/scheduler-input.js"),
   ]);
-  return runScheduler(buildSchedulerInput(state, Date.now()));
+  return runScheduler(inputWithSecrets(state, Date.now()));
 }
 
 export function explanationLines(paragraphs: readonly Paragraph[]): string[] {

@@ -2,7 +2,7 @@
 import type { Configuration } from "../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../core/cib/membership/membership-config.js";
 import { describeUnprotectedPair } from "../../core/cib/validation/fencing.js";
-import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
+import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
 import { quorumForSize } from "../../core/joining/admission.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../core/quorum/membership-edits.js";
@@ -24,7 +24,7 @@ export function withPairQuorum(state: ClusterState, edits: readonly MembershipEd
   if (!set) return { edits };
   const nodes = Object.keys(edited.config.nodes);
   const statuses = Object.entries(state.status.nodes).filter(([node]) => nodes.includes(node));
-  const { leases: _, ...input } = extractSchedulerInput(state, Date.now());
+  const { leases: _, ...input } = inputWithoutSecrets(state, Date.now());
   const status = { ...input.status, nodes: Object.fromEntries(statuses) };
   const view = tryView({ ...input, status, nodeIds: nodeIdsByName(edited.config), twoNode: true });
   const isProtected = view?.settings.primitives.every((resource) =>
@@ -45,7 +45,7 @@ export function withPairQuorum(state: ClusterState, edits: readonly MembershipEd
 /** Tells a pair which of its addresses cannot start or fail over, and how to change that. Undefined if there are none. */
 export function pairWarning(state: ClusterState, configuration: Configuration): string | undefined {
   if (!state.membership.quorum.twoNode) return undefined;
-  const view = tryView({ ...extractSchedulerInput(state, Date.now()), configuration });
+  const view = tryView({ ...inputWithoutSecrets(state, Date.now()), configuration });
   if (!view || view.settings.hasFenceDevice) return undefined;
   const waiting = view.settings.primitives.filter((each) => needsFencing(each) && pairRemedies(view, each));
   const [first] = waiting;

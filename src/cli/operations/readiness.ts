@@ -1,4 +1,4 @@
-/** Refreshes the results of the readiness checks. */
+/** Refreshes the results of the readiness tests. */
 
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { ignoring } from "../common/command-error.js";

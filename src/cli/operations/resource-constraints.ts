@@ -5,7 +5,7 @@
  * Members of a group or clone are reported under their top-level resource.
  */
 
-import { buildSchedulerInput } from "../../client/scheduler-input.js";
+import { inputWithSecrets } from "../../core/client/scheduler-input.js";
 import { formatScore } from "../../core/model/score.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { compile } from "../../core/scheduler/compile/compile.js";
@@ -32,7 +32,7 @@ interface ConstraintListing {
 
 /** With `recursive`, also lists the colocations of colocated resources. Throws CommandError for an unknown `id`. */
 export function listConstraints(state: ClusterState, id: string, recursive: boolean): CommandOutput<string> {
-  const input = buildSchedulerInput(state, Date.now());
+  const input = inputWithSecrets(state, Date.now());
   const settings = resolve(input);
   const model = compile(input, settings, observe(input, settings));
   const resource = topLevelId(model, model.instancesOf(requireResource(state, id))) ?? id;

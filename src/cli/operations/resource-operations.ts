@@ -3,9 +3,9 @@
  * active resources are listed, from their last start onwards.
  */
 
-import { buildSchedulerInput } from "../../client/scheduler-input.js";
 import { formatAgent } from "../../core/cib/configuration.js";
 import { ExecutionStatus } from "../../core/cib/status.js";
+import { inputWithSecrets } from "../../core/client/scheduler-input.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { belongsTo } from "../../core/scheduler/compile/policy.js";
 import { nodeReports, type OperationHistory } from "../../core/scheduler/node-reports.js";
@@ -25,7 +25,7 @@ export interface OperationQuery {
 
 export function listOperations(state: ClusterState, { resource, node, all }: OperationQuery): CommandOutput {
   const { observation } = buildStatusModel(state, Date.now()).view;
-  const reports = nodeReports(buildSchedulerInput(state, Date.now()));
+  const reports = nodeReports(inputWithSecrets(state, Date.now()));
   const resourceId = resource === undefined ? undefined : requireResource(state, resource);
   const nodeName = node === undefined ? undefined : requireNode(state, node);
   const instances = observation.instances.filter(

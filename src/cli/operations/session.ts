@@ -295,7 +295,7 @@ export class Session implements SessionServices {
     }
   }
 
-  /** Runs an agent operation or a readiness check, bypassing the scheduler, and returns its result. */
+  /** Runs an agent operation or a readiness test, bypassing the scheduler, and returns its result. */
   async runForcedOperation(
     request: RequestOf<"force-operation" | "check-resource">,
   ): Promise<Extract<Response, { kind: "operation" }>> {

@@ -8,7 +8,7 @@
 import { mayBeUnit } from "../../core/cib/agent-traits.js";
 import { isProbe } from "../../core/cib/operations/operation-result.js";
 import { describeSchedulerError } from "../../core/cib/status.js";
-import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
+import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
 import { unlessThrown } from "../../core/model/invariant.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
@@ -37,7 +37,7 @@ export function describeActivity(state: ClusterState): string | undefined {
 
 /** A probe has no pending record, so only the DC knows that it runs. The other nodes ask the scheduler. */
 function dueProbe(state: ClusterState): string | undefined {
-  const input = extractSchedulerInput(state, Date.now());
+  const input = inputWithoutSecrets(state, Date.now());
   if (!state.quorate || !tryView(input)?.observation.instances.some(({ unprobed }) => unprobed.length > 0))
     return undefined;
   const probe = dueActions(state).find(isProbe);
@@ -51,7 +51,7 @@ export function describeDueStart(state: ClusterState, resources: readonly string
 }
 
 function dueActions(state: ClusterState) {
-  const actions = unlessThrown(() => runScheduler(extractSchedulerInput(state, Date.now())).graph.actions) ?? [];
+  const actions = unlessThrown(() => runScheduler(inputWithoutSecrets(state, Date.now())).graph.actions) ?? [];
   return actions.filter((action) => action.kind === "resource");
 }
 

@@ -6,7 +6,7 @@ import type { SecretValues } from "../cib/revisions/revision.js";
 import { changeSecret } from "../cib/secrets/secret-values.js";
 import type { ClusterStatus, OneShotRequest } from "../cib/status.js";
 import { applyTicketChange, findTicket, type TicketChange } from "../cib/tickets.js";
-import { extractSchedulerInput } from "../client/scheduler-input.js";
+import { inputWithoutSecrets } from "../client/scheduler-input.js";
 import { memberNames } from "../membership/view.js";
 import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
@@ -28,7 +28,7 @@ export type Change =
 export function applyChange(state: ClusterState, change: Change, now: number): ClusterState {
   const { revision, status } = state;
   const editStatus = (edit: (editor: StatusEditor) => void) => {
-    const editor = new StatusEditor(extractSchedulerInput(state, now));
+    const editor = new StatusEditor(inputWithoutSecrets(state, now));
     edit(editor);
     return { ...state, status: editor.result().status };
   };

@@ -45,7 +45,7 @@ export type Consequence =
   /** An unmanaged resource keeps running on a node that leaves. */
   | { readonly kind: "abandon"; readonly resource: ResourceId; readonly node: NodeName }
   | {
-      readonly kind: "failed-check" | "no-failover";
+      readonly kind: "cannot-start" | "no-failover";
       readonly resource: ResourceId;
       readonly node: NodeName;
       readonly reason: string;
@@ -54,7 +54,7 @@ export type Consequence =
     }
   /** `resource` is a health check. `reason` is that of the first node. */
   | {
-      readonly kind: "failing-check";
+      readonly kind: "check-will-fail";
       readonly resource: ResourceId;
       readonly nodes: readonly NodeName[];
       readonly reason: string;
@@ -132,9 +132,9 @@ function describe(consequence: Consequence, subject: string): string {
         `${subject} will keep running unmanaged on ${consequence.node}; start that node again, or stop the resource by ` +
         "hand, before it is managed again"
       );
-    case "failed-check":
+    case "cannot-start":
       return `${subject} cannot start on ${consequence.node}: ${consequence.reason}`;
-    case "failing-check":
+    case "check-will-fail":
       return `the check ${subject} will fail on ${nodes}: ${consequence.reason}`;
     case "no-failover":
       return `${subject} will no longer fail over if ${consequence.node} is lost: ${consequence.reason}`;

@@ -7,20 +7,21 @@ import { type ConfiguredCheck, findCheck, listChecks } from "../cib/health/check
 import { NO_CONDITIONS } from "../cib/health/conditions.js";
 import type { OperationSpec } from "../cib/operations/operation-spec.js";
 import { withSecretValues } from "../cib/secrets/secret-values.js";
+import { inputWithSecrets } from "../client/scheduler-input.js";
 import { deepEqual } from "../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { publicText } from "../model/public-text.js";
 import { getOwn, mapValues } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
-import { planTakeover } from "../scheduler/readiness-plan.js";
+import { planReadiness } from "../scheduler/readiness-plan.js";
 import { findServices, type Service } from "../scheduler/services.js";
 import { checksOf } from "../services/faults.js";
-import { type FailedCheck, type Forecast, locations, schedulerInput } from "../services/forecast.js";
+import { type Forecast, locations, type TrialFailure } from "../services/forecast.js";
 import { locateService } from "../services/service-location.js";
 import type { Impact } from "./consequence.js";
 import { servicesThatWereUp } from "./service-identity.js";
-import { managedAddresses, type ProposedCheck, redefinedPrimitives } from "./trials.js";
+import { managedAddresses, redefinedPrimitives, type Trial } from "./trials.js";
 
 const CHECK_AGENT = { class: "ocf", provider: "quorate", type: "check" } as const;
 
@@ -45,23 +46,23 @@ export function checksToStartFirst(before: Configuration, after: Configuration):
 }
 
 /** One attempt of each redefined check, on the members that will run it. */
-export function proposedHealthChecks(before: ClusterState, after: ClusterState, now: number): ProposedCheck[] {
+export function checkTrials(before: ClusterState, after: ClusterState, now: number): Trial[] {
   const redefined = redefinedChecks(withSecretValues(before.revision), withSecretValues(after.revision));
   if (redefined.length === 0) return [];
-  const current = currentView(schedulerInput(before, now));
-  const next = currentView(schedulerInput(after, now));
+  const current = currentView(inputWithSecrets(before, now));
+  const next = currentView(inputWithSecrets(after, now));
   const checks = redefined.filter((check) => !mayDependOnChange(check, current, next));
   const placed = locations(current);
   return next.nodes
     .filter(({ online }) => online)
     .flatMap(({ name: node }) => {
       // A mistake that is made in maintenance would take effect when that ends.
-      const { targets } = planTakeover(next.input, node, "eventually");
+      const { targets } = planReadiness(next.input, node, "eventually");
       return checks.flatMap((check) => {
         const spec = getOwn(targets, check.id)?.spec;
         const hasSubject = check.owner !== "resource" || placed.get(check.id)?.active.includes(node);
         const operation = spec && hasSubject && attemptOf(check, spec);
-        return operation ? { node, operation, isHealthCheck: true } : [];
+        return operation ? ({ kind: "check", node, operation } as const) : [];
       });
     });
 }
@@ -99,7 +100,7 @@ function attemptOf(check: ConfiguredCheck, spec: OperationSpec): OperationSpec |
 export function withCheckResults(
   state: ClusterState,
   checks: readonly ConfiguredCheck[],
-  failures: readonly Pick<FailedCheck, "resource" | "node">[],
+  failures: readonly Pick<TrialFailure, "resource" | "node">[],
 ): ClusterState {
   if (checks.length === 0) return state;
   const nodes = mapValues(state.status.nodes, (status, node) => {
@@ -137,7 +138,7 @@ export function failingChecks(
   state: ClusterState,
   current: ClusterView,
   future: Forecast,
-  trials: readonly FailedCheck[],
+  trials: readonly TrialFailure[],
 ): Impact {
   const { view } = future;
   return listChecks(view.input.configuration).flatMap((check) => {
@@ -156,7 +157,7 @@ export function failingChecks(
     const isExpected = check.isReversed || (check.passesOn === "one" && !failsEverywhere);
     const otherwise = isExpected ? "harmless" : "harmful";
     return {
-      kind: "failing-check",
+      kind: "check-will-fail",
       resource: check.id,
       nodes: failures.map(({ node }) => node),
       reason: failures[0]?.reason ?? "",
@@ -166,12 +167,14 @@ export function failingChecks(
 }
 
 /** The present failures of an unchanged check on which another resource is going to depend. */
-function adoptedFailures(check: ConfiguredCheck, { input, settings }: ClusterView): FailedCheck[] {
+function adoptedFailures(check: ConfiguredCheck, { input, settings }: ClusterView): TrialFailure[] {
   const old = findCheck(input.configuration, check.id);
   if (!old || !deepEqual(old.params, check.params)) return [];
   if (check.dependents.every(({ resource }) => old.dependents.some((each) => each.resource === resource))) return [];
   return settings.nodes.flatMap(({ name: node, conditions }) => {
     const result = getOwn(conditions.checks, check.id);
-    return result?.state === "failing" ? { resource: check.id, node, reason: result.reason } : [];
+    return result?.state === "failing"
+      ? ({ kind: "check", resource: check.id, node, reason: result.reason } as const)
+      : [];
   });
 }

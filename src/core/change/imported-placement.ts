@@ -9,6 +9,7 @@ import { mapResources } from "../cib/editing/map-resources.js";
 import { failureAttributeResource } from "../cib/operations/failure-attributes.js";
 import { changeUnconditionalSets, type ValueChanges } from "../cib/options/changes.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../cib/status.js";
+import { inputWithSecrets } from "../client/scheduler-input.js";
 import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import { mapValues } from "../model/records.js";
@@ -16,7 +17,7 @@ import { INFINITY, type Score } from "../model/score.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
 import type { ResourceAction } from "../scheduler/graph.js";
-import { forecast, locations, schedulerInput } from "../services/forecast.js";
+import { forecast, locations } from "../services/forecast.js";
 
 /** An addition to the configuration that keeps a resource as it is. */
 type Pin =
@@ -50,7 +51,7 @@ export function lastingAttributes({ attributes }: NodeStatus): Values {
  * `now` is in milliseconds since 1970.
  */
 export function stateAfterProbes(saved: ClusterState, now: number): ClusterState {
-  const { observation } = currentView(schedulerInput(saved, now));
+  const { observation } = currentView(inputWithSecrets(saved, now));
   const instances = observation.instances.filter(({ kind }) => kind !== "orphan");
   const nodes = mapValues(saved.status.nodes, (status, name) => {
     if (status.state !== "member") return status;
@@ -109,7 +110,7 @@ export function keepPlacement(
   predictChanges = (candidate: Configuration): readonly PlacementChange[] =>
     forecastTakeover(state, candidate, now).changes,
 ): KeptPlacement {
-  const view = currentView(schedulerInput(state, now));
+  const view = currentView(inputWithSecrets(state, now));
   let forecasts = 0;
   const predict = (pins: readonly Pin[]) => {
     forecasts++;

@@ -6,6 +6,7 @@
  */
 
 import { findCheck } from "../cib/health/checks.js";
+import { inputWithSecrets } from "../client/scheduler-input.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { type ResourceId, sortedKeys } from "../model/names.js";
 import { mapValues } from "../model/records.js";
@@ -14,7 +15,7 @@ import { assertWithinLimits } from "../scheduler/checked-view.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
 import type { Settings } from "../scheduler/resolve/settings.js";
 import { repairableFailures, resumedFailures } from "../scheduler/suspended-failures.js";
-import { type FailedCheck, type Forecast, forecast, schedulerInput } from "../services/forecast.js";
+import { type Forecast, forecast, type TrialFailure } from "../services/forecast.js";
 import { applyChange, type Change, isPartOf } from "./change.js";
 import type { Consequence, Impact, Severity } from "./consequence.js";
 import { droppedAddresses, reassignedAddresses, withSuccessors } from "./dropped-addresses.js";
@@ -24,25 +25,25 @@ import { deferredStops, serviceChanges, withReasons } from "./services.js";
 import { isActiveInSetup, isNewInSetup, redefinedPrimitives } from "./trials.js";
 
 /**
- * `failures` are those of the `proposedChecks` and `proposedHealthChecks`, and `now` is in milliseconds since 1970. Throws
+ * `failures` are those of the `readinessTrials` and `checkTrials`, and `now` is in milliseconds since 1970. Throws
  * if the scheduler cannot read the configuration before or after the changes.
  */
 export function predictImpact(
   state: ClusterState,
   changes: readonly Change[],
-  failures: readonly FailedCheck[],
+  failures: readonly TrialFailure[],
   now: number,
 ): Impact {
   const changed = applyChanges(state, changes, now);
   if (changed === state) return [];
-  const input = schedulerInput(changed, now);
+  const input = inputWithSecrets(changed, now);
   assertWithinLimits(input);
-  const current = currentView(schedulerInput(state, now));
+  const current = currentView(inputWithSecrets(state, now));
   const next = currentView(input);
   const { settings } = next;
   const redefined = redefinedPrimitives(current.settings, settings);
-  const checks = failures.filter(({ isHealthCheck }) => !isHealthCheck);
-  const unhealthy = failures.filter(({ isHealthCheck }) => isHealthCheck);
+  const checks = failures.filter(({ kind }) => kind === "readiness");
+  const unhealthy = failures.filter(({ kind }) => kind === "check");
   // A check that only the last change adds has no result at first, and the scheduler acts on that.
   const { configuration: prepared } = applyChanges(state, changes.slice(0, -1), now).revision;
   const running = redefinedChecks(current.input.configuration, input.configuration).filter(
@@ -75,7 +76,7 @@ export function predictImpact(
     const failsOn = (node: string) => checks.some((each) => each.resource === check.resource && each.node === node);
     const leavesNoNode = isActiveInSetup(check.resource, current) && remaining.every(failsOn);
     const isDangerous = causesOutage || breaksSetup || leavesNoNode;
-    return { kind: "failed-check", ...check, severity: isDangerous ? "dangerous" : "harmful" } as const;
+    return { ...check, kind: "cannot-start", severity: isDangerous ? "dangerous" : "harmful" } as const;
   });
   return [
     ...(losesQuorum

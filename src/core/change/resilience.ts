@@ -4,7 +4,7 @@ import { excludesSecondInstance, protectionOf } from "../scheduler/protection.js
 import type { PrimitiveSettings } from "../scheduler/resolve/settings.js";
 import { assessServices, type ServiceAssessment } from "../services/assessment.js";
 import { isAbsence } from "../services/faults.js";
-import { type FailedCheck, type Forecast, locations } from "../services/forecast.js";
+import { type Forecast, locations, type TrialFailure } from "../services/forecast.js";
 import type { Consequence } from "./consequence.js";
 
 /** Every change waits for its review, so it simulates less than the status does. */
@@ -30,8 +30,12 @@ export function lostProtection(future: Forecast, baseline: () => Forecast): Cons
 }
 
 /** Compares the assessments with and without the change. A change can rename a service, so it is matched by its parts. */
-export function lostService(future: Forecast, baseline: () => Forecast, checks: readonly FailedCheck[]): Consequence[] {
-  const assess = ({ state, view }: Forecast, failing: readonly FailedCheck[]) =>
+export function lostService(
+  future: Forecast,
+  baseline: () => Forecast,
+  checks: readonly TrialFailure[],
+): Consequence[] {
+  const assess = ({ state, view }: Forecast, failing: readonly TrialFailure[]) =>
     assessServices(state, view, { checks: failing, maxSize: MAX_SIMULATION_SIZE });
   const atRisk = assess(future, checks).filter((each) => isUnsound(each) || fatalLoss(each));
   if (atRisk.length === 0) return [];

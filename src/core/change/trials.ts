@@ -1,4 +1,4 @@
-/** Chooses the readiness checks for resources that a change adds or redefines. See docs/internals/readiness.md. */
+/** Chooses the readiness tests for resources that a change adds or redefines. See docs/internals/readiness.md. */
 
 import { isAddressAgent, traitsOf } from "../cib/agent-traits.js";
 import { allResources, type Configuration, isSameAgent, primitivesOf, type Values } from "../cib/configuration.js";
@@ -8,20 +8,21 @@ import type { OperationSpec } from "../cib/operations/operation-spec.js";
 import { jobTimeoutVariables } from "../cib/operations/unit-timeouts.js";
 import { SETUP_META } from "../cib/setups/setup-owner.js";
 import { addressesOf, listSetups, setupOf } from "../cib/setups/setups.js";
+import { inputWithSecrets } from "../client/scheduler-input.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { canonicalAddress } from "../model/ip-address.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
-import { planTakeover, type TakeoverPlan } from "../scheduler/readiness-plan.js";
+import { planReadiness, type ReadinessPlan } from "../scheduler/readiness-plan.js";
 import type { PrimitiveSettings, Settings } from "../scheduler/resolve/settings.js";
-import { locations, schedulerInput } from "../services/forecast.js";
+import { locations, type TrialFailure } from "../services/forecast.js";
 
-export interface ProposedCheck {
+export interface Trial {
   readonly node: NodeName;
   readonly operation: OperationSpec;
-  /** The operation makes one attempt of a health check, and exits with `degraded` if that fails. */
-  readonly isHealthCheck?: boolean;
+  /** `check`: the operation makes one attempt of a health check, and exits with `degraded` if that fails. */
+  readonly kind: TrialFailure["kind"];
 }
 
 /** The primitives that are new, or have another agent or other parameters. Overrides of backend servers do not count. */
@@ -51,9 +52,9 @@ function unitsWithNewTimeouts(before: Settings, after: Settings): ResourceId[] {
 }
 
 /** The checks of the redefined OCF resources and units, on each member that may run them and where a check is conclusive. */
-export function proposedChecks(before: ClusterState, after: ClusterState, now: number): ProposedCheck[] {
-  const current = currentView(schedulerInput(before, now));
-  const input = schedulerInput(after, now);
+export function readinessTrials(before: ClusterState, after: ClusterState, now: number): Trial[] {
+  const current = currentView(inputWithSecrets(before, now));
+  const input = inputWithSecrets(after, now);
   const { settings, nodes } = currentView(input);
   const redefined = [
     ...new Set([
@@ -68,8 +69,8 @@ export function proposedChecks(before: ClusterState, after: ClusterState, now: n
   return nodes
     .filter(({ online }) => online)
     .flatMap(({ name: node }) => {
-      const planNow = planTakeover(input, node);
-      const planLater = serving.length > 0 ? planTakeover(input, node, "eventually") : planNow;
+      const planNow = planReadiness(input, node);
+      const planLater = serving.length > 0 ? planReadiness(input, node, "eventually") : planNow;
       const isActive = (id: ResourceId) => placed.get(id)?.active.includes(node) === true;
       return redefined.flatMap((id) => {
         const plan = serving.includes(id) ? planLater : planNow;
@@ -80,14 +81,14 @@ export function proposedChecks(before: ClusterState, after: ClusterState, now: n
           ...proposalParameters(id, spec, current, settings),
           ...setupParameters(id, before.revision.configuration, after.revision.configuration),
         };
-        return { node, operation: { ...spec, params } };
+        return { kind: "readiness", node, operation: { ...spec, params } } as const;
       });
     });
 }
 
 /** A check may fail merely because something that the resource depends on has not started on the node. */
-function isConclusive({ targets }: TakeoverPlan, id: ResourceId, isActive: (id: ResourceId) => boolean): boolean {
-  const { spec, dependencies } = targets[id] as TakeoverPlan["targets"][string];
+function isConclusive({ targets }: ReadinessPlan, id: ResourceId, isActive: (id: ResourceId) => boolean): boolean {
+  const { spec, dependencies } = targets[id] as ReadinessPlan["targets"][string];
   const reached = new Set(dependencies);
   for (const each of reached) for (const next of targets[each]?.dependencies ?? []) reached.add(next);
   return [...reached].every((each) => {

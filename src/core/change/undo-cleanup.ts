@@ -2,17 +2,18 @@
 
 import { isFailedOperation } from "../cib/operations/operation-result.js";
 import { guardedClones } from "../cib/promotion-guard.js";
+import { inputWithSecrets } from "../client/scheduler-input.js";
 import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { currentView } from "../scheduler/current.js";
-import { locations, schedulerInput } from "../services/forecast.js";
+import { locations } from "../services/forecast.js";
 
 /** The values of `on-fail` with which an administrator asks that a failure is not simply tried again. */
 const LASTING_RESPONSES = ["block", "stop", "standby", "fence"];
 
 /** Whether the primitive has failed on this node in an operation with such an `on-fail`. `now` is wall-clock time in ms. */
 export function awaitsManualCleanup(state: ClusterState, resource: ResourceId, node: NodeName, now: number): boolean {
-  const primitive = currentView(schedulerInput(state, now)).settings.primitives.find(({ id }) => id === resource);
+  const primitive = currentView(inputWithSecrets(state, now)).settings.primitives.find(({ id }) => id === resource);
   return Object.values(state.status.nodes[node]?.operations ?? {})
     .filter((record) => primitiveId(record.resource) === resource && isFailedOperation(record))
     .flatMap(({ operation, interval }) => primitive?.operation(operation, interval).meta["on-fail"] ?? [])
@@ -26,7 +27,7 @@ export function awaitsManualCleanup(state: ClusterState, resource: ResourceId, n
 export function mayCleanUpAfterUndo(before: ClusterState, resource: ResourceId, node: NodeName, now: number): boolean {
   const clones = guardedClones(before.revision.configuration, resource);
   if (clones.length === 0) return true;
-  const view = currentView(schedulerInput(before, now));
+  const view = currentView(inputWithSecrets(before, now));
   const placed = locations(view);
   return view.settings.primitives
     .filter(({ clone }) => clone && clones.includes(clone.id))

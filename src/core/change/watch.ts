@@ -3,6 +3,7 @@ import { parseCheck } from "../cib/health/check-settings.js";
 import { userAdvice } from "../cib/health/check-users.js";
 import { type ConfiguredCheck, findCheck } from "../cib/health/checks.js";
 import { isFailedOperation } from "../cib/operations/operation-result.js";
+import { inputWithSecrets } from "../client/scheduler-input.js";
 import { deepEqual } from "../model/deep-equal.js";
 import type { Millis } from "../model/duration.js";
 import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
@@ -14,7 +15,7 @@ import { runScheduler, type SchedulerRun } from "../scheduler/pipeline.js";
 import { findServices, type Service } from "../scheduler/services.js";
 import { assessServices, type ServiceAssessment } from "../services/assessment.js";
 import { checksOf } from "../services/faults.js";
-import { locations, schedulerInput } from "../services/forecast.js";
+import { locations } from "../services/forecast.js";
 import type { Consequence } from "./consequence.js";
 import { redefinedChecks } from "./health-checks.js";
 import { servicesThatWereUp } from "./service-identity.js";
@@ -50,8 +51,8 @@ export function planWatch(
   required: readonly ResourceId[],
   now: number,
 ): Watch {
-  const current = currentView(schedulerInput(before, now));
-  const next = currentView(schedulerInput(after, now));
+  const current = currentView(inputWithSecrets(before, now));
+  const next = currentView(inputWithSecrets(after, now));
   const subjectsOf = (...kinds: readonly Consequence["kind"][]) =>
     impact.flatMap((each) => ("resource" in each && kinds.includes(each.kind) ? each.resource : []));
   const ending = subjectsOf("stop", "demote", "unsound");
@@ -84,7 +85,7 @@ function timeToFail({ owner, id, params, monitorMs }: ConfiguredCheck): Millis {
 /** The worst verdict on any watched service. One that a later change has stopped or deleted no longer counts. */
 export function judgeServices(watch: Watch, state: ClusterState, now: number): Verdict {
   if (state.dc === undefined) return { kind: "pending", reason: "the cluster has no DC" };
-  const run = runScheduler(schedulerInput(state, now));
+  const run = runScheduler(inputWithSecrets(state, now));
   const verdicts = assessServices(state, observedView(run), { maxSize: 0 })
     .filter(({ id }) => watch.services.some((each) => each.id === id))
     .map((service) => judgeService(service, watch.before, state, run));

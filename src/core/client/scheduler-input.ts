@@ -1,11 +1,12 @@
 /** Derives the scheduler's input from the cluster state that a client has fetched. */
 
 import { nodeIdsByName } from "../cib/membership/membership-config.js";
+import { withSecretValues } from "../cib/secrets/secret-values.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { leaseInput, type ScheduleInput } from "../scheduler/input.js";
 
-/** The result does not contain the values of secrets. `now` is in milliseconds since 1970. */
-export function extractSchedulerInput(
+/** Returns an input that may be shown or saved. `now` is in milliseconds since 1970. */
+export function inputWithoutSecrets(
   { revision, status, membership, quorate }: ClusterState,
   now: number,
 ): ScheduleInput {
@@ -18,4 +19,10 @@ export function extractSchedulerInput(
     ...leaseInput(status, membership, revision.previousMembership),
     now,
   };
+}
+
+/** Returns the input as the DC has it: with the values of secrets, and with the name of the DC. */
+export function inputWithSecrets(state: ClusterState, now: number): ScheduleInput {
+  const { revision, dc } = state;
+  return { ...inputWithoutSecrets(state, now), configuration: withSecretValues(revision), ...(dc && { dc }) };
 }

@@ -12,6 +12,7 @@ import type { Now, Step } from "../model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../protocol/host-io.js";
 import { runningActions } from "../transition/transition.js";
 import { mayHoldDuplicate } from "./availability/addresses.js";
+import { reportConditions } from "./conditions/report.js";
 import { currentQuorum } from "./context/queries.js";
 import { Context, type Upcalls } from "./context/step-context.js";
 import { abortTransition, completeAction } from "./controller/abort.js";
@@ -44,6 +45,7 @@ const UPCALLS: Upcalls = {
   completeAction,
   runningActions: ({ dc }: StepContext) => (dc.controller.transition ? runningActions(dc.controller.transition) : []),
   driveMembership,
+  reportConditions,
   leaveView,
   resumeAfterWrite,
 };

@@ -5,6 +5,7 @@ import type { View } from "../membership/view.js";
 import type { Now } from "../model/step.js";
 import type { DiskState, NodeSettings } from "../protocol/host-io.js";
 import { AVAILABILITY } from "./availability/subsystem.js";
+import { CONDITIONS } from "./conditions/subsystem.js";
 import { CONFIG } from "./config/subsystem.js";
 import { initialSharedState, type SharedDcState, type SharedState } from "./context/state.js";
 import type { Context } from "./context/step-context.js";
@@ -45,6 +46,7 @@ const SUBSYSTEMS = [
   TICKETS,
   AVAILABILITY,
   READINESS,
+  CONDITIONS,
   CONFIG,
   FILES,
   JOIN,

@@ -204,9 +204,9 @@ export type RequestBody =
       readonly query: "monitor" | "list" | "status";
       readonly node?: NodeName;
     }
-  /** Repeats the readiness checks of all members. Answered when the status has the results. */
+  /** Repeats the readiness tests of all members. Answered when the status has the results. */
   | { readonly kind: "check-readiness" }
-  /** Runs the readiness check of a resource that need not be configured, on one member. Answered with `operation`. */
+  /** Runs the readiness test of a resource that need not be configured, on one member. Answered with `operation`. */
   | { readonly kind: "check-resource"; readonly node: NodeName; readonly operation: OperationSpec }
   /** Runs a resource agent action on the receiving node, bypassing the scheduler. `level` is OCF_CHECK_LEVEL. */
   | {

@@ -52,10 +52,10 @@ export type PeerMessage =
   | InView<"machine-facts", { facts: MachineFacts }>
   | InView<"machine-facts-stored", { facts: MachineFacts }>
 
-  // Readiness.
+  // Conditions and readiness.
   /** The conditions that the sender finds itself, for the DC. `round` answers a `check-readiness`, or is 0. */
   | InView<
-      "readiness",
+      "conditions",
       {
         problems: NodeConditions["readiness"];
         addresses: NodeConditions["addresses"];

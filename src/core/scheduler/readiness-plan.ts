@@ -14,7 +14,7 @@ import { resolve } from "./resolve/resolve.js";
 import type { NodeSettings, PrimitiveSettings } from "./resolve/settings.js";
 import { agentEnvironment } from "./sequence/agent-environment.js";
 
-interface TakeoverTarget {
+interface ReadinessTarget {
   /** The `ready` operation. For a unique clone it names the first instance. */
   readonly spec: OperationSpec;
   /** The primitives that it is colocated with or ordered after, directly. */
@@ -22,9 +22,9 @@ interface TakeoverTarget {
   readonly availability?: PrimitiveSettings["availability"];
 }
 
-export interface TakeoverPlan {
+export interface ReadinessPlan {
   /** By primitive id. */
-  readonly targets: Readonly<Record<ResourceId, TakeoverTarget>>;
+  readonly targets: Readonly<Record<ResourceId, ReadinessTarget>>;
   /** The wall-clock time (ms) at which a date rule can change the plan. */
   readonly expiresAt: number;
 }
@@ -33,10 +33,10 @@ export interface TakeoverPlan {
 const LOCATION_BANS: readonly Source["kind"][] = ["constraint", "opt-in", "exclusive-discovery"];
 
 /** `now` omits resources that are stopped, unmanaged or in maintenance. `eventually` includes them. */
-export type TakeoverScope = "now" | "eventually";
+export type ReadinessScope = "now" | "eventually";
 
 /** Omits fence devices. Throws if the scheduler cannot read the input. */
-export function planTakeover(input: ScheduleInput, name: NodeName, scope: TakeoverScope = "now"): TakeoverPlan {
+export function planReadiness(input: ScheduleInput, name: NodeName, scope: ReadinessScope = "now"): ReadinessPlan {
   assertWithinLimits(input);
   const settings = resolve(input);
   const model = compile(input, settings, observe(input, settings));

@@ -14,7 +14,7 @@ import type { ClusterState } from "../protocol/client-api.js";
 import type { ClusterView } from "../scheduler/current.js";
 import { findServices, type Service } from "../scheduler/services.js";
 import { describeFaults, type Fault, isAbsence, listNames } from "./faults.js";
-import type { FailedCheck } from "./forecast.js";
+import type { TrialFailure } from "./forecast.js";
 import { harmlessLoss, lossMayMatter, lossPredictor, type NodeLoss } from "./node-loss.js";
 import { passiveResources } from "./passive-resources.js";
 import { locateService, type ServiceLocation } from "./service-location.js";
@@ -35,8 +35,8 @@ export interface ServiceAssessment extends Service, ServiceLocation {
 }
 
 export interface AssessmentOptions {
-  /** Starts that are expected to fail, besides those that the nodes' readiness checks predict. */
-  readonly checks?: readonly FailedCheck[];
+  /** Starts that are expected to fail, besides those that the nodes' readiness tests predict. */
+  readonly checks?: readonly TrialFailure[];
   /** Bounds primitives × nodes × simulated losses. Beyond it, only the obstacles that need no simulation are found. */
   readonly maxSize?: number;
 }

@@ -2,8 +2,7 @@
 import { listChecks } from "../cib/health/checks.js";
 import { NO_CONDITIONS } from "../cib/health/conditions.js";
 import { preventsStart } from "../cib/health/readiness.js";
-import { withSecretValues } from "../cib/secrets/secret-values.js";
-import { extractSchedulerInput } from "../client/scheduler-input.js";
+import { inputWithSecrets } from "../client/scheduler-input.js";
 import { at } from "../model/collections.js";
 import { type NodeName, primitiveId, type ResourceId, sortedKeys, sortedNames } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
@@ -17,10 +16,10 @@ import { type ScheduleInput, withStatus } from "../scheduler/input.js";
 import { runScheduler, type SchedulerRun } from "../scheduler/pipeline.js";
 import { applyNodeEvents } from "./node-events.js";
 
-/** A readiness check which predicts that a primitive cannot start on a node. */
-export interface FailedCheck {
-  /** The primitive can start, but its health check would fail (health-checks.ts). */
-  readonly isHealthCheck?: boolean;
+/** The prediction that a primitive would not work on a node. */
+export interface TrialFailure {
+  /** `readiness`: it cannot start. `check`: it can start, but its health check would fail. */
+  readonly kind: "readiness" | "check";
   readonly resource: ResourceId;
   readonly node: NodeName;
   readonly reason: string;
@@ -34,7 +33,7 @@ export interface Forecast {
   /** The actions that succeeded, in order. */
   readonly actions: readonly Action[];
   /** The checks that made an action fail. */
-  readonly failures: readonly FailedCheck[];
+  readonly failures: readonly TrialFailure[];
 }
 
 /** Where a primitive runs. `serving` has only the promoted instances, if the primitive is promotable. */
@@ -45,13 +44,9 @@ export interface Location {
 
 export const NOWHERE: Location = { active: [], serving: [] };
 
-export function schedulerInput(state: ClusterState, now: number): ScheduleInput {
-  return { ...extractSchedulerInput(state, now), configuration: withSecretValues(state.revision) };
-}
-
 /** A start fails where the node's own check or one of `checks` says so. Throws if the scheduler does. */
-export function forecast(state: ClusterState, checks: readonly FailedCheck[], now: number): Forecast {
-  const drained = settle(withoutBlocks(schedulerInput(state, now)), checks);
+export function forecast(state: ClusterState, checks: readonly TrialFailure[], now: number): Forecast {
+  const drained = settle(withoutBlocks(inputWithSecrets(state, now)), checks);
   const { nodes } = drained.input.status;
   const down = sortedKeys(nodes).filter(
     (node) => nodes[node]?.state === "member" && nodes[node].attributes.shutdown !== undefined,
@@ -69,8 +64,8 @@ export function forecast(state: ClusterState, checks: readonly FailedCheck[], no
 }
 
 /** The cluster after it has recovered from the loss of a node, assuming that fencing works. */
-export function afterLoss(state: ClusterState, node: NodeName, checks: readonly FailedCheck[], now: number) {
-  const input = applyNodeEvents(schedulerInput(state, now), state, { fail: [node] });
+export function afterLoss(state: ClusterState, node: NodeName, checks: readonly TrialFailure[], now: number) {
+  const input = applyNodeEvents(inputWithSecrets(state, now), state, { fail: [node] });
   const { view, failures } = settle(input, checks, "first-success");
   return { view, failures };
 }
@@ -94,12 +89,12 @@ export function locations({ observation }: ClusterView): ReadonlyMap<ResourceId,
 }
 
 /** `first-success` ends after the first transition without a failure, which saves a scheduler run. */
-function settle(start: ScheduleInput, checks: readonly FailedCheck[], until: "idle" | "first-success" = "idle") {
+function settle(start: ScheduleInput, checks: readonly TrialFailure[], until: "idle" | "first-success" = "idle") {
   // Each failed start takes a further transition.
   const limit = Object.keys(start.nodeIds).length + 4;
   const runs: SchedulerRun[] = [];
   const actions: Action[] = [];
-  const failures: FailedCheck[] = [];
+  const failures: TrialFailure[] = [];
   const execute = (action: Action) => {
     const failure = action.kind === "resource" ? findFailure(start, action, checks) : undefined;
     if (failure) failures.push(failure);
@@ -126,13 +121,13 @@ function changesNothing(action: Action): boolean {
 function findFailure(
   { status }: ScheduleInput,
   { operation, node, resource: historyId }: ResourceAction,
-  checks: readonly FailedCheck[],
-): FailedCheck | undefined {
+  checks: readonly TrialFailure[],
+): TrialFailure | undefined {
   const isStart = operation === "start" || operation === "migrate_from";
   if (!isStart && !operation.startsWith("reload")) return undefined;
   const resource = primitiveId(historyId);
   const problem = getOwn(status.nodes[node]?.conditions?.readiness, resource);
-  if (isStart && preventsStart(problem)) return { resource, node, reason: problem.reason };
+  if (isStart && preventsStart(problem)) return { kind: "readiness", resource, node, reason: problem.reason };
   return checks.find((check) => check.resource === resource && check.node === node);
 }
 

@@ -18,7 +18,7 @@ import { allowsFailover, protectionOf } from "../scheduler/protection.js";
 import type { PrimitiveSettings } from "../scheduler/resolve/settings.js";
 import { isHelper, type Service } from "../scheduler/services.js";
 import { checkFaults, checksOf, describeFaults, type Fault, isAbsence } from "./faults.js";
-import { afterLoss, type FailedCheck, locations } from "./forecast.js";
+import { afterLoss, locations, type TrialFailure } from "./forecast.js";
 import { hasQuorumAfter } from "./node-events.js";
 import { locateService, type ServiceLocation } from "./service-location.js";
 
@@ -45,7 +45,7 @@ interface LossInput {
   readonly state: ClusterState;
   readonly view: ClusterView;
   /** Starts that are expected to fail. */
-  readonly checks: readonly FailedCheck[];
+  readonly checks: readonly TrialFailure[];
   readonly maySimulate: boolean;
 }
 

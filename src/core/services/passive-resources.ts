@@ -1,7 +1,7 @@
 /** Finds the resources that are stopped only because this site lacks a ticket. At a passive site that is no fault. */
 
 import { findTicket } from "../cib/tickets.js";
-import { extractSchedulerInput } from "../client/scheduler-input.js";
+import { inputWithoutSecrets } from "../client/scheduler-input.js";
 import type { ResourceId } from "../model/names.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { assertWithinLimits } from "../scheduler/checked-view.js";
@@ -40,7 +40,7 @@ function comparePlacements(state: ClusterState, now: number): PassiveResources {
   const missing = missingTicketNames(state);
   if (missing.length === 0) return NONE;
   try {
-    const input = extractSchedulerInput(state, now);
+    const input = inputWithoutSecrets(state, now);
     assertWithinLimits(input);
     const granted = missing.map((name) => [name, { granted: true, standby: false, attributes: {} }]);
     const actual = placedResources(input);

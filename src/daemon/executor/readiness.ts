@@ -1,4 +1,4 @@
-/** The host's part of the readiness checks: chooses how to check a resource, and checks the node as a whole. */
+/** The host's part of the readiness tests: chooses how to check a resource, and checks the node as a whole. */
 import { accessSync, constants, statfsSync } from "node:fs";
 import type { AgentMetadata } from "../../agents/metadata.js";
 import { errorSummary } from "../../core/model/invariant.js";

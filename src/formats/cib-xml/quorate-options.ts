@@ -21,7 +21,7 @@ const OPTIONS: Readonly<Record<string, QuorateOption>> = {
   "two-node-mode": { consequence: "two nodes need two_node in corosync.conf, and a fence device" },
   "two-node-gateway": { consequence: "the gateway does not decide a network partition" },
   "unmerged-revisions": { consequence: "the status does not warn about them" },
-  "readiness-check-interval": { consequence: "Pacemaker has no readiness checks" },
+  "readiness-check-interval": { consequence: "Pacemaker has no readiness tests" },
   "failure-retry-max-delay": { consequence: "a resource that has failed everywhere waits for its failure-timeout" },
   "failure-retry-promote": { consequence: "a clone that has failed everywhere waits for its failure-timeout" },
   "daemon-restart-timeout": { consequence: "a node whose daemon exits is fenced" },

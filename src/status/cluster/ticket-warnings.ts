@@ -1,7 +1,7 @@
 /** Finds the mistakes that let a service with an automatic ticket run at two sites, or leave it without a second one. */
 
 import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
-import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
+import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
 import { memberNames } from "../../core/membership/view.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { tryView } from "../../core/scheduler/checked-view.js";
@@ -34,7 +34,7 @@ export function watchdogWarnings({ revision, status, view }: ClusterState): stri
 export function constraintWarnings(state: ClusterState, ticket: string, now: number): string[] {
   if (!state.revision.configuration.constraints.some((each) => each.kind === "ticket" && each.ticket === ticket))
     return ["no resource depends on the ticket, so it stops nothing at this site: add an rsc_ticket constraint"];
-  const input = extractSchedulerInput(state, now);
+  const input = inputWithoutSecrets(state, now);
   const view = tryView(input);
   const unprotected = view ? findUnprotected({ ...view, input }, ticket) : [];
   return unprotected.map(

@@ -13,7 +13,7 @@ import type { StatusModel } from "../model.js";
 import { failedActions } from "../resources/history.js";
 import { backendServers, serverName } from "./backends.js";
 import { checkRows, describeResult } from "./checks.js";
-import { takeoverProblems } from "./readiness.js";
+import { readinessProblems } from "./readiness.js";
 import { describeWithheldRetry } from "./withheld-retries.js";
 
 export interface Finding {
@@ -126,7 +126,7 @@ function serverReports(model: StatusModel): Report[] {
 }
 
 function readinessReports({ view }: StatusModel): Report[] {
-  return takeoverProblems(view).map(({ resource, node, state, reason }) => {
+  return readinessProblems(view).map(({ resource, node, state, reason }) => {
     const verdict = state === "warning" ? "has a warning" : "cannot start";
     const statement = resource === WHOLE_NODE ? "the machine has a problem" : `${resource} ${verdict}`;
     return { kind: "not-ready", resource, node, statement, reason };

@@ -44,7 +44,7 @@ import { type Assessment, assessmentOf, describeRedundancy, essentialServices } 
 import { backendServers, nodeBackends, serverName } from "./backends.js";
 import { checkRows, describeResult } from "./checks.js";
 import { failureAdvice } from "./findings.js";
-import { describeTakeoverProblem, takeoverProblems } from "./readiness.js";
+import { describeReadinessProblem, readinessProblems } from "./readiness.js";
 
 export interface Health {
   /** 0 is OK, 1 WARN, 2 CRIT. */
@@ -482,7 +482,7 @@ function readinessWarnings(model: StatusModel): HealthProblem[] {
   return [
     ...about(
       "readiness",
-      takeoverProblems(model.view).map((problem) => nodeProblem(describeTakeoverProblem(problem), problem.node)),
+      readinessProblems(model.view).map((problem) => nodeProblem(describeReadinessProblem(problem), problem.node)),
     ),
     ...about(
       "fencing",

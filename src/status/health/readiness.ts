@@ -1,4 +1,4 @@
-/** The problems that the nodes' readiness checks have found (core/cib/health/readiness.ts). */
+/** The problems that the nodes' readiness tests have found (core/cib/health/readiness.ts). */
 import {
   type ReadinessProblem,
   readinessProblem,
@@ -8,7 +8,7 @@ import {
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
 
-export interface TakeoverProblem extends ReadinessProblem {
+export interface NodeReadinessProblem extends ReadinessProblem {
   readonly node: NodeName;
   /** The primitive, and the top-level resource that contains it. Both are empty for the node as a whole. */
   readonly resource: ResourceId;
@@ -16,7 +16,10 @@ export interface TakeoverProblem extends ReadinessProblem {
 }
 
 /** The problems of the online nodes, sorted by node and resource. */
-export function takeoverProblems({ nodes, settings }: Pick<ClusterView, "nodes" | "settings">): TakeoverProblem[] {
+export function readinessProblems({
+  nodes,
+  settings,
+}: Pick<ClusterView, "nodes" | "settings">): NodeReadinessProblem[] {
   return nodes.flatMap(({ name: node, online }) => {
     const conditions = online ? settings.nodesByName.get(node)?.conditions : undefined;
     return resourcesWithProblems(conditions).flatMap((resource) => {
@@ -31,7 +34,7 @@ export function takeoverProblems({ nodes, settings }: Pick<ClusterView, "nodes" 
 }
 
 /** For example `lb2 cannot take over web: eth1 has no carrier (vip)`. */
-export function describeTakeoverProblem({ node, resource, service, state, reason }: TakeoverProblem): string {
+export function describeReadinessProblem({ node, resource, service, state, reason }: NodeReadinessProblem): string {
   if (resource === WHOLE_NODE) return `${node}: ${reason}`;
   if (state === "warning") return `${resource} on ${node}: ${reason}`;
   return `${node} cannot take over ${service}: ${reason}${service === resource ? "" : ` (${resource})`}`;

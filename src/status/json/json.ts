@@ -26,7 +26,7 @@ import { DEFAULT_DISPLAY } from "../display-options.js";
 import { type Assessment, assessmentOf } from "../health/assessment.js";
 import { checkRows } from "../health/checks.js";
 import { checkHealth, type Explainer } from "../health/problems.js";
-import { takeoverProblems } from "../health/readiness.js";
+import { readinessProblems } from "../health/readiness.js";
 import type { StatusModel } from "../model.js";
 import { backendRows, serverRows } from "../overview/backend-rows.js";
 import { addressesHeldBy } from "../overview/node-rows.js";
@@ -79,7 +79,7 @@ function buildStatus(model: StatusModel, services: Assessment, explain: Explaine
     checks: checkRows(model).map((check) => ({ ...check, since: isoTime(check.since) })),
     backends: backendRows(model),
     servers: serverRows(model),
-    readiness: takeoverProblems(view).map((problem) => ({ ...problem, since: isoTime(problem.since * 1000) })),
+    readiness: readinessProblems(view).map((problem) => ({ ...problem, since: isoTime(problem.since * 1000) })),
     ...(state.revision.files ? { files: filesJson(model) } : {}),
     ...(tickets.length > 0 ? { tickets: tickets.map(ticketJson) } : {}),
     failures: failedActions(model, DEFAULT_DISPLAY).map(({ node, record }) => ({ node, ...recordJson(record) })),

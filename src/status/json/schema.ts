@@ -369,7 +369,7 @@ export const STATUS = z.object({
   checks: z.array(CHECK).describe("The results of the health checks on the online nodes."),
   backends: z.array(BACKEND),
   servers: z.array(SERVER).describe("The servers of HAProxy and LVS. Other proxies report only `backends`."),
-  readiness: z.array(READINESS_PROBLEM).describe("The problems that the readiness checks of online nodes have found."),
+  readiness: z.array(READINESS_PROBLEM).describe("The problems that the readiness tests of online nodes have found."),
   files: z
     .object({
       managed: z.array(MANAGED_FILE),

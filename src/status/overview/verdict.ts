@@ -1,6 +1,6 @@
 /** The verdict of the overview: the assessment of the services in two sentences, and the problems. */
 
-import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
+import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
 import { fullText } from "../../core/scheduler/explain/context.js";
 import { explainState } from "../../core/scheduler/explain/explain.js";
 import { runScheduler, type SchedulerRun } from "../../core/scheduler/pipeline.js";
@@ -89,7 +89,7 @@ export function stopExplainer({ state, now }: StatusModel): Explainer {
   let run: SchedulerRun | undefined;
   return (resource) => {
     try {
-      run ??= runScheduler(extractSchedulerInput(state, now));
+      run ??= runScheduler(inputWithoutSecrets(state, now));
       const points = explainState(run, resource).find(({ staysStopped }) => staysStopped)?.points;
       const point = points?.find(({ command }) => command !== undefined) ?? points?.[0];
       const command = point?.needsRepair ? undefined : point?.command;

@@ -3,7 +3,7 @@
 import type { LocationConstraint } from "../../core/cib/configuration.js";
 import { isCliConstraint } from "../../core/cib/constraints/cli-constraints.js";
 import { hasExpired } from "../../core/cib/constraints/constraint-expiry.js";
-import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
+import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
 import { compareNames } from "../../core/model/names.js";
 import { expandLocation } from "../../core/scheduler/compile/locations.js";
 import type { DisplayOptions } from "../display-options.js";
@@ -35,6 +35,6 @@ export function negativeConstraints(model: StatusModel): LocationConstraint[] {
 function ruleLocations({ state, now, view }: StatusModel): LocationConstraint[] {
   const constraints = state.revision.configuration.constraints.filter((each) => each.kind === "location-rule");
   if (constraints.length === 0) return [];
-  const context = { ...view, input: extractSchedulerInput(state, now) };
+  const context = { ...view, input: inputWithoutSecrets(state, now) };
   return constraints.flatMap((constraint) => expandLocation(context, constraint));
 }

@@ -10,7 +10,7 @@ import { describeArbitration, type TicketView, ticketViews } from "../cluster/ti
 import type { DisplayOptions, Section } from "../display-options.js";
 import { filterNodes, isHistoryShown, isNodeShown } from "../filter.js";
 import { checkRows, describeResult } from "../health/checks.js";
-import { describeTakeoverProblem, takeoverProblems } from "../health/readiness.js";
+import { describeReadinessProblem, readinessProblems } from "../health/readiness.js";
 import type { StatusModel } from "../model.js";
 import { activeCliConstraints, filterBans } from "../resources/constraints.js";
 import { describeDrain, listDrains } from "../resources/drains.js";
@@ -131,12 +131,12 @@ function protectionLines(model: StatusModel, options: DisplayOptions): Line[] {
 
 /** The "Readiness Problems" section of the text status. */
 function readinessLines(model: StatusModel, options: DisplayOptions): Line[] {
-  const problems = takeoverProblems(model.view).filter(
+  const problems = readinessProblems(model.view).filter(
     ({ node, resource }) =>
       isNodeShown(node, model, options) && (!resource || isHistoryShown(resource, model, options)),
   );
   const items = problems.map((problem) => {
-    const text = styled(describeTakeoverProblem(problem), problem.state === "warning" ? "warning" : "bad");
+    const text = styled(describeReadinessProblem(problem), problem.state === "warning" ? "warning" : "bad");
     return item(1, text, `, since ${formatDate(problem.since * 1000)}`);
   });
   return section("Readiness Problems:", items);

@@ -127,7 +127,7 @@ const sentMessage = union<SentMessage>({
   "notify-fenced": { incarnation: count },
   "request-probe": { view: viewId, resource: text, isTakenDown: flag },
   "handover-data": { resource: name, text },
-  readiness: {
+  conditions: {
     view: viewId,
     problems: readinessProblems,
     addresses: addressFindings,

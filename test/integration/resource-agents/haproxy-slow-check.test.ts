@@ -15,7 +15,7 @@ const ELAPSED_MS = 100;
 /** The agent ends HAProxy a second early, so that it can still give a reason. */
 const PROGRAM_TIMEOUT_MS = TIMEOUT_MS - ELAPSED_MS - 1000;
 
-test("the readiness check of an HAProxy that waits for a name server gives a reason", async (context) => {
+test("the readiness test of an HAProxy that waits for a name server gives a reason", async (context) => {
   // The program's timeout depends on the remaining time, which is exact only if the test moves the clock.
   let now = 0;
   context.mock.method(performance, "now", () => now);

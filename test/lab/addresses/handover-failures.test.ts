@@ -154,7 +154,7 @@ await inLab(import.meta.url, () => {
     }
   }
 
-  testMove("a readiness check replaces a drain process that has died on the old holder", async ({ source, target }) => {
+  testMove("a readiness test replaces a drain process that has died on the old holder", async ({ source, target }) => {
     const drainers = () => source.machine.processes().filter(({ command }) => /vip-drain/.test(command));
     await setDrainTimeout(300);
     await moveTo(target);

@@ -851,7 +851,7 @@ export const peerMessage = oneOf<SentMessage>({
   "notify-fenced": fc.record({ incarnation: count }),
   "request-probe": fc.record({ view: viewId, resource: text, isTakenDown: fc.boolean() }),
   "handover-data": fc.record({ resource: name, text }),
-  readiness: withOptional(
+  conditions: withOptional(
     { view: viewId, problems: readinessProblems, addresses: addressFindings, checks, round: count },
     { alerts },
   ),

@@ -28,7 +28,7 @@ const busyResources = new Set<string>();
 
 /**
  * A file operation cannot be cancelled, but the action need not wait for it. Each resource has one operation at a time,
- * and another for its readiness check, so that one with a dead disk cannot use up the threads of all others.
+ * and another for its readiness test, so that one with a dead disk cannot use up the threads of all others.
  */
 export async function onDisk<T>(call: AgentCall, operation: () => Promise<T>): Promise<T> {
   const { signal, instance, action } = call;

@@ -72,7 +72,7 @@ const CONFIRM_SERVING_MS: Millis = 500;
 const MAX_ATTRIBUTES = 6000;
 const MAX_ATTRIBUTES_LENGTH = 1024 * 1024;
 
-/** A readiness check ends HAProxy this long before its own timeout, to read what HAProxy has printed so far. */
+/** A readiness test ends HAProxy this long before its own timeout, to read what HAProxy has printed so far. */
 const REPORT_MS: Millis = 1000;
 
 const RELATIVE_DEFAULT_PATH = /^([ \t]*default-path[ \t]+)(config|parent)\b/gm;

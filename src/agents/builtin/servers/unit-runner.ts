@@ -61,7 +61,7 @@ export class UnitRunner implements ServerRunner {
 
   async findMain(server: Server): Promise<ServerProcess | undefined> {
     const { call } = server;
-    // A readiness check may ask about another unit than the one that is running.
+    // A readiness test may ask about another unit than the one that is running.
     let main = call.action === "ready" ? undefined : findSavedMain(server);
     if (main || findOtherOwner(call, this.unit.name)) return main;
     await waitUntil(call, EXIT_NOTICE_MS, async () => {

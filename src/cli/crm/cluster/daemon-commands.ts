@@ -58,7 +58,7 @@ export const DAEMON_COMMANDS: Commands = {
   },
   health: {
     summary:
-      "Repeat the readiness checks, list the problems of `crm_mon -s` by topic, and add notes on this installation.",
+      "Repeat the readiness tests, list the problems of `crm_mon -s` by topic, and add notes on this installation.",
     run: async ({ session }) => {
       const checks = checkHealth(await stateWithFreshReadiness(session), await readLocalHealth());
       for (const { subject, problems, notes = [], okText } of checks) {

@@ -2,11 +2,12 @@
 
 import { forecastTakeover, stateAfterProbes } from "../../../core/change/imported-placement.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import type { ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { currentView } from "../../../core/scheduler/current.js";
 import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
-import { type Location, locations, NOWHERE, schedulerInput } from "../../../core/services/forecast.js";
+import { type Location, locations, NOWHERE } from "../../../core/services/forecast.js";
 import { forecastNodeFailures, type NodeEvent, type NodeFailure } from "../../../core/services/node-failures.js";
 import { readCib } from "../../../formats/cib-xml/reader.js";
 import { CommandError } from "../../common/command-error.js";
@@ -21,7 +22,7 @@ export function savedCluster(xml: string, configuration: Configuration): Cluster
 }
 
 export function placementOf(state: ClusterState): ReadonlyMap<ResourceId, Location> {
-  return locations(currentView(schedulerInput(state, Date.now())));
+  return locations(currentView(inputWithSecrets(state, Date.now())));
 }
 
 export function describeLocation({ active, serving }: Location = NOWHERE): string {

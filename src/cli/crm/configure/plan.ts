@@ -1,6 +1,5 @@
 /** `crm configure simulate` and `plan`: preview the effect of a change by running the scheduler on the current status. */
 
-import { buildSchedulerInput } from "../../../client/scheduler-input.js";
 import { describeImpact } from "../../../core/change/consequence.js";
 import { droppedAddresses } from "../../../core/change/dropped-addresses.js";
 import { redefinedChecks, withCheckResults } from "../../../core/change/health-checks.js";
@@ -8,6 +7,7 @@ import { isInterruption } from "../../../core/change/predict.js";
 import { deferredStops } from "../../../core/change/services.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { formatVersion } from "../../../core/cib/revisions/revision.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { observedView } from "../../../core/scheduler/current.js";
 import { outageLines } from "../../../core/scheduler/explain/outages.js";
@@ -52,7 +52,7 @@ export async function runSimulation(
   flags: readonly string[],
 ): Promise<readonly string[]> {
   const options = readSimulateOptions([...syntheticEvents, ...flags]);
-  const live = buildSchedulerInput(await pendingChanges.state(), Date.now());
+  const live = inputWithSecrets(await pendingChanges.state(), Date.now());
   const input =
     statusFile === undefined ? live : { ...(await readStatusFile(statusFile)), configuration: live.configuration };
   return (await simulateCluster(options, { input, document: undefined })).lines;
@@ -82,7 +82,7 @@ export async function plan(call: Invocation): Promise<number> {
   const impact = isLive ? await assess(session, steps) : [];
   const proposed = { ...state, revision: { ...state.revision, configuration: after } };
   const failures = impact.flatMap((each) =>
-    each.kind === "failing-check" ? each.nodes.map((node) => ({ resource: each.resource, node })) : [],
+    each.kind === "check-will-fail" ? each.nodes.map((node) => ({ resource: each.resource, node })) : [],
   );
   const harms = impact.filter(({ severity }) => severity !== "harmless");
   if (harms.some(({ severity }) => severity === "dangerous") && !session.options.force)
@@ -126,7 +126,7 @@ function requireLoadable(configuration: Configuration, state: ClusterState): voi
 
 /** The actions that the cluster would take after the change from `before`, and the services that they would interrupt. */
 export function formatImpact(state: ClusterState, before: Configuration): readonly string[] {
-  const run = runScheduler(buildSchedulerInput(state, Date.now()));
+  const run = runScheduler(inputWithSecrets(state, Date.now()));
   const summary = transitionSummary(run, { why: true });
   const deferred = describeImpact(deferredStops(observedView(run)));
   const later = deferred.length > 0 ? ["", "Later:", ...deferred.map((line) => `  * ${line}`)] : [];

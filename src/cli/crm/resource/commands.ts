@@ -4,11 +4,11 @@ import { applyChange } from "../../../core/change/change.js";
 import { descendantsOf } from "../../../core/cib/configuration.js";
 import type { Edit } from "../../../core/cib/editing/edits.js";
 import { possibleValues } from "../../../core/cib/options/attribute-sets.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { INFINITY } from "../../../core/model/score.js";
 import type { ClusterState, Request, RequestOf } from "../../../core/protocol/client-api.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
-import { schedulerInput } from "../../../core/services/forecast.js";
 import { defined } from "../../../formats/common/defined.js";
 import { DEFAULT_DISPLAY } from "../../../status/display-options.js";
 import { buildStatusModel } from "../../../status/model.js";
@@ -244,7 +244,7 @@ function resumeRequest(
   value: string,
 ) {
   const removal = editRequest({ kind: "resource-meta", resource: id, set: {}, remove: [option] }, line);
-  const after = resolve(schedulerInput(applyChange(state, removal, Date.now()), Date.now())).resourcesById;
+  const after = resolve(inputWithSecrets(applyChange(state, removal, Date.now()), Date.now())).resourcesById;
   if (isSameValue(after.get(id)?.meta[option] ?? value, value)) return removal;
   const origin = after.get(id)?.originOf(option) ?? id;
   if (origin === id || !after.has(origin)) return metaAttributeRequest(id, option, value, line);

@@ -1,4 +1,4 @@
-/** Has every node run the readiness checks of a proposed set-up. See docs/internals/readiness.md. */
+/** Has every node run the readiness tests of a proposed set-up. See docs/internals/readiness.md. */
 
 import { DEFAULT_CONFIGURATIONS } from "../../../agents/host-programs.js";
 import { withCheckResults } from "../../../core/change/health-checks.js";

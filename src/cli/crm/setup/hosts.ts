@@ -1,6 +1,6 @@
 /** Checks the nodes before a set-up or a takeover, and inspects the programs that run there outside the cluster. */
-import { buildSchedulerInput } from "../../../client/scheduler-input.js";
 import { clusterProperty } from "../../../core/cib/options/registry.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import { shellLine } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -38,7 +38,7 @@ export function refuseStandby(state: ClusterState, nodes: readonly NodeName[]): 
 }
 
 function nodeViews(state: ClusterState) {
-  return currentView(buildSchedulerInput(state, Date.now())).nodes;
+  return currentView(inputWithSecrets(state, Date.now())).nodes;
 }
 
 export function offlineNodes({ membership, status }: ClusterState): NodeName[] {

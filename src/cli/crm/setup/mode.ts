@@ -1,7 +1,7 @@
 /** Describes what will keep the address on one node. The cluster derives that from its shape, whenever it changes. */
 
 import type { Configuration, Primitive } from "../../../core/cib/configuration.js";
-import { extractSchedulerInput } from "../../../core/client/scheduler-input.js";
+import { inputWithoutSecrets } from "../../../core/client/scheduler-input.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import {
@@ -70,7 +70,7 @@ export function describeSetupMode(state: ClusterState, plan: SetupPlan, isForced
 }
 
 function scopeOf(state: ClusterState, configuration: Configuration): ProtectionScope {
-  const input = { ...extractSchedulerInput(state, Date.now()), configuration };
+  const input = { ...inputWithoutSecrets(state, Date.now()), configuration };
   return { input, settings: resolve(input) };
 }
 

@@ -5,11 +5,11 @@ import { constraintReferences } from "../../../core/cib/editing/references.js";
 import { CHECK_USER } from "../../../core/cib/health/check-users.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { findSetup } from "../../../core/cib/setups/setups.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { outageLines } from "../../../core/scheduler/explain/outages.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
-import { schedulerInput } from "../../../core/services/forecast.js";
 import { splitCommandOption } from "../../../formats/setups/command-option.js";
 import type { SetupOption } from "../../../formats/setups/options.js";
 import { readSetup } from "../../../formats/setups/stored.js";
@@ -54,7 +54,7 @@ export function describeSetupChange(name: string, before: Configuration, after: 
 
 /** The live moves and the downtime that the configuration of `proposed` causes. */
 export function describeEffects(proposed: ClusterState): string[] {
-  const run = runScheduler(schedulerInput(proposed, Date.now()));
+  const run = runScheduler(inputWithSecrets(proposed, Date.now()));
   const moves = run.graph.actions.flatMap((action) =>
     action.kind === "resource" && action.operation === "migrate_from"
       ? `${action.resource} moves to ${action.node}.`

@@ -1,8 +1,8 @@
-import { buildSchedulerInput } from "../../../client/scheduler-input.js";
 import type { Primitive } from "../../../core/cib/configuration.js";
 import { isDegraded } from "../../../core/cib/operations/operation-result.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { addressesOf } from "../../../core/cib/setups/setups.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { activeNodeNames, currentView, instanceViews } from "../../../core/scheduler/current.js";
@@ -97,6 +97,6 @@ function nodesOf(state: ClusterState, resource: Primitive): NodeName[] {
 }
 
 function instancesOf(state: ClusterState, { id }: Primitive) {
-  const { resources } = currentView(buildSchedulerInput(state, Date.now()));
+  const { resources } = currentView(inputWithSecrets(state, Date.now()));
   return resources.flatMap(instanceViews).filter(({ historyId }) => historyId === id);
 }

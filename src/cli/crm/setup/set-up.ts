@@ -3,10 +3,10 @@ import { isDeepStrictEqual } from "node:util";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { changeOptions } from "../../../core/cib/options/changes.js";
 import type { SetupKind } from "../../../core/cib/setups/setup-owner.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
-import { schedulerInput } from "../../../core/services/forecast.js";
 import { problemText } from "../../../formats/common/problem.js";
 import { applySetup, removeSetup, SetupConflict, type SetupPlan } from "../../../formats/setups/configuration.js";
 import type { Setup } from "../../../formats/setups/options.js";
@@ -104,7 +104,7 @@ export async function remove(call: Invocation): Promise<number> {
 
 /** A deleted resource loses its own `maintenance` and `is-managed`, so it would be stopped at once. */
 function refuseUnmanaged(state: ClusterState, ids: readonly string[]): void {
-  const { primitives } = resolve(schedulerInput(state, Date.now()));
+  const { primitives } = resolve(inputWithSecrets(state, Date.now()));
   const resource = primitives.find(({ id, managed }) => ids.includes(id) && !managed);
   if (!resource) return;
   const [problem, command] = resource.maintenance

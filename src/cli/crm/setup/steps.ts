@@ -1,7 +1,6 @@
 /** The steps from which a set-up, a takeover and the way back are made. See docs/internals/takeover.md. */
 
 import { isDeepStrictEqual } from "node:util";
-import { buildSchedulerInput } from "../../../client/scheduler-input.js";
 import {
   allResources,
   type Configuration,
@@ -11,6 +10,7 @@ import {
 } from "../../../core/cib/configuration.js";
 import { obscureUrlPasswords } from "../../../core/cib/secrets/url-secrets.js";
 import { addressesOf } from "../../../core/cib/setups/setups.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorMessage } from "../../../core/model/invariant.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../../core/model/names.js";
@@ -222,7 +222,7 @@ export function section(title: string, lines: readonly string[]): string[] {
 }
 
 function viewsOf(state: ClusterState, id: ResourceId) {
-  return currentView(buildSchedulerInput(state, Date.now())).resources.filter((each) => each.id === id);
+  return currentView(inputWithSecrets(state, Date.now())).resources.filter((each) => each.id === id);
 }
 
 function withRestrictions(

@@ -1,11 +1,11 @@
 /** Converts between CIB XML and the cluster state that commands work on. */
 
 import { isDeepStrictEqual } from "node:util";
-import { buildSchedulerInput } from "../../../client/scheduler-input.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { restoreIds } from "../../../core/cib/editing/restore-ids.js";
 import { nodeIdsByName } from "../../../core/cib/membership/membership-config.js";
 import type { RevisionVersion } from "../../../core/cib/revisions/revision.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { schedulerInputElement } from "../../../formats/cib-xml/print-status.js";
 import { CIB_FEATURE_SET, printCib } from "../../../formats/cib-xml/printer.js";
@@ -20,7 +20,7 @@ import { invalidConfiguration } from "../../common/command-error.js";
 export function stateElement(state: ClusterState): XmlElement {
   const { version, time, author, configuration } = state.revision;
   return schedulerInputElement(
-    { ...buildSchedulerInput(state, Date.now()), configuration },
+    { ...inputWithSecrets(state, Date.now()), configuration },
     {
       crm_feature_set: CIB_FEATURE_SET,
       admin_epoch: String(version.epoch),

@@ -7,9 +7,9 @@ import { EXPOSED_PATH_RC, PathAudit } from "../../../agents/path-audit.js";
 import { isSystemdRunning } from "../../../agents/systemd/unit-name.js";
 import type { Change } from "../../../core/change/change.js";
 import type { Impact } from "../../../core/change/consequence.js";
-import { proposedHealthChecks } from "../../../core/change/health-checks.js";
+import { checkTrials } from "../../../core/change/health-checks.js";
 import { applyChanges, isInterruption, predictImpact } from "../../../core/change/predict.js";
-import { type ProposedCheck, proposedChecks } from "../../../core/change/trials.js";
+import { readinessTrials, type Trial } from "../../../core/change/trials.js";
 import { traitsOf } from "../../../core/cib/agent-traits.js";
 import { haproxyResources, serverStatesOf } from "../../../core/cib/health/server-states.js";
 import { listPrivilegedPaths, type PrivilegedPath } from "../../../core/cib/privileged-paths.js";
@@ -20,7 +20,7 @@ import { errorSummary } from "../../../core/model/invariant.js";
 import { type NodeName, primitiveId, sortedNames } from "../../../core/model/names.js";
 import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import type { FailedCheck } from "../../../core/services/forecast.js";
+import type { TrialFailure } from "../../../core/services/forecast.js";
 import { type BackendServer, backendServers } from "../../../status/health/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
@@ -61,7 +61,7 @@ async function predict(session: SessionServices, initial: ClusterState, changes:
   let state = initial;
   let impact = predictImpact(state, changes, [], Date.now());
   const isUnplannedStop = impact.some(({ kind, severity }) => kind === "stop" && severity === "harmful");
-  const startsSomething = impact.some(({ kind }) => ["move", "restart", "failed-check"].includes(kind));
+  const startsSomething = impact.some(({ kind }) => ["move", "restart", "cannot-start"].includes(kind));
   // Fencing is often urgent, and a check would wait for the very node that hangs.
   const isUrgent = changes.some(({ kind }) => kind === "fence" || kind === "confirm-fenced" || kind === "force-quorum");
   if (!force && !isTool && !isUrgent && (isUnplannedStop || startsSomething)) {
@@ -77,11 +77,11 @@ async function predict(session: SessionServices, initial: ClusterState, changes:
   if (!force && exposures.length === 0) {
     const checksAll = dryRun || impact.some((each) => each.kind === "reload" || isInterruption(each));
     const setupParts = listSetups(changed.revision.configuration).flatMap(({ resources }) => resources);
-    const isAlwaysTried = ({ operation: { agent, resource } }: ProposedCheck) =>
+    const isAlwaysTried = ({ operation: { agent, resource } }: Trial) =>
       agent.class === "systemd" || traitsOf(agent).role === "proxy" || setupParts.some(({ id }) => id === resource);
-    const trials = await runChecks(session, [
-      ...proposedChecks(state, changed, Date.now()).filter((check) => checksAll || (!isTool && isAlwaysTried(check))),
-      ...proposedHealthChecks(state, changed, Date.now()),
+    const trials = await runTrials(session, [
+      ...readinessTrials(state, changed, Date.now()).filter((check) => checksAll || (!isTool && isAlwaysTried(check))),
+      ...checkTrials(state, changed, Date.now()),
     ]);
     exposures = trials.exposures;
     if (trials.failures.length > 0) impact = predictImpact(state, changes, trials.failures, Date.now());
@@ -106,18 +106,18 @@ function exposedPath(node: NodeName, reason: string): Impact[number] {
   return { kind: "exposed-path", node, reason, severity: "dangerous" };
 }
 
-interface Trials {
-  readonly failures: readonly FailedCheck[];
+interface TrialResults {
+  readonly failures: readonly TrialFailure[];
   readonly exposures: Impact;
 }
 
 /** Each node runs its checks one after the other. A check that cannot run or does not finish proves nothing. */
-async function runChecks(session: SessionServices, checks: readonly ProposedCheck[]): Promise<Trials> {
+async function runTrials(session: SessionServices, checks: readonly Trial[]): Promise<TrialResults> {
   const exposures: Impact[number][] = [];
   const notes: CheckNote[] = [];
   const checkNode = async (name: string) => {
-    const failures: FailedCheck[] = [];
-    for (const { node, operation, isHealthCheck } of checks.filter((check) => check.node === name)) {
+    const failures: TrialFailure[] = [];
+    for (const { node, operation, kind } of checks.filter((check) => check.node === name)) {
       const result = await session.runForcedOperation({ kind: "check-resource", node, operation }).catch(ignoring());
       if (!result || result.timedOut) continue;
       if (operation.agent.provider === "quorate" && result.rc === EXPOSED_PATH_RC) {
@@ -126,10 +126,10 @@ async function runChecks(session: SessionServices, checks: readonly ProposedChec
       }
       const hasNotes = operation.agent.class === "systemd" || traitsOf(operation.agent).role === "proxy";
       if (hasNotes && result.rc === OcfRc.ok && result.reason) notes.push({ node, text: result.reason });
-      const hasFailed = isHealthCheck ? result.rc === OcfRc.degraded : !PASSING_CODES.includes(result.rc);
+      const hasFailed = kind === "check" ? result.rc === OcfRc.degraded : !PASSING_CODES.includes(result.rc);
       if (!hasFailed) continue;
       failures.push({
-        ...(isHealthCheck && { isHealthCheck }),
+        kind,
         resource: primitiveId(operation.resource),
         node,
         reason: result.reason || describeExitCode(result.rc),

@@ -3,6 +3,7 @@
 import type { Change } from "../../../core/change/change.js";
 import type { Consequence } from "../../../core/change/consequence.js";
 import { isStateless } from "../../../core/cib/agent-traits.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { at, groupBy } from "../../../core/model/collections.js";
 import { type NodeName, primitiveId } from "../../../core/model/names.js";
 import { INFINITY } from "../../../core/model/score.js";
@@ -10,7 +11,6 @@ import { tryView } from "../../../core/scheduler/checked-view.js";
 import { belongsTo } from "../../../core/scheduler/compile/policy.js";
 import { isAttributeSet } from "../../../core/scheduler/observe/nodes.js";
 import type { Observation, ObservedInstance } from "../../../core/scheduler/observe/observation.js";
-import { schedulerInput } from "../../../core/services/forecast.js";
 import { commandFailed } from "../../common/command-error.js";
 import type { Session } from "../session.js";
 
@@ -24,7 +24,7 @@ interface Outcome {
 
 /** Throws CommandError (exit code 1) if a resource is not as the command asked, or has not started as predicted. */
 export async function requireResult(session: Session): Promise<void> {
-  const view = tryView(schedulerInput(await session.liveState(), Date.now()));
+  const view = tryView(inputWithSecrets(await session.liveState(), Date.now()));
   const problems = [...(view ? outcomes(view.observation) : [])].flatMap(([id, outcome]) => {
     const predicted = session.impact.filter((each) => "resource" in each && each.resource === id);
     const problem = [

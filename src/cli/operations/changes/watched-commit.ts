@@ -14,6 +14,7 @@ import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
 import { type Configuration, primitivesOf, type Resource } from "../../../core/cib/configuration.js";
 import { findCheck } from "../../../core/cib/health/checks.js";
 import { type AppliedFile, formatVersion, type Revision } from "../../../core/cib/revisions/revision.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
 import type { ResourceId } from "../../../core/model/names.js";
 import { mapValues } from "../../../core/model/records.js";
@@ -24,7 +25,6 @@ import {
   type RequestOf,
 } from "../../../core/protocol/client-api.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
-import { schedulerInput } from "../../../core/services/forecast.js";
 import { asCommandError, CommandError, commandFailed, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Confirmation } from "../pending-changes.js";
@@ -231,5 +231,5 @@ function describeRevision({ author, version, comment }: Revision): string {
 
 function describeCheckStart(state: ClusterState, checks: readonly Resource[]): string | undefined {
   const ids = checks.flatMap(primitivesOf).map(({ id }) => id);
-  return describeWork(runScheduler(schedulerInput(state, Date.now())), ids);
+  return describeWork(runScheduler(inputWithSecrets(state, Date.now())), ids);
 }

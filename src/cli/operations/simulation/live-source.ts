@@ -1,6 +1,6 @@
 /** Reads the scheduler input from the selected CIB: the local daemon's, a shadow CIB or CIB_file. */
 
-import { buildSchedulerInput } from "../../../client/scheduler-input.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { processTerminal } from "../../common/terminal.js";
 import { Session } from "../session.js";
 import { NO_OPTIONS } from "../session-services.js";
@@ -9,7 +9,7 @@ import { NO_OPTIONS } from "../session-services.js";
 export async function readLiveCluster(now: number, withAttributes: boolean) {
   const session = new Session(processTerminal(), { ...NO_OPTIONS, no: true });
   try {
-    const input = buildSchedulerInput(await session.state(), now);
+    const input = inputWithSecrets(await session.state(), now);
     return {
       input,
       document: withAttributes ? { attributes: (await session.readCibXml()).element.attributes } : undefined,

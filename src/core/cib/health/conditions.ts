@@ -11,7 +11,7 @@ import type { ReadinessProblems } from "./readiness.js";
 import type { AddressFindings } from "./two-node.js";
 
 export interface NodeConditions {
-  /** The problems that the node's readiness checks have found. */
+  /** The problems that the node's readiness tests have found. */
   readonly readiness: ReadinessProblems;
   /** Set by the DC: the resources whose managed files the node lacks. Each is `blocked`. */
   readonly outdated: ReadinessProblems;

@@ -56,7 +56,7 @@ export function hasConfiguredTimeout(params: Values): boolean {
   return params.CRM_meta_timeout_configured === "true";
 }
 
-/** Returns the variables that give a unit's readiness check the configured timeouts of start and stop. */
+/** Returns the variables that give a unit's readiness test the configured timeouts of start and stop. */
 export function jobTimeoutVariables(agent: AgentName, optionsOfJob: (job: Job) => Values): Values {
   if (!mayBeUnit(agent)) return {};
   return Object.fromEntries(JOBS.map((job) => [`CRM_meta_${job}_timeout`, optionsOfJob(job).timeout ?? ""]));

@@ -3,13 +3,13 @@
 import { withSecretValues } from "../../cib/secrets/secret-values.js";
 import { NEW_NODE_STATUS } from "../../cib/status.js";
 import { unlessThrown } from "../../model/invariant.js";
-import { planTakeover, type TakeoverPlan, type TakeoverScope } from "../../scheduler/readiness-plan.js";
+import { planReadiness, type ReadinessPlan, type ReadinessScope } from "../../scheduler/readiness-plan.js";
 import { newestRevision } from "./queries.js";
 import type { Context } from "./step-context.js";
 
-export const NOTHING_TO_CHECK: TakeoverPlan = { targets: {}, expiresAt: Infinity };
+export const NOTHING_TO_TEST: ReadinessPlan = { targets: {}, expiresAt: Infinity };
 
-export function computePlan({ state, self, now }: Context, scope?: TakeoverScope): TakeoverPlan {
+export function computePlan({ state, self, now }: Context, scope?: ReadinessScope): ReadinessPlan {
   const own = { ...NEW_NODE_STATUS, state: "member", attributes: state.status.nodes[self]?.attributes ?? {} } as const;
   const snapshot = {
     configuration: withSecretValues(newestRevision(state)),
@@ -20,5 +20,5 @@ export function computePlan({ state, self, now }: Context, scope?: TakeoverScope
     now: now.wall,
   };
   // If this throws, the DC's scheduler run hits the same error and reports it.
-  return unlessThrown(() => planTakeover(snapshot, self, scope)) ?? NOTHING_TO_CHECK;
+  return unlessThrown(() => planReadiness(snapshot, self, scope)) ?? NOTHING_TO_TEST;
 }

@@ -29,6 +29,7 @@ export interface Upcalls {
   runningActions(context: Context): readonly Action[];
   driveMembership(context: Context, input: MembershipInput): void;
   leaveView(context: Context): void;
+  reportConditions(context: Context): void;
   resumeAfterWrite(context: Context): void;
 }
 
@@ -92,6 +93,11 @@ export class Context<State extends SharedState = SharedState> {
   /** Ends the active view for all subsystems. */
   leaveView(): void {
     this.upcalls.leaveView(this);
+  }
+
+  /** Sends this node's conditions to the DC now, ahead of the messages that follow in this step. */
+  reportConditions(): void {
+    this.upcalls.reportConditions(this);
   }
 
   /** Starts the work that was waiting for a revision write. DC only. */

@@ -42,7 +42,7 @@ function isStartFailureFatal({ dc }: StepContext): boolean {
 export function recordFailureForBackoff(context: StepContext, node: NodeName, record: OperationRecord): void {
   // A delayed probe would hold up other resources, and a delayed migrate_from would leave this one between two nodes.
   if (isProbe(record) || record.operation === "migrate_from") return;
-  // The node's readiness check decides when to try again.
+  // The node's readiness test decides when to try again.
   if (record.notReady) return;
   // The scheduler paces these attempts, and the status shows the time of the next one.
   if (record.isAddressConflict && record.operation === "start" && isStartFailureFatal(context)) return;

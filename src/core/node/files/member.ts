@@ -24,7 +24,7 @@ import { cause, traceCause } from "../../model/trace.js";
 import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
 import { computePlan } from "../context/readiness-plan.js";
-import { recheck } from "../readiness/schedule.js";
+import { retest } from "../readiness/schedule.js";
 import { findUnstored, runTask, sweepSoon, updateContents } from "./contents.js";
 import { type InstallationPlan, planInstallation } from "./record.js";
 import { activeInstances, advanceReloads, queueReload } from "./reload.js";
@@ -194,7 +194,7 @@ function continueInstallation(context: StepContext, installation: Installation):
   if (resource !== undefined) {
     setFilesState(context, { job: { kind: "reload", installation: { ...installation, resources } } });
     queueReload(context, resource);
-    recheck(context, context.now.mono, (id) => id === resource);
+    retest(context, context.now.mono, (id) => id === resource);
   } else if (!deepEqual(context.state.files.record, installation.record)) {
     const correlationId = runTask(context, recordTask(installation.record));
     setFilesState(context, { job: { kind: "record", correlationId, installation } });

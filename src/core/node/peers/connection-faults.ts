@@ -97,7 +97,7 @@ function isNeededByRecovery(message: PeerMessage, to: NodeName): boolean {
   if (message.kind === "execute") return message.operation.operation !== "monitor";
   if (message.kind === "executed")
     return message.record.operation !== "monitor" || message.record.rc !== message.record.expectedRc;
-  return message.kind === "readiness";
+  return message.kind === "conditions";
 }
 
 function updateConnection(context: StepContext, peer: NodeName, changes: Partial<Connection>): void {

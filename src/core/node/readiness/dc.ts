@@ -20,10 +20,8 @@ import { OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import { cause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
-import type { MessageOf } from "../../protocol/peer-messages.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { storeCheckResults } from "./check-results.js";
 import { explainedFailures } from "./explained-failures.js";
 import type { StepContext } from "./state.js";
 import { setReadinessDcState } from "./writer.js";
@@ -31,17 +29,8 @@ import { setReadinessDcState } from "./writer.js";
 /** After this time a request is answered with the results that have arrived. */
 const REQUEST_TIMEOUT_MS: Millis = 5000;
 
-export function handleReadinessReport(
-  context: StepContext,
-  node: NodeName,
-  { problems, addresses, checks, alerts = [], round }: MessageOf<"readiness">,
-): void {
-  const status = context.state.status.nodes[node];
-  if (context.dc.phase === "gathering" || !status) return;
-  storeReport(context, node, status, { readiness: problems, addresses });
-  storeCheckResults(context, node, checks);
-  if (!deepEqual(status.conditions?.alerts ?? [], alerts))
-    changeStatus(context, [conditionsChange(context.state.status, node, { alerts })], { kind: "nothing" });
+/** Notes that a member has finished this round of tests and all earlier ones. */
+export function finishRound(context: StepContext, node: NodeName, round: number): void {
   const requests = context.dc.readiness.requests.map((request) =>
     request.round <= round ? { ...request, waitingFor: request.waitingFor.filter((each) => each !== node) } : request,
   );
@@ -49,7 +38,7 @@ export function handleReadinessReport(
   answerReadinessRequests(context);
 }
 
-function storeReport(
+export function storeReadiness(
   context: StepContext,
   node: NodeName,
   status: NodeStatus,
@@ -99,12 +88,12 @@ export function obsoleteProbes(
   });
 }
 
-/** Has every member repeat its checks, and answers the client when all members have the results. */
+/** Has every member repeat its tests, and answers the client when all members have the results. */
 export function checkReadiness(context: StepContext, client: RequestOrigin): void {
   const waitingFor = memberNames(context.dc.view);
   const request = {
     client,
-    round: requestChecks(context, waitingFor),
+    round: requestTests(context, waitingFor),
     waitingFor,
     until: context.now.mono + REQUEST_TIMEOUT_MS,
   };
@@ -112,15 +101,15 @@ export function checkReadiness(context: StepContext, client: RequestOrigin): voi
 }
 
 /** An administrator who cleans up has probably repaired something. */
-export function recheckUnreadyNodes(context: StepContext): void {
+export function retestUnreadyNodes(context: StepContext): void {
   const hasProblem = (node: NodeName) =>
     resourcesWithProblems(context.state.status.nodes[node]?.conditions).some((resource) => resource !== WHOLE_NODE);
   const nodes = memberNames(context.dc.view).filter(hasProblem);
-  if (nodes.length > 0) requestChecks(context, nodes);
+  if (nodes.length > 0) requestTests(context, nodes);
 }
 
 /** Returns the number of the round, which increases with each call. */
-function requestChecks(context: StepContext, nodes: readonly NodeName[]): number {
+function requestTests(context: StepContext, nodes: readonly NodeName[]): number {
   const round = context.allocateCorrelationId();
   context.send(nodes, { kind: "check-readiness", view: context.dc.view.id, round });
   return round;
@@ -132,7 +121,7 @@ export function answerReadinessRequests(context: StepContext): void {
   if (done.length === 0) return;
   setReadinessDcState(context, { requests: requests.filter((each) => !done.includes(each)) });
   for (const { client, waitingFor } of done) {
-    const message = waitingFor.length === 0 ? "" : `the readiness checks of ${waitingFor.join(", ")} have not finished`;
+    const message = waitingFor.length === 0 ? "" : `the readiness tests of ${waitingFor.join(", ")} have not finished`;
     changeStatus(context, [], { kind: "reply", to: client, message });
   }
 }

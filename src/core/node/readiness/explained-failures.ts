@@ -1,8 +1,8 @@
 /**
  * Lifts the ban after a failed start when the node's readiness problem ends.
  *
- * A failure is not counted if a check explains it at once (results.ts). But a missing name server, for example, makes
- * the check too slow for that, or makes the start time out.
+ * A failure is not counted if a test explains it at once (results.ts). But a missing name server, for example, makes
+ * the test too slow for that, or makes the start time out.
  */
 import type { Configuration } from "../../cib/configuration.js";
 import { preventsStart, type ReadinessProblem, type ReadinessProblems } from "../../cib/health/readiness.js";
@@ -44,7 +44,7 @@ export function explainedFailures(
   return { attributes, operations };
 }
 
-/** A warning counts too, because that is the result of a check that times out. */
+/** A warning counts too, because that is the result of a test that times out. */
 export function hasEnded(before: ReadinessProblem | undefined, after: ReadinessProblem | undefined): boolean {
   return before !== undefined && (after === undefined || (preventsStart(before) && !preventsStart(after)));
 }

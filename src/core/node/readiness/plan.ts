@@ -1,4 +1,4 @@
-/** Keeps the list of checks in line with the configuration and with this node's attributes, which rules can use. */
+/** Keeps the list of tests in line with the configuration and with this node's attributes, which rules can use. */
 
 import { WHOLE_NODE } from "../../cib/health/readiness.js";
 import { clusterProperty } from "../../cib/options/registry.js";
@@ -6,14 +6,14 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { newestRevision } from "../context/queries.js";
-import { computePlan, NOTHING_TO_CHECK } from "../context/readiness-plan.js";
-import { getCheck, setChecks } from "./schedule.js";
-import type { Check, CheckPlan, NodeState, StepContext } from "./state.js";
+import { computePlan, NOTHING_TO_TEST } from "../context/readiness-plan.js";
+import { getTest, setTests } from "./schedule.js";
+import type { NodeState, ReadinessTest, StepContext, TestPlan } from "./state.js";
 import { setReadinessState } from "./writer.js";
 
-/** After a change, this many checks start at once. Further ones, like periodic ones, average one per second. */
+/** After a change, this many tests start at once. Further ones, like periodic ones, average one per second. */
 const BURST = 10;
-const CHECK_SPACING_MS: Millis = 1000;
+const TEST_SPACING_MS: Millis = 1000;
 /** The least time between two plans, for each configured resource. */
 const PLAN_SPACING_MS: Millis = 20;
 
@@ -26,21 +26,21 @@ export function updatePlan(context: StepContext): void {
   if (previous && ((isCurrent && now.wall < previous.expiresAt) || now.mono < previous.keepUntil)) return;
   const configuredMs = clusterProperty(revision.configuration, "readiness-check-interval");
   const reusable = previous && hasSameTargets(context, previous) ? previous : undefined;
-  const { targets, expiresAt } = configuredMs > 0 ? (reusable ?? computePlan(context)) : NOTHING_TO_CHECK;
+  const { targets, expiresAt } = configuredMs > 0 ? (reusable ?? computePlan(context)) : NOTHING_TO_TEST;
   const ids = configuredMs > 0 ? [WHOLE_NODE, ...Object.keys(targets)] : [];
-  const intervalMs = Math.max(configuredMs, (ids.length - BURST) * CHECK_SPACING_MS);
+  const intervalMs = Math.max(configuredMs, (ids.length - BURST) * TEST_SPACING_MS);
   const keepUntil = now.mono + Math.max(0, revision.configuration.resources.length - BURST) * PLAN_SPACING_MS;
   const plan = { targets, expiresAt, revision, attributes, intervalMs, keepUntil };
   setReadinessState(context, { plan });
-  const checks = ids.map((id, index) => {
-    const due = now.mono + Math.max(0, index - BURST) * CHECK_SPACING_MS;
-    return [id, carryOver(getCheck(context, id), due, id, previous, plan)];
+  const tests = ids.map((id, index) => {
+    const due = now.mono + Math.max(0, index - BURST) * TEST_SPACING_MS;
+    return [id, carryOver(getTest(context, id), due, id, previous, plan)];
   });
-  setChecks(context, Object.fromEntries(checks));
+  setTests(context, Object.fromEntries(tests));
 }
 
 /** Planning costs about half a scheduler run. Many revisions change only managed files, keys or the timing. */
-function hasSameTargets({ state, now, self }: StepContext, { revision, attributes, expiresAt }: CheckPlan): boolean {
+function hasSameTargets({ state, now, self }: StepContext, { revision, attributes, expiresAt }: TestPlan): boolean {
   const newest = newestRevision(state);
   return (
     now.wall < expiresAt &&
@@ -53,14 +53,14 @@ function hasSameTargets({ state, now, self }: StepContext, { revision, attribute
 
 /** A result for other parameters no longer applies. */
 function carryOver(
-  check: Check | undefined,
+  test: ReadinessTest | undefined,
   due: number,
   id: ResourceId,
-  previous: CheckPlan | undefined,
-  plan: CheckPlan,
-): Check {
-  if (!check || !deepEqual(previous?.targets[id]?.spec, plan.targets[id]?.spec)) return { due };
-  return previous?.revision === plan.revision ? check : { ...check, due: Math.min(check.due, due) };
+  previous: TestPlan | undefined,
+  plan: TestPlan,
+): ReadinessTest {
+  if (!test || !deepEqual(previous?.targets[id]?.spec, plan.targets[id]?.spec)) return { due };
+  return previous?.revision === plan.revision ? test : { ...test, due: Math.min(test.due, due) };
 }
 
 /** Whether the passing of time will make `updatePlan` plan again: it has postponed a change, or a rule has a date. */

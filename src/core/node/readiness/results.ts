@@ -1,8 +1,8 @@
 /**
- * Records the results of checks, and uses them to tell a missing precondition from a failure of the resource.
+ * Records the results of tests, and uses them to tell a missing precondition from a failure of the resource.
  *
  * When a start or monitor fails, its result is held back while the agent's `ready` action runs. If that fails too, the
- * failure is not counted. Instead the node is blocked for the resource until a check succeeds. In case the check is
+ * failure is not counted. Instead the node is blocked for the resource until a test succeeds. In case the test is
  * wrong, a block also ends after a backoff, and the node is then tried again as a last resort (S9).
  */
 
@@ -20,21 +20,20 @@ import { newestRevision } from "../context/queries.js";
 import { handleOperationFinished } from "../executor/operations.js";
 import type { Call } from "../executor/state.js";
 import { hasEnded } from "./explained-failures.js";
-import { reportReadiness } from "./report.js";
-import { getCheck, nextDue, PROBLEM_INTERVAL_MS, recheck, startCheck, updateCheck } from "./schedule.js";
-import type { Check, HeldFailure, StepContext } from "./state.js";
-import { finishResourceCheck } from "./trials.js";
+import { getTest, nextDue, PROBLEM_INTERVAL_MS, retest, startTest, updateTest } from "./schedule.js";
+import type { HeldFailure, ReadinessTest, StepContext } from "./state.js";
+import { finishTrial } from "./trials.js";
 import { activeResources, interpretResult, isSelfContained } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
 
-/** The longest that a check may delay the recovery from a failure. */
+/** The longest that a test may delay the recovery from a failure. */
 const MAX_HOLD_MS: Millis = 2000;
 const FIRST_BLOCK_MS: Millis = 30_000;
 const MAX_BLOCK_MS: Millis = 300_000;
-/** Keeps the check after a stop out of the way of the move that the stop is part of. */
+/** Keeps the test after a stop out of the way of the move that the stop is part of. */
 const AFTER_STOP_MS: Millis = 1000;
 
-/** Passes the result of an operation to the executor, at once or after a check. */
+/** Passes the result of an operation to the executor, at once or after a test. */
 export function finishOperation(context: StepContext, correlationId: number, result: OperationResult): void {
   const call = context.state.executor.execution.calls[correlationId];
   if (!call) return;
@@ -42,7 +41,7 @@ export function finishOperation(context: StepContext, correlationId: number, res
   // The results of one resource must stay in order.
   releaseFailures(context, (held) => held.resource === resource, false);
   if (recordLostRace(context, call, result)) {
-    reportReadiness(context);
+    context.reportConditions();
     handleOperationFinished(context, correlationId, { ...result, notReady: true });
     return;
   }
@@ -50,11 +49,11 @@ export function finishOperation(context: StepContext, correlationId: number, res
     const { mono } = context.now;
     const held = { resource, correlationId, result, startedAt: mono - result.execMs, until: mono + MAX_HOLD_MS };
     setReadinessState(context, { heldFailures: [...context.state.readiness.heldFailures, held] });
-    startCheck(context, resource);
+    startTest(context, resource);
     return;
   }
   handleOperationFinished(context, correlationId, result);
-  if (call.spec.operation === "stop") recheck(context, context.now.mono + AFTER_STOP_MS, (id) => id === resource);
+  if (call.spec.operation === "stop") retest(context, context.now.mono + AFTER_STOP_MS, (id) => id === resource);
   else if (provesRunning(call.spec, result)) forgetProblem(context, resource);
 }
 
@@ -64,9 +63,9 @@ function mayLackPrecondition(
   { spec, expectedRc, followsExit }: Call,
   { kind, rc, execMs }: OperationResult,
 ): boolean {
-  const check = getCheck(context, resource);
+  const test = getTest(context, resource);
   // No later recovery would lift the ban (explained-failures.ts).
-  const hasRecovered = spec.operation === "start" && (check?.recoveredAt ?? -Infinity) >= context.now.mono - execMs;
+  const hasRecovered = spec.operation === "start" && (test?.recoveredAt ?? -Infinity) >= context.now.mono - execMs;
   if ((kind !== "exited" && !hasRecovered) || withoutDegraded(rc) === expectedRc || rc === OcfRc.notConfigured)
     return false;
   const isMonitor = spec.operation === "monitor" && spec.interval > 0 && expectedRc !== OcfRc.notRunning;
@@ -76,7 +75,7 @@ function mayLackPrecondition(
   if ((spec.params.CRM_meta_on_fail ?? "restart") !== "restart") return false;
   // A block ends by itself, so it must not take the place of a ban that prevents a promotion.
   if (guardsPromotion(newestRevision(context.state).configuration, resource)) return false;
-  return check !== undefined && (check.method ?? "ready") === "ready" && isSelfContained(context.state, resource);
+  return test !== undefined && (test.method ?? "ready") === "ready" && isSelfContained(context.state, resource);
 }
 
 function provesRunning({ operation }: OperationSpec, { kind, rc }: OperationResult): boolean {
@@ -85,45 +84,45 @@ function provesRunning({ operation }: OperationSpec, { kind, rc }: OperationResu
 }
 
 function forgetProblem(context: StepContext, resource: ResourceId): void {
-  const check = getCheck(context, resource);
-  if (check && preventsStart(check.problem)) setProblem(context, resource, check, undefined);
+  const test = getTest(context, resource);
+  if (test && preventsStart(test.problem)) setProblem(context, resource, test, undefined);
 }
 
-export function handleCheckResult(context: StepContext, correlationId: number, result: ReadinessResult): void {
-  finishResourceCheck(context, correlationId, result);
+export function handleTestResult(context: StepContext, correlationId: number, result: ReadinessResult): void {
+  finishTrial(context, correlationId, result);
   setReadinessState(context, { resultDue: Infinity });
   const { state, now } = context;
-  const entry = Object.entries(state.readiness.checks).find(([, { running }]) => running === correlationId);
+  const entry = Object.entries(state.readiness.tests).find(([, { running }]) => running === correlationId);
   if (!entry) return;
-  const [resource, check] = entry;
+  const [resource, test] = entry;
   const isHeld = (held: HeldFailure) => held.resource === resource;
   const explainsFailure = state.readiness.heldFailures.some(isHeld) && result.method === "ready";
-  const hasJustFailed = explainsFailure || now.mono < (check.block?.until ?? -Infinity);
+  const hasJustFailed = explainsFailure || now.mono < (test.block?.until ?? -Infinity);
   const verdict = interpretResult(state, resource, result, hasJustFailed);
-  const block = explainsFailure && verdict?.state === "unready" ? nextBlock(check, now.mono) : check.block;
+  const block = explainsFailure && verdict?.state === "unready" ? nextBlock(test, now.mono) : test.block;
   const isBlocked = block !== undefined && now.mono < block.until;
-  const isDisproved = activeResources(state).has(resource) && !isBlocked && !preventsStart(check.problem);
-  const since = check.problem?.since ?? Math.max(0, Math.floor(now.wall / 1000));
+  const isDisproved = activeResources(state).has(resource) && !isBlocked && !preventsStart(test.problem);
+  const since = test.problem?.since ?? Math.max(0, Math.floor(now.wall / 1000));
   let problem: ReadinessProblem | undefined = verdict && { ...verdict, since };
   if (problem?.state === "unready" && isBlocked) problem = { ...problem, state: "blocked" };
   else if (problem?.state === "unready" && isDisproved) problem = undefined;
   const retryAt = result.kind === "timed-out" ? now.mono + PROBLEM_INTERVAL_MS : Infinity;
   const due = Math.min(
-    check.due,
+    test.due,
     retryAt,
     nextDue(context, resource, problem),
     isBlocked && problem ? block.until : Infinity,
   );
-  const recoveredAt = hasEnded(check.problem, problem) ? now.mono : check.recoveredAt;
-  updateCheck(context, resource, { running: undefined, method: result.method, due, block, recoveredAt });
-  setProblem(context, resource, check, problem);
+  const recoveredAt = hasEnded(test.problem, problem) ? now.mono : test.recoveredAt;
+  updateTest(context, resource, { running: undefined, method: result.method, due, block, recoveredAt });
+  setProblem(context, resource, test, problem);
   // The DC must know of the block when it reacts to the failure.
-  reportReadiness(context);
+  context.reportConditions();
   releaseFailures(context, isHeld, explainsFailure && preventsStart(problem));
 }
 
 /** A monitor that fails again before the resource has been stopped does not lengthen the block. */
-function nextBlock({ block }: Check, now: number): Check["block"] {
+function nextBlock({ block }: ReadinessTest, now: number): ReadinessTest["block"] {
   if (block && now < block.until) return block;
   const count = block?.count ?? 0;
   return { count: count + 1, until: now + Math.min(MAX_BLOCK_MS, FIRST_BLOCK_MS * 2 ** count) };
@@ -132,10 +131,10 @@ function nextBlock({ block }: Check, now: number): Check["block"] {
 function setProblem(
   context: StepContext,
   resource: ResourceId,
-  { problem: previous }: Check,
+  { problem: previous }: ReadinessTest,
   problem: ReadinessProblem | undefined,
 ): void {
-  updateCheck(context, resource, { problem, ...(preventsStart(problem) ? {} : { block: undefined }) });
+  updateTest(context, resource, { problem, ...(preventsStart(problem) ? {} : { block: undefined }) });
   if (problem?.state === previous?.state) return;
   const subject = resource || "this node";
   const summary = preventsStart(problem) ? `${subject} cannot start here` : subject;
@@ -147,12 +146,12 @@ function setProblem(
   );
 }
 
-/** Reports the failures whose check takes too long. */
+/** Reports the failures whose test takes too long. */
 export function releaseOverdueFailures(context: StepContext): void {
   releaseFailures(context, ({ until }) => until <= context.now.mono, false);
 }
 
-/** Forgets the failures whose calls the executor has discarded, so that a failed check does not block the node. */
+/** Forgets the failures whose calls the executor has discarded, so that a failed test does not block the node. */
 export function dropDiscardedFailures(context: StepContext): void {
   releaseFailures(context, ({ correlationId }) => !context.state.executor.execution.calls[correlationId], false);
 }
@@ -163,11 +162,11 @@ function releaseFailures(context: StepContext, isSelected: (held: HeldFailure) =
   if (selected.length === 0) return;
   setReadinessState(context, { heldFailures: heldFailures.filter((held) => !isSelected(held)) });
   for (const { resource, correlationId, result, startedAt } of selected) {
-    const check = getCheck(context, resource);
+    const test = getTest(context, resource);
     // The precondition may have returned since the operation began.
-    const notReady = isUnready || startedAt <= (check?.recoveredAt ?? -Infinity);
+    const notReady = isUnready || startedAt <= (test?.recoveredAt ?? -Infinity);
     // The journal should name the cause even if the operation only said "not running".
-    const exitReason = result.exitReason || (check?.problem?.reason ?? "");
+    const exitReason = result.exitReason || (test?.problem?.reason ?? "");
     handleOperationFinished(context, correlationId, notReady ? { ...result, notReady, exitReason } : result);
   }
 }

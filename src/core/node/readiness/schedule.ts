@@ -1,8 +1,8 @@
 /**
- * Schedules the checks of whether this node could start each resource that it may have to take over.
+ * Schedules the tests of whether this node could start each resource that it may have to take over.
  *
- * A check runs periodically, and sooner after a change of the configuration or the network, after a stop, and on
- * request. Checks run beside the resource's operations, so they never delay one.
+ * A test runs periodically, and sooner after a change of the configuration or the network, after a stop, and on
+ * request. Tests run beside the resource's operations, so they never delay one.
  */
 
 import { isAddressAgent, mayBeUnit, traitsOf } from "../../cib/agent-traits.js";
@@ -16,31 +16,31 @@ import { getOwn } from "../../model/records.js";
 import { answersReliably } from "../availability/gateway.js";
 import { newestRevision } from "../context/queries.js";
 import { withOtherUnits } from "../executor/other-units.js";
-import type { Check, StepContext } from "./state.js";
+import type { ReadinessTest, StepContext } from "./state.js";
 import { activeResources } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
 
-const MAX_CONCURRENT_CHECKS = 4;
-/** The longest time between two checks of a resource that has a problem. A repaired file causes no event. */
+const MAX_CONCURRENT_TESTS = 4;
+/** The longest time between two tests of a resource that has a problem. A repaired file causes no event. */
 export const PROBLEM_INTERVAL_MS: Millis = 10_000;
-/** The shortest time between two checks of a blocked resource. */
+/** The shortest time between two tests of a blocked resource. */
 const BLOCKED_INTERVAL_MS: Millis = 1000;
-/** Limits the checks of blocked resources to ten per second, so that all of them get a turn. */
+/** Limits the tests of blocked resources to ten per second, so that all of them get a turn. */
 const BLOCKED_SPACING_MS: Millis = 100;
-/** Limits the additional checks of stopped units to two per second. */
+/** Limits the additional tests of stopped units to two per second. */
 const UNIT_SPACING_MS: Millis = 500;
 /** Network events come in bursts. */
 const NETWORK_SETTLE_MS: Millis = 50;
 
-type Checks = Readonly<Record<ResourceId, Check>>;
+type Tests = Readonly<Record<ResourceId, ReadinessTest>>;
 
-/** Replaces all checks, and updates what is derived from them. */
-export function setChecks(context: StepContext, checks: Checks): void {
-  const entries = Object.entries(checks);
+/** Replaces all tests, and updates what is derived from them. */
+export function setTests(context: StepContext, tests: Tests): void {
+  const entries = Object.entries(tests);
   const waiting = entries.filter(([, { running }]) => running === undefined);
-  const isFull = entries.length - waiting.length >= MAX_CONCURRENT_CHECKS;
+  const isFull = entries.length - waiting.length >= MAX_CONCURRENT_TESTS;
   const due = isFull ? Infinity : Math.min(...waiting.map(([, { due }]) => due));
-  setReadinessState(context, { checks, due });
+  setReadinessState(context, { tests, due });
   const { impairment, plan } = context.state.readiness;
   const problems = Object.fromEntries(
     entries.flatMap(([id, { problem: found }]) => {
@@ -58,7 +58,7 @@ export function trackImpairment(context: StepContext): void {
   if (reason === state.readiness.impairment?.reason) return;
   const since = Math.floor(now.wall / 1000);
   setReadinessState(context, { impairment: reason ? { state: "unready", since, reason } : undefined });
-  setChecks(context, state.readiness.checks);
+  setTests(context, state.readiness.tests);
 }
 
 /**
@@ -77,57 +77,57 @@ function findImpairment({ state, self, now }: StepContext): string | undefined {
   return isLossy ? "it has packet loss" : undefined;
 }
 
-export function getCheck({ state }: StepContext, resource: ResourceId): Check | undefined {
-  return getOwn(state.readiness.checks, resource);
+export function getTest({ state }: StepContext, resource: ResourceId): ReadinessTest | undefined {
+  return getOwn(state.readiness.tests, resource);
 }
 
-export function updateCheck(context: StepContext, resource: ResourceId, changes: Partial<Check>): void {
-  const check = getCheck(context, resource);
-  if (check) setChecks(context, { ...context.state.readiness.checks, [resource]: { ...check, ...changes } });
+export function updateTest(context: StepContext, resource: ResourceId, changes: Partial<ReadinessTest>): void {
+  const test = getTest(context, resource);
+  if (test) setTests(context, { ...context.state.readiness.tests, [resource]: { ...test, ...changes } });
 }
 
-/** Brings the selected checks forward to `due`. One that is running is repeated, because its result may be stale. */
-export function recheck(
+/** Brings the selected tests forward to `due`. One that is running is repeated, because its result may be stale. */
+export function retest(
   context: StepContext,
   due: number,
-  isSelected: (resource: ResourceId, check: Check, index: number) => boolean,
+  isSelected: (resource: ResourceId, test: ReadinessTest, index: number) => boolean,
 ): void {
-  const entries = Object.entries(context.state.readiness.checks).map(([id, check], index) => {
-    return [id, due < check.due && isSelected(id, check, index) ? { ...check, due } : check];
+  const entries = Object.entries(context.state.readiness.tests).map(([id, test], index) => {
+    return [id, due < test.due && isSelected(id, test, index) ? { ...test, due } : test];
   });
-  setChecks(context, Object.fromEntries(entries));
+  setTests(context, Object.fromEntries(entries));
 }
 
 export function handleNetworkChange(context: StepContext): void {
-  recheck(context, context.now.mono + NETWORK_SETTLE_MS, (resource, { problem }) => {
+  retest(context, context.now.mono + NETWORK_SETTLE_MS, (resource, { problem }) => {
     const target = context.state.readiness.plan?.targets[resource];
     return target !== undefined && (problem !== undefined || isAddressAgent(target.spec.agent));
   });
 }
 
-export function runDueChecks(context: StepContext): void {
+export function runDueTests(context: StepContext): void {
   const { state, now } = context;
   if (state.readiness.due > now.mono) return;
   const active = activeResources(state);
-  for (const [resource, check] of Object.entries(state.readiness.checks)) {
+  for (const [resource, test] of Object.entries(state.readiness.tests)) {
     if (state.readiness.due > now.mono) return;
-    if (check.running !== undefined || check.due > now.mono) continue;
-    // An agent could mistake its own server for an obstacle. The first check runs anyway, to learn the method.
+    if (test.running !== undefined || test.due > now.mono) continue;
+    // An agent could mistake its own server for an obstacle. The first test runs anyway, to learn the method.
     const agent = state.readiness.plan?.targets[resource]?.spec.agent;
-    const isRunningWell = agent?.class === "ocf" && active.has(resource) && check.method && !check.problem;
-    if (!isRunningWell) startCheck(context, resource);
-    else if (traitsOf(agent).checksCertificates) startCheck(context, resource, { CRM_meta_only_certificates: "true" });
-    else updateCheck(context, resource, { due: nextDue(context, resource, undefined) });
+    const isRunningWell = agent?.class === "ocf" && active.has(resource) && test.method && !test.problem;
+    if (!isRunningWell) startTest(context, resource);
+    else if (traitsOf(agent).checksCertificates) startTest(context, resource, { CRM_meta_only_certificates: "true" });
+    else updateTest(context, resource, { due: nextDue(context, resource, undefined) });
   }
 }
 
-export function startCheck(context: StepContext, resource: ResourceId, extraParams: Values = {}): void {
+export function startTest(context: StepContext, resource: ResourceId, extraParams: Values = {}): void {
   const correlationId = context.allocateCorrelationId();
   const spec = resource === WHOLE_NODE ? undefined : context.state.readiness.plan?.targets[resource]?.spec;
   const isStandby = spec && isUnit(context, resource) && isKnownStopped(context, resource);
   const params = { ...spec?.params, ...extraParams, ...(isStandby && { CRM_meta_standby: "true" }) };
   const operation = spec && { ...spec, params };
-  updateCheck(context, resource, { running: correlationId, due: Infinity });
+  updateTest(context, resource, { running: correlationId, due: Infinity });
   const subject = operation
     ? { operation: withOtherUnits(context.state, operation) }
     : { paths: listPrivilegedPaths(newestRevision(context.state).configuration) };
@@ -148,19 +148,19 @@ function isKnownStopped({ state, self }: StepContext, id: ResourceId): boolean {
 }
 
 export function nextDue(context: StepContext, resource: ResourceId, problem: ReadinessProblem | undefined): number {
-  const { plan, checks } = context.state.readiness;
+  const { plan, tests } = context.state.readiness;
   // Anyone can start a unit on a standby, and no monitor would notice.
   const isWatched = isUnit(context, resource) && (problem || !activeResources(context.state).has(resource));
-  const unitMs = isWatched ? Math.max(PROBLEM_INTERVAL_MS, Object.keys(checks).length * UNIT_SPACING_MS) : Infinity;
+  const unitMs = isWatched ? Math.max(PROBLEM_INTERVAL_MS, Object.keys(tests).length * UNIT_SPACING_MS) : Infinity;
   const intervalMs = Math.min(plan?.intervalMs ?? Infinity, unitMs);
   if (!problem || problem.state === "warning") return context.now.mono + intervalMs;
   const backoffMs = problem.state === "blocked" ? blockedBackoff(context, problem) : Infinity;
   return context.now.mono + Math.min(intervalMs, PROBLEM_INTERVAL_MS, backoffMs);
 }
 
-/** A service may be down until a block ends, so the wait for the next check adds at most a tenth to a long outage. */
+/** A service may be down until a block ends, so the wait for the next test adds at most a tenth to a long outage. */
 function blockedBackoff({ state, now }: StepContext, { since }: ReadinessProblem): Millis {
-  const blocked = Object.values(state.readiness.checks).filter(({ problem }) => problem?.state === "blocked");
+  const blocked = Object.values(state.readiness.tests).filter(({ problem }) => problem?.state === "blocked");
   const ageMs = now.wall - since * 1000;
   return Math.max(BLOCKED_INTERVAL_MS, blocked.length * BLOCKED_SPACING_MS, Math.floor(ageMs / 10));
 }

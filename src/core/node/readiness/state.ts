@@ -1,7 +1,6 @@
-/** State of the readiness checks. All times are monotonic. */
+/** State of the readiness tests. All times are monotonic. */
 
 import type { Values } from "../../cib/configuration.js";
-import type { NodeConditions } from "../../cib/health/conditions.js";
 import type { ReadinessProblem, ReadinessProblems } from "../../cib/health/readiness.js";
 import type { Revision } from "../../cib/revisions/revision.js";
 import type { Millis } from "../../model/duration.js";
@@ -9,7 +8,7 @@ import type { NodeName, ResourceId } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { OperationResult, ReadinessResult } from "../../protocol/host-io.js";
-import type { TakeoverPlan } from "../../scheduler/readiness-plan.js";
+import type { ReadinessPlan } from "../../scheduler/readiness-plan.js";
 import type { NodeState as Availability } from "../availability/state.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
@@ -23,64 +22,53 @@ export type NodeState = Availability &
 export type StepContext = Context<NodeState>;
 
 export interface ReadinessSlice {
-  readonly plan: CheckPlan | undefined;
-  /** One for each target of the plan, and one for `WHOLE_NODE`. Empty while checks are disabled. */
-  readonly checks: Readonly<Record<ResourceId, Check>>;
-  /** When the next check can start. */
+  readonly plan: TestPlan | undefined;
+  /** One for each target of the plan, and one for `WHOLE_NODE`. Empty while tests are disabled. */
+  readonly tests: Readonly<Record<ResourceId, ReadinessTest>>;
+  /** When the next test can start. */
   readonly due: number;
   /** The problem of every address while this node loses packets, or its executor does not respond. */
   readonly impairment: ReadinessProblem | undefined;
   /** When the first result for the DC's request is overdue. Infinity if none is awaited. */
   readonly resultDue: number;
-  /** The problems that the checks have found, and `impairment` for the addresses. */
+  /** The problems that the tests have found, and `impairment` for the addresses. */
   readonly problems: ReadinessProblems;
-  /** The last report to the DC, until the status shows it. */
-  readonly sent:
-    | {
-        readonly problems: ReadinessProblems;
-        readonly addresses: NodeConditions["addresses"];
-        readonly checks: NodeConditions["checks"];
-        readonly alerts: NodeConditions["alerts"];
-        readonly view: ViewId;
-        readonly at: number;
-      }
-    | undefined;
   /** Set while the DC waits for fresh results. */
   readonly round: { readonly view: ViewId; readonly number: number; readonly since: number } | undefined;
   readonly heldFailures: readonly HeldFailure[];
-  /** The running checks of `check-resource` requests. */
-  readonly resourceChecks: readonly {
+  /** The running tests of `check-resource` requests. */
+  readonly trials: readonly {
     readonly correlationId: number;
     readonly view: ViewId;
     readonly client: RequestOrigin;
   }[];
 }
 
-/** This node's checks, and the inputs from which they were computed. */
-export interface CheckPlan extends TakeoverPlan {
+/** This node's tests, and the inputs from which they were computed. */
+export interface TestPlan extends ReadinessPlan {
   readonly revision: Revision;
   readonly attributes: Values | undefined;
-  /** The time between two checks of a resource that is ready. */
+  /** The time between two tests of a resource that is ready. */
   readonly intervalMs: Millis;
   /** Planning takes time in a large cluster, so its rate is limited. */
   readonly keepUntil: number;
 }
 
-export interface Check {
-  /** Infinity while the check runs, unless it must be repeated. */
+export interface ReadinessTest {
+  /** Infinity while the test runs, unless it must be repeated. */
   readonly due: number;
   /** The correlation ID of the latest run, while it lasts. Results of earlier runs are ignored. */
   readonly running?: number | undefined;
   /** Undefined before the first result. */
   readonly method?: ReadinessResult["method"] | undefined;
   readonly problem?: ReadinessProblem | undefined;
-  /** When a check last found the resource ready after it had not been. */
+  /** When a test last found the resource ready after it had not been. */
   readonly recoveredAt?: number | undefined;
   /** While the problem lasts: how often it has blocked the resource, and when the latest block ends. */
   readonly block?: { readonly count: number; readonly until: number } | undefined;
 }
 
-/** The result of a failed operation, which is reported when a check has looked for its cause. */
+/** The result of a failed operation, which is reported when a test has looked for its cause. */
 export interface HeldFailure {
   readonly resource: ResourceId;
   readonly correlationId: number;
@@ -90,8 +78,6 @@ export interface HeldFailure {
 }
 
 export interface ReadinessDcSlice {
-  /** When each backend will have kept its new state for long enough, by node, backend and state. */
-  readonly settling: Readonly<Record<string, number>>;
   /** The `check-readiness` requests in progress. */
   readonly requests: readonly {
     readonly client: RequestOrigin;
@@ -103,15 +89,14 @@ export interface ReadinessDcSlice {
 
 export const INITIAL_READINESS_STATE: ReadinessSlice = {
   plan: undefined,
-  checks: {},
+  tests: {},
   due: Infinity,
   impairment: undefined,
   resultDue: Infinity,
   problems: {},
-  sent: undefined,
   round: undefined,
   heldFailures: [],
-  resourceChecks: [],
+  trials: [],
 };
 
-export const INITIAL_READINESS_DC_STATE: ReadinessDcSlice = { settling: {}, requests: [] };
+export const INITIAL_READINESS_DC_STATE: ReadinessDcSlice = { requests: [] };

@@ -1,14 +1,13 @@
-/** Checks that this node could take over each resource. See docs/internals/readiness.md. */
+/** Tests that this node could take over each resource. See docs/internals/readiness.md. */
 
 import type { Subsystem } from "../context/subsystem.js";
-import { backendDeadline, trackBackends } from "./backends.js";
-import { answerReadinessRequests, handleReadinessReport } from "./dc.js";
+import { answerReadinessRequests } from "./dc.js";
 import { isPlanPending, updatePlan } from "./plan.js";
-import { handleCheckRequest, reportReadiness } from "./report.js";
-import { dropDiscardedFailures, finishOperation, handleCheckResult, releaseOverdueFailures } from "./results.js";
-import { handleNetworkChange, runDueChecks, trackImpairment } from "./schedule.js";
+import { dropDiscardedFailures, finishOperation, handleTestResult, releaseOverdueFailures } from "./results.js";
+import { handleTestRequest } from "./rounds.js";
+import { handleNetworkChange, runDueTests, trackImpairment } from "./schedule.js";
 import { INITIAL_READINESS_DC_STATE, INITIAL_READINESS_STATE, type NodeState } from "./state.js";
-import { startResourceCheck } from "./trials.js";
+import { startTrial } from "./trials.js";
 
 export const READINESS = {
   name: "readiness",
@@ -17,32 +16,26 @@ export const READINESS = {
   initialDcState: () => INITIAL_READINESS_DC_STATE,
   inputs: {
     "network-changed": handleNetworkChange,
-    "readiness-checked": (context, { correlationId, result }) => handleCheckResult(context, correlationId, result),
+    "readiness-checked": (context, { correlationId, result }) => handleTestResult(context, correlationId, result),
     "process-exited": dropDiscardedFailures,
     "operation-finished": (context, { correlationId, result }) => finishOperation(context, correlationId, result),
   },
   messagesFromDc: {
-    "check-readiness": (context, { view, round }) => handleCheckRequest(context, view, round),
-    "check-resource": startResourceCheck,
+    "check-readiness": (context, { view, round }) => handleTestRequest(context, view, round),
+    "check-resource": startTrial,
   },
-  messagesToDc: {
-    readiness: (context, message, from) => handleReadinessReport(context, from.node, message),
-  },
-  reconcile: trackBackends,
   finish(context) {
     updatePlan(context);
     trackImpairment(context);
-    runDueChecks(context);
+    runDueTests(context);
     releaseOverdueFailures(context);
-    reportReadiness(context);
     if (context.state.dc) answerReadinessRequests(context);
   },
-  polls: (state) => state.readiness.sent !== undefined || isPlanPending(state),
-  // Replanning and resending are not urgent, and wait for the next heartbeat.
+  polls: isPlanPending,
+  // Replanning is not urgent, and waits for the next heartbeat.
   deadline: (state, now) =>
     Math.min(
       state.readiness.due,
-      backendDeadline(state),
       state.readiness.resultDue > now ? state.readiness.resultDue : Infinity,
       state.readiness.heldFailures[0]?.until ?? Infinity,
       state.dc?.readiness.requests[0]?.until ?? Infinity,

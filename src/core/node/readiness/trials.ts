@@ -1,5 +1,5 @@
 /**
- * Checks of resources that are not configured yet (`check-resource`). The DC relays the request to one member, and its
+ * Tests of resources that are not configured yet (`check-resource`). The DC relays the request to one member, and its
  * result back to the client. The result never enters the status.
  */
 import { memberNames } from "../../membership/view.js";
@@ -15,7 +15,7 @@ const MAX_RUNNING = 8;
 /** Resource ids and agent names become parts of file names. */
 const SAFE_NAME = /^\w[\w.:@-]*$/;
 
-export function relayResourceCheck(
+export function relayTrial(
   context: StepContext,
   client: RequestOrigin,
   { node, operation }: RequestOf<"check-resource">,
@@ -30,29 +30,26 @@ export function relayResourceCheck(
   return undefined;
 }
 
-export function startResourceCheck(
-  context: StepContext,
-  { view, node, id, operation }: MessageOf<"check-resource">,
-): void {
-  const { resourceChecks } = context.state.readiness;
-  if (resourceChecks.length >= MAX_RUNNING) {
-    const message = `${context.self} is running too many checks: try again later`;
+export function startTrial(context: StepContext, { view, node, id, operation }: MessageOf<"check-resource">): void {
+  const { trials } = context.state.readiness;
+  if (trials.length >= MAX_RUNNING) {
+    const message = `${context.self} is running too many trials: try again later`;
     const response = { kind: "refused", code: "conflict", message } as const;
     context.send([view.node], { kind: "relayed-response", view, node, id, response });
     return;
   }
   const correlationId = context.allocateCorrelationId();
-  setReadinessState(context, { resourceChecks: [...resourceChecks, { correlationId, view, client: { node, id } }] });
+  setReadinessState(context, { trials: [...trials, { correlationId, view, client: { node, id } }] });
   context.emit({ kind: "check-readiness", correlationId, operation: withOtherUnits(context.state, operation) });
 }
 
-/** Ignores the results of other checks. */
-export function finishResourceCheck(context: StepContext, correlationId: number, result: ReadinessResult): void {
-  const { resourceChecks } = context.state.readiness;
-  const check = resourceChecks.find((each) => each.correlationId === correlationId);
-  if (!check) return;
-  setReadinessState(context, { resourceChecks: resourceChecks.filter((each) => each !== check) });
-  const { view, client } = check;
+/** Ignores the results of other trials. */
+export function finishTrial(context: StepContext, correlationId: number, result: ReadinessResult): void {
+  const { trials } = context.state.readiness;
+  const trial = trials.find((each) => each.correlationId === correlationId);
+  if (!trial) return;
+  setReadinessState(context, { trials: trials.filter((each) => each !== trial) });
+  const { view, client } = trial;
   const { kind, rc, exitReason: reason } = result;
   const response = { kind: "operation", timedOut: kind === "timed-out", rc, reason } as const;
   context.send([view.node], { kind: "relayed-response", view, ...client, response });

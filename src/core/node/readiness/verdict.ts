@@ -1,7 +1,7 @@
 /**
- * Interprets the result of a check.
+ * Interprets the result of a test.
  *
- * On a standby, a check can fail merely because a resource that starts earlier is not there yet, such as the file
+ * On a standby, a test can fail merely because a resource that starts earlier is not there yet, such as the file
  * system that holds the configuration, or the address through which a gateway is reached. Such a failure says nothing,
  * and is not reported.
  */
@@ -39,11 +39,11 @@ export function interpretResult(
   // Not written for standbys: it may try to bind an absent address, or report that the resource is not running.
   if (method === "validate-all" && (rc === OcfRc.notRunning || (absent.length > 0 && rc !== OcfRc.notInstalled)))
     return undefined;
-  if (kind !== "exited") return { state: "warning", reason: `the readiness check did not finish: ${reason}` };
+  if (kind !== "exited") return { state: "warning", reason: `the readiness test did not finish: ${reason}` };
   return { state: "unready", reason };
 }
 
-/** Whether a check that fails during a start cannot be the fault of a dependency. */
+/** Whether a test that fails during a start cannot be the fault of a dependency. */
 export function isSelfContained(state: NodeState, resource: ResourceId): boolean {
   return !dependenciesOf(state, resource).some(({ agent, dependent }) => mayProvideFor(agent, dependent));
 }

@@ -22,7 +22,7 @@ import { attributeChangeError } from "../controller/attribute-dampening.js";
 import { distributeContents, needsDistribution } from "../files/distribution.js";
 import { changeFiles, reloadResource } from "../files/requests.js";
 import { checkReadiness } from "../readiness/dc.js";
-import { relayResourceCheck } from "../readiness/trials.js";
+import { relayTrial } from "../readiness/trials.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { switchTicket } from "../tickets/requests.js";
 import { absorbAttributeUpdate, confirmAttributes, setAttributes } from "./attributes.js";
@@ -61,7 +61,7 @@ function beginRequest(context: StepContext, queued: QueuedRequest): void {
   else if (request.kind === "set-status-attributes" && !request.validateOnly && absorbAttributeUpdate(context, request))
     confirmAttributes(context, client, request.node);
   else if (request.kind === "check-readiness") checkReadiness(context, client);
-  else if (request.kind === "check-resource") refuse(context, client, relayResourceCheck(context, client, request));
+  else if (request.kind === "check-resource") refuse(context, client, relayTrial(context, client, request));
   else if (request.kind === "read-node-file" || request.kind === "get-traffic" || request.kind === "inspect-host")
     refuse(context, client, relayToMember(context, client, request));
   else if (request.kind === "move") moveResource(context, queued, request);

@@ -22,7 +22,7 @@ import { clearOperationBackoff } from "../controller/backoff.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { releaseLocks } from "../controller/shutdown-locks.js";
 import { keepsDeletedResource } from "../executor/deleted-resources.js";
-import { recheckUnreadyNodes } from "../readiness/dc.js";
+import { retestUnreadyNodes } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { answerValidation, isNode, nodeNotFound, requestClient, resourceNotFound, runJournaled } from "./common.js";
 import { recordRequest } from "./deduplication.js";
@@ -126,7 +126,7 @@ export function clearResourceHistory(
   const scope = `${resource ?? "all resources"} on ${node ?? "all nodes"}`;
   changeStatus(context, changes, { kind: "reply", to: client, message: `Cleaned up ${scope}` });
   clearOperationBackoff(context);
-  recheckUnreadyNodes(context);
+  retestUnreadyNodes(context);
   abortTransition(context, cause(request.kind, [resource, node], `${request.kind} of ${scope}`));
   return undefined;
 }

@@ -22,7 +22,7 @@ import type { InstanceOrder, ServedAddress } from "./model.js";
 import { termsOn } from "./preference.js";
 import type { ReplicaProblem, Source } from "./source.js";
 
-/** Outweighs all finite preferences, but not a failed readiness check or an unreachable gateway. */
+/** Outweighs all finite preferences, but not a failed readiness test or an unreachable gateway. */
 const PENALTY = -10 * INFINITY;
 /** The hold-down time after a replica's first failure. It doubles with the fail count. */
 const FIRST_HOLD_DOWN_MS: Millis = 30_000;

@@ -28,7 +28,7 @@ export type Source =
   | { readonly kind: "ticket"; readonly id: Name; readonly ticket: Name }
   | { readonly kind: "node"; readonly state: Unavailability }
   | { readonly kind: "health" }
-  /** The node's readiness check has failed. */
+  /** The node's readiness test has failed. */
   | { readonly kind: "not-ready"; readonly reason: string }
   /** The address is colocated with a clone whose replica on another node is in a better state. */
   | ({ readonly kind: "replica" } & ReplicaProblem)

@@ -16,7 +16,7 @@ import { effectiveMultipleActive } from "./policy.js";
 import { ban } from "./preference.js";
 import type { Source } from "./source.js";
 
-/** Outweighs infinite preferences, but not a failed readiness check. */
+/** Outweighs infinite preferences, but not a failed readiness test. */
 const PENALTY = -50 * INFINITY;
 
 const BAN_REASONS: Readonly<Partial<Record<AddressUse, string>>> = {

@@ -3,12 +3,12 @@ import { idleState } from "../../../../src/cli/operations/backends/file-state.js
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import { clusterProperty } from "../../../../src/core/cib/options/registry.js";
 import type { NodeStatus } from "../../../../src/core/cib/status.js";
+import { inputWithSecrets } from "../../../../src/core/client/scheduler-input.js";
 import { mapValues } from "../../../../src/core/model/records.js";
 import { applyGraph } from "../../../../src/core/planner/apply-graph.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import type { ResourceAction } from "../../../../src/core/scheduler/graph.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
-import { schedulerInput } from "../../../../src/core/services/forecast.js";
 
 const MAX_TRANSITIONS = 30;
 
@@ -59,7 +59,7 @@ export class Manager {
   settle(): void {
     for (let count = 0; this.settled !== this.state; count++) {
       if (count > MAX_TRANSITIONS) throw new Error("the model does not settle");
-      const before = schedulerInput(this.state, Date.now());
+      const before = inputWithSecrets(this.state, Date.now());
       const { input, executed } = applyGraph(before, runScheduler(before).graph, {
         execute: (action) => (action.kind === "resource" ? this.runAgent(action) : undefined),
       });

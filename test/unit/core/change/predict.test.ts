@@ -139,7 +139,7 @@ test("the predicted impact is what then happens", () => {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const random = new Random(seed, "impact");
     const cluster = new Cluster(seed, drawConfiguration(random));
-    let stuck: Extract<Impact[number], { kind: "no-failover" | "failed-check" }> | undefined;
+    let stuck: Extract<Impact[number], { kind: "no-failover" | "cannot-start" }> | undefined;
     for (
       let number = 1, state = cluster.state;
       number <= CHANGES_PER_SEED && state?.quorate;

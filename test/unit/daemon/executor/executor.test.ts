@@ -167,7 +167,7 @@ test("the result for an active resource lists the parameters that need a restart
   assert.equal(await restartNames(PROCESS, "monitor"), undefined);
 });
 
-test("a readiness check uses the best action that the agent has", async (context) => {
+test("a readiness test uses the best action that the agent has", async (context) => {
   const { subject } = setUpExecutor(context);
   const check = async (type: string, params = {}) => {
     const spec = { resource: "web", agent: { ...DUMMY, type }, operation: "ready", interval: 0, timeoutMs: 20_000 };

@@ -148,7 +148,7 @@ test("rights and sizes are checked before a configuration is converted to XML", 
   assert.match(edit({ kind: "resource-meta", resource: "db", set: params(40_000), remove: [] }), /256 KiB/);
 });
 
-test("a user without a role cannot start readiness checks", () => {
+test("a user without a role cannot start readiness tests", () => {
   assert.match(withRole().sendRequest({ kind: "check-readiness" }), /read status/);
   assert.equal(withRole("read status").sendRequest({ kind: "check-readiness" }), "allowed");
 });

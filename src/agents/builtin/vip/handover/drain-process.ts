@@ -23,7 +23,7 @@ export class DrainProcess {
   private pending: { readonly timer: NodeJS.Timeout; readonly call: AgentCall } | undefined;
   private isPaused = false;
 
-  /** Keeps the process from changing anything during `action`, even if a concurrent readiness check calls `resume`. */
+  /** Keeps the process from changing anything during `action`, even if a concurrent readiness test calls `resume`. */
   async whilePaused(call: AgentCall, action: () => Promise<void>): Promise<void> {
     this.cancelStart();
     this.isPaused = true;
@@ -59,7 +59,7 @@ export class DrainProcess {
 
 const timeoutFile = (stateFile: string) => `${stateFile}-timeout`;
 
-/** On the old holder, the readiness check that follows a change of the parameter passes it on in this way. */
+/** On the old holder, the readiness test that follows a change of the parameter passes it on in this way. */
 function writeDrainTimeout(call: AgentCall): void {
   try {
     replaceRunFile(timeoutFile(handoverStateFile(call)), `${readSettings(call).drainTimeoutMs}\n`);

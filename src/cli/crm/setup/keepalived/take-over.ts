@@ -1,7 +1,7 @@
 /** `crm setup from-keepalived`. See docs/internals/takeover.md for the order of the steps. */
 
 import { DEFAULT_CONFIGURATIONS } from "../../../../agents/host-programs.js";
-import { proposedChecks } from "../../../../core/change/trials.js";
+import { readinessTrials } from "../../../../core/change/trials.js";
 import { primitivesOf, type Resource } from "../../../../core/cib/configuration.js";
 import { effectiveValues, optionsOf } from "../../../../core/cib/options/attribute-sets.js";
 import type { Millis } from "../../../../core/model/duration.js";
@@ -139,7 +139,7 @@ async function checkHosts(session: Session, state: ClusterState, takeover: Takeo
     CRM_meta_replaces: proxy?.restarted.includes(node) ? proxy.program : "",
     CRM_meta_addresses: addressesIn(units.filter(({ id }) => proxy?.served.includes(id))).join(" "),
   });
-  const checks = proposedChecks(state, { ...state, revision: { ...state.revision, configuration } }, Date.now());
+  const checks = readinessTrials(state, { ...state, revision: { ...state.revision, configuration } }, Date.now());
   await runHostChecks(session, state, (node) =>
     checks.flatMap(({ node: target, operation }) => {
       const primitive = checked.find(({ id }) => id === primitiveId(operation.resource));

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { proposedChecks } from "../../../../../src/core/change/trials.js";
+import { readinessTrials } from "../../../../../src/core/change/trials.js";
 import { configuredOptions, withTimeoutFrom } from "../../../../../src/core/cib/operations/configured-operations.js";
 import { describeTimeouts, hasConfiguredTimeout } from "../../../../../src/core/cib/operations/unit-timeouts.js";
+import { inputWithSecrets } from "../../../../../src/core/client/scheduler-input.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
-import { schedulerInput } from "../../../../../src/core/services/forecast.js";
 import { NOW } from "../../../status/cluster-states.js";
 import { stateOf } from "../../change/watch-states.js";
 
@@ -19,7 +19,7 @@ const STARTS: readonly (readonly [title: string, text: string, timeoutMs: number
 for (const [title, text, ...expected] of STARTS) {
   test(`a planned and a forced start agree about ${title}`, () => {
     const state = stateOf(text);
-    const planned = runScheduler(schedulerInput(state, NOW))
+    const planned = runScheduler(inputWithSecrets(state, NOW))
       .graph.actions.filter((action) => action.kind === "resource")
       .find(({ resource, operation }) => resource === "app" && operation === "start");
     assert.ok(planned);
@@ -30,7 +30,7 @@ for (const [title, text, ...expected] of STARTS) {
 }
 
 test("the plan of a new timeout shows both limits, and warns if the unit's own is longer", () => {
-  const [check] = proposedChecks(stateOf(UNIT), stateOf(`${UNIT} op stop timeout=15s`), NOW);
+  const [check] = readinessTrials(stateOf(UNIT), stateOf(`${UNIT} op stop timeout=15s`), NOW);
   assert.ok(check);
   const plan = (stopMs: number) => describeTimeouts("shop", { startMs: Infinity, stopMs }, check.operation.params);
   assert.match(plan(10_000), /600s to start \(the default .* 15s to stop \(as configured/);

@@ -22,14 +22,14 @@ import { newestRevision } from "../context/queries.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { changeStatus } from "../replication/broadcast.js";
 import type { NodeState, StepContext } from "./state.js";
-import { setReadinessDcState } from "./writer.js";
+import { setConditionsDcState } from "./writer.js";
 
 const MIN_MONITOR_MS: Millis = 2000;
 /** A longer wait would cost clients more than a needless move. */
 const MAX_SETTLE_MS: Millis = 65_000;
 
 type Trends = Record<string, BackendTrend>;
-/** See `ReadinessDcSlice.settling`. */
+/** See `ConditionsDcSlice.settling`. */
 type Timers = Record<string, number>;
 
 export function trackBackends(context: StepContext): void {
@@ -45,12 +45,12 @@ export function trackBackends(context: StepContext): void {
     changeStatus(context, [conditionsChange(context.state.status, node, { backends })], { kind: "nothing" });
     if (mayMoveAddress) requestRevalidation(context, cause("backends", [node], `the backends of ${node} changed`));
   }
-  if (!deepEqual(settling, context.dc.readiness.settling)) setReadinessDcState(context, { settling });
+  if (!deepEqual(settling, context.dc.conditions.settling)) setConditionsDcState(context, { settling });
 }
 
 /** The monotonic time at which the next backend settles, or Infinity. */
 export function backendDeadline({ dc }: NodeState): number {
-  return dc?.phase === "ready" ? Math.min(...Object.values(dc.readiness.settling)) : Infinity;
+  return dc?.phase === "ready" ? Math.min(...Object.values(dc.conditions.settling)) : Infinity;
 }
 
 /** Adds the timers that are still running to `settling`. */
@@ -66,7 +66,7 @@ function reportedTrends(context: StepContext, node: NodeName, status: NodeStatus
     }
     const key = `${node} ${each.backend} ${settled}`;
     const dueAt =
-      getOwn(context.dc.readiness.settling, key) ?? context.now.mono + settleMs(context.state, status, each.backend);
+      getOwn(context.dc.conditions.settling, key) ?? context.now.mono + settleMs(context.state, status, each.backend);
     if (dueAt <= context.now.mono) {
       trends[each.backend] = settled;
       continue;
