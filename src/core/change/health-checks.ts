@@ -1,21 +1,21 @@
 /** Predicts the results of the health checks that a change adds or redefines. See docs/internals/changes.md. */
 
 import { allResources, type Configuration, primitivesOf, type Resource } from "../cib/configuration.js";
-import { applyAttempt, type CheckResult, checkAttributes } from "../cib/health/check-results.js";
+import { applyAttempt, type CheckResult } from "../cib/health/check-results.js";
 import { parseCheck } from "../cib/health/check-settings.js";
 import { type ConfiguredCheck, findCheck, listChecks } from "../cib/health/checks.js";
-import { NO_CONDITIONS } from "../cib/health/conditions.js";
 import type { OperationSpec } from "../cib/operations/operation-spec.js";
 import { withSecretValues } from "../cib/secrets/secret-values.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
 import { deepEqual } from "../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { publicText } from "../model/public-text.js";
-import { getOwn, mapValues } from "../model/records.js";
+import { getOwn } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
 import { planReadiness } from "../scheduler/readiness-plan.js";
 import { findServices, type Service } from "../scheduler/services.js";
+import { withAssumedResults } from "../services/assumed-results.js";
 import { checksOf } from "../services/faults.js";
 import { type Forecast, locations, type TrialFailure } from "../services/forecast.js";
 import { locateService } from "../services/service-location.js";
@@ -103,21 +103,14 @@ export function withCheckResults(
   failures: readonly Pick<TrialFailure, "resource" | "node">[],
 ): ClusterState {
   if (checks.length === 0) return state;
-  const nodes = mapValues(state.status.nodes, (status, node) => {
-    if (status.state !== "member") return status;
+  return withAssumedResults(state, (_, node) => {
     const results: Record<ResourceId, CheckResult> = {};
     for (const check of checks) {
       const result = resultOf(check, !failures.some((each) => each.resource === check.id && each.node === node));
       if (result) results[check.id] = result;
     }
-    const { attributes, conditions = NO_CONDITIONS } = status;
-    return {
-      ...status,
-      attributes: { ...attributes, ...checkAttributes(results) },
-      conditions: { ...conditions, checks: { ...conditions.checks, ...results } },
-    };
+    return results;
   });
-  return { ...state, status: { ...state.status, nodes } };
 }
 
 /** The result that the check reaches if all attempts end alike. */

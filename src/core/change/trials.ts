@@ -7,10 +7,9 @@ import { SERVER_STATES } from "../cib/health/server-states.js";
 import type { OperationSpec } from "../cib/operations/operation-spec.js";
 import { jobTimeoutVariables } from "../cib/operations/unit-timeouts.js";
 import { SETUP_META } from "../cib/setups/setup-owner.js";
-import { addressesOf, listSetups, setupOf } from "../cib/setups/setups.js";
+import { addressesIn, addressesOf, listSetups, setupOf } from "../cib/setups/setups.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
 import { deepEqual } from "../model/deep-equal.js";
-import { canonicalAddress } from "../model/ip-address.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
@@ -160,8 +159,4 @@ export function managedAddresses({ resourcesById, nodes }: Settings, id: Resourc
   const primitive = resourcesById.get(id);
   if (primitive?.kind !== "primitive" || !isAddressAgent(primitive.agent)) return [];
   return nodes.flatMap((node) => addressesIn(primitive.parametersOn(node)));
-}
-
-function addressesIn({ ip = "", ipv6addr = "" }: Values): string[] {
-  return `${ip} ${ipv6addr}`.split(/[ ,]+/).filter(Boolean).map(canonicalAddress);
 }

@@ -1,6 +1,5 @@
-/** Faults: the reasons why a node does not provide a service, or provides it only in part. */
-import { backendsIn, belongsToProxy, hasNoServerUp, isEmptyBackend } from "../cib/health/backend-attributes.js";
-import { type ConfiguredCheck, findCheck, isNeededBy, listChecks } from "../cib/health/checks.js";
+import { type ConfiguredCheck, isNeededBy, listChecks } from "../cib/health/checks.js";
+import { awaitsOwnCheck, clientFaults, type NodeFault } from "../cib/health/node-faults.js";
 import { isFailedOperation } from "../cib/operations/operation-result.js";
 import { operationKey } from "../cib/status.js";
 import { at } from "../model/collections.js";
@@ -16,62 +15,47 @@ export const ABSENCES = ["failed", "migrating", "unobserved", "unpromoted", "sto
 export type Fault =
   /** `node` is absent if the primitive runs on no node. `unobserved`: it was left running when the daemon stopped. */
   | { readonly kind: (typeof ABSENCES)[number]; readonly resource: ResourceId; readonly node?: NodeName }
-  /** `resource` is the check. `reason` is public. */
-  | { readonly kind: "check"; readonly resource: ResourceId; readonly node: NodeName; readonly reason: string }
   /** The primitive runs, but its own check has no result yet. `restarting`: it has failed before. */
   | { readonly kind: "starting" | "restarting"; readonly resource: ResourceId; readonly node: NodeName }
-  /** A backend of a proxy has no server up. With `no-server` that holds for all of its backends. */
-  | {
-      readonly kind: "no-server" | "empty-backend";
-      readonly resource: ResourceId;
-      readonly node: NodeName;
-      readonly backend: string;
-    };
+  | LocatedFault;
+
+export type LocatedFault = NodeFault & { readonly node: NodeName };
 
 export function isAbsence({ kind }: Fault): boolean {
   return ABSENCES.some((each) => each === kind);
 }
 
-/** Whether the node serves no client at all. */
-export function isFatal({ kind }: Fault): boolean {
-  return kind !== "empty-backend";
+/** Returns whether the node serves no client at all. */
+export function isFatal(fault: Fault): boolean {
+  return !("effect" in fault) || fault.effect === "serves-nobody";
 }
 
-/** The faults of these primitives on a node. `node` is an index in `view.settings.nodes`. */
+/** Returns the faults of these primitives on a node. `node` is an index in `view.settings.nodes`. */
 export function faultsOn(view: ClusterView, parts: readonly ServicePart[], node: number): Fault[] {
+  const facts = at(view.settings.nodes, node);
+  const found = clientFaults(view.input.configuration, facts, parts).map((fault) => ({ ...fault, node: facts.name }));
+  const whileRunning = (id: ResourceId) => found.filter(({ kind, resource }) => kind !== "check" && resource === id);
   return [
     ...parts.flatMap(
-      (part) => absenceOf(view, part, node) ?? startingFault(view, part.id, node) ?? backendFaults(view, part.id, node),
+      (part) => absenceOf(view, part, node) ?? startingFault(view, part.id, node) ?? whileRunning(part.id),
     ),
-    ...checkFaults(view, checksOf(view, parts), node),
+    ...found.filter(({ kind }) => kind === "check"),
   ];
 }
 
-/** The checks of these primitives, and the checks that their rules read in the role that they need. */
+/** Returns the checks of these primitives, and the checks that their rules read in the role that they need. */
 export function checksOf({ input }: ClusterView, parts: readonly ServicePart[]): ConfiguredCheck[] {
   return listChecks(input.configuration).filter((check) =>
     parts.some(({ id, mustBePromoted }) => isNeededBy(check, id, mustBePromoted)),
   );
 }
 
-/** A CIB file has no results, so nothing follows from their absence. */
+/** Returns a fault if the primitive has not passed its own check yet. A CIB file has no results, and so no such fault. */
 function startingFault({ input, settings, observation }: ClusterView, id: ResourceId, node: number): Fault | undefined {
-  if (input.status.imported || findCheck(input.configuration, id)?.owner !== "resource") return undefined;
-  const { name, conditions } = at(settings.nodes, node);
-  if (getOwn(conditions.checks, id)) return undefined;
+  const facts = at(settings.nodes, node);
+  if (input.status.imported || !awaitsOwnCheck(input.configuration, facts, id)) return undefined;
   const hasFailed = observation.instancesOf.get(id)?.some(({ failCounts }) => failCounts.length > 0);
-  return { kind: hasFailed ? "restarting" : "starting", resource: id, node: name };
-}
-
-/** The checks that fail on the node. */
-export function checkFaults({ settings }: ClusterView, checks: readonly ConfiguredCheck[], node: number): Fault[] {
-  const { name, conditions } = at(settings.nodes, node);
-  return checks.flatMap(({ id }) => {
-    const result = getOwn(conditions.checks, id);
-    return result?.state === "failing"
-      ? ({ kind: "check", resource: id, node: name, reason: result.reason } as const)
-      : [];
-  });
+  return { kind: hasFailed ? "restarting" : "starting", resource: id, node: facts.name };
 }
 
 function absenceOf(view: ClusterView, { id, mustBePromoted }: ServicePart, node: number): Fault | undefined {
@@ -115,17 +99,7 @@ function hasFailingMonitor(
   });
 }
 
-function backendFaults({ settings }: ClusterView, resource: ResourceId, node: number): Fault[] {
-  const backends = backendsIn(at(settings.nodes, node).attributes);
-  const kind = hasNoServerUp(backends, resource) ? "no-server" : "empty-backend";
-  return backends
-    .filter((each) => belongsToProxy(each.backend, resource) && isEmptyBackend(each))
-    .map(({ backend }) => {
-      return { kind, resource, node: at(settings.nodes, node).name, backend: backend.slice(resource.length + 1) };
-    });
-}
-
-/** One clause for the faults that resemble the first one. `label` names a primitive. Empty without faults. */
+/** Returns one clause for the faults that resemble the first one. `label` names a primitive. Empty without faults. */
 export function describeFaults(faults: readonly Fault[], label = (id: ResourceId) => id): string {
   const [first] = faults;
   if (!first) return "";
@@ -152,7 +126,9 @@ export function describeFaults(faults: readonly Fault[], label = (id: ResourceId
       return `${names} has no promoted instance${where}`;
     case "check":
       return `check ${first.resource} fails on ${nodesOf(alike.filter((each) => each.resource === first.resource))} (${first.reason})`;
-    case "no-server":
+    case "server-down":
+    case "readiness":
+      return `${names}${where}: ${first.reason}`;
     case "empty-backend":
       return `no server is up in backend ${listNames(alike.flatMap((each) => ("backend" in each ? each.backend : [])))}${where}`;
   }

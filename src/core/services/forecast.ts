@@ -14,6 +14,7 @@ import { type ClusterView, currentView, observedView } from "../scheduler/curren
 import type { Action, ResourceAction } from "../scheduler/graph.js";
 import { type ScheduleInput, withStatus } from "../scheduler/input.js";
 import { runScheduler, type SchedulerRun } from "../scheduler/pipeline.js";
+import { withAssumedResults } from "./assumed-results.js";
 import { applyNodeEvents } from "./node-events.js";
 
 /** The prediction that a primitive would not work on a node. */
@@ -148,10 +149,7 @@ function withPassingResources(input: ScheduleInput): ScheduleInput {
   const own = listChecks(input.configuration).filter(({ owner }) => owner === "resource");
   if (own.length === 0) return input;
   const result = { state: "passing", since: input.now, reason: publicText`expected to pass` } as const;
-  const expected = Object.fromEntries(own.map(({ id }) => [id, result]));
-  const nodes = mapValues(input.status.nodes, (node) => {
-    const { conditions = NO_CONDITIONS } = node;
-    return { ...node, conditions: { ...conditions, checks: { ...expected, ...conditions.checks } } };
-  });
-  return withStatus(input, { nodes });
+  return withAssumedResults(input, (known) =>
+    Object.fromEntries(own.map(({ id }) => [id, getOwn(known, id) ?? result])),
+  );
 }

@@ -3,21 +3,20 @@
  * without one does the scheduler simulate the recovery, once for all services.
  */
 
-import { checkAttributes } from "../cib/health/check-results.js";
 import { type ConfiguredCheck, listChecks } from "../cib/health/checks.js";
-import { NO_CONDITIONS } from "../cib/health/conditions.js";
-import { preventsStart, readinessProblem } from "../cib/health/readiness.js";
+import { obstacleToStart } from "../cib/health/node-faults.js";
 import { usesWatchdogFencing } from "../cib/options/registry.js";
 import { at } from "../model/collections.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import { getOwn, mapValues, pick } from "../model/records.js";
+import { getOwn, pick } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import type { ClusterView } from "../scheduler/current.js";
 import type { ObservedInstance, ObservedNode } from "../scheduler/observe/observation.js";
 import { allowsFailover, protectionOf } from "../scheduler/protection.js";
 import type { PrimitiveSettings } from "../scheduler/resolve/settings.js";
 import { isHelper, type Service } from "../scheduler/services.js";
-import { checkFaults, checksOf, describeFaults, type Fault, isAbsence } from "./faults.js";
+import { withAssumedResults } from "./assumed-results.js";
+import { checksOf, describeFaults, type Fault, faultsOn, isAbsence } from "./faults.js";
 import { afterLoss, locations, type TrialFailure } from "./forecast.js";
 import { hasQuorumAfter } from "./node-events.js";
 import { locateService, type ServiceLocation } from "./service-location.js";
@@ -154,13 +153,9 @@ function simulate({ state, view, checks, maySimulate, lost, primaryChecks }: Los
 function withPassingChecks(state: ClusterState, lost: NodeName, checks: readonly ConfiguredCheck[]): ClusterState {
   if (checks.length === 0) return state;
   const passing = state.status.nodes[lost]?.conditions?.checks ?? {};
-  const nodes = mapValues(state.status.nodes, (node) => {
-    const { conditions = NO_CONDITIONS } = node;
-    const results = pick(passing, ...checks.flatMap(({ id }) => (getOwn(conditions.checks, id) ? id : [])));
-    const attributes = { ...node.attributes, ...checkAttributes(results) };
-    return { ...node, attributes, conditions: { ...conditions, checks: { ...conditions.checks, ...results } } };
-  });
-  return { ...state, status: { ...state.status, nodes } };
+  return withAssumedResults(state, (known) =>
+    pick(passing, ...checks.flatMap(({ id }) => (getOwn(known, id) ? id : []))),
+  );
 }
 
 function simulatedOutcome(service: Service, simulation: Simulation, context: LossContext): LossOutcome {
@@ -207,9 +202,11 @@ function findObstacle(
   { view, survivors }: LossContext,
 ): string {
   if (!faults.some(isAbsence)) return describeFaults(faults);
-  const failing = survivors.flatMap(({ index }) => checkFaults(recovery.view, checksOf(view, parts), index));
+  const failing = survivors
+    .flatMap(({ index }) => faultsOn(recovery.view, parts, index))
+    .filter(({ kind }) => kind === "check");
   if (failing.length > 0) return describeFaults(failing);
-  const [obstacle] = survivors.flatMap((node) => parts.flatMap(({ id }) => obstacleToStart(id, node, view) ?? []));
+  const [obstacle] = survivors.flatMap((node) => parts.flatMap(({ id }) => whyCannotStart(id, node, view) ?? []));
   if (obstacle) return obstacle;
   const [failure] = recovery.failures;
   if (failure) return `${failure.resource} cannot start on ${failure.node}: ${failure.reason}`;
@@ -217,9 +214,9 @@ function findObstacle(
   return unpromoted ? `no other node can promote ${unpromoted.resource}` : "constraints allow no other node";
 }
 
-function obstacleToStart(id: ResourceId, { index, name }: ObservedNode, view: ClusterView): string | undefined {
-  const problem = readinessProblem(at(view.settings.nodes, index).conditions, id);
-  if (preventsStart(problem)) return `${name} is not ready: ${problem.reason}`;
+function whyCannotStart(id: ResourceId, { index, name }: ObservedNode, view: ClusterView): string | undefined {
+  const problem = obstacleToStart(view.input.configuration, at(view.settings.nodes, index), id);
+  if (problem) return `${name} is not ready: ${problem.reason}`;
   const instances = view.observation.instancesOf.get(id) ?? [];
   const isBanned = instances.some(({ bans }) => bans.some(({ node }) => node === index));
   return isBanned ? `${id} has failed on ${name}` : undefined;

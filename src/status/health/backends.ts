@@ -1,6 +1,7 @@
 /** The state of proxy backends, as reported by resource agents. */
 
 import { type Backend, backendsIn } from "../../core/cib/health/backend-attributes.js";
+import { type ReportedServer, type ServerState, serversIn } from "../../core/cib/health/server-attributes.js";
 import {
   haproxyResources,
   parseServerStates,
@@ -8,7 +9,8 @@ import {
   type ServerOverride,
   serverStatesOf,
 } from "../../core/cib/health/server-states.js";
-import { type NodeName, primitiveId, type ResourceId, sortedKeys } from "../../core/model/names.js";
+import { append } from "../../core/model/collections.js";
+import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
 import type { ProxyInstance } from "../../core/protocol/traffic.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import { nodeAttributes } from "../cluster/attributes.js";
@@ -23,19 +25,8 @@ function onlineAttributes(name: NodeName, model: StatusModel) {
   return model.view.nodes.find((node) => node.name === name)?.online ? nodeAttributes(name, model) : {};
 }
 
-/** HAProxy's administrative states. `maint` is what `crm backend disable` sets. */
-type ServerState = "ready" | "drain" | "maint";
-
-/** A server as one instance of its proxy sees it. */
-interface ServerReport {
-  readonly node: NodeName;
-  readonly state: ServerState;
-  /** `unchecked` if the server has no health check, or is in maintenance. */
-  readonly health: "up" | "down" | "unchecked";
-  readonly weight: number;
-  /** Includes queued requests and old workers. Counted only while the cluster drains or disables the server. */
-  readonly sessions?: number;
-}
+/** A server as the proxy on one node sees it. */
+type ServerReport = ReportedServer & { readonly node: NodeName };
 
 /** A backend server, across all instances of its proxy. */
 export interface BackendServer {
@@ -74,7 +65,7 @@ export function backendServers(model: StatusModel): BackendServer[] {
 }
 
 /** `BACKEND/SERVER`, as HAProxy and `crm backend` write it. */
-export function serverName({ backend, server }: BackendServer): string {
+export function serverName({ backend, server }: Pick<BackendServer, "backend" | "server">): string {
   return `${backend}/${server}`;
 }
 
@@ -111,27 +102,12 @@ function isInForce({ state, weight }: ServerOverride, report: ServerReport): boo
   return report.sessions === undefined && (weight ?? report.weight) === report.weight;
 }
 
-const SERVER_REPORT = /^([\w.:-]+),(ready|drain|maint),(up|down|unchecked),(\d{1,10})(?:,(\d{1,9}))?$/;
-
-/**
- * Reads the node attributes servers.RESOURCE.BACKEND, whose value is the backend's name followed by one
- * `SERVER,STATE,HEALTH,WEIGHT[,SESSIONS]` per server. The result is keyed by `BACKEND/SERVER`.
- */
+/** Returns the reports of all online nodes, by `BACKEND/SERVER`. */
 function serverReports(resource: ResourceId, model: StatusModel): Map<string, ServerReport[]> {
   const reports = new Map<string, ServerReport[]>();
-  for (const { name: node } of model.view.nodes) {
-    const attributes = onlineAttributes(node, model);
-    for (const key of sortedKeys(attributes)) {
-      const [backend = "", ...entries] = attributes[key]?.split(" ") ?? [];
-      if (key !== `servers.${resource}.${backend}` || !/^[\w.:-]+$/.test(backend)) continue;
-      for (const [, server, state, health, weight, sessions] of entries.map((each) => SERVER_REPORT.exec(each) ?? [])) {
-        if (server === undefined) continue;
-        const counted = sessions === undefined ? {} : { sessions: Number(sessions) };
-        const report = { node, state, health, weight: Number(weight), ...counted } as ServerReport;
-        reports.set(`${backend}/${server}`, [...(reports.get(`${backend}/${server}`) ?? []), report]);
-      }
-    }
-  }
+  for (const { name: node } of model.view.nodes)
+    for (const { proxy, backend, server, report } of serversIn(onlineAttributes(node, model)))
+      if (proxy === resource) append(reports, `${backend}/${server}`, { node, ...report });
   return reports;
 }
 

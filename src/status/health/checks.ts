@@ -33,6 +33,6 @@ function labelOf(state: CheckRow["state"], passing: number | undefined): Label {
 }
 
 /** For example `exit code 127: sh: crul: not found`. */
-export function describeResult({ reason, output }: CheckRow): string {
+export function describeResult({ reason, output }: Pick<CheckRow, "reason" | "output">): string {
   return output ? `${reason}: ${output}` : reason;
 }

@@ -1,5 +1,6 @@
 /** Lists the problems of primitives, in the words of their programs. Each finding is stated once, with all its nodes. */
 
+import { findCheck } from "../../core/cib/health/checks.js";
 import { WHOLE_NODE } from "../../core/cib/health/readiness.js";
 import { isDegraded } from "../../core/cib/operations/operation-result.js";
 import type { OperationRecord } from "../../core/cib/status.js";
@@ -12,8 +13,8 @@ import { DEFAULT_DISPLAY } from "../display-options.js";
 import type { StatusModel } from "../model.js";
 import { failedActions } from "../resources/history.js";
 import { backendServers, serverName } from "./backends.js";
-import { checkRows, describeResult } from "./checks.js";
-import { readinessProblems } from "./readiness.js";
+import { describeResult } from "./checks.js";
+import { type ClusterFault, clusterFaults } from "./faults.js";
 import { describeWithheldRetry } from "./withheld-retries.js";
 
 export interface Finding {
@@ -38,11 +39,12 @@ interface Report extends Pick<Finding, "kind" | "resource"> {
 export function listFindings(model: StatusModel, ids: readonly ResourceId[], onlyOn?: NodeName): Finding[] {
   const operations = operationReports(model);
   const isNew = ({ node, reason }: Report) => !operations.some((each) => each.node === node && each.reason === reason);
+  const faults = clusterFaults(model.view).flatMap((fault) => faultReport(model, fault) ?? []);
   const reports = [
     ...operations,
-    ...checkReports(model),
-    ...serverReports(model),
-    ...readinessReports(model).filter(isNew),
+    ...faults.filter(({ kind }) => kind !== "not-ready"),
+    ...disabledServerReports(model),
+    ...faults.filter((report) => report.kind === "not-ready" && isNew(report)),
     ...pendingReports(model),
   ].filter(({ node }) => !onlyOn || node === onlyOn);
   return merge(reports.filter(({ resource }) => resource === WHOLE_NODE || ids.includes(resource)));
@@ -96,41 +98,43 @@ function describeOutcome(record: OperationRecord): string {
   return record.operation === "monitor" ? "failed" : `failed to ${record.operation.replace(/[_-].*/, "")}`;
 }
 
-function checkReports(model: StatusModel): Report[] {
-  return checkRows(model)
-    .filter(({ status }) => status.tone === "bad" || status.tone === "warning")
-    .map((row) => ({
-      kind: "check",
-      resource: row.id,
-      node: row.node,
-      statement: `check ${row.id} (${row.description}) ${row.state === "passing" ? "passes" : "fails"}`,
-      reason: row.state === "passing" ? "only one node should be the primary" : describeResult(row),
-      time: row.since,
-    }));
+/** Returns the words for a fault, or undefined if other findings say more. */
+function faultReport({ view }: StatusModel, fault: ClusterFault): Report | undefined {
+  const { resource, node, since: time } = fault;
+  const check = `check ${resource} (${findCheck(view.input.configuration, resource)?.description})`;
+  switch (fault.kind) {
+    case "check":
+      return { kind: "check", resource, node, time, statement: `${check} fails`, reason: describeResult(fault) };
+    case "several-primaries": {
+      const reason = "only one node should be the primary";
+      return { kind: "check", resource, node, time, statement: `${check} passes`, reason };
+    }
+    case "empty-backend":
+      return undefined;
+    case "server-down": {
+      const statement = `server ${serverName(fault)} is down for the proxy`;
+      return { kind: "server", resource, node, statement, reason: "" };
+    }
+    case "readiness": {
+      const verdict = fault.effect === "warning" ? "has a warning" : "cannot start";
+      const statement = resource === WHOLE_NODE ? "the machine has a problem" : `${resource} ${verdict}`;
+      return { kind: "not-ready", resource, node, statement, reason: fault.reason };
+    }
+  }
 }
 
-function serverReports(model: StatusModel): Report[] {
+function disabledServerReports(model: StatusModel): Report[] {
   return backendServers(model).flatMap((server) =>
-    server.reports.flatMap(({ node, state, health }): Report | [] => {
+    server.reports.flatMap(({ node, state }): Report | [] => {
+      if (state === "ready") return [];
       const name = serverName(server);
-      const report = { kind: "server", resource: server.resource, node } as const;
-      if (state === "ready")
-        return health === "down" ? { ...report, statement: `server ${name} is down for the proxy`, reason: "" } : [];
       const statement = `server ${name} is ${state === "drain" ? "drained" : "disabled"}`;
       const reason = server.override.state
         ? `to end that, run \`crm backend enable ${name}\``
         : "that was set in the proxy itself";
-      return { ...report, statement, reason };
+      return { kind: "server", resource: server.resource, node, statement, reason };
     }),
   );
-}
-
-function readinessReports({ view }: StatusModel): Report[] {
-  return readinessProblems(view).map(({ resource, node, state, reason }) => {
-    const verdict = state === "warning" ? "has a warning" : "cannot start";
-    const statement = resource === WHOLE_NODE ? "the machine has a problem" : `${resource} ${verdict}`;
-    return { kind: "not-ready", resource, node, statement, reason };
-  });
 }
 
 function pendingReports({ view }: StatusModel): Report[] {

@@ -15,16 +15,13 @@ import { type NodeName, primitiveId, type ResourceId } from "../../core/model/na
 import { printable } from "../../core/model/printable.js";
 import type { Mismatch } from "../../core/protocol/client-api.js";
 import { describeMissingVotes, isKeptApart } from "../../core/quorum/missing-votes.js";
-import { type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
+import { instanceViews } from "../../core/scheduler/current.js";
 import { primitivesIn } from "../../core/scheduler/resolve/settings.js";
-import { isImpaired } from "../../core/services/assessment.js";
-import { type Fault, listNames } from "../../core/services/faults.js";
-import { passiveResources } from "../../core/services/passive-resources.js";
 import { alertWarnings } from "../cluster/alerts.js";
 import { clockSkews } from "../cluster/clocks.js";
 import { etcdProblems } from "../cluster/etcd.js";
 import { assessClusterFencing } from "../cluster/fencing-readiness.js";
-import { failedLinks, mayRunElsewhere, witnessWarning } from "../cluster/membership.js";
+import { failedLinks, witnessWarning } from "../cluster/membership.js";
 import { distinctMismatches } from "../cluster/mismatches.js";
 import { ticketWarnings } from "../cluster/ticket-warnings.js";
 import { missingTickets, ticketViews } from "../cluster/tickets.js";
@@ -32,40 +29,34 @@ import { twoNodeWarnings, usesAvailabilityMode } from "../cluster/two-node.js";
 import { unmergedWarnings } from "../cluster/unmerged-revisions.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
 import { awaitedNodes, type StatusModel } from "../model.js";
-import type { CheckRow, Verdict } from "../overview/schema.js";
+import type { Verdict } from "../overview/schema.js";
 import { activeCliConstraints } from "../resources/constraints.js";
 import { fileProblems } from "../resources/files.js";
 import { type FailureBan, failedActions, failureBans } from "../resources/history.js";
 import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "../resources/protection.js";
 import { keyRotationWarnings } from "../text/key-rotation.js";
-import { pluralize, type Subject } from "../text/lines.js";
+import { pluralize } from "../text/lines.js";
 import { timingCommand } from "../text/stall-lines.js";
-import { type Assessment, assessmentOf, describeRedundancy, essentialServices } from "./assessment.js";
-import { backendServers, nodeBackends, serverName } from "./backends.js";
-import { checkRows, describeResult } from "./checks.js";
+import { assessmentOf, describeRedundancy } from "./assessment.js";
 import { failureAdvice } from "./findings.js";
+import {
+  about,
+  advise,
+  clusterWarning,
+  type HealthProblem,
+  nodeProblem,
+  resourceProblem,
+  type Topic,
+  withExplainAdvice,
+} from "./problem.js";
 import { describeReadinessProblem, readinessProblems } from "./readiness.js";
+import { type Explainer, serviceProblems } from "./service-problems.js";
 
 export interface Health {
   /** 0 is OK, 1 WARN, 2 CRIT. */
   readonly exitCode: 0 | 1 | 2;
   readonly text: string;
 }
-
-/** The headings of `crm cluster health`. */
-export type Topic =
-  | "nodes"
-  | "links"
-  | "clocks"
-  | "fencing"
-  | "readiness"
-  | "services"
-  | "checks"
-  | "files"
-  | "etcd"
-  | "token timeout"
-  | "key"
-  | "quorate.yaml";
 
 const MISMATCH_TOPICS: Partial<Record<Mismatch["setting"], Topic>> = {
   token: "token timeout",
@@ -74,28 +65,6 @@ const MISMATCH_TOPICS: Partial<Record<Mismatch["setting"], Topic>> = {
   file: "quorate.yaml",
   firewall: "links",
 };
-
-export interface HealthProblem {
-  /** Absent for a problem of the cluster as a whole. */
-  readonly topic?: Topic;
-  readonly critical: boolean;
-  readonly text: string;
-  readonly subject?: Subject;
-  /** The cause and the next step, unless `text` has them. `crm_mon -s` omits it. */
-  readonly advice?: string;
-}
-
-function advise(problem: HealthProblem, advice: string): HealthProblem {
-  return { ...problem, advice };
-}
-
-function about(topic: Topic, problems: readonly HealthProblem[]): HealthProblem[] {
-  return problems.map((problem) => ({ topic, ...problem }));
-}
-
-function withExplainAdvice(problem: HealthProblem): HealthProblem {
-  return advise(problem, `\`crm why ${primitiveId(problem.subject?.id ?? "")}\` says what to do`);
-}
 
 export function checkHealth(model: StatusModel, services = assessmentOf(model)): Health {
   const problems = findProblems(model, services);
@@ -113,11 +82,6 @@ export function healthLevel(problems: readonly HealthProblem[], redundancy: Verd
   if (problems.some(({ critical }) => critical)) return "critical";
   return problems.length > 0 || redundancy.tone === "warning" ? "warning" : "ok";
 }
-
-/** Says why a resource is stopped. It runs the scheduler again, so the callers that need no advice omit it. */
-export type Explainer = (resource: ResourceId) => string | undefined;
-
-const MAX_EXPLAINED = 3;
 
 /** Returns all problems, critical ones first. */
 export function findProblems(model: StatusModel, services = assessmentOf(model), explain?: Explainer): HealthProblem[] {
@@ -269,137 +233,6 @@ function leftRunningProblems({ view }: StatusModel): HealthProblem[] {
   return resourcesLeftRunning(view).map((each) => nodeProblem(describeLeftRunning(each), each.node, each.isWaiting));
 }
 
-/** The problems of resources, backends and checks. One is critical if an essential service needs its subject and is not up. */
-function serviceProblems(model: StatusModel, services: Assessment, explain?: Explainer): HealthProblem[] {
-  const impaired = essentialServices(services).filter(isImpaired);
-  const needed = new Set(impaired.flatMap(({ parts }) => parts.map(({ id }) => id)));
-  const faults = impaired.flatMap((service) => service.faults);
-  const reported = new Set<ResourceId>();
-  /** Notes which primitives have a critical problem, so that their services need no problem of their own. */
-  const isCritical = (instances: readonly InstanceView[]) => {
-    const ids = instances.map(({ historyId }) => primitiveId(historyId)).filter((id) => needed.has(id));
-    for (const id of ids) reported.add(id);
-    return ids.length > 0;
-  };
-  const flagged = (label: string, applies: (instance: InstanceView) => boolean) =>
-    model.view.resources
-      .flatMap(instanceViews)
-      .filter(applies)
-      .map((each) => {
-        const problem = resourceProblem(`${label}: ${each.id}`, each.historyId, isCritical([each]));
-        const advice = failureAdvice(model, [each.historyId]);
-        return advice === undefined ? withExplainAdvice(problem) : advise(problem, advice);
-      });
-  const problems = [
-    ...flagged("failed resource", ({ on }) => on.some(({ failed }) => failed)),
-    ...flagged("blocked resource", ({ blocked }) => blocked),
-    ...stoppedResources(model, isCritical, explain),
-    ...downBackends(model, faults),
-  ];
-  const unexplained = impaired.filter(
-    ({ state, faults: [first] }) =>
-      state !== "unknown" && first && !("backend" in first) && !reported.has(first.resource),
-  );
-  const checks = checkWarnings(model);
-  const checkBehind = ({ faults: [first] }: Assessment[number]) =>
-    checks.find(({ subject }) => first?.kind === "check" && subject?.id === first.resource);
-  const stated = new Set(unexplained.map(checkBehind));
-  return [
-    ...unexplained.map((service) => {
-      const { id, state, cause, nextStep = "" } = service;
-      // The problem of the check has all its nodes, and its output.
-      const check = checkBehind(service);
-      return advise(
-        resourceProblem(`service ${state}: ${id} (${check?.text ?? cause})`, id, true),
-        check?.advice ??
-          failureAdvice(
-            model,
-            service.faults.map(({ resource }) => resource),
-          ) ??
-          nextStep,
-      );
-    }),
-    ...problems,
-    ...about(
-      "checks",
-      checks.filter((check) => !stated.has(check)),
-    ),
-    ...serverWarnings(model),
-  ];
-}
-
-function stoppedResources(
-  model: StatusModel,
-  isCritical: (missing: readonly InstanceView[]) => boolean,
-  explain: Explainer | undefined,
-): HealthProblem[] {
-  const { stopped: passive } = passiveResources(model.state, model.now);
-  const banned = new Set(failureBans(model).flatMap(({ resource, isConflict }) => (isConflict ? [] : resource)));
-  const stopped = model.view.resources.flatMap((resource) => {
-    const missing = missingInstances(resource, passive);
-    return missing.length > 0 ? { id: resource.id, missing } : [];
-  });
-  const label = mayRunElsewhere(model) ? "not running in this partition" : "stopped resource";
-  // The lack of quorum is their common cause, and has the advice.
-  if (stopped[0] && !model.state.quorate && !usesAvailabilityMode(model)) {
-    const text = `${label}: ${listNames(stopped.map(({ id }) => id))}`;
-    return [resourceProblem(text, stopped[0].id, isCritical(stopped.flatMap(({ missing }) => missing)))];
-  }
-  return stopped.map(({ id, missing }, index) => {
-    const problem = resourceProblem(`${label}: ${id}`, id, isCritical(missing));
-    const failed = missing.map(({ historyId }) => historyId).filter((each) => banned.has(each));
-    const advice =
-      failureAdvice(model, failed) ?? (problem.critical && index < MAX_EXPLAINED ? explain?.(id) : undefined);
-    return advice === undefined ? withExplainAdvice(problem) : advise(problem, advice);
-  });
-}
-
-/** Reports proxy backends in which every server is down. */
-function downBackends(model: StatusModel, faults: readonly Fault[]): HealthProblem[] {
-  const down = model.view.nodes.flatMap(({ name: node }) =>
-    nodeBackends(node, model).flatMap(({ backend, up, down }) => (up === 0 && down > 0 ? { backend, node } : [])),
-  );
-  return [...groupBy(down, ({ backend }) => backend)].map(([backend, reports]) => {
-    const nodes = reports.map(({ node }) => node);
-    const proxy = model.view.settings.primitives.find(({ id }) => backend.startsWith(`${id}.`));
-    const critical = faults.some((fault) => "backend" in fault && `${fault.resource}.${fault.backend}` === backend);
-    return advise(
-      nodeProblem(`no server up: ${backend} on ${nodes.join(" ")}`, nodes[0] ?? "", critical),
-      `\`crm why ${proxy?.id ?? backend}\` shows which servers to repair or enable`,
-    );
-  });
-}
-
-/** A server that an administrator has taken out of service is not a problem. `downBackends` covers a whole backend. */
-function serverWarnings(model: StatusModel): HealthProblem[] {
-  const hasNoServer = (name: string, node: NodeName) =>
-    nodeBackends(node, model).some(({ backend, up, down }) => backend === name && up === 0 && down > 0);
-  const down = backendServers(model)
-    .filter(({ state, health }) => state === "ready" && (health === "down" || health === "partial"))
-    .filter(({ resource, backend, reports }) =>
-      reports.some(({ node, health }) => health === "down" && !hasNoServer(`${resource}.${backend}`, node)),
-    );
-  const advice = `the health check fails: repair the server, or run \`crm backend disable\`; \`crm why ${down[0]?.resource}\` has the result`;
-  return down.length > 0 ? [advise(clusterWarning(`server down: ${listNames(down.map(serverName))}`), advice)] : [];
-}
-
-function checkWarnings(model: StatusModel): HealthProblem[] {
-  const rows = checkRows(model).filter(({ status }) => status.tone === "bad" || status.tone === "warning");
-  return [...groupBy(rows, ({ id }) => id)].map(([id, results]) => {
-    const first = results[0] as CheckRow;
-    const nodes = results.map(({ node }) => node).join(" ");
-    if (first.state === "passing")
-      return advise(
-        resourceProblem(`check passes on several nodes: ${id} on ${nodes}`, id),
-        "only one should be the primary",
-      );
-    return advise(
-      resourceProblem(`failing check: ${id} on ${nodes}`, id),
-      `${describeResult(first)}; run \`crm why ${id}\``,
-    );
-  });
-}
-
 /** The bans have the same resource and kind. */
 function describeBans(model: StatusModel, bans: readonly FailureBan[]): HealthProblem {
   const { resource, isConflict } = at(bans, 0);
@@ -515,29 +348,9 @@ function managedFileProblems({ state, now }: StatusModel): HealthProblem[] {
   );
 }
 
-function clusterWarning(text: string): HealthProblem {
-  return { critical: false, text };
-}
-
-function nodeProblem(text: string, id: string, critical = false): HealthProblem {
-  return { critical, text, subject: { kind: "node", id } };
-}
-
-function resourceProblem(text: string, id: string, critical = false): HealthProblem {
-  return { critical, text, subject: { kind: "resource", id } };
-}
-
 /** A constraint with an expiry time needs no warning. */
 function isPermanent(constraint: LocationConstraint): boolean {
   return expiryTime(constraint) === undefined;
-}
-
-/** A clone counts as stopped only if none of its instances is active. */
-function missingInstances(resource: ResourceView, passive: ReadonlySet<string>): readonly InstanceView[] {
-  const isMissing = ({ on, disabled, historyId }: InstanceView) =>
-    on.length === 0 && !disabled && !passive.has(primitiveId(historyId));
-  const instances = instanceViews(resource);
-  return resource.kind === "clone" && !instances.every(isMissing) ? [] : instances.filter(isMissing);
 }
 
 function healthySummary({ state, view }: StatusModel): string {

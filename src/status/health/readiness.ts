@@ -1,12 +1,8 @@
 /** The problems that the nodes' readiness tests have found (core/cib/health/readiness.ts). */
-import {
-  type ReadinessProblem,
-  readinessProblem,
-  resourcesWithProblems,
-  WHOLE_NODE,
-} from "../../core/cib/health/readiness.js";
+import { type ReadinessProblem, WHOLE_NODE } from "../../core/cib/health/readiness.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
+import { listFaults } from "./faults.js";
 
 export interface NodeReadinessProblem extends ReadinessProblem {
   readonly node: NodeName;
@@ -15,21 +11,14 @@ export interface NodeReadinessProblem extends ReadinessProblem {
   readonly service: ResourceId;
 }
 
-/** The problems of the online nodes, sorted by node and resource. */
-export function readinessProblems({
-  nodes,
-  settings,
-}: Pick<ClusterView, "nodes" | "settings">): NodeReadinessProblem[] {
-  return nodes.flatMap(({ name: node, online }) => {
-    const conditions = online ? settings.nodesByName.get(node)?.conditions : undefined;
-    return resourcesWithProblems(conditions).flatMap((resource) => {
-      const problem = readinessProblem(conditions, resource);
-      if (!problem) return [];
-      if (resource === WHOLE_NODE) return { ...problem, node, resource, service: resource };
-      const primitive = settings.resourcesById.get(resource);
-      if (primitive?.kind !== "primitive") return [];
-      return { ...problem, node, resource, service: (primitive.clone ?? primitive.group ?? primitive).id };
-    });
+/** Returns the problems of the online nodes, sorted by node and resource. */
+export function readinessProblems(view: ClusterView): NodeReadinessProblem[] {
+  return listFaults(view, "readiness").flatMap(({ node, resource, state, reason, since = 0 }) => {
+    const problem = { state, since: since / 1000, reason, node, resource };
+    if (resource === WHOLE_NODE) return { ...problem, service: resource };
+    const primitive = view.settings.resourcesById.get(resource);
+    if (primitive?.kind !== "primitive") return [];
+    return { ...problem, service: (primitive.clone ?? primitive.group ?? primitive).id };
   });
 }
 

@@ -4,7 +4,7 @@ import { parseBoolean } from "../../model/boolean.js";
 import { type Millis, parseDuration } from "../../model/duration.js";
 import type { Name, ResourceId } from "../../model/names.js";
 import { compilePattern } from "../../model/pattern.js";
-import { getOwn, memoize } from "../../model/records.js";
+import { memoize } from "../../model/records.js";
 import type { Role } from "../../model/role.js";
 import { INFINITY } from "../../model/score.js";
 import { isAddressAgent, isRoutedAddress } from "../agent-traits.js";
@@ -83,11 +83,6 @@ export function findCheck(configuration: Configuration, id: ResourceId): Configu
 export function isNeededBy(check: ConfiguredCheck, primitive: ResourceId, isPromoted: boolean) {
   const binds = ({ resource, role }: CheckDependent) => resource === primitive && (role !== "Promoted" || isPromoted);
   return check.owner === "resource" ? check.id === primitive : !check.isTimer && check.dependents.some(binds);
-}
-
-/** Reads the attribute, as rules do, because a CIB file has no results. */
-export function failsOn({ attribute = "" }: ConfiguredCheck, { attributes }: { readonly attributes: Values }): boolean {
-  return getOwn(attributes, attribute) === "0";
 }
 
 function configuredCheck(configuration: Configuration, top: Resource, primitive: Primitive) {

@@ -7,12 +7,14 @@
 import { groupBy } from "../../model/collections.js";
 import { canonicalAddress } from "../../model/ip-address.js";
 import { memoize } from "../../model/records.js";
+import { isAddressAgent } from "../agent-traits.js";
 import {
   allResources,
   type Configuration,
   type LocationConstraint,
   type Primitive,
   type Resource,
+  type Values,
 } from "../configuration.js";
 import { checkAgentType } from "../health/check-settings.js";
 import { effectiveValues, possibleValues } from "../options/attribute-sets.js";
@@ -70,11 +72,14 @@ export function preferenceId(name: string): string {
   return `${name}-prefer`;
 }
 
-/** The addresses of an address resource, in canonical form. */
-export function addressesOf({ params }: Resource): string[] {
-  return [...possibleValues(params, "ip"), ...possibleValues(params, "ipv6addr")]
-    .join(" ")
-    .split(/[ ,]+/)
-    .filter(Boolean)
-    .map(canonicalAddress);
+/** Returns the addresses that a resource may have on any node, in canonical form. Only an address agent has any. */
+export function addressesOf(resource: Resource): string[] {
+  if (resource.kind !== "primitive" || !isAddressAgent(resource.agent)) return [];
+  const possible = (name: string) => possibleValues(resource.params, name).join(" ");
+  return addressesIn({ ip: possible("ip"), ipv6addr: possible("ipv6addr") });
+}
+
+/** Returns the addresses in the parameters of an address agent, in canonical form. */
+export function addressesIn({ ip = "", ipv6addr = "" }: Values): string[] {
+  return `${ip} ${ipv6addr}`.split(/[ ,]+/).filter(Boolean).map(canonicalAddress);
 }

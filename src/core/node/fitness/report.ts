@@ -4,9 +4,9 @@
  * Never: a node looks better because it has lost quorum and stopped what was failing. The votes would go back and forth.
  */
 
-import { backendsIn, belongsToProxy, hasNoServerUp } from "../../cib/health/backend-attributes.js";
-import { failsOn } from "../../cib/health/checks.js";
-import { preventsStart, readinessProblem } from "../../cib/health/readiness.js";
+import type { Configuration } from "../../cib/configuration.js";
+import { backendsIn, belongsToProxy } from "../../cib/health/backend-attributes.js";
+import { obstacleToStart, servesNobody } from "../../cib/health/node-faults.js";
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import type { NodeStatus, OperationRecord } from "../../cib/status.js";
@@ -14,7 +14,7 @@ import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
-import { isInMaintenance, isInStandby } from "../context/queries.js";
+import { isInMaintenance, isInStandby, newestRevision } from "../context/queries.js";
 import { computePlan } from "../context/readiness-plan.js";
 import { hasNoCarrier } from "../peers/links.js";
 import {
@@ -85,29 +85,28 @@ function judge(context: StepContext, service: AddressService, own: OwnStatus): k
 
 function mayStart({ state, self }: StepContext, { parts, addresses }: AddressService, own: OwnStatus): boolean {
   if (isInStandby(state, self) || addresses.some((id) => state.fitness.bans.addresses.includes(id))) return false;
-  return parts.every((id) => isRunning(id, own) || !preventsStart(readinessProblem(own.conditions, id)));
+  return parts.every((id) => isRunning(id, own) || !obstacleToStart(newestRevision(state).configuration, own, id));
 }
 
-function findFaulty({ state }: StepContext, { services }: ServiceCatalog, own: OwnStatus): ResourceId[] {
+function findFaulty({ state }: StepContext, { configuration, services }: ServiceCatalog, own: OwnStatus): ResourceId[] {
   const isViewComplete = memberNames(state.membership.view).length === Object.keys(state.nodeIds).length;
   const remembered = isViewComplete ? [] : state.fitness.faulty;
   const isFaulty = (id: ResourceId, health: Health) =>
     health === "unknown" ? remembered.includes(id) : health === "faulty";
   return services.flatMap((service) => {
-    const parts = service.parts.filter((id) => isFaulty(id, partHealth(id, service, own)));
+    const parts = service.parts.filter((id) => isFaulty(id, partHealth(configuration, id, service, own)));
     const checks = service.failOpenChecks.filter((check) => {
-      const health = failsOn(check, own) ? "faulty" : "sound";
+      const health = servesNobody(configuration, own, check.id) ? "faulty" : "sound";
       return isFaulty(check.id, hasCheckResults(service, own) ? health : "unknown");
     });
     return [...parts, ...checks.map(({ id }) => id)];
   });
 }
 
-function partHealth(id: ResourceId, { checks }: AddressService, own: OwnStatus): Health {
+function partHealth(configuration: Configuration, id: ResourceId, { checks }: AddressService, own: OwnStatus): Health {
   const record = own.records.get(id);
   const result = getOwn(own.conditions?.checks, id);
-  if ((record && isFailedOperation(record)) || result?.state === "failing") return "faulty";
-  if (hasNoServerUp(backendsIn(own.attributes), id)) return "faulty";
+  if ((record && isFailedOperation(record)) || servesNobody(configuration, own, id)) return "faulty";
   const awaitsResult = !result && checks.some((check) => check.id === id);
   return isRunning(id, own) && !awaitsResult ? "sound" : "unknown";
 }

@@ -2,8 +2,8 @@
 
 import { defaultRequires } from "../../cib/agent-defaults.js";
 import { isAddressAgent } from "../../cib/agent-traits.js";
-import { backendsIn, hasNoServerUp } from "../../cib/health/backend-attributes.js";
-import { type ConfiguredCheck, failsOn, isNeededBy, listChecks } from "../../cib/health/checks.js";
+import { type ConfiguredCheck, isNeededBy, listChecks } from "../../cib/health/checks.js";
+import { lacksAllServers, servesNobody } from "../../cib/health/node-faults.js";
 import { totalFailCount } from "../../cib/operations/failure-attributes.js";
 import { idleStatus } from "../../cib/status.js";
 import type { ResourceId } from "../../model/names.js";
@@ -31,13 +31,14 @@ export function updateCatalog(context: StepContext): void {
 export function failsClientsOf({ fitness, status, settings }: NodeState, address: ResourceId): boolean {
   const own = status.nodes[settings.self];
   const services = fitness.catalog?.services.filter(({ addresses }) => addresses.includes(address)) ?? [];
-  if (!own || services.length === 0) return false;
+  if (!own || !fitness.catalog || services.length === 0) return false;
+  const { configuration } = fitness.catalog;
   if (services.some(({ isManaged, needsFencing }) => !isManaged || needsFencing)) return false;
   return services.every(
     ({ failOpenChecks, clonedParts, thresholds }) =>
       thresholds.some(({ id, failures }) => totalFailCount(own.attributes, id) >= failures) ||
-      failOpenChecks.some((check) => failsOn(check, own)) ||
-      clonedParts.some((id) => hasNoServerUp(backendsIn(own.attributes), id)),
+      failOpenChecks.some(({ id }) => servesNobody(configuration, own, id)) ||
+      clonedParts.some((id) => lacksAllServers(configuration, own, id)),
   );
 }
 

@@ -1,14 +1,8 @@
 /** Begins and ends the periods in which this node provides each service, from its own operations, leases and checks. */
 
 import { constraintReferences } from "../../cib/editing/references.js";
-import {
-  type Backend,
-  backendsIn,
-  type EstimatedTime,
-  hasNoServerUp,
-  newServerChange,
-} from "../../cib/health/backend-attributes.js";
-import { isNeededBy, listChecks } from "../../cib/health/checks.js";
+import { type EstimatedTime, newServerChange } from "../../cib/health/backend-attributes.js";
+import { awaitsOwnCheck, clientFaults, lacksAllServers } from "../../cib/health/node-faults.js";
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import { idleStatus, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
@@ -17,7 +11,6 @@ import { describeServingEnd } from "../../journal/serving-text.js";
 import { addressState, heldLeases, isLease } from "../../lease/state.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
-import { getOwn } from "../../model/records.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { resourcesNamed } from "../../scheduler/compile/context.js";
 import { primitivesIn } from "../../scheduler/resolve/settings.js";
@@ -56,11 +49,10 @@ export function updatePeriods(context: StepContext): void {
   for (const { id } of before.services) if (!services.some((service) => service.id === id)) retire(context, id);
   if (!ownStatus) return;
   const records = latestRecords(ownStatus);
-  const backends = backendsIn(ownStatus.attributes);
   const earlierAttributes = before.ownStatus?.attributes ?? ownStatus.attributes;
   for (const service of services) {
     const parts = service.parts.map((part) => {
-      const found = partState(context, part, records.get(part.id), backends);
+      const found = partState(context, part, records.get(part.id), ownStatus);
       return withServerChange(found, newServerChange(earlierAttributes, ownStatus.attributes, part.id), now.wall);
     });
     updatePeriod(context, service, [...checkStates(context, service, ownStatus), ...parts], ownStatus);
@@ -68,14 +60,19 @@ export function updatePeriods(context: StepContext): void {
 }
 
 /** The service ended with the first failed attempt, before `fall` was reached. */
-function checkStates({ state }: StepContext, { parts }: Service, { conditions }: NodeStatus): PartState[] {
-  return listChecks(newestRevision(state).configuration).flatMap((check): PartState | [] => {
-    const result = getOwn(conditions?.checks, check.id);
-    if (!parts.some((part) => isNeededBy(check, part.id, part.mustBePromoted))) return [];
-    if (!result && check.owner === "resource") return { kind: "unknown" };
-    if (result?.state !== "failing") return [];
-    return { kind: "down", end: { time: result.since, reason: "check-failed", resource: check.id } } as const;
-  });
+function checkStates({ state, now }: StepContext, { parts }: Service, status: NodeStatus): PartState[] {
+  const { configuration } = newestRevision(state);
+  const failing = clientFaults(configuration, status, parts).filter(({ kind }) => kind === "check");
+  const awaited = parts.filter(({ id }) => awaitsOwnCheck(configuration, status, id));
+  return [
+    ...failing.map(
+      ({ resource, since: time = now.wall }): PartState => ({
+        kind: "down",
+        end: { time, reason: "check-failed", resource },
+      }),
+    ),
+    ...awaited.map((): PartState => ({ kind: "unknown" })),
+  ];
 }
 
 /** A service that depends on a ticket may run at another site, so this cluster cannot tell whether it is down. */
@@ -146,7 +143,7 @@ function partState(
   context: StepContext,
   { id, mustBePromoted }: ServicePart,
   record: OperationRecord | undefined,
-  backends: readonly Backend[],
+  ownStatus: NodeStatus,
 ): PartState {
   const { state, now } = context;
   const down = (reason: ServingEnd["reason"], time = now.wall) =>
@@ -158,7 +155,7 @@ function partState(
     const lease = addressState(state.leases.holder, id);
     return down("lease-ended", now.wall - (isLease(lease) ? now.mono - lease.endsAt : 0));
   }
-  if (hasNoServerUp(backends, id)) return down("no-server");
+  if (lacksAllServers(newestRevision(state).configuration, ownStatus, id)) return down("no-server");
   return { kind: record ? "up" : "unknown" };
 }
 

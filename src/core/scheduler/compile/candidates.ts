@@ -4,6 +4,7 @@ import { addScores, INFINITY, type Score } from "../../model/score.js";
 import type { ObservedNode } from "../observe/observation.js";
 import type { Candidate, Colocation, Relation, Variable } from "../solve/problem.js";
 import type { CompiledInstance } from "./instances.js";
+import { penaltyOn } from "./penalties.js";
 import { termsOn, totalOn } from "./preference.js";
 import type { Source, Term, Unavailability } from "./source.js";
 
@@ -52,7 +53,7 @@ export class Candidates {
     if (!observedNode.available) terms.unshift(banTerm({ kind: "node", state: unavailability(observedNode) }));
     if (total > -INFINITY && !this.#mayRun(instance, node, total))
       terms.push(banTerm({ kind: "negative-score", total }));
-    const penalty = instance.penalties?.get(node);
+    const penalty = penaltyOn(instance, node);
     if (penalty) terms.push(penalty);
     return promoted ? [...terms, ...this.#promotionTerms(instance, node)] : terms;
   }
@@ -64,7 +65,7 @@ export class Candidates {
       if (observed.kind === "anonymous" && node !== observed.node) continue;
       const total = totalOn(preferences, node, false);
       if (!this.#mayRun(instance, node, total)) continue;
-      const score = total + (instance.penalties?.get(node)?.score ?? 0);
+      const score = total + (penaltyOn(instance, node)?.score ?? 0);
       candidates.push({ node, promoted: false, score });
       if (!observed.resource.clone?.promotable) continue;
       const promotion = this.#promotionTerms(instance, node).reduce((sum, term) => addScores(sum, term.score), 0);

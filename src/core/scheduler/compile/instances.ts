@@ -11,10 +11,11 @@ import { type CompileContext, isActiveOn, isPromoted, leadsGroup } from "./conte
 import { assignmentCallId, describeHolder, findNodeState, lastStartCallId } from "./history.js";
 import { compileLocations, NO_LOCATIONS } from "./locations.js";
 import type { InstancePolicy } from "./model.js";
+import type { Penalty } from "./penalties.js";
 import { belongsTo, findFixedReason, multipleActivePolicy } from "./policy.js";
 import { ban, type Preference, preferNode, promotionBan } from "./preference.js";
 import { requestedRestarts } from "./restart-requests.js";
-import type { Source, Term } from "./source.js";
+import type { Source } from "./source.js";
 import type { TicketRestriction, TicketRestrictions } from "./tickets.js";
 
 interface QuorumRestriction {
@@ -30,8 +31,8 @@ export interface CompiledInstance extends InstancePolicy {
   readonly current: Activity | undefined;
   readonly stickiness: Score;
   readonly preferences: readonly Preference[];
-  /** By node. Unlike a preference, a penalty never rules a node out. */
-  readonly penalties?: ReadonlyMap<number, Term>;
+  /** Unlike a preference, a penalty never rules a node out. */
+  readonly penalties?: readonly Penalty[];
 }
 
 export function compileInstances(context: CompileContext, tickets: TicketRestrictions): CompiledInstance[] {

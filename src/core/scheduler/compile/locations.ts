@@ -5,7 +5,8 @@
 
 import type { LocationConstraint, LocationRuleConstraint, ResourceDiscovery } from "../../cib/configuration.js";
 import { hasExpired } from "../../cib/constraints/constraint-expiry.js";
-import { failsOn, listChecks } from "../../cib/health/checks.js";
+import { listChecks } from "../../cib/health/checks.js";
+import { servesNobody } from "../../cib/health/node-faults.js";
 import { append } from "../../model/collections.js";
 import { compilePattern } from "../../model/pattern.js";
 import type { Role } from "../../model/role.js";
@@ -111,7 +112,7 @@ function evaluateLocation(
   const lenient = findLenientCheck(context, id, resource);
   return constraint.rules.map((rule) => {
     const scores = settings.nodes.map((node) =>
-      lenient && failsOn(lenient, node)
+      lenient && servesNobody(context.input.configuration, node, lenient.id)
         ? undefined
         : locationRuleScore(rule, { now: settings.now, node, resource, captures }),
     );

@@ -1,14 +1,15 @@
 /**
  * Quorate rule: keeps instances away from nodes that are not ready for them (cib/health/readiness.ts).
  *
- * A check can be wrong or out of date, so on its own it yields only a penalty. The solver ranks what runs above all
+ * A readiness test can be wrong or out of date, so on its own it yields only a penalty. The solver ranks what runs above all
  * scores, so the node is still used if there is no other. Only a failed operation turns the penalty into a ban.
  *
- * Never: a check stops or moves a healthy instance.
+ * Never: a readiness test stops or moves a healthy instance.
  */
 
 import type { NodeConditions } from "../../cib/health/conditions.js";
-import { preventsStart, readinessProblem, resourcesWithProblems, WHOLE_NODE } from "../../cib/health/readiness.js";
+import { obstacleToStart } from "../../cib/health/node-faults.js";
+import { resourcesWithProblems, WHOLE_NODE } from "../../cib/health/readiness.js";
 import { append, at } from "../../model/collections.js";
 import { getOwn } from "../../model/records.js";
 import { INFINITY } from "../../model/score.js";
@@ -18,14 +19,12 @@ import { reachable } from "../solve/graphs.js";
 import type { Relation } from "../solve/problem.js";
 import type { CompileContext } from "./context.js";
 import type { CompiledInstance } from "./instances.js";
+import { type Penalty, withPenalties } from "./penalties.js";
 import { ban, type Preference, termsOn } from "./preference.js";
 import type { Source, Term } from "./source.js";
 
-/** Outweighs even infinite preferences, including those of the other members of a group. */
-const PENALTY = -100 * INFINITY;
-
 export function withReadiness(
-  { settings }: CompileContext,
+  { input, settings }: CompileContext,
   instances: readonly CompiledInstance[],
   relations: readonly Relation<Source>[],
 ): readonly CompiledInstance[] {
@@ -38,19 +37,20 @@ export function withReadiness(
   return instances.map((instance) => {
     const { observed } = instance;
     const preferences = [...instance.preferences];
-    const penalties = new Map<number, Term>();
-    for (const { index: node, conditions } of nodes) {
+    const penalties: Penalty[] = [];
+    for (const facts of nodes) {
+      const { index: node, conditions } = facts;
       const reason = outdated.get(node)?.get(observed.index);
       if (reason !== undefined) preferences.push(ban({ kind: "not-ready", reason }, (each) => each === node));
       preferences.push(...outdatedPromotionBan(observed, node, conditions));
-      const problem = readinessProblem(conditions, observed.resource.id);
-      if (!preventsStart(problem) || isHealthyOn(observed, node)) continue;
+      const problem = obstacleToStart(input.configuration, facts, observed.resource.id);
+      if (!problem || isHealthyOn(observed, node)) continue;
       const source: Source = { kind: "not-ready", reason: problem.reason };
       if (problem.state === "blocked") preferences.push(ban(source, (each) => each === node));
       else if (!colocatedSet(partners, observed.index).some((each) => holdsNode(at(instances, each), node)))
-        penalties.set(node, { source, score: PENALTY });
+        penalties.push({ kind: "not-ready", node, source });
     }
-    return { ...instance, preferences, penalties };
+    return withPenalties({ ...instance, preferences }, penalties);
   });
 }
 

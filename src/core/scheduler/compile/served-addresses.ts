@@ -19,11 +19,10 @@ import type { Colocation, Relation } from "../solve/problem.js";
 import { type CompileContext, instancesIn, isActiveOn, isRunning } from "./context.js";
 import type { CompiledInstance } from "./instances.js";
 import type { InstanceOrder, ServedAddress } from "./model.js";
+import { withPenalties } from "./penalties.js";
 import { termsOn } from "./preference.js";
 import type { ReplicaProblem, Source } from "./source.js";
 
-/** Outweighs all finite preferences, but not a failed readiness test or an unreachable gateway. */
-const PENALTY = -10 * INFINITY;
 /** The hold-down time after a replica's first failure. It doubles with the fail count. */
 const FIRST_HOLD_DOWN_MS: Millis = 30_000;
 const MAX_HOLD_DOWN_MS: Millis = 600_000;
@@ -63,10 +62,8 @@ export function withReplicaPenalties(
   for (const served of dependencies.served) {
     const { index } = served.address;
     for (const [node, problem] of nodesToAvoid(context, original, served, dependencies)) {
-      const instance = at(instances, index);
-      if (instance.penalties?.has(node)) continue;
-      const term = { source: { kind: "replica", ...problem }, score: PENALTY } as const;
-      instances[index] = { ...instance, penalties: new Map(instance.penalties).set(node, term) };
+      const source = { kind: "replica", ...problem } as const;
+      instances[index] = withPenalties(at(instances, index), [{ kind: "replica", node, source }]);
       if (problem.state === "held-down") expiries.push(problem.until);
     }
   }

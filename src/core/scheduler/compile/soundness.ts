@@ -6,35 +6,32 @@
  */
 
 import { isAddressAgent } from "../../cib/agent-traits.js";
-import { backendsIn, belongsToProxy, hasNoServerUp, isEmptyBackend } from "../../cib/health/backend-attributes.js";
+import type { Configuration } from "../../cib/configuration.js";
+import { backendsIn, belongsToProxy, isEmptyBackend } from "../../cib/health/backend-attributes.js";
 import { isConfirmedDifference } from "../../cib/health/check-evidence.js";
-import { type ConfiguredCheck, failsOn, listChecks } from "../../cib/health/checks.js";
+import { type ConfiguredCheck, listChecks } from "../../cib/health/checks.js";
+import { faultsOfKind, servesNobody } from "../../cib/health/node-faults.js";
 import { at } from "../../model/collections.js";
 import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
-import { INFINITY, type Score } from "../../model/score.js";
 import type { NodeSettings } from "../resolve/settings.js";
 import { findServices } from "../services.js";
 import type { CompileContext } from "./context.js";
 import type { CompiledInstance } from "./instances.js";
 import type { ServedAddress } from "./model.js";
+import { type Penalty, scoreOf, withPenalties } from "./penalties.js";
 import { termsOn } from "./preference.js";
 import { isRequestedMove } from "./readiness.js";
-import type { Term, Unsoundness } from "./source.js";
+import type { Unsoundness } from "./source.js";
 
-/** The node serves no client. Outweighs all other penalties, which only say that it might not. */
-const OUTAGE = -1000 * INFINITY;
-/** These outweigh preferences, but not the failure of the holder's proxy (served-addresses.ts). */
-const EMPTY_BACKEND = -2 * INFINITY;
-const UNCONFIRMED = -3 * INFINITY;
-const NO_BETTER = -4 * INFINITY;
+type Weight = Pick<Penalty, "kind" | "factor">;
 
 /** A check or a proxy by which the nodes are compared. */
 interface Criterion {
   readonly id: ResourceId;
   readonly problem: "failing-check" | "empty-backend";
-  /** 0 on a sound node, and otherwise negative. */
-  scoreOn(node: NodeSettings): Score;
+  /** Empty on a sound node. */
+  weightsOn(node: NodeSettings): Weight[];
   /** Whether the node may only seem to be better than the holder, or as good. */
   isUnconfirmed(node: NodeSettings, holder: NodeSettings): boolean;
 }
@@ -44,69 +41,69 @@ export function withSoundness(
   instances: readonly CompiledInstance[],
   served: readonly ServedAddress[],
 ): readonly CompiledInstance[] {
-  const checks = listChecks(context.input.configuration).filter(({ isCompared }) => isCompared);
+  const { configuration } = context.input;
+  const checks = listChecks(configuration).filter(({ isCompared }) => isCompared);
   const proxiesOf = proxyFinder(context, served);
   return instances.map((instance) => {
     const { kind, resource } = instance.observed;
     if (kind !== "primitive" || !isAddressAgent(resource.agent)) return instance;
     const criteria = [
-      ...checks.flatMap((check) => checkCriterion(check, resource.id) ?? []),
-      ...proxiesOf(resource.id).map(proxyCriterion),
+      ...checks.flatMap((check) => checkCriterion(configuration, check, resource.id) ?? []),
+      ...proxiesOf(resource.id).map((proxy) => proxyCriterion(configuration, proxy)),
     ];
-    return criteria.length > 0 ? withPenalties(context, instance, criteria) : instance;
+    return criteria.length > 0 ? withPenalties(instance, findPenalties(context, instance, criteria)) : instance;
   });
 }
 
-function withPenalties(
+function findPenalties(
   { settings, observation }: CompileContext,
   instance: CompiledInstance,
   criteria: readonly Criterion[],
-): CompiledInstance {
+): Penalty[] {
   const available = settings.nodes.filter(({ index }) => at(observation.nodes, index).available);
   const holder = available.find(({ index }) => index === instance.current?.node);
-  const penalties = new Map(instance.penalties);
-  for (const node of available) {
+  return available.flatMap((node) => {
     const isRequested = termsOn(instance.preferences, node.index, false).some(isRequestedMove);
-    const terms =
-      holder && holder !== node && !isRequested ? termsOfStandby(criteria, node, holder) : ownTerms(criteria, node);
-    const earlier = penalties.get(node.index);
-    if (earlier) terms.push(earlier);
-    const [worst] = terms.sort((a, b) => a.score - b.score);
-    if (worst) penalties.set(node.index, { source: worst.source, score: total(terms) });
-  }
-  return { ...instance, penalties };
+    return holder && holder !== node && !isRequested
+      ? standbyPenalties(criteria, node, holder)
+      : ownPenalties(criteria, node);
+  });
 }
 
-function ownTerms(criteria: readonly Criterion[], node: NodeSettings): Term[] {
-  return criteria.map((each) => toTerm(each, each.problem, each.scoreOn(node))).filter(({ score }) => score < 0);
+function ownPenalties(criteria: readonly Criterion[], node: NodeSettings): Penalty[] {
+  return criteria.flatMap((each) => each.weightsOn(node).map((weight) => toPenalty(each, each.problem, node, weight)));
 }
 
 /** A standby gets no credit for an unconfirmed advantage, and no preference draws the address to an equally broken one. */
-function termsOfStandby(criteria: readonly Criterion[], node: NodeSettings, holder: NodeSettings): Term[] {
+function standbyPenalties(criteria: readonly Criterion[], node: NodeSettings, holder: NodeSettings): Penalty[] {
   const unconfirmed = criteria.filter((each) => each.isUnconfirmed(node, holder));
   const confirmed = criteria.filter((each) => !unconfirmed.includes(each));
-  const terms = [
-    ...ownTerms(confirmed, node),
-    ...unconfirmed.map((each) => toTerm(each, "unconfirmed", each.scoreOn(holder))),
+  const penalties = [
+    ...ownPenalties(confirmed, node),
+    ...unconfirmed.flatMap((each) =>
+      each.weightsOn(holder).map((weight) => toPenalty(each, "unconfirmed", node, weight)),
+    ),
   ];
-  if (total(terms) > total(ownTerms(criteria, holder))) return terms;
-  const broken = criteria.find((each) => each.scoreOn(node) <= OUTAGE);
-  if (broken) return [...terms, toTerm(broken, broken.problem, NO_BETTER)];
-  return unconfirmed[0] ? [...terms, toTerm(unconfirmed[0], "unconfirmed", UNCONFIRMED)] : terms;
+  if (scoreOf(...penalties) > scoreOf(...ownPenalties(criteria, holder))) return penalties;
+  const broken = criteria.find((each) => each.weightsOn(node).some(({ kind }) => kind === "serves-nobody"));
+  if (broken) return [...penalties, toPenalty(broken, broken.problem, node, { kind: "no-better" })];
+  if (unconfirmed[0]) return [...penalties, toPenalty(unconfirmed[0], "unconfirmed", node, { kind: "unconfirmed" })];
+  return penalties;
 }
 
-function toTerm({ id }: Criterion, problem: Unsoundness, score: Score): Term {
-  return { source: { kind: "unsound", id, problem }, score };
-}
-
-function total(terms: readonly Term[]): Score {
-  return terms.reduce((sum, { score }) => sum + score, 0);
+function toPenalty({ id }: Criterion, problem: Unsoundness, node: NodeSettings, weight: Weight): Penalty {
+  return { ...weight, node: node.index, source: { kind: "unsound", id, problem } };
 }
 
 /** A check with a weight adds no score, because its rules say what a failure is worth. */
-function checkCriterion(check: ConfiguredCheck, address: ResourceId): Criterion | undefined {
+function checkCriterion(
+  configuration: Configuration,
+  check: ConfiguredCheck,
+  address: ResourceId,
+): Criterion | undefined {
   const kinds = check.dependents.flatMap(({ resource, kind }) => (resource === address ? kind : []));
   if (kinds.every((kind) => kind === "required")) return undefined;
+  const failsOn = (node: NodeSettings) => servesNobody(configuration, node, check.id);
   const resultOn = ({ name, conditions }: NodeSettings) => ({
     node: name,
     result: getOwn(conditions.checks, check.id),
@@ -114,25 +111,25 @@ function checkCriterion(check: ConfiguredCheck, address: ResourceId): Criterion 
   return {
     id: check.id,
     problem: "failing-check",
-    scoreOn: (node) => (kinds.includes("fail-open") && failsOn(check, node) ? OUTAGE : 0),
+    weightsOn: (node) => (kinds.includes("fail-open") && failsOn(node) ? [{ kind: "serves-nobody" }] : []),
     isUnconfirmed(node, holder) {
-      if (check.isPaused || !failsOn(check, holder) || failsOn(check, node)) return false;
+      if (check.isPaused || !failsOn(holder) || failsOn(node)) return false;
       return !isConfirmedDifference(resultOn(node), resultOn(holder));
     },
   };
 }
 
-function proxyCriterion(id: ResourceId): Criterion {
-  const scoreOn = (node: NodeSettings) => {
-    const backends = backendsOf(id, node);
-    if (hasNoServerUp(backends, id)) return OUTAGE;
-    const empty = backends.filter(isEmptyBackend).length;
-    return empty === 0 ? 0 : Math.round(EMPTY_BACKEND * (1 + empty / backends.length));
+function proxyCriterion(configuration: Configuration, id: ResourceId): Criterion {
+  const weightsOn = (node: NodeSettings): Weight[] => {
+    const faults = faultsOfKind(configuration, node, "empty-backend", id);
+    if (faults.some(({ effect }) => effect === "serves-nobody")) return [{ kind: "serves-nobody" }];
+    return faults.length > 0 ? [{ kind: "serves-some", factor: 1 + faults.length / backendsOf(id, node).length }] : [];
   };
+  const scoreOn = (node: NodeSettings) => scoreOf(...weightsOn(node));
   return {
     id,
     problem: "empty-backend",
-    scoreOn,
+    weightsOn,
     isUnconfirmed(node, holder) {
       if (scoreOn(node) === scoreOn(holder)) return isRecovering(id, node);
       return scoreOn(node) > scoreOn(holder) && !hasBetterBackend(id, node, holder);

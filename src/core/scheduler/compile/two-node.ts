@@ -7,17 +7,14 @@
 
 import { type AddressUse, compareHolders } from "../../cib/health/two-node.js";
 import { getOwn } from "../../model/records.js";
-import { INFINITY } from "../../model/score.js";
 import type { NodeSettings } from "../resolve/settings.js";
 import type { CompileContext } from "./context.js";
 import { describeHolder } from "./history.js";
 import type { CompiledInstance } from "./instances.js";
+import { withPenalties } from "./penalties.js";
 import { effectiveMultipleActive } from "./policy.js";
 import { ban } from "./preference.js";
 import type { Source } from "./source.js";
-
-/** Outweighs infinite preferences, but not a failed readiness test. */
-const PENALTY = -50 * INFINITY;
 
 const BAN_REASONS: Readonly<Partial<Record<AddressUse, string>>> = {
   probing: "it is checking whether another host answers for the address",
@@ -82,12 +79,9 @@ function withPenalty(
   const [winner, loser] = online
     .map(({ index }) => describeHolder(context, instance.observed, index))
     .sort(compareHolders);
-  if (!winner || !loser || compareHolders(winner, loser) === 0 || instance.penalties?.has(loser.index)) return instance;
+  if (!winner || !loser || compareHolders(winner, loser) === 0) return instance;
   const isDuplicate = active.length > 1 && !migration;
-  const penalize = (source: Source) => {
-    const penalties = new Map(instance.penalties).set(loser.index, { source, score: PENALTY });
-    return { ...instance, penalties };
-  };
+  const penalize = (source: Source) => withPenalties(instance, [{ kind: "cut-off", node: loser.index, source }]);
   if (winner.gateway === "reachable" && loser.gateway !== "reachable")
     return isDuplicate || loser.gateway === "unreachable"
       ? penalize({ kind: "not-ready", reason: "it cannot reach the gateway" })

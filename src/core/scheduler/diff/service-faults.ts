@@ -9,9 +9,9 @@
 
 import { implementsLease, isStateless, waitsForDrain } from "../../cib/agent-traits.js";
 import type { AgentName } from "../../cib/configuration.js";
-import { backendsIn, hasNoServerUp } from "../../cib/health/backend-attributes.js";
 import { isConfirmedDifference } from "../../cib/health/check-evidence.js";
-import { findCheck, isNeededBy, listChecks } from "../../cib/health/checks.js";
+import { findCheck } from "../../cib/health/checks.js";
+import { clientFaults, lacksAllServers } from "../../cib/health/node-faults.js";
 import { HELD_CONNECTIONS_ATTRIBUTE } from "../../handover/settings.js";
 import { append, at } from "../../model/collections.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
@@ -111,13 +111,13 @@ const faultsByNode = memoize((model: Model) =>
 /** The failure of one address says nothing about the service behind the others. */
 function ownFaults(model: Model, node: number): Map<number, ServiceFault> {
   const faults = new Map<number, ServiceFault>();
-  const { checks } = at(model.settings.nodes, node).conditions;
-  const failing = listChecks(model.input.configuration).filter(({ id }) => getOwn(checks, id)?.state === "failing");
+  const facts = at(model.settings.nodes, node);
   for (const instance of model.observation.instances) {
     const { index, resource } = instance;
     const activity = activityOn(instance, node);
-    const check = failing.find((each) => isNeededBy(each, resource.id, activity?.role === "Promoted"));
-    if (check) faults.set(index, { kind: "check", id: check.id });
+    const part = { id: resource.id, mustBePromoted: activity?.role === "Promoted" };
+    const check = clientFaults(model.input.configuration, facts, [part]).find(({ kind }) => kind === "check");
+    if (check) faults.set(index, { kind: "check", id: check.resource });
     else if (activity?.failure && !implementsLease(resource.agent))
       faults.set(index, { kind: "resource", id: resource.id });
   }
@@ -129,9 +129,9 @@ function ownFaults(model: Model, node: number): Map<number, ServiceFault> {
 }
 
 /** A proxy that has no server, while that of another node has, is like a failed check of its addresses. */
-function lacksServers({ settings, observation }: Model, proxy: ResourceId, node: number): boolean {
+function lacksServers({ input, settings, observation }: Model, proxy: ResourceId, node: number): boolean {
   const own = at(settings.nodes, node);
-  if (!hasNoServerUp(backendsIn(own.attributes), proxy)) return false;
+  if (!lacksAllServers(input.configuration, own, proxy)) return false;
   return settings.nodes.some(
     (other) => at(observation.nodes, other.index).available && hasBetterBackend(proxy, other, own),
   );

@@ -1,11 +1,8 @@
-/** The answers of `crm why` and `crm explain`. An unknown resource or node has no paragraphs. */
-
-import { backendsIn, hasNoServerUp } from "../../cib/health/backend-attributes.js";
-import { isNeededBy, listChecks } from "../../cib/health/checks.js";
+import { listChecks } from "../../cib/health/checks.js";
+import { clientFaults } from "../../cib/health/node-faults.js";
 import { at } from "../../model/collections.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
-import { getOwn } from "../../model/records.js";
 import { summarizeProtection } from "../protection-summary.js";
 import type { Reason } from "../reason.js";
 import { primitivesIn } from "../resolve/settings.js";
@@ -137,19 +134,15 @@ function wouldServe(context: ExplainContext, instance: number, node: number): bo
   const { id } = context.observed(instance).resource;
   const services = findServices(model).map(({ parts }) => parts.map((part) => part.id));
   const ids = [id, ...services.filter((parts) => parts.includes(id)).flat()];
-  const { conditions, attributes } = at(model.settings.nodes, node);
   const canRun = (each: number) =>
     context.nodesFor(each).includes(node) &&
     context.score({ instance: each, node, promoted: false }) !== undefined &&
     !model.termsOf(each, node, false).some(({ source }) => source.kind === "not-ready");
-  const failing = listChecks(model.input.configuration).filter(
-    (check) => getOwn(conditions.checks, check.id)?.state === "failing",
-  );
-  return ids.every(
-    (part) =>
-      model.instancesOf(part).some(canRun) &&
-      !failing.some((check) => isNeededBy(check, part, false)) &&
-      !hasNoServerUp(backendsIn(attributes), part),
+  const parts = ids.map((part) => ({ id: part, mustBePromoted: false }));
+  const faults = clientFaults(model.input.configuration, at(model.settings.nodes, node), parts);
+  return (
+    ids.every((part) => model.instancesOf(part).some(canRun)) &&
+    !faults.some(({ effect }) => effect === "serves-nobody")
   );
 }
 

@@ -1,0 +1,155 @@
+/**
+ * The faults of a node: the one interpretation of its checks, backends and readiness tests. Placement, handover, the
+ * assessment, the history, the status and `crm why` all read this. See docs/internals/service-health.md.
+ *
+ * It looks at one node only. Whether another node is better is for placement to say.
+ */
+
+import type { ResourceId } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
+import { type Configuration, primitivesOf, type Values } from "../configuration.js";
+import { backendsIn, belongsToProxy, hasNoServerUp, isEmptyBackend } from "./backend-attributes.js";
+import { findCheck, isNeededBy, listChecks } from "./checks.js";
+import type { NodeConditions } from "./conditions.js";
+import { type ReadinessProblem, readinessProblem, resourcesWithProblems } from "./readiness.js";
+import { serversIn } from "./server-attributes.js";
+
+interface FaultBase {
+  /** A primitive, or `WHOLE_NODE`. */
+  readonly resource: ResourceId;
+  /** What the fault means on this node for the services that need `resource`. */
+  readonly effect: "serves-nobody" | "serves-some" | "cannot-start" | "warning";
+  readonly reason: string;
+  /** When it began, in milliseconds since 1970, if that is known. */
+  readonly since?: number;
+}
+
+/** Plain data, so that a thread can send it. */
+export type NodeFault = FaultBase &
+  (
+    | /** `resource` is the check, or the primitive that has it. `reason` is public, and `output` is not. */
+    { readonly kind: "check"; readonly output?: string }
+    | { readonly kind: "empty-backend"; readonly backend: string }
+    | { readonly kind: "server-down"; readonly backend: string; readonly server: string }
+    | { readonly kind: "readiness"; readonly state: ReadinessProblem["state"] }
+  );
+
+/** What is known of one node. Both `NodeStatus` and the scheduler's `NodeSettings` have this shape. */
+export interface NodeFacts {
+  readonly attributes: Values;
+  readonly conditions?: NodeConditions | undefined;
+}
+
+const cache = new WeakMap<NodeFacts, { readonly configuration: Configuration; readonly faults: NodeFault[] }>();
+
+/** Returns the faults of a node, ordered by kind. It does not matter whether the node holds an address. */
+export function nodeFaults(configuration: Configuration, node: NodeFacts): readonly NodeFault[] {
+  const cached = cache.get(node);
+  if (cached?.configuration === configuration) return cached.faults;
+  const faults = [
+    ...checkFaults(configuration, node),
+    ...backendFaults(configuration, node),
+    ...serverFaults(node),
+    ...readinessFaults(node),
+  ];
+  cache.set(node, { configuration, faults });
+  return faults;
+}
+
+/** Returns the faults of one kind that a primitive or check has on a node. */
+export function faultsOfKind<Kind extends NodeFault["kind"]>(
+  configuration: Configuration,
+  node: NodeFacts,
+  kind: Kind,
+  resource: ResourceId,
+): (NodeFault & { readonly kind: Kind })[] {
+  return nodeFaults(configuration, node).filter(
+    (fault): fault is NodeFault & { kind: Kind } => fault.kind === kind && fault.resource === resource,
+  );
+}
+
+/** Returns whether the primitive or check has a fault of its own with which the node would serve no client. */
+export function servesNobody(configuration: Configuration, node: NodeFacts, resource: ResourceId): boolean {
+  return nodeFaults(configuration, node).some(
+    (fault) => fault.resource === resource && fault.effect === "serves-nobody",
+  );
+}
+
+/** Returns whether the proxy has no server for any client. */
+export function lacksAllServers(configuration: Configuration, node: NodeFacts, proxy: ResourceId): boolean {
+  return faultsOfKind(configuration, node, "empty-backend", proxy).some(({ effect }) => effect === "serves-nobody");
+}
+
+/** Returns the fault that is expected to make a start of the primitive fail, if there is one. */
+export function obstacleToStart(configuration: Configuration, node: NodeFacts, resource: ResourceId) {
+  return faultsOfKind(configuration, node, "readiness", resource).find(({ effect }) => effect === "cannot-start");
+}
+
+/** Returns the faults that clients of these primitives would notice: their own, and those of the checks that they need. */
+export function clientFaults(
+  configuration: Configuration,
+  node: NodeFacts,
+  parts: readonly { readonly id: ResourceId; readonly mustBePromoted: boolean }[],
+): NodeFault[] {
+  return nodeFaults(configuration, node).filter(({ kind, resource, effect }) => {
+    if (effect !== "serves-nobody" && effect !== "serves-some") return false;
+    const check = kind === "check" ? findCheck(configuration, resource) : undefined;
+    return parts.some(({ id, mustBePromoted }) => (check ? isNeededBy(check, id, mustBePromoted) : id === resource));
+  });
+}
+
+/** Returns whether the primitive has a check of its own without a result. That is no fault yet. */
+export function awaitsOwnCheck(configuration: Configuration, { conditions }: NodeFacts, id: ResourceId): boolean {
+  return findCheck(configuration, id)?.owner === "resource" && !getOwn(conditions?.checks, id);
+}
+
+function checkFaults(configuration: Configuration, { attributes, conditions }: NodeFacts): NodeFault[] {
+  return listChecks(configuration).flatMap(({ id, attribute = "", isTimer, isReversed, isCompared }) => {
+    if (isTimer || isReversed) return [];
+    const fault = { kind: "check", resource: id, effect: "serves-nobody" } as const;
+    const result = getOwn(conditions?.checks, id);
+    // A CIB file has the attributes, but no results.
+    if (!result)
+      return isCompared && getOwn(attributes, attribute) === "0" ? { ...fault, reason: `${attribute} is 0` } : [];
+    const { state, reason, since, output } = result;
+    return state === "failing" ? { ...fault, reason, since, ...(output && { output }) } : [];
+  });
+}
+
+function backendFaults({ resources }: Configuration, { attributes }: NodeFacts): NodeFault[] {
+  const backends = backendsIn(attributes);
+  return backends.filter(isEmptyBackend).flatMap(({ backend }) => {
+    const proxies = resources.flatMap(primitivesOf).filter(({ id }) => belongsToProxy(backend, id));
+    return proxies.map(({ id }) => ({
+      kind: "empty-backend",
+      resource: id,
+      effect: hasNoServerUp(backends, id) ? "serves-nobody" : "serves-some",
+      reason: "no server is up",
+      backend: backend.slice(id.length + 1),
+    }));
+  });
+}
+
+/** A server that an administrator has taken out of service is not at fault. */
+function serverFaults({ attributes }: NodeFacts): NodeFault[] {
+  return serversIn(attributes)
+    .filter(({ report }) => report.state === "ready" && report.health === "down")
+    .map(({ proxy, backend, server }) => ({
+      kind: "server-down",
+      resource: proxy,
+      effect: "warning",
+      reason: "the health check fails",
+      backend,
+      server,
+    }));
+}
+
+function readinessFaults({ conditions }: NodeFacts): NodeFault[] {
+  return resourcesWithProblems(conditions).flatMap((resource) => {
+    const problem = readinessProblem(conditions, resource);
+    if (!problem) return [];
+    const { state, reason, since } = problem;
+    const effect = state === "warning" ? "warning" : "cannot-start";
+    return { kind: "readiness", resource, effect, reason, since: since * 1000, state };
+  });
+}

@@ -1,0 +1,67 @@
+/**
+ * Quorate rule: the penalties that steer an instance away from a node. See docs/internals/service-health.md.
+ *
+ * Never: a penalty stops an instance. The solver ranks what runs above all scores.
+ */
+
+import { INFINITY, type Score } from "../../model/score.js";
+import type { Source, Term } from "./source.js";
+
+/**
+ * From the heaviest to the lightest, in units of INFINITY. Each outweighs every preference.
+ * An `obstacle` suggests that a start would fail, and several often have one cause, so only the heaviest counts.
+ * The others measure how well the node would serve, and add up.
+ */
+const PENALTIES = {
+  /** A check fails, or the proxy has no server. */
+  "serves-nobody": { weight: 1000, group: "service" },
+  /** A readiness test fails. Outweighs the infinite preferences of all members of a group. */
+  "not-ready": { weight: 100, group: "obstacle" },
+  /** In availability mode, the node has lost its gateway, or is the one of two holders that clients do not use. */
+  "cut-off": { weight: 50, group: "obstacle" },
+  /** The proxy has failed, restarts, or is held down. */
+  replica: { weight: 10, group: "obstacle" },
+  /** The standby serves nobody, like the holder. */
+  "no-better": { weight: 4, group: "service" },
+  /** The standby may only seem better than the holder. */
+  unconfirmed: { weight: 3, group: "service" },
+  /** Some backends have no server. It grows with their share, up to twice this weight. */
+  "serves-some": { weight: 2, group: "service" },
+} as const;
+
+export type PenaltyKind = keyof typeof PENALTIES;
+
+export interface Penalty {
+  readonly kind: PenaltyKind;
+  /** An index in `settings.nodes`. */
+  readonly node: number;
+  readonly source: Source;
+  /** Multiplies the weight. The default is 1. */
+  readonly factor?: number;
+}
+
+interface Penalized {
+  readonly penalties?: readonly Penalty[];
+}
+
+/** Returns the instance with further penalties. */
+export function withPenalties<Instance extends Penalized>(instance: Instance, added: readonly Penalty[]): Instance {
+  return added.length > 0 ? { ...instance, penalties: [...(instance.penalties ?? []), ...added] } : instance;
+}
+
+/** Returns the sum of the weights as a score, which is 0 or negative. */
+export function scoreOf(...penalties: readonly Pick<Penalty, "kind" | "factor">[]): Score {
+  return penalties.reduce(
+    (sum, { kind, factor = 1 }) => sum - Math.round(PENALTIES[kind].weight * factor * INFINITY),
+    0,
+  );
+}
+
+/** Returns the combined penalty of a node with the source of its heaviest part, or undefined if it has none. */
+export function penaltyOn({ penalties }: Penalized, node: number): Term | undefined {
+  const sorted = penalties?.filter((each) => each.node === node).sort((a, b) => scoreOf(a) - scoreOf(b));
+  if (!sorted?.[0]) return undefined;
+  const obstacle = sorted.find(({ kind }) => PENALTIES[kind].group === "obstacle");
+  const counted = sorted.filter((each) => each === obstacle || PENALTIES[each.kind].group === "service");
+  return { source: sorted[0].source, score: scoreOf(...counted) };
+}

@@ -1,0 +1,177 @@
+import { at, groupBy } from "../../core/model/collections.js";
+import { primitiveId, type ResourceId } from "../../core/model/names.js";
+import { type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
+import { isImpaired } from "../../core/services/assessment.js";
+import { type Fault, listNames } from "../../core/services/faults.js";
+import { passiveResources } from "../../core/services/passive-resources.js";
+import { mayRunElsewhere } from "../cluster/membership.js";
+import { usesAvailabilityMode } from "../cluster/two-node.js";
+import type { StatusModel } from "../model.js";
+import { failureBans } from "../resources/history.js";
+import { type Assessment, essentialServices } from "./assessment.js";
+import { serverName } from "./backends.js";
+import { describeResult } from "./checks.js";
+import { type ClusterFault, type FaultOf, listFaults } from "./faults.js";
+import { failureAdvice } from "./findings.js";
+import {
+  about,
+  advise,
+  clusterWarning,
+  type HealthProblem,
+  nodeProblem,
+  resourceProblem,
+  withExplainAdvice,
+} from "./problem.js";
+
+/** Says why a resource is stopped. It runs the scheduler again, so the callers that need no advice omit it. */
+export type Explainer = (resource: ResourceId) => string | undefined;
+
+const MAX_EXPLAINED = 3;
+
+/** Returns the problems of resources, backends and checks. One is critical if an essential service needs its subject and is not up. */
+export function serviceProblems(model: StatusModel, services: Assessment, explain?: Explainer): HealthProblem[] {
+  const impaired = essentialServices(services).filter(isImpaired);
+  const needed = new Set(impaired.flatMap(({ parts }) => parts.map(({ id }) => id)));
+  const faults = impaired.flatMap((service) => service.faults);
+  const reported = new Set<ResourceId>();
+  /** Notes which primitives have a critical problem, so that their services need no problem of their own. */
+  const isCritical = (instances: readonly InstanceView[]) => {
+    const ids = instances.map(({ historyId }) => primitiveId(historyId)).filter((id) => needed.has(id));
+    for (const id of ids) reported.add(id);
+    return ids.length > 0;
+  };
+  const flagged = (label: string, applies: (instance: InstanceView) => boolean) =>
+    model.view.resources
+      .flatMap(instanceViews)
+      .filter(applies)
+      .map((each) => {
+        const problem = resourceProblem(`${label}: ${each.id}`, each.historyId, isCritical([each]));
+        const advice = failureAdvice(model, [each.historyId]);
+        return advice === undefined ? withExplainAdvice(problem) : advise(problem, advice);
+      });
+  const problems = [
+    ...flagged("failed resource", ({ on }) => on.some(({ failed }) => failed)),
+    ...flagged("blocked resource", ({ blocked }) => blocked),
+    ...stoppedResources(model, isCritical, explain),
+    ...backendProblems(model, faults),
+  ];
+  const unexplained = impaired.filter(
+    ({ state, faults: [first] }) =>
+      state !== "unknown" && first && !("backend" in first) && !reported.has(first.resource),
+  );
+  const checks = checkProblems(model);
+  const checkBehind = ({ faults: [first] }: Assessment[number]) =>
+    checks.find(({ subject }) => first?.kind === "check" && subject?.id === first.resource);
+  const stated = new Set(unexplained.map(checkBehind));
+  return [
+    ...unexplained.map((service) => {
+      const { id, state, cause, nextStep = "" } = service;
+      // The problem of the check has all its nodes, and its output.
+      const check = checkBehind(service);
+      return advise(
+        resourceProblem(`service ${state}: ${id} (${check?.text ?? cause})`, id, true),
+        check?.advice ??
+          failureAdvice(
+            model,
+            service.faults.map(({ resource }) => resource),
+          ) ??
+          nextStep,
+      );
+    }),
+    ...problems,
+    ...about(
+      "checks",
+      checks.filter((check) => !stated.has(check)),
+    ),
+    ...serverProblems(model),
+  ];
+}
+
+function stoppedResources(
+  model: StatusModel,
+  isCritical: (missing: readonly InstanceView[]) => boolean,
+  explain: Explainer | undefined,
+): HealthProblem[] {
+  const { stopped: passive } = passiveResources(model.state, model.now);
+  const banned = new Set(failureBans(model).flatMap(({ resource, isConflict }) => (isConflict ? [] : resource)));
+  const stopped = model.view.resources.flatMap((resource) => {
+    const missing = missingInstances(resource, passive);
+    return missing.length > 0 ? { id: resource.id, missing } : [];
+  });
+  const label = mayRunElsewhere(model) ? "not running in this partition" : "stopped resource";
+  // The lack of quorum is their common cause, and has the advice.
+  if (stopped[0] && !model.state.quorate && !usesAvailabilityMode(model)) {
+    const text = `${label}: ${listNames(stopped.map(({ id }) => id))}`;
+    return [resourceProblem(text, stopped[0].id, isCritical(stopped.flatMap(({ missing }) => missing)))];
+  }
+  return stopped.map(({ id, missing }, index) => {
+    const problem = resourceProblem(`${label}: ${id}`, id, isCritical(missing));
+    const failed = missing.map(({ historyId }) => historyId).filter((each) => banned.has(each));
+    const advice =
+      failureAdvice(model, failed) ?? (problem.critical && index < MAX_EXPLAINED ? explain?.(id) : undefined);
+    return advice === undefined ? withExplainAdvice(problem) : advise(problem, advice);
+  });
+}
+
+/** A clone counts as stopped only if none of its instances is active. */
+function missingInstances(resource: ResourceView, passive: ReadonlySet<string>): readonly InstanceView[] {
+  const isMissing = ({ on, disabled, historyId }: InstanceView) =>
+    on.length === 0 && !disabled && !passive.has(primitiveId(historyId));
+  const instances = instanceViews(resource);
+  return resource.kind === "clone" && !instances.every(isMissing) ? [] : instances.filter(isMissing);
+}
+
+/** Returns one problem for each group of faults of one kind that have the same key. */
+function problemsOf<Kind extends ClusterFault["kind"]>(
+  { view }: StatusModel,
+  kind: Kind,
+  keyOf: (fault: FaultOf<Kind>) => string,
+  describe: (first: FaultOf<Kind>, nodes: string) => HealthProblem,
+): HealthProblem[] {
+  const groups = [...groupBy(listFaults(view, kind), keyOf).values()];
+  return groups.map((faults) => describe(at(faults, 0), faults.map(({ node }) => node).join(" ")));
+}
+
+function backendId({ resource, backend }: FaultOf<"empty-backend" | "server-down">): string {
+  return `${resource}.${backend}`;
+}
+
+/** `noticed` are the faults that clients notice. */
+function backendProblems(model: StatusModel, noticed: readonly Fault[]): HealthProblem[] {
+  return problemsOf(model, "empty-backend", backendId, (fault, nodes) => {
+    const critical = noticed.some((each) => each.kind === fault.kind && backendId(each) === backendId(fault));
+    return advise(
+      nodeProblem(`no server up: ${backendId(fault)} on ${nodes}`, fault.node, critical),
+      `\`crm why ${fault.resource}\` shows which servers to repair or enable`,
+    );
+  });
+}
+
+/** Omits the servers of an empty backend, which has a problem of its own. */
+function serverProblems({ view }: StatusModel): HealthProblem[] {
+  const empty = listFaults(view, "empty-backend");
+  const down = listFaults(view, "server-down").filter(
+    (server) => !empty.some((each) => each.node === server.node && backendId(each) === backendId(server)),
+  );
+  if (!down[0]) return [];
+  const advice = `${down[0].reason}: repair the server, or run \`crm backend disable\`; \`crm why ${down[0].resource}\` has the result`;
+  return [advise(clusterWarning(`server down: ${listNames(down.map(serverName))}`), advice)];
+}
+
+function checkProblems(model: StatusModel): HealthProblem[] {
+  const checkId = ({ resource }: ClusterFault) => resource;
+  return [
+    ...problemsOf(model, "check", checkId, (fault, nodes) =>
+      advise(
+        resourceProblem(`failing check: ${fault.resource} on ${nodes}`, fault.resource),
+        `${describeResult(fault)}; run \`crm why ${fault.resource}\``,
+      ),
+    ),
+    ...problemsOf(model, "several-primaries", checkId, ({ resource }, nodes) =>
+      advise(
+        resourceProblem(`check passes on several nodes: ${resource} on ${nodes}`, resource),
+        "only one should be the primary",
+      ),
+    ),
+  ];
+}
