@@ -16,6 +16,7 @@ const CORE = [
   "handover",
   "fencing",
   "scheduler",
+  "address-probe",
   "tickets",
   "transition",
   "planner",

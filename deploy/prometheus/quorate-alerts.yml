@@ -67,6 +67,13 @@ groups:
           summary: "{{ $labels.resource }} has failed on {{ $labels.node }}"
           description: "Run `crm why {{ $labels.resource }}`."
 
+      - alert: QuorateAddressProbeFailing
+        expr: max by (job, service, reason) (quorate_address_problem)
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.service }}: {{ $labels.reason }}"
+          description: "Run `crm why {{ $labels.service }}`."
+
       - alert: QuorateCheckFailing
         expr: max by (job, check, node) (quorate_check_problem)
         for: 5m

@@ -71,6 +71,10 @@ function eventFields(event: JournalEvent): TraceFields {
       return { check: event.check, node: event.node, passing: event.isPassing };
     case "serving":
       return { services: event.periods.map(({ service, end }) => (end ? `${service}:${end.reason}` : service)) };
+    case "address-probe":
+      return { service: event.service, node: event.node, causes: event.failures.map(({ cause }) => cause) };
+    case "probed-ports":
+      return { service: event.service, ports: event.ports.map(({ port, method }) => `${port}:${method}`) };
     case "stopping":
       return {};
     default:

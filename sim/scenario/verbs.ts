@@ -47,6 +47,9 @@
  *   address NODE ADDRESS                      add an address to the machine
  *   segment detach|attach NODE...             the clients' network, which is separate from the cluster's links
  *   replug NODE                               the node loses its carrier on that network briefly, and is detached
+ *   listen PORT...                            the ports of all servers, which enables the address probe
+ *   ports blocked|open NODE...                whether the node's firewall admits connections to them
+ *   foreign-host add|remove ADDRESS...        a host outside the cluster has these addresses too
  *   no-gateway                                that network has no gateway
  *   segment-loss 30% NODE                     the node loses packets on that network
  *   gateway lost|ok NODE...                   whether the node reaches the gateway of that network
@@ -423,6 +426,14 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   segment: ({ world }, { positional: [change = "", ...nodes] }) =>
     setMembers(world.segment.detached, nodes, oneOf(["detach", "attach"], change) === "detach"),
   replug: ({ world }, { positional }) => withoutOutput(() => world.segment.replug(requireArgument(positional, 0))),
+  listen: ({ world }, { positional }) =>
+    withoutOutput(() => {
+      world.segment.ports.listening = positional.map(Number);
+    }),
+  ports: ({ world }, { positional: [change = "", ...nodes] }) =>
+    setMembers(world.segment.ports.firewalled, nodes, oneOf(["blocked", "open"], change) === "blocked"),
+  "foreign-host": ({ world }, { positional: [change = "", ...addresses] }) =>
+    setMembers(world.segment.ports.stolen, addresses, oneOf(["add", "remove"], change) === "add"),
   "no-gateway": ({ world }) =>
     withoutOutput(() => {
       world.segment.hasGateway = false;

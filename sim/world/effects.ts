@@ -3,6 +3,7 @@
  * its daemon has exited.
  */
 
+import { ATTEMPT_TIMEOUT_MS } from "../../src/core/address-probe/tasks.js";
 import type { CheckResult } from "../../src/core/cib/health/check-results.js";
 import type { OperationSpec } from "../../src/core/cib/operations/operation-spec.js";
 import type { FenceAgentSpec } from "../../src/core/fencing/agent-call.js";
@@ -93,7 +94,10 @@ export class Effects<State> {
         this.loop.deliver(daemon, { kind: "traffic-read", query: effect.query, traffic: undefined });
         return;
       case "run-host-task": {
-        const result = { kind: "failed", message: "a simulated machine has no other programs" } as const;
+        const answer = this.world.segment.ports.runTask(daemon.node, effect.task);
+        const result = answer
+          ? ({ kind: "done", message: JSON.stringify(answer) } as const)
+          : ({ kind: "failed", message: "a simulated machine has no other programs" } as const);
         this.loop.deliver(daemon, { kind: "host-task-finished", task: effect.task, result });
         return;
       }
@@ -113,6 +117,21 @@ export class Effects<State> {
         const result = this.world.segment.probe(daemon.node, probe, this.world.random);
         const delay = probe.kind === "gateway" && result.responded ? 1 : probe.waitMs;
         const deliver = () => this.loop.deliver(daemon, { kind: "network-probed", correlationId, result });
+        this.world.queue.after(delay, () => daemon.components.executor.runWhenReleased(deliver));
+        return;
+      }
+      case "inspect-services": {
+        const inspections = this.world.segment.ports.inspect(daemon.node, effect.requests);
+        const deliver = () =>
+          this.loop.deliver(daemon, { kind: "services-inspected", round: effect.round, inspections });
+        this.world.queue.after(1, () => daemon.components.executor.runWhenReleased(deliver));
+        return;
+      }
+      case "try-ports": {
+        const { origin, requests } = effect;
+        const attempts = this.world.segment.ports.attempt(daemon.node, requests);
+        const delay = attempts.every(({ outcome }) => outcome === "passed") ? 1 : ATTEMPT_TIMEOUT_MS;
+        const deliver = () => this.loop.deliver(daemon, { kind: "ports-tried", origin, attempts });
         this.world.queue.after(delay, () => daemon.components.executor.runWhenReleased(deliver));
         return;
       }

@@ -6,6 +6,7 @@ import type { NodeName, ResourceId } from "../../src/core/model/names.js";
 import type { NetworkProbe, NetworkProbeResult } from "../../src/core/protocol/host-io.js";
 import type { Random } from "../random.js";
 import type { Machine } from "./machine.js";
+import { Ports } from "./ports.js";
 
 export class Segment {
   /** The nodes that are cut off from the segment, although they have a carrier. */
@@ -15,6 +16,7 @@ export class Segment {
   readonly withoutGateway = new Set<NodeName>();
   /** The share of each node's packets that the segment loses in each direction, from 0 to 1. It affects only probes. */
   readonly loss = new Map<NodeName, number>();
+  readonly ports = new Ports(this.detached);
   hasGateway = true;
   readonly #announcedBy = new Map<ResourceId, NodeName>();
 

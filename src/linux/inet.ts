@@ -49,7 +49,7 @@ export function isInNetwork(address: string, network: string, prefix: number): b
 }
 
 /** A sockaddr_in or sockaddr_in6 without a port. `index` is the interface of a link-local address. */
-function socketAddress(address: string, index: number): Buffer {
+export function socketAddress(address: string, index: number): Buffer {
   const family = familyOf(address);
   const result = Buffer.alloc(family === AF_INET ? 16 : 28);
   result.writeUInt16LE(family);

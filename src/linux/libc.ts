@@ -56,6 +56,7 @@ function nonBlockingCall<Args extends readonly unknown[]>(prototype: string): (.
   };
 }
 
+export const SOCK_STREAM = 1;
 export const SOCK_DGRAM = 2;
 export const SOCK_RAW = 3;
 export const SOCK_CLOEXEC = 0x80000;

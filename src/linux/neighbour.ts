@@ -77,7 +77,7 @@ export function solicitWithoutLinkLocal(neighbours: readonly Neighbour[]): void 
   for (const { index, address } of omitted) {
     const hardware = links.find((link) => link.index === index)?.hardware;
     try {
-      if (hardware) sendNdp(index, solicitedNodeAddress(address), neighbourSolicitation(hardware, address));
+      if (hardware) askForAddress(index, hardware, address);
     } catch {
       // The interface is down or has no IPv6 address, so the neighbour stays unresolved.
     }
@@ -109,9 +109,9 @@ export function announceAddresses(link: Link, addresses: readonly string[]): unk
   return errors;
 }
 
-const AF_PACKET = 17;
+export const AF_PACKET = 17;
 const ETH_P_IP = 0x0800;
-const ETH_P_ARP = 0x0806;
+export const ETH_P_ARP = 0x0806;
 const ARP_REQUEST = 1;
 const ARP_REPLY = 2;
 
@@ -120,6 +120,19 @@ let packetSocket: number | undefined;
 
 /** Sends both a reply and a request (RFC 5227, section 3), because some hosts accept only one form. */
 function sendGratuitousArp(index: number, hardware: LinkHardware, address: string): void {
+  const ip = addressBytes(address);
+  for (const operation of [ARP_REPLY, ARP_REQUEST])
+    broadcastArp(index, hardware, arpPacket(operation, hardware, ip, ip));
+}
+
+/** Asks who has the address. An ARP probe names no sender, so it changes no cache (RFC 5227, section 2.1.1). */
+export function askForAddress(index: number, hardware: LinkHardware, address: string): void {
+  if (familyOf(address) === AF_INET)
+    broadcastArp(index, hardware, arpPacket(ARP_REQUEST, hardware, Buffer.alloc(4), addressBytes(address)));
+  else sendNdp(index, solicitedNodeAddress(address), neighbourSolicitation(hardware, address));
+}
+
+function broadcastArp(index: number, hardware: LinkHardware, packet: Buffer): void {
   packetSocket ??= socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
   // struct sockaddr_ll, extended for the longer addresses of InfiniBand.
   const destination = Buffer.alloc(12 + Math.max(8, hardware.broadcast.length));
@@ -128,20 +141,22 @@ function sendGratuitousArp(index: number, hardware: LinkHardware, address: strin
   destination.writeUInt32LE(index, 4);
   destination.writeUInt8(hardware.broadcast.length, 11);
   hardware.broadcast.copy(destination, 12);
-  for (const operation of [ARP_REPLY, ARP_REQUEST]) {
-    const packet = arpPacket(operation, hardware, addressBytes(address));
-    sendto(packetSocket, packet, packet.length, MSG_DONTWAIT, destination, destination.length);
-  }
+  sendto(packetSocket, packet, packet.length, MSG_DONTWAIT, destination, destination.length);
 }
 
 /** RFC 826. Linux takes a reply for gratuitous only if both hardware addresses are the same. */
-function arpPacket(operation: number, { type, address, broadcast }: LinkHardware, ip: Buffer): Buffer {
-  const header = Buffer.from([type >> 8, type, ETH_P_IP >> 8, 0, address.length, ip.length, 0, operation]);
-  return Buffer.concat([header, address, ip, operation === ARP_REPLY ? address : broadcast, ip]);
+function arpPacket(
+  operation: number,
+  { type, address, broadcast }: LinkHardware,
+  sender: Buffer,
+  target: Buffer,
+): Buffer {
+  const header = Buffer.from([type >> 8, type, ETH_P_IP >> 8, 0, address.length, target.length, 0, operation]);
+  return Buffer.concat([header, address, sender, operation === ARP_REPLY ? address : broadcast, target]);
 }
 
 const IPPROTO_IPV6 = 41;
-const IPPROTO_ICMPV6 = 58;
+export const IPPROTO_ICMPV6 = 58;
 const IPV6_MULTICAST_HOPS = 18;
 const IPV6_MULTICAST_LOOP = 19;
 const ALL_NODES = "ff02::1";
@@ -167,11 +182,11 @@ function solicitedNodeAddress(target: string): string {
 }
 
 const SOLICITATION = 135;
-const ADVERTISEMENT = 136;
+export const ADVERTISEMENT = 136;
 const ROUTER = 0x80;
 const OVERRIDE = 0x20;
 const SOURCE_LINK_LAYER_ADDRESS = 1;
-const TARGET_LINK_LAYER_ADDRESS = 2;
+export const TARGET_LINK_LAYER_ADDRESS = 2;
 const ARPHRD_INFINIBAND = 32;
 
 /**

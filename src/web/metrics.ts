@@ -15,9 +15,11 @@ import { type InstanceView, instanceViews } from "../core/scheduler/current.js";
 import { voteCounts } from "../status/cluster/membership.js";
 import { ticketViews } from "../status/cluster/tickets.js";
 import { DEFAULT_DISPLAY } from "../status/display-options.js";
+import { probeResultOf } from "../status/health/address-probe.js";
 import { type Assessment, assessmentOf } from "../status/health/assessment.js";
 import { backendServers, nodeBackends } from "../status/health/backends.js";
 import { checkRows } from "../status/health/checks.js";
+import { listFaults } from "../status/health/faults.js";
 import { checkHealth } from "../status/health/problems.js";
 import { readinessProblems } from "../status/health/readiness.js";
 import type { StatusModel } from "../status/model.js";
@@ -59,6 +61,19 @@ const METRICS: Readonly<Record<string, Metric>> = {
           .map(({ node, outcome }): Sample => [{ service, node }, outcome === "survives"]),
       ),
   },
+  service_probed: {
+    help: "Whether another node tries the ports of a service through its address",
+    samples: ({ view }, services) =>
+      services.map((each) => [{ service: each.id }, probeResultOf(view, each)?.isProbed ?? false]),
+  },
+  address_problem: {
+    help: "Always 1, while the address probe of a service fails. The node holds the address",
+    samples: ({ view }) =>
+      listFaults(view, "address-probe").map(({ service, node, cause, reason }) => [
+        { service, node, cause, reason },
+        1,
+      ]),
+  },
   check_passing: {
     help: "Whether a health check passes on a node. Absent if it has no result there",
     samples: (status) => checkRows(status).map(({ id: check, node, state }) => [{ check, node }, state === "passing"]),
@@ -69,10 +84,8 @@ const METRICS: Readonly<Record<string, Metric>> = {
   },
   check_problem: {
     help: "Always 1, while a health check fails on a node where it should pass",
-    samples: (status) =>
-      checkRows(status)
-        .filter(({ status: { tone } }) => tone === "bad")
-        .map(({ id: check, node, reason }) => [{ check, node, reason }, 1]),
+    samples: ({ view }) =>
+      listFaults(view, "check").map(({ resource: check, node, reason }) => [{ check, node, reason }, 1]),
   },
   quorate: { help: "Whether the local partition has quorum", samples: ({ state }) => [[{}, state.quorate]] },
   votes: {

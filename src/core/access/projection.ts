@@ -186,7 +186,7 @@ function projectConditions(conditions: NodeConditions, { output }: Projection): 
     reason: output(problem.reason),
   });
   return {
-    ...pick(conditions, "addresses", "installing", "backends"),
+    ...pick(conditions, "addresses", "installing", "backends", "probes"),
     checks: mapValues(conditions.checks, (result) => {
       const shown = output(result.output ?? "", EMPTY);
       return {
@@ -308,6 +308,10 @@ function projectEvent(event: JournalEvent, projection: Projection): Public<Journ
         ...pick(event, "kind", "check", "node", "isPassing", "since", "reason", "passesOnOne", "hasStopped"),
         ...(event.output !== undefined && { output: output(event.output, EMPTY) }),
       };
+    case "address-probe":
+      return pick(event, "kind", "service", "node", "failures", "isProbed");
+    case "probed-ports":
+      return { ...pick(event, "kind", "service", "ports"), digest: EMPTY };
     case "retry":
       return pick(event, "kind", "resource", "node", "attempt", "delayMs");
     case "rollout":

@@ -17,6 +17,7 @@ import type {
   Values,
 } from "../cib/configuration.js";
 import { checkAgentType } from "../cib/health/check-settings.js";
+import { CLIENT_PORTS } from "../cib/health/client-ports.js";
 import { isHaproxy, SERVER_STATES } from "../cib/health/server-states.js";
 import { failureAttributeResource } from "../cib/operations/failure-attributes.js";
 import { mapSets } from "../cib/options/attribute-sets.js";
@@ -54,6 +55,7 @@ const meta = keepOnly([...RESOURCE_META, ...GROUP_META, ...CLONE_META].map(({ na
 /** Every reader may know that a resource has a check, but its target can contain a password. */
 const resourceMeta: ValueFilter = (values) => ({
   ...meta(values),
+  ...keepOnly([CLIENT_PORTS])(values),
   ...(values.check && { check: assumePublic(OBSCURED) }),
 });
 const operationOptions = keepOnly(OPERATION_OPTIONS.map(({ name }) => name).filter((name) => name !== "description"));

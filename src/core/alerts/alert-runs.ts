@@ -9,6 +9,7 @@ import { readOption } from "../cib/options/option.js";
 import { ALERT_META } from "../cib/options/registry.js";
 import { executionStatus, type FencingRecord, type OperationRecord } from "../cib/status.js";
 import type { JournalEvent } from "../journal/event.js";
+import { describeProbeState } from "../journal/serving-text.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { describeExitCode } from "../model/ocf.js";
@@ -22,7 +23,7 @@ export type AlertEvent =
     }
   | { readonly kind: "fencing"; readonly record: FencingRecord }
   | { readonly kind: "resource"; readonly node: NodeName; readonly record: OperationRecord }
-  | Extract<JournalEvent, { kind: "check" }>
+  | Extract<JournalEvent, { kind: "check" | "address-probe" }>
   | { readonly kind: "attribute"; readonly node: NodeName; readonly name: string; readonly value: string };
 
 export interface AlertRun {
@@ -60,9 +61,12 @@ const SUBJECTS: Readonly<Record<AlertEvent["kind"], AlertSubject>> = {
   fencing: "fencing",
   resource: "resources",
   check: "resources",
+  "address-probe": "resources",
   attribute: "attributes",
 };
 const DEFAULT_SUBJECTS: readonly AlertSubject[] = ["nodes", "fencing", "resources"];
+/** Agents that were written for Pacemaker know no other kind, so checks and address probes appear as operations. */
+const AS_OPERATION: Values = { kind: "resource", interval: "0", status: "0", target_rc: "0" };
 const NO_RECIPIENT: AlertRecipient = { value: "", attributes: {}, meta: {} };
 
 /** Returns one agent invocation for each recipient of each enabled alert that selects the event. */
@@ -132,6 +136,7 @@ export function describeEvent(event: AlertEvent): string {
       return desc;
     case "resource":
     case "check":
+    case "address-probe":
       return `${task} of ${rsc} on ${node}: ${desc}`;
     case "attribute":
       return `${event.name} of ${node} is now ${JSON.stringify(event.value)}`;
@@ -163,21 +168,15 @@ function eventFields(event: AlertEvent): Values {
     case "resource":
       return { kind, node: event.node, ...operationFields(event.record) };
     case "check": {
-      // Agents that were written for Pacemaker know no other kind, so a check appears as an operation.
       const { node, check, isPassing, hasStopped, reason } = event;
       const result = isPassing
         ? { rc: "0", desc: hasStopped ? "stopped" : "passing" }
         : { rc: "1", desc: `failing: ${reason}` };
-      return {
-        kind: "resource",
-        node,
-        rsc: check,
-        task: "check",
-        interval: "0",
-        status: "0",
-        target_rc: "0",
-        ...result,
-      };
+      return { ...AS_OPERATION, node, rsc: check, task: kind, ...result };
+    }
+    case "address-probe": {
+      const rc = event.failures.length > 0 ? "1" : "0";
+      return { ...AS_OPERATION, node: event.node, rsc: event.service, task: kind, rc, desc: describeProbeState(event) };
     }
     case "attribute": {
       const { node, name, value } = event;

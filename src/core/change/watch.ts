@@ -99,7 +99,8 @@ function judgeService(
   state: ClusterState,
   run: SchedulerRun,
 ): Verdict {
-  const isDown = service.state === "down";
+  // A failure of the address probe may be older than the change, and must not undo its correction.
+  const isDown = service.state === "down" && service.nodes.length === 0;
   const failure = newFailures(before, state).find(({ resource }) => includesAny(service, [resource]));
   const advice = adviseOnUsers(service, state, run);
   if (isDown && failure) return { kind: "failed", reason: `${service.id} is down: ${failure.description}${advice}` };

@@ -42,6 +42,8 @@ interface AgentTraits {
    * the previous value, which Pacemaker would not do.
    */
   readonly reloadsAddresses?: true;
+  /** No other host on the link may answer for the addresses, unless `conflict_wait` is 0. */
+  readonly detectsConflicts?: true;
   /** The agent watches one process that lives exactly as long as the resource, so its exit needs no monitor to confirm it. */
   readonly watchesMainProcess?: true;
   /** The `ready` action warns about certificates. They also expire while the resource runs. */
@@ -65,7 +67,7 @@ const OWN_ADDRESS: AgentTraits = { ...ADDRESS, requires: "lease", hasDefaultMoni
  * `service` includes `systemd` and `lsb`.
  */
 export const AGENT_TRAITS: ReadonlyMap<string, AgentTraits> = new Map<string, AgentTraits>([
-  ["ocf:quorate:vip", { ...OWN_ADDRESS, drain: "holds", reloadsAddresses: true }],
+  ["ocf:quorate:vip", { ...OWN_ADDRESS, drain: "holds", reloadsAddresses: true, detectsConflicts: true }],
   ["ocf:quorate:routed-vip", { ...OWN_ADDRESS, isRouted: true }],
   ["ocf:quorate:haproxy", { ...OWN_HTTP_PROXY, watchesMainProcess: true, servers: "controlled" }],
   ["ocf:quorate:httpd", { ...OWN_HTTP_PROXY, watchesMainProcess: true }],

@@ -7,6 +7,7 @@
  * The kinds and field names are stored on disk and appear in the JSON output of `crm history`.
  */
 
+import type { ProbedPort, ProbeFailure } from "../cib/health/probe-results.js";
 import type { RevisionVersion } from "../cib/revisions/revision.js";
 import type { FencingRecord, OperationOutcome } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
@@ -136,6 +137,21 @@ export type JournalEvent =
       /** The failure has ended only because the check no longer runs on the node. `isPassing` is then true. */
       readonly hasStopped?: boolean;
     }
+  /** The failures of the address probe have changed. `node` holds the service. `isProbed`: its ports are being tried. */
+  | {
+      readonly kind: "address-probe";
+      readonly service: ResourceId;
+      readonly node: NodeName;
+      readonly failures: readonly ProbeFailure[];
+      readonly isProbed: boolean;
+    }
+  /** These ports of a service have answered. `digest` identifies its definition, and is empty in the public view. */
+  | {
+      readonly kind: "probed-ports";
+      readonly service: ResourceId;
+      readonly digest: string;
+      readonly ports: readonly ProbedPort[];
+    }
   /** The daemon of `peer` exited but its machine is up. It has `forMs` to restart before the node counts as lost. */
   | { readonly kind: "awaited"; readonly peer: NodeName; readonly forMs: Millis; readonly announced?: boolean }
   /** A partial failure that concerns `peer`, which may be the entry's own node (membership/faults.ts). */
@@ -168,8 +184,19 @@ export interface ServingPeriod {
   readonly end?: ServingEnd;
 }
 
-/** `no-server`: every server behind the proxy is down. `disabled`: the service is no longer meant to run. */
-export const END_REASONS = ["stopped", "failed", "lease-ended", "no-server", "disabled", "check-failed"] as const;
+/**
+ * `no-server`: every server behind the proxy is down. `disabled`: the service is no longer meant to run.
+ * `unreachable`: the address probe fails on every port.
+ */
+export const END_REASONS = [
+  "stopped",
+  "failed",
+  "lease-ended",
+  "no-server",
+  "disabled",
+  "check-failed",
+  "unreachable",
+] as const;
 
 export interface ServingEnd {
   readonly time: number;

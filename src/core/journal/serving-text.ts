@@ -1,5 +1,5 @@
 /** Why a node has ceased to provide a service, in the words that the log and the history share. */
-import type { ServingEnd } from "./event.js";
+import type { EventOf, ServingEnd } from "./event.js";
 
 export function describeServingEnd({ reason, resource }: Pick<ServingEnd, "reason" | "resource">): string {
   const texts = {
@@ -8,7 +8,18 @@ export function describeServingEnd({ reason, resource }: Pick<ServingEnd, "reaso
     "check-failed": `check ${resource} failed`,
     "lease-ended": `the lease of ${resource} ended`,
     "no-server": `all servers behind ${resource} are down`,
+    unreachable: `${resource} does not answer through its address`,
     disabled: `${resource} was disabled or deleted`,
   };
   return texts[reason];
+}
+
+/** Returns `failing: REASON`, `passing` or `stopped`, which alerts also say of a check. */
+export function describeProbeState({ failures: [first, ...others], isProbed }: EventOf<"address-probe">): string {
+  if (!first) return isProbed ? "passing" : "stopped";
+  return `failing: ${first.reason}${others.length > 0 ? ` (and ${others.length} more)` : ""}`;
+}
+
+export function describeProbeEvent(event: EventOf<"address-probe">): string {
+  return `address probe of ${event.service} on ${event.node} ${describeProbeState(event)}`;
 }

@@ -20,6 +20,7 @@ import { JOIN } from "./join/subsystem.js";
 import { JOURNAL } from "./journal/subsystem.js";
 import { LEASES } from "./leases/subsystem.js";
 import { PEERS } from "./peers/subsystem.js";
+import { PROBER } from "./prober/subsystem.js";
 import { QUORUM } from "./quorum/subsystem.js";
 import { READINESS } from "./readiness/subsystem.js";
 import { REPLICATION } from "./replication/subsystem.js";
@@ -46,13 +47,14 @@ const SUBSYSTEMS = [
   TICKETS,
   AVAILABILITY,
   READINESS,
-  CONDITIONS,
   CONFIG,
   FILES,
   JOIN,
   REQUESTS,
   SHUTDOWN,
   SERVING,
+  PROBER,
+  CONDITIONS,
 ] as const;
 
 export type Listed = (typeof SUBSYSTEMS)[number];

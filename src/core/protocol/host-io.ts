@@ -8,6 +8,7 @@
  *   - complete every effect that has a `correlationId` exactly once, in a later step, with an input of the same id.
  */
 
+import type { Inspection, InspectionRequest, PortAttempt, PortRequest } from "../address-probe/tasks.js";
 import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AlertResult } from "../alerts/failures.js";
 import type { DeclaredFile } from "../cib/applied-file/declarations.js";
@@ -32,6 +33,7 @@ import type { Name, NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
 import type { PublicText } from "../model/public-text.js";
 import type { TraceEvent } from "../model/trace.js";
+import type { ViewId } from "../model/view-id.js";
 import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
 import type { WitnessRequest, WitnessResponse } from "../witness/messages.js";
 import type { Endpoint, RemovalNotice, SealedAnnouncement } from "./announcement.js";
@@ -72,6 +74,9 @@ export type NodeInput =
   | { readonly kind: "alert-finished"; readonly result: AlertResult }
   | { readonly kind: "traffic-read"; readonly query: TrafficQuery; readonly traffic: Traffic | undefined }
   | { readonly kind: "host-task-finished"; readonly task: HostTask; readonly result: HostTaskResult }
+  /** A service that could not be inspected is left out. */
+  | { readonly kind: "services-inspected"; readonly round: number; readonly inspections: readonly Inspection[] }
+  | { readonly kind: "ports-tried"; readonly origin: ProbeOrigin; readonly attempts: readonly PortAttempt[] }
   | { readonly kind: "network-probed"; readonly correlationId: number; readonly result: NetworkProbeResult }
   | { readonly kind: "file-task-finished"; readonly correlationId: number; readonly result: FileTaskResult }
   /** `isInDoubt`: the write failed, but a restart might nevertheless find the record on disk. */
@@ -183,6 +188,10 @@ export type NodeEffect =
     }
   /** Completed by `file-task-finished`. */
   | { readonly kind: "run-file-task"; readonly correlationId: number; readonly task: FileTask }
+  /** Completed by `services-inspected`. */
+  | { readonly kind: "inspect-services"; readonly round: number; readonly requests: readonly InspectionRequest[] }
+  /** Completed by `ports-tried`. */
+  | { readonly kind: "try-ports"; readonly origin: ProbeOrigin; readonly requests: readonly PortRequest[] }
   /** Completed by `network-probed`. */
   | { readonly kind: "probe-network"; readonly correlationId: number; readonly probe: NetworkProbe }
   /** Reads the figures that a proxy's monitor has kept. Answered with `traffic-read`. */
@@ -296,6 +305,13 @@ export interface NetworkProbeResult {
   readonly peerResponded?: boolean;
   /** For a gateway probe: how often the address's interface has lost or gained its carrier. Absent if there is none. */
   readonly carrierChanges?: number | undefined;
+}
+
+/** The round of another node's address probe for which this node tries ports. */
+interface ProbeOrigin {
+  readonly holder: NodeName;
+  readonly view: ViewId;
+  readonly round: number;
 }
 
 export type HeartbeatDirection = "inbound" | "outbound";

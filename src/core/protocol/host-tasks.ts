@@ -29,6 +29,8 @@ export const HOST_QUERIES = [
   "run-check",
   "diagnose",
   "test-alert",
+  "inspect-service",
+  "try-ports",
 ] as const;
 export const HOST_CHANGES = ["retire", "restore", "announce"] as const;
 
@@ -43,6 +45,8 @@ export const HOST_CHANGES = ["retire", "restore", "announce"] as const;
  * | `run-check`       | The id of a health check  | A `CheckAttempt`                                             |
  * | `diagnose`        | `PRIMITIVE [FAILED_AT]`   | A list of `Excerpt`                                          |
  * | `test-alert`      | An alert's id, or nothing | A list of `AlertTestResult`                                  |
+ * | `inspect-service` | An `InspectionRequest`    | An `Inspection`                                              |
+ * | `try-ports`       | A list of `PortRequest`   | A list of `PortAttempt`                                      |
  * | `retire`          | A `HostProgram`           | Records how it runs, and then stops and disables it          |
  * | `restore`         | A `HostProgram`           | Runs it as recorded. Does nothing if it has not been retired |
  * | `announce`        | Addresses, between spaces | Announces those that the node has                            |

@@ -5,6 +5,7 @@
  * exits. A message that belongs to a view carries the view's id, and members of other views drop it.
  */
 
+import type { PortAttempt, ServicePort } from "../address-probe/tasks.js";
 import type { AddressHolder } from "../cib/addresses/address-holders.js";
 import type { ContentRef } from "../cib/files/managed-files.js";
 import type { FileReport, MachineFacts, NodeConditions } from "../cib/health/conditions.js";
@@ -61,9 +62,13 @@ export type PeerMessage =
         addresses: NodeConditions["addresses"];
         checks: NodeConditions["checks"];
         alerts?: NonNullable<NodeConditions["alerts"]>;
+        probes?: NonNullable<NodeConditions["probes"]>;
         round: number;
       }
     >
+  /** The holder of some services asks another member to try their ports. */
+  | InView<"try-ports", { round: number; ports: readonly ServicePort[] }>
+  | InView<"ports-tried", { round: number; attempts: readonly PortAttempt[] }>
   | InView<"check-readiness", { round: number }>
   /** The DC relays a `check-resource` request, which `node` received as `id`, to the member that it names. */
   | InView<"check-resource", { node: NodeName; id: number; operation: OperationSpec }>

@@ -7,13 +7,14 @@
  */
 
 import { findCheck } from "../cib/health/checks.js";
+import { probeFaultsOf } from "../cib/health/node-faults.js";
 import { isAvailabilityMode } from "../fencing/availability-mode.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import type { ClusterView } from "../scheduler/current.js";
 import { findServices, type Service } from "../scheduler/services.js";
-import { describeFaults, type Fault, isAbsence, listNames } from "./faults.js";
+import { describeFaults, type Fault, isAbsence, isFatal, type LocatedFault, listNames } from "./faults.js";
 import type { TrialFailure } from "./forecast.js";
 import { harmlessLoss, lossMayMatter, lossPredictor, type NodeLoss } from "./node-loss.js";
 import { passiveResources } from "./passive-resources.js";
@@ -30,7 +31,7 @@ export interface ServiceAssessment extends Service, ServiceLocation {
   /** Both are present unless the service is up or passive. */
   readonly cause?: string;
   readonly nextStep?: string;
-  /** One for each online node, if the service is up or degraded. */
+  /** One for each online node, unless `nodes` is empty. */
   readonly losses: readonly NodeLoss[];
 }
 
@@ -77,17 +78,34 @@ function isServed({ nodes }: ServiceLocation): boolean {
 }
 
 function assessState(service: Service, state: ClusterState, view: ClusterView): ServiceAssessment {
-  const { nodes, faults } = locateService(service, view);
+  const { nodes, faults: local } = locateService(service, view);
+  const probed = findProbeFaults(service, nodes, view);
+  const faults = [...probed, ...local];
   const located = { ...service, nodes, faults, losses: [] };
   const [firstFault] = faults;
   if (!firstFault) return { ...located, ...stateWithoutFaults(located, view) };
   const explained = { ...located, cause: describeFaults(faults), nextStep: nextStep(firstFault, service) };
-  if (isServed(located)) return { ...explained, state: "degraded" };
+  if (isServed(located)) return { ...explained, state: isUnreachable(nodes, probed) ? "down" : "degraded" };
   if (faults.every(({ kind }) => kind === "starting")) return { ...explained, state: "starting" };
   if (lacksTicket(service, state, view)) return { ...located, faults: [], state: "passive" };
   const doubt = whyItMayRunElsewhere(faults, state);
   if (doubt) return { ...explained, state: "unknown", cause: doubt };
   return { ...explained, state: firstFault.kind === "unobserved" ? "unknown" : "down" };
+}
+
+/** These leave `nodes` as it is. The probe may be wrong, so a change that stops the service must still count as harmful. */
+function findProbeFaults(
+  { id }: Service,
+  nodes: readonly NodeName[],
+  { input, settings }: ClusterView,
+): LocatedFault[] {
+  return settings.nodes
+    .filter(({ name }) => nodes.includes(name))
+    .flatMap((facts) => probeFaultsOf(input.configuration, facts, id).map((fault) => ({ ...fault, node: facts.name })));
+}
+
+function isUnreachable(nodes: readonly NodeName[], faults: readonly LocatedFault[]): boolean {
+  return nodes.every((node) => faults.some((fault) => fault.node === node && isFatal(fault)));
 }
 
 function stateWithoutFaults(

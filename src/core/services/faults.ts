@@ -126,6 +126,8 @@ export function describeFaults(faults: readonly Fault[], label = (id: ResourceId
       return `${names} has no promoted instance${where}`;
     case "check":
       return `check ${first.resource} fails on ${nodesOf(alike.filter((each) => each.resource === first.resource))} (${first.reason})`;
+    case "address-probe":
+      return first.reason;
     case "server-down":
     case "readiness":
       return `${names}${where}: ${first.reason}`;

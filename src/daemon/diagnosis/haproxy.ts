@@ -3,18 +3,22 @@
 import { readFile, realpath } from "node:fs/promises";
 import { isAbsolute, join } from "node:path";
 import { SEARCH_PATH } from "../../agents/agent-files.js";
+import { readIfPresent } from "../../agents/builtin/agent.js";
 import { listStatements } from "../../agents/builtin/servers/haproxy-configuration.js";
-import { describeDownServers, describeReachedLimits } from "../../agents/builtin/servers/haproxy-replies.js";
+import { describeDownServers, parseReachedLimits } from "../../agents/builtin/servers/haproxy-replies.js";
 import { masterSocketOf } from "../../agents/builtin/servers/haproxy-states.js";
 import { querySocket } from "../../agents/builtin/servers/requests.js";
 import type { ServerUnit } from "../../agents/builtin/servers/server.js";
+import { parseSavedUnit } from "../../agents/builtin/servers/unit-lookup.js";
 import { scopePrefix } from "../../agents/systemd/scopes.js";
 import { isSystemdRunning } from "../../agents/systemd/unit-name.js";
+import type { ResourceId } from "../../core/model/names.js";
 import type { DiagnosisSubject, Excerpt } from "../../core/protocol/diagnosis.js";
 import { MAX_LINES, readOutput } from "./quoting.js";
 import { journalExcerpt, unitExcerpts } from "./units.js";
 
 const SHOW_FRONTENDS_AND_SERVERS = "show stat -1 5 -1";
+const SHOW_FRONTENDS = "show stat -1 1 -1";
 const LEAD_SECONDS = 60;
 
 /** `directory` has the state files of the built-in agents. */
@@ -23,20 +27,12 @@ export async function haproxyExcerpts(
   directory: string,
   unit: ServerUnit | undefined,
 ): Promise<Excerpt[]> {
-  const stateFile = (key: string) => join(directory, `haproxy-${resource}.${key}`);
-  const socket = (unit && masterSocketOf(unit)) ?? stateFile("sock");
-  const ask = async (command: string) => {
-    const reply = await querySocket(socket, `@1 ${command}`, new AbortController().signal);
-    return reply.kind === "answered" ? reply.text : "";
-  };
-  const [info, statistics] = await Promise.all([ask("show info"), ask(SHOW_FRONTENDS_AND_SERVERS)]);
+  const statistics = await askWorker(resource, directory, unit, SHOW_FRONTENDS_AND_SERVERS);
   const lines = describeDownServers(statistics, MAX_LINES);
   if (lines.length > 0) return [{ source: "HAProxy's checks of its servers", lines, command: "crm backend list" }];
-  const limits = describeReachedLimits(info, statistics).slice(0, MAX_LINES);
-  if (limits.length > 0) return [{ source: "HAProxy's connection limits", lines: limits, command: "ss -tn" }];
   if (unit) return unitExcerpts(unit.name, failedAt);
   if (!isSystemdRunning()) return [];
-  const configuration = await readFile(stateFile("active"), "latin1").catch(() => "");
+  const configuration = await readFile(stateFile(resource, directory, "active"), "latin1").catch(() => "");
   const sender = await senderMatches(params.binary || "haproxy", configuration);
   if (!sender) return [];
   // The units match all runs of HAProxy, so only the time tells them apart.
@@ -46,6 +42,24 @@ export async function haproxyExcerpts(
   const units = ["quorated.service", scopes];
   const matches = ["-p", "warning", ...units.map((unit) => `--unit=${unit}`), ...sender, since];
   return [await journalExcerpt("HAProxy's last warnings", matches, failedAt)];
+}
+
+/** Resolves with the connection limits that HAProxy has reached, or with none if it does not answer. */
+export async function readReachedLimits(resource: ResourceId, directory: string) {
+  const unit = parseSavedUnit(readIfPresent(stateFile(resource, directory, "last-unit")));
+  const ask = (command: string) => askWorker(resource, directory, unit, command);
+  const [info, statistics] = await Promise.all([ask("show info"), ask(SHOW_FRONTENDS)]);
+  return parseReachedLimits(info, statistics);
+}
+
+async function askWorker(resource: ResourceId, directory: string, unit: ServerUnit | undefined, command: string) {
+  const socket = (unit && masterSocketOf(unit)) ?? stateFile(resource, directory, "sock");
+  const reply = await querySocket(socket, `@1 ${command}`, new AbortController().signal);
+  return reply.kind === "answered" ? reply.text : "";
+}
+
+function stateFile(resource: ResourceId, directory: string, key: string): string {
+  return join(directory, `haproxy-${resource}.${key}`);
 }
 
 /**

@@ -13,6 +13,8 @@ const NAMES = [
   "Requisite",
   "BindsTo",
   "Wants",
+  "ConsistsOf",
+  "ControlGroup",
   "EnvironmentFiles",
   "WorkingDirectory",
   "RootDirectory",

@@ -90,6 +90,13 @@ export class ExecutorProxy {
       const result = await this.worker.call("runFileTask", task).catch((error) => ({ error: errorSummary(error) }));
       return { kind: "file-task-finished", correlationId, result };
     },
+    "inspect-services": async ({ round, requests }) => {
+      const inspections = await this.worker.call("inspectServices", requests).catch(() => []);
+      return { kind: "services-inspected", round, inspections };
+    },
+    "try-ports": async ({ origin, requests }) => {
+      return { kind: "ports-tried", origin, attempts: await this.worker.call("tryPorts", requests).catch(() => []) };
+    },
     "probe-network": async ({ correlationId, probe }) => {
       const result = await this.worker.call("probeNetwork", probe).catch(() => ({}));
       return { kind: "network-probed", correlationId, result };

@@ -9,6 +9,7 @@ import type { ResourceId } from "../../core/model/names.js";
 import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks.js";
 import { closeDescriptorsOnExec } from "../../linux/process.js";
 import { unitOf } from "../../linux/programs.js";
+import { tryPorts } from "../address-probe/attempts.js";
 import { connectToMain } from "../workers/worker-process.js";
 import { AlertRunner } from "./alert-runner.js";
 import { Executor, type ExecutorCallbacks, type ExecutorPaths } from "./executor.js";
@@ -23,6 +24,7 @@ export interface ExecutorService extends Omit<Executor, "checks" | "checkedProgr
   runHostTask(task: HostTaskRun): Promise<HostTaskResult>;
   runFenceAgent: typeof runFenceAgent;
   alert(run: AlertRun): void;
+  tryPorts: typeof tryPorts;
   probeNetwork: NetworkProber["probe"];
 }
 
@@ -61,6 +63,8 @@ export function runExecutorWorker(): void {
       executor.checks.set(resource, run, resumes);
     },
     recoverCheck: (...args) => executor.checks.recover(...args),
+    inspectServices: (requests) => executor.inspectServices(requests),
+    tryPorts,
     probeNetwork: (probe) => prober.probe(probe),
     alert: (run) => alerts.run(run),
     close: () => {

@@ -36,6 +36,7 @@ import { removeOrphanedDrains } from "../../agents/builtin/vip/handover/leftover
 import { leaseDeadlineFile } from "../../agents/lease-deadline.js";
 import { PathAudit } from "../../agents/path-audit.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
+import type { Inspection, InspectionRequest } from "../../core/address-probe/tasks.js";
 import { releasesResource } from "../../core/cib/addresses/address-agents.js";
 import type { AgentName } from "../../core/cib/configuration.js";
 import type { CheckResult } from "../../core/cib/health/check-results.js";
@@ -51,6 +52,7 @@ import type { OperationResult, OperationRun, ProxyRelease, ReadinessResult } fro
 import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import { DEFAULT_PATHS } from "../../formats/node-config/quorate-config.js";
+import { inspectServices } from "../address-probe/inspection.js";
 import { CheckedPrograms } from "../diagnosis/checked-programs.js";
 import { diagnose } from "../diagnosis/diagnose.js";
 import { readUnitError } from "../diagnosis/units.js";
@@ -213,7 +215,15 @@ export class Executor {
     return runHostTask(task, this.directories, {
       runCheck: (run) => this.checks.runNow(run),
       diagnose: (subject) => diagnose(subject, this.directories.temporary, this.checkedPrograms),
+      inspectServices: (requests) => this.inspectServices(requests),
       testAlert: (run) => alerts.runNow(run),
+    });
+  }
+
+  inspectServices(requests: readonly InspectionRequest[]): Promise<Inspection[]> {
+    return inspectServices(requests, {
+      directory: this.directories.temporary,
+      watchedProcesses: (resource) => this.processes.pidsOf(resource),
     });
   }
 

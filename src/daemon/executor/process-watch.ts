@@ -40,6 +40,10 @@ export class ProcessWatch {
     else this.watched.set(resource, alive);
   }
 
+  pidsOf(resource: ResourceId): number[] {
+    return this.watched.get(resource)?.map(({ pid }) => pid) ?? [];
+  }
+
   unwatch(resource: ResourceId): void {
     for (const { stop } of this.watched.get(resource) ?? []) stop();
     this.watched.delete(resource);

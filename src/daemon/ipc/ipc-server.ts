@@ -150,7 +150,7 @@ export class IpcServer {
 
   private recordDenial(caller: Caller, request: Request, message: string): void {
     // `crm why` asks these for every user, and does without the answers.
-    if (request.kind === "inspect-host" && ["diagnose", "find-duplicates"].includes(request.task)) return;
+    if (request.kind === "inspect-host" && ["diagnose", "inspect-service"].includes(request.task)) return;
     const messageToRecord = this.refusals.admit(quotaOwner(caller), message, performance.now());
     if (messageToRecord !== undefined) this.host.refused(caller.name, request, messageToRecord);
   }

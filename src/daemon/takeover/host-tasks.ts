@@ -13,6 +13,7 @@ import {
 } from "../../agents/host-programs.js";
 import { findUntrustedMatch, readMatchingFiles, readScript } from "../../agents/keepalived-files.js";
 import { findUntrustedComponent } from "../../agents/trusted-path.js";
+import type { InspectionRequest } from "../../core/address-probe/tasks.js";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
 import { type CheckRun, unbracketedHost, urlPort } from "../../core/cib/health/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
@@ -32,6 +33,7 @@ import type { TextFile } from "../../formats/keepalived/statements.js";
 import { announceAddresses, probeNeighbours } from "../../linux/neighbour.js";
 import { listTcpSockets } from "../../linux/netlink/tcp-sockets.js";
 import { socketsOf } from "../../linux/programs.js";
+import { tryPorts } from "../address-probe/attempts.js";
 import { userName } from "../system/accounts.js";
 import {
   type Directories,
@@ -56,6 +58,7 @@ const MAX_LISTENERS_PER_USER = 256;
 interface ExecutorTasks {
   runCheck(run: CheckRun): Promise<unknown>;
   diagnose(subject: DiagnosisSubject): Promise<unknown>;
+  inspectServices(requests: readonly InspectionRequest[]): Promise<readonly unknown[]>;
   testAlert(run: AlertRun): Promise<unknown>;
 }
 
@@ -104,6 +107,10 @@ async function execute(
       return executor.diagnose(primitive);
     case "test-alert":
       return Promise.all(alerts.map(executor.testAlert));
+    case "inspect-service":
+      return (await executor.inspectServices([JSON.parse(subject)]))[0];
+    case "try-ports":
+      return tryPorts(JSON.parse(subject));
     case "retire":
       return retire(parseProgram(subject), directories);
     case "restore":

@@ -2,6 +2,7 @@
 
 import { PACEMAKER_ALERT_USER } from "../../core/cib/alert-users.js";
 import type { Configuration } from "../../core/cib/configuration.js";
+import { CLIENT_PORTS } from "../../core/cib/health/client-ports.js";
 import { SETUP_META } from "../../core/cib/setups/setup-owner.js";
 import { getOwn } from "../../core/model/records.js";
 import type { XmlElement } from "../xml/element.js";
@@ -31,6 +32,7 @@ const OPTIONS: Readonly<Record<string, QuorateOption>> = {
       "the resource needs a fence device; remove the option in Quorate too, or the address disappears when quorated stops",
   },
   [SETUP_META]: { consequence: "Pacemaker has no set-ups" },
+  [CLIENT_PORTS]: { consequence: "Pacemaker does not probe addresses", actsAsRoot: true },
   trace: { consequence: "use the parameter trace_ra", actsAsRoot: true },
   "trace-directory": { consequence: "use the parameter trace_dir", actsAsRoot: true },
   check: { consequence: "Pacemaker has no health checks, so only the agent's monitor remains", actsAsRoot: true },

@@ -23,6 +23,7 @@ import type {
 } from "../../core/cib/configuration.js";
 import { checkMetaName } from "../../core/cib/health/check-settings.js";
 import { commandOf } from "../../core/cib/health/check-users.js";
+import { CLIENT_PORTS, formatClientPort } from "../../core/cib/health/client-ports.js";
 import { effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
 import type { SetupOwner } from "../../core/cib/setups/setup-owner.js";
@@ -76,7 +77,7 @@ export function checkId(name: string, index: number): string {
 
 export function buildObjects(setup: Setup, stored: StoredSetup | undefined): SetupObjects {
   const owner = { ...setup, stored };
-  const vips = setup.families.map((family) => buildVip(owner, family));
+  const vips = setup.families.map((family) => buildVip(owner, family, setup.ports));
   const checks = buildChecks(owner, setup.checks);
   const clones = checks.map((check) => buildClone(owner, `${check.id}-clone`, check));
   const placeAt = (leader: string, followers: readonly string[]): Constraint[] => [
@@ -104,14 +105,16 @@ export function buildObjects(setup: Setup, stored: StoredSetup | undefined): Set
   };
 }
 
-function buildVip(owner: Owner, { version, addresses, prefix, nic }: AddressFamily): Primitive {
+function buildVip(owner: Owner, { version, addresses, prefix, nic }: AddressFamily, ports: Setup["ports"]): Primitive {
   // A unit stops before its address moves, which leaves no connections to hand over.
   const handover = owner.kind === "service" && { "allow-migrate": "false" };
   const initial = { meta: optionsOf({ "resource-stickiness": "100", ...handover }) };
   const old = owner.stored?.vips.find((vip) => versionOf(vip) === version);
   const base = old ?? newPrimitive(owner, vipId(owner.name, version), ownAgent("vip"), initial);
   const ip = !deepEqual(addressesOf(base).sort(), addresses) && { ip: addresses.join(" ") };
-  return { ...base, params: withValues(base.params, { ...ip, cidr_netmask: prefix, nic }) };
+  const own = ports?.filter(({ address }) => address === undefined || addresses.includes(address));
+  const meta = withValues(base.meta, { [CLIENT_PORTS]: own && (own.map(formatClientPort).join(" ") || "none") });
+  return { ...base, meta, params: withValues(base.params, { ...ip, cidr_netmask: prefix, nic }) };
 }
 
 /** The ids follow the order of the options, so that a command and a file give the same resources. */

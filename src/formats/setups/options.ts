@@ -2,12 +2,13 @@
 
 import type { Values } from "../../core/cib/configuration.js";
 import { type CheckOwner, parseCheck } from "../../core/cib/health/check-settings.js";
+import { CLIENT_PORTS_SYNTAX, type ClientPort, parseClientPorts } from "../../core/cib/health/client-ports.js";
 import type { SetupKind } from "../../core/cib/setups/setup-owner.js";
 import { type IpAddress, isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
 import type { NodeName } from "../../core/model/names.js";
 import { splitCommandOption } from "./command-option.js";
 
-const COMMON_OPTIONS = ["name", "vip", "nic", "prefer"] as const;
+const COMMON_OPTIONS = ["name", "vip", "port", "nic", "prefer"] as const;
 
 /** The options of each kind of set-up. */
 export const SETUP_OPTIONS = {
@@ -18,7 +19,7 @@ export const SETUP_OPTIONS = {
 
 export type SetupOption = (typeof SETUP_OPTIONS)[SetupKind][number];
 
-/** Only `vip`, `check` and `primary-check` may have several values. `may-run-twice` is "true" or "false". */
+/** Only `vip`, `port`, `check` and `primary-check` may have several values. `may-run-twice` is "true" or "false". */
 export type SetupValues = Readonly<Partial<Record<SetupOption, readonly string[]>>>;
 
 const PROXIES = ["haproxy", "nginx", "lvs"] as const;
@@ -40,6 +41,8 @@ export type Setup = {
   /** At least one. IPv4 comes first. */
   readonly families: readonly AddressFamily[];
   readonly prefer: NodeName | undefined;
+  /** The ports that clients use. Undefined leaves them to the address probe to find. */
+  readonly ports: readonly ClientPort[] | undefined;
   /** The checks that every node runs, as parameters of ocf:quorate:check. */
   readonly checks: readonly Values[];
 } & (
@@ -85,7 +88,7 @@ export function parseSetup(kind: SetupKind, named: SetupValues, current = NEW_SE
   for (const [option, { length }] of Object.entries(values) as [SetupOption, readonly string[]][]) {
     if (!SETUP_OPTIONS[kind].some((each) => each === option))
       throw new SetupOptionError(option, `is not an option of ${kind}: use ${SETUP_OPTIONS[kind].join(", ")}`);
-    if (length > 1 && !["vip", "check", "primary-check"].includes(option))
+    if (length > 1 && !["vip", "port", "check", "primary-check"].includes(option))
       throw new SetupOptionError(option, "takes only one value");
   }
   const name = matching(
@@ -95,14 +98,26 @@ export function parseSetup(kind: SetupKind, named: SetupValues, current = NEW_SE
     "is invalid: use up to 40 letters, digits and hyphens, starting with a letter",
   );
   const { checks, unitCheck } = changeChecks(kind, named, current);
+  const families = changeFamilies(named, current.families);
   const common = {
     name: name ?? defaultName(kind, values.unit?.[0] ?? ""),
-    families: changeFamilies(named, current.families),
+    families,
+    ports: parsePorts(values.port ?? [], families),
     prefer: values.prefer?.[0],
     checks,
   };
   if (kind === "load-balancer") return { kind, ...common, ...parseProxy(values) };
   return kind === "address" ? { kind, ...common } : { kind, ...common, ...parseUnit(values), unitCheck };
+}
+
+function parsePorts(texts: readonly string[], families: readonly AddressFamily[]): ClientPort[] | undefined {
+  if (texts.length === 0) return undefined;
+  const ports = parseClientPorts(texts.join(" "));
+  if (!ports) throw new SetupOptionError("port", `'${texts.join(" ")}' is invalid: use ${CLIENT_PORTS_SYNTAX}`);
+  const addresses = families.flatMap((family) => family.addresses);
+  const foreign = ports.find(({ address }) => address !== undefined && !addresses.includes(address));
+  if (foreign) throw new SetupOptionError("port", `names ${foreign.address}: use one of ${addresses.join(", ")}`);
+  return ports;
 }
 
 function changeFamilies(named: SetupValues, current: readonly AddressFamily[]): AddressFamily[] {

@@ -3,6 +3,7 @@
 import type { Primitive, Values } from "../../core/cib/configuration.js";
 import { type CheckOwner, checkParameters } from "../../core/cib/health/check-settings.js";
 import { commandOf } from "../../core/cib/health/check-users.js";
+import { CLIENT_PORTS, formatClientPort, parseClientPorts } from "../../core/cib/health/client-ports.js";
 import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { addressesOf, type StoredSetup } from "../../core/cib/setups/setups.js";
 import { mappingTree, printYaml } from "../common/yaml-printer.js";
@@ -25,6 +26,7 @@ export function readSetup({ kind, name, vips, checks, server, preference }: Stor
   const all = {
     name,
     vip: families.flatMap(({ addresses, prefix }) => addresses.map((each) => (prefix ? `${each}/${prefix}` : each))),
+    port: readPorts(vips),
     nic: families[0]?.nic,
     prefer: preference?.node,
     proxy: server?.agent.type,
@@ -39,6 +41,12 @@ export function readSetup({ kind, name, vips, checks, server, preference }: Stor
   };
   const values = Object.fromEntries(SETUP_OPTIONS[kind].map((option) => [option, [all[option] ?? []].flat()]));
   return { values, families, checks: nodeChecks, unitCheck };
+}
+
+function readPorts(vips: readonly Primitive[]): string[] {
+  const lists = vips.map(({ meta }) => parseClientPorts(effectiveValues(meta)[CLIENT_PORTS] ?? ""));
+  const ports = new Set(lists.flatMap((list) => list?.map(formatClientPort) ?? []));
+  return ports.size === 0 && lists.some(Boolean) ? ["none"] : [...ports];
 }
 
 function readFamily(vip: Primitive): AddressFamily {

@@ -48,10 +48,14 @@ export const NEIGHBOURS: Dump<NeighbourEntry> = {
       index: payload.readUInt32LE(4),
       address: addressText(attributes.require(NDA_DST)),
       state: STATE_NAMES.get(payload.readUInt16LE(8)) ?? "none",
-      hardwareAddress: (attributes.get(NDA_LLADDR)?.toString("hex") ?? "").replace(/..(?!$)/g, "$&:"),
+      hardwareAddress: formatHardwareAddress(attributes.get(NDA_LLADDR) ?? Buffer.alloc(0)),
     };
   },
 };
+
+export function formatHardwareAddress(bytes: Buffer): string {
+  return bytes.toString("hex").replace(/..(?!$)/g, "$&:");
+}
 
 export function setNeighbourState(neighbour: Neighbour, state: NeighbourState): Message {
   return message(RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_REPLACE, identify(neighbour, STATES[state], 0));

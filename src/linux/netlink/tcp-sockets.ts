@@ -43,6 +43,8 @@ export interface TcpSocket {
   /** The user who created the socket. 0 in the states syn-recv and time-wait. */
   readonly uid: number;
   readonly inode: number;
+  /** Of a listener: the connections that wait to be accepted. */
+  readonly queued: number;
   /** A listener on `::` that accepts no IPv4 connections. */
   readonly isIpv6Only: boolean;
   /** The request that aborts the socket, and resets its connection. It needs CONFIG_INET_DIAG_DESTROY. */
@@ -109,6 +111,7 @@ export function tcpSockets(family: Family, query: SocketQuery): Dump<TcpSocket> 
         local: { address, port },
         peer,
         uid,
+        queued: payload.readUInt32LE(56),
         inode: payload.readUInt32LE(68),
         isIpv6Only:
           (state === "listening" || state === "closed") &&

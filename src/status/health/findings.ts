@@ -18,7 +18,7 @@ import { type ClusterFault, clusterFaults } from "./faults.js";
 import { describeWithheldRetry } from "./withheld-retries.js";
 
 export interface Finding {
-  readonly kind: "failure" | "warning" | "check" | "server" | "not-ready" | "pending";
+  readonly kind: "failure" | "warning" | "check" | "address-probe" | "server" | "not-ready" | "pending";
   readonly resource: ResourceId;
   readonly nodes: readonly NodeName[];
   /** For example `db failed to start on lb1, lb2: no such file`. */
@@ -109,6 +109,15 @@ function faultReport({ view }: StatusModel, fault: ClusterFault): Report | undef
       const reason = "only one node should be the primary";
       return { kind: "check", resource, node, time, statement: `${check} passes`, reason };
     }
+    case "address-probe":
+      return {
+        kind: "address-probe",
+        resource,
+        node,
+        time,
+        statement: "the address probe fails",
+        reason: fault.reason,
+      };
     case "empty-backend":
       return undefined;
     case "server-down": {

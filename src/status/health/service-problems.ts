@@ -8,6 +8,7 @@ import { mayRunElsewhere } from "../cluster/membership.js";
 import { usesAvailabilityMode } from "../cluster/two-node.js";
 import type { StatusModel } from "../model.js";
 import { failureBans } from "../resources/history.js";
+import { adviseOnProbe } from "./address-probe.js";
 import { type Assessment, essentialServices } from "./assessment.js";
 import { serverName } from "./backends.js";
 import { describeResult } from "./checks.js";
@@ -66,11 +67,15 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
   return [
     ...unexplained.map((service) => {
       const { id, state, cause, nextStep = "" } = service;
+      const [first] = service.faults;
+      const cure =
+        first?.kind === "address-probe" ? adviseOnProbe(model.view.input.configuration, first, first.node) : undefined;
       // The problem of the check has all its nodes, and its output.
       const check = checkBehind(service);
       return advise(
         resourceProblem(`service ${state}: ${id} (${check?.text ?? cause})`, id, true),
-        check?.advice ??
+        cure ??
+          check?.advice ??
           failureAdvice(
             model,
             service.faults.map(({ resource }) => resource),
@@ -79,6 +84,7 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
       );
     }),
     ...problems,
+    ...optionalProbeProblems(model, services),
     ...about(
       "checks",
       checks.filter((check) => !stated.has(check)),
@@ -156,6 +162,18 @@ function serverProblems({ view }: StatusModel): HealthProblem[] {
   if (!down[0]) return [];
   const advice = `${down[0].reason}: repair the server, or run \`crm backend disable\`; \`crm why ${down[0].resource}\` has the result`;
   return [advise(clusterWarning(`server down: ${listNames(down.map(serverName))}`), advice)];
+}
+
+/** The failed probe of an essential service is reported as its outage. */
+function optionalProbeProblems({ view }: StatusModel, services: Assessment): HealthProblem[] {
+  return services.flatMap(({ id, kind, state, cause, faults: [first] }) =>
+    kind === "optional" && first?.kind === "address-probe"
+      ? advise(
+          resourceProblem(`service ${state}: ${id} (${cause})`, id),
+          adviseOnProbe(view.input.configuration, first, first.node),
+        )
+      : [],
+  );
 }
 
 function checkProblems(model: StatusModel): HealthProblem[] {

@@ -116,6 +116,8 @@ class Grouping {
       case "disk":
         if (event.condition === "damaged") return this.#begin("fault", entry);
         return this.#forFault(`disk ${node} ${event.what}`, entry, event.condition === "works");
+      case "address-probe":
+        return this.#forFault(`address-probe ${event.service}`, entry, event.failures.length === 0);
       case "scheduler":
         return this.#forFault("scheduler", entry, event.error === undefined);
       case "stall":

@@ -75,6 +75,8 @@ function explains({ event, time, node: origin }: JournalEntry, { service, start,
     const changes = event.kind === "decided" && time >= start - NOTICEABLE_MS ? event.summary : [];
     return changes.some(({ subject, from }) => from === node && (subject === service || subject === cause.resource));
   }
+  if (cause.reason === "unreachable")
+    return event.kind === "address-probe" && event.service === service && event.failures.length > 0;
   if (cause.reason === "check-failed")
     return event.kind === "check" && !event.isPassing && event.check === cause.resource && event.node === node;
   return event.kind === "ordered" ? event.actions.some(isCause) : event.kind === "operation" && isCause(event);

@@ -169,6 +169,8 @@ function describeFencing({ kind, entries }: EntryGroup, phases: readonly Inciden
 function describeEnd(group: EntryGroup): string[] {
   const { kind, entries, quorumRegainedAt } = group;
   if (quorumRegainedAt !== undefined) return ["quorum regained"];
+  const last = entries.at(-1)?.event;
+  if (last?.kind === "address-probe" && !last.isProbed && last.failures.length === 0) return ["no longer seen there"];
   if (kind === "fault" && entries.some(endsFault)) return ["working again"];
   const checks = kind === "check-failure" ? latestChecks(group) : [];
   if (checks.length > 0 && checks.every(({ isPassing }) => isPassing))
@@ -190,6 +192,7 @@ function latestChecks({ entries, members }: EntryGroup): EventOf<"check">[] {
 
 function endsFault({ event }: JournalEntry): boolean {
   if (event.kind === "link") return event.up;
+  if (event.kind === "address-probe") return event.failures.length === 0;
   if (event.kind === "disk") return event.condition === "works";
   return event.kind === "scheduler" && event.error === undefined;
 }
@@ -224,7 +227,10 @@ function faultOutcome({ event }: JournalEntry, entries: readonly JournalEntry[])
   if (event.kind === "repair") return event.how === "repaired" ? "recovered" : "unresolved";
   if (entries.some(endsFault)) return "recovered";
   const lasts =
-    event.kind === "link" || event.kind === "scheduler" || (event.kind === "disk" && event.condition === "refuses");
+    event.kind === "link" ||
+    event.kind === "address-probe" ||
+    event.kind === "scheduler" ||
+    (event.kind === "disk" && event.condition === "refuses");
   return lasts ? "unresolved" : "completed";
 }
 

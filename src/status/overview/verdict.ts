@@ -48,7 +48,7 @@ function serviceVerdict(
     const addresses = new Map(rows.map(({ id, address }) => [id, address]));
     const label = (id: string) => (addresses.get(id) ? `${id} (${addresses.get(id)})` : id);
     const faults = known.flatMap((each) => each.faults);
-    const isTotal = essential.every(({ kind, nodes }) => kind !== "main" || nodes.length === 0);
+    const isTotal = essential.every((each) => each.kind !== "main" || each.state === "down" || each.nodes.length === 0);
     const outage = isTotal ? "Down" : "Partly down";
     const text = `${known.every((each) => each.state === "starting") ? "Starting" : outage}: ${describeFaults(faults, label)}`;
     return { state: isTotal ? "down" : "degraded", tone: "bad", text };

@@ -1,11 +1,12 @@
 /** Describes journal entries in one line each, for `crm history` and the live screen. */
 
+import { formatClientPort } from "../../core/cib/health/client-ports.js";
 import { formatVersion } from "../../core/cib/revisions/revision.js";
 import { describeSchedulerError, type FencingRecord } from "../../core/cib/status.js";
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
 import type { CommandSummary, DispatchedAction, EventOf } from "../../core/journal/event.js";
 import { describeRolloutEvent } from "../../core/journal/rollout-text.js";
-import { describeServingEnd } from "../../core/journal/serving-text.js";
+import { describeProbeEvent, describeServingEnd } from "../../core/journal/serving-text.js";
 import { formatElapsed } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { formatViewId } from "../../core/model/view-id.js";
@@ -83,6 +84,10 @@ function summarize(entry: JournalEntry, findEntry: FindEntry): [text: string, st
       return [repairText(event), event.how === "failed" ? "bad" : "warning"];
     case "check":
       return [describeCheckEvent(event), event.isPassing ? "good" : "bad"];
+    case "address-probe":
+      return [describeProbeEvent(event), event.failures.length > 0 ? "bad" : "good"];
+    case "probed-ports":
+      return [`${event.service} is probed on ${[...new Set(event.ports.map(formatClientPort))].join(", ")}`];
     case "stopping":
       return [`${node} requested shutdown`];
     case "serving":

@@ -27,7 +27,7 @@ import {
   union,
 } from "../codec.js";
 import { refusalCode, revisionVersion, viewId } from "./common.js";
-import { fencingRecord, operationOutcome } from "./status.js";
+import { fencingRecord, operationOutcome, probedPorts, probeFailures } from "./status.js";
 
 const summaryLine = record<SummaryLine>({
   change: enumeration(enums.Change, CHANGE_KINDS),
@@ -145,6 +145,8 @@ const event = union<JournalEvent>({
     passesOnOne: flag,
     hasStopped: optional(flag),
   },
+  "address-probe": { service: text, node: text, failures: probeFailures, isProbed: flag },
+  "probed-ports": { service: text, digest: text, ports: probedPorts },
   stopping: {},
   serving: { periods: list(servingPeriod) },
 });

@@ -1,6 +1,7 @@
 /** Codecs for the messages between daemons (proto/peer.proto). */
 
 import * as enums from "#enums";
+import { ATTEMPT_OUTCOMES, type PortAttempt, type ServicePort } from "../../core/address-probe/tasks.js";
 import type { IncomingMigration } from "../../core/cib/operations/migrations.js";
 import type { RevisionVersion } from "../../core/cib/revisions/revision.js";
 import type { StatusChange } from "../../core/cib/status-changes.js";
@@ -28,6 +29,7 @@ import {
   number,
   optional,
   optionalItems,
+  publicText,
   record,
   text,
   union,
@@ -53,12 +55,21 @@ import {
   nodeStatus,
   oneShotRequest,
   operationRecord,
+  probedPortFields,
+  probeResults,
   quorumStatus,
   readinessProblems,
   ticketStatus,
 } from "./status.js";
 
 const ticketLeases = dictionary(record<RemainingTicketLeases[string]>({ nonce: text, remainingMs: number }));
+
+const portAttempt = record<PortAttempt>({
+  ...probedPortFields,
+  service: text,
+  outcome: enumeration(enums.AttemptOutcome, ATTEMPT_OUTCOMES),
+  reason: publicText,
+});
 
 const memberReport = record<MemberReport>({
   revision: revisionVersion,
@@ -133,8 +144,11 @@ const sentMessage = union<SentMessage>({
     addresses: addressFindings,
     checks: checkResults,
     alerts: alertFailures,
+    probes: probeResults,
     round: count,
   },
+  "try-ports": { view: viewId, round: count, ports: list(record<ServicePort>({ ...probedPortFields, service: text })) },
+  "ports-tried": { view: viewId, round: count, attempts: list(portAttempt) },
   "check-readiness": { view: viewId, round: count },
   "check-resource": { view: viewId, node: name, id: count, operation: operationSpec },
   "read-file": { view: viewId, node: name, id: count, path: text },

@@ -12,6 +12,13 @@ import type {
   RolloutVerdict,
   SbdDaemon,
 } from "../../core/cib/health/conditions.js";
+import {
+  PROBE_CAUSES,
+  PROBE_METHODS,
+  type ProbedPort,
+  type ProbeFailure,
+  type ProbeResult,
+} from "../../core/cib/health/probe-results.js";
 import type { ReadinessProblem } from "../../core/cib/health/readiness.js";
 import type { AddressFindings } from "../../core/cib/health/two-node.js";
 import type {
@@ -122,6 +129,24 @@ export const machineFacts = record<MachineFacts>({
 
 export const alertFailures = optionalItems(list(record<AlertFailure>({ alert: text, reason: text })));
 
+export const probedPortFields = { address: text, port: count, method: enumeration(enums.ProbeMethod, PROBE_METHODS) };
+export const probedPorts = list(record<ProbedPort>(probedPortFields));
+
+export const probeFailures = list(
+  record<ProbeFailure>({
+    cause: enumeration(enums.ProbeCause, PROBE_CAUSES),
+    resource: text,
+    address: optional(text),
+    port: optional(count),
+    reason: publicText,
+    since: number,
+  }),
+);
+
+export const probeResults = optionalItems(
+  dictionary(record<ProbeResult>({ ports: probedPorts, isProbed: flag, failures: probeFailures })),
+);
+
 export const nodeConditions = record<NodeConditions>({
   readiness: readinessProblems,
   outdated: readinessProblems,
@@ -132,6 +157,7 @@ export const nodeConditions = record<NodeConditions>({
   installing: optional(text),
   machine: optional(machineFacts),
   alerts: alertFailures,
+  probes: probeResults,
 });
 
 export const nodeStatus: Codec<NodeStatus> = record<Live<NodeStatus>>({

@@ -58,6 +58,10 @@ test("reports the service as MASTER, BACKUP or FAULT, and ignores other resource
   assert.equal(await subject({}, { promotable: "yes" }), "lb1 changed to be BACKUP");
   assert.equal(await subject({ task: "promote" }, { promotable: "yes" }), "lb1 changed to be MASTER");
   assert.equal(await subject({ rsc: "web" }), undefined);
+  assert.equal(
+    await subject({ task: "address-probe", rc: "1", desc: "failing" }),
+    "address-probe of vip on lb1: failing",
+  );
 });
 
 test("sends nothing without a recipient, or if another node sends the alert", { skip: missing("curl") }, async () => {

@@ -104,6 +104,18 @@ const CASES: readonly (readonly [ClusterState | undefined, string])[] = [
     site({ checks: { haproxy: { state: "failing", since: NOW, reason: publicText`HTTP status 503` } } }),
     "CheckFailing Warning",
   ],
+  [
+    site({
+      probes: {
+        other: {
+          ports: [],
+          isProbed: false,
+          failures: [{ cause: "limit", resource: "haproxy", reason: publicText`x`, since: NOW }],
+        },
+      },
+    }),
+    "AddressProbeFailing",
+  ],
   [site({ files: DRIFT }), "FileDiffers"],
   [site({}, 10 * DAY_MS), "CertificateExpiring"],
   [site({}, DAY_MS), "CertificateExpiring CertificateExpiryImminent"],

@@ -69,6 +69,7 @@ const OTHER_GUIDES: Readonly<Record<string, string>> = {
   "lvs.md": "needs IPVS: test/vm/lvs.test.ts",
   "migrate-from-keepalived.md": "keepalived-takeover.test.ts",
   "migrate-from-pacemaker.md": "pacemaker-takeover.test.ts",
+  "address-probe.md": "address-probe.test.ts",
   "monitoring.md": "systemd-web.test.ts",
   "nodes.md": "the last step of this test",
   "proxy-unit.md": "needs systemd: test/lab/agents/proxy-units",

@@ -24,8 +24,9 @@ test("runs the command for the state, then the `any` command", async () => {
   assert.deepEqual(await run({ task: "monitor", rc: "7" }), [3, "any INSTANCE vip FAULT\n"]);
 });
 
-test("ignores other resources and node events", async () => {
+test("ignores other resources, node events and the address probe", async () => {
   assert.deepEqual(await run({ rsc: "web" }), [0, ""]);
+  assert.deepEqual(await run({ task: "address-probe", rc: "1" }), [0, ""]);
   assert.deepEqual(await run({ kind: "node", desc: "lost" }), [0, ""]);
 });
 

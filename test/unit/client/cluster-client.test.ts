@@ -152,7 +152,7 @@ test("denied writes are reported to the node, with a rate limit", async (context
 test("the queries of crm why are denied without a report, unlike other inspections", async (context) => {
   const { readOnly, refused } = await daemon(context);
   const reader = await client(context, readOnly);
-  for (const task of ["diagnose", "find-duplicates", "read-files"] as const)
+  for (const task of ["diagnose", "inspect-service", "read-files"] as const)
     assert.equal((await reader.request({ kind: "inspect-host", node: "lb1", task, subject: "a" })).kind, "refused");
   assert.equal(refused.size, 1);
 });

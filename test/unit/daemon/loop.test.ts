@@ -38,6 +38,8 @@ function setUp(change: Partial<EffectHandlers> = {}) {
       ),
     "run-operation": unexpected,
     "probe-network": noop,
+    "inspect-services": noop,
+    "try-ports": noop,
     "run-host-task": unexpected,
     "read-traffic": unexpected,
     "check-readiness": noop,

@@ -1,6 +1,7 @@
 /** Generators of every wire type, for the round-trip tests. Each union has one generator per kind. */
 
 import fc from "fast-check";
+import { ATTEMPT_OUTCOMES } from "../../../src/core/address-probe/tasks.js";
 import type {
   Condition,
   Configuration,
@@ -13,6 +14,7 @@ import type {
 } from "../../../src/core/cib/configuration.js";
 import type { Edit } from "../../../src/core/cib/editing/edits.js";
 import type { FileReport, NodeConditions } from "../../../src/core/cib/health/conditions.js";
+import { PROBE_CAUSES, PROBE_METHODS } from "../../../src/core/cib/health/probe-results.js";
 import type { ReadinessProblem } from "../../../src/core/cib/health/readiness.js";
 import type { AddressFindings } from "../../../src/core/cib/health/two-node.js";
 import type { Credentials } from "../../../src/core/cib/membership/credentials.js";
@@ -402,6 +404,23 @@ const checks: fc.Arbitrary<NodeConditions["checks"]> = dictionary(
 
 const alerts = fc.array(fc.record({ alert: text, reason: text }), { maxLength: 2 });
 
+const probedPort = { address: text, port: count, method: fc.constantFrom(...PROBE_METHODS) };
+const probedPorts = fc.array(fc.record(probedPort), { maxLength: 2 });
+const probeFailures = fc.array(
+  withOptional(
+    { cause: fc.constantFrom(...PROBE_CAUSES), resource: text, reason: text.map(assumePublic), since: number },
+    { address: text, port: count },
+  ),
+  { maxLength: 2 },
+);
+const probes = dictionary(fc.record({ ports: probedPorts, isProbed: fc.boolean(), failures: probeFailures }));
+const portAttempt = fc.record({
+  ...probedPort,
+  service: text,
+  outcome: fc.constantFrom(...ATTEMPT_OUTCOMES),
+  reason: text.map(assumePublic),
+});
+
 const conditions: fc.Arbitrary<NodeConditions> = withOptional(
   { readiness: readinessProblems, outdated: readinessProblems, addresses: addressFindings, checks },
   {
@@ -409,6 +428,7 @@ const conditions: fc.Arbitrary<NodeConditions> = withOptional(
     installing: text,
     machine: machineFacts,
     alerts,
+    probes,
     backends: dictionary(fc.constantFrom("up", "down", "changing")),
   },
 );
@@ -704,6 +724,8 @@ const journalEvent = oneOf<JournalEvent>({
     why: text,
     tookMs: number,
   }),
+  "address-probe": fc.record({ service: text, node: text, failures: probeFailures, isProbed: fc.boolean() }),
+  "probed-ports": fc.record({ service: text, digest: text, ports: probedPorts }),
   check: withOptional(
     {
       check: text,
@@ -853,8 +875,14 @@ export const peerMessage = oneOf<SentMessage>({
   "handover-data": fc.record({ resource: name, text }),
   conditions: withOptional(
     { view: viewId, problems: readinessProblems, addresses: addressFindings, checks, round: count },
-    { alerts },
+    { alerts, probes },
   ),
+  "try-ports": fc.record({
+    view: viewId,
+    round: count,
+    ports: fc.array(fc.record({ ...probedPort, service: text }), { maxLength: 2 }),
+  }),
+  "ports-tried": fc.record({ view: viewId, round: count, attempts: fc.array(portAttempt, { maxLength: 2 }) }),
   "check-readiness": fc.record({ view: viewId, round: count }),
   "check-resource": fc.record({ view: viewId, node: name, id: count, operation: operationSpec }),
   "read-file": fc.record({ view: viewId, node: name, id: count, path: text }),

@@ -78,7 +78,7 @@ export function misconfigured(reason: PublicText, output?: string): CheckAttempt
 }
 
 export function timedOut(timeoutMs: Millis, output?: string): CheckAttempt {
-  return failed(publicText`timed out after ${timeoutMs / 1000} s`, output);
+  return { ...failed(publicText`timed out after ${timeoutMs / 1000} s`, output), hasTimedOut: true };
 }
 
 /** Makes one attempt within the time limit. Never rejects: an attempt that cannot be made has failed. */

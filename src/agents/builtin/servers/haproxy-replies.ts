@@ -61,17 +61,17 @@ export function describeDownServers(reply: string, limit: number): string[] {
   });
 }
 
-/** The limits that are reached, by the replies to `show info` and `show stat`. HAProxy leaves further clients waiting. */
-export function describeReachedLimits(info: string, statistics: string): string[] {
+/** Returns the limits that are reached, by the replies to `show info` and `show stat`. HAProxy leaves further clients waiting. */
+export function parseReachedLimits(info: string, statistics: string): { section: string; limit: number }[] {
   const infoValue = (name: string) => new RegExp(`^${name}: (\\d{1,10})$`, "m").exec(info)?.[1];
   const frontends = statistics
     .split("\n", MAX_LINES)
     .map((line) => line.split(",", 7))
-    .filter(([, server]) => server === "FRONTEND")
+    .filter(([name = "", server]) => server === "FRONTEND" && /^[\w.:-]{1,100}$/.test(name))
     .map(([name, , , , current, , limit]) => ({ section: `frontend ${name}`, current, limit }));
   return [{ section: "global", current: infoValue("CurrConns"), limit: infoValue("Maxconn") }, ...frontends]
-    .filter(({ current, limit }) => Number(limit) > 0 && Number(current) >= Number(limit))
-    .map(({ section, limit }) => `${section}: maxconn ${limit} is reached, so new clients wait`);
+    .filter(({ current, limit }) => /^[1-9]\d{0,9}$/.test(limit ?? "") && Number(current) >= Number(limit))
+    .map(({ section, limit }) => ({ section, limit: Number(limit) }));
 }
 
 /** Sums `req_tot` and `scur` over the frontends. A TCP frontend has no requests, so its connections (`stot`) count. */

@@ -8,6 +8,7 @@ export function isNotable({ event }: JournalEntry): boolean {
   switch (event.kind) {
     case "ordered":
     case "serving":
+    case "probed-ports":
       return false;
     case "operation":
       return isFailure(event);
@@ -39,6 +40,10 @@ export function concernsResource({ event }: JournalEntry, resource: string): boo
       return matches(event.resource);
     case "check":
       return matches(event.check);
+    case "address-probe":
+      return matches(event.service) || event.failures.some((failure) => matches(failure.resource));
+    case "probed-ports":
+      return matches(event.service);
     case "command":
       return matches(event.command.resource);
     case "serving":
@@ -58,6 +63,7 @@ export function concernsNode({ event, node: origin }: JournalEntry, nodeName: st
       return event.actions.some((action) => action.node === nodeName);
     case "operation":
     case "check":
+    case "address-probe":
     case "retry":
       return event.node === nodeName;
     case "fencing":
@@ -71,6 +77,7 @@ export function concernsNode({ event, node: origin }: JournalEntry, nodeName: st
       return event.node === nodeName;
     case "awaited":
       return event.peer === nodeName;
+    case "probed-ports":
     case "stall":
     case "disk":
     case "scheduler":

@@ -1,25 +1,27 @@
-/** Looks at a service from the network. The monitors are local, so they notice neither a firewall nor a duplicate address. */
+/** `crm why` repeats the address probe, because the status takes some seconds to confirm a failure. */
 
-import { setTimeout as delay } from "node:timers/promises";
-import type { Primitive } from "../../../core/cib/configuration.js";
-import { findCheck } from "../../../core/cib/health/checks.js";
-import { addressesOf } from "../../../core/cib/setups/setups.js";
-import type { Millis } from "../../../core/model/duration.js";
-import type { NodeName, ResourceId } from "../../../core/model/names.js";
-import { OcfRc } from "../../../core/model/ocf.js";
-import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { HOST_PROXIES, type HostReport } from "../../../core/protocol/host-tasks.js";
+import { ATTEMPT_TIMEOUT_MS, type PortRequest } from "../../../core/address-probe/tasks.js";
+import { traitsOf } from "../../../core/cib/agent-traits.js";
+import { formatClientPort } from "../../../core/cib/health/client-ports.js";
+import { isSamePort } from "../../../core/cib/health/probe-results.js";
+import { at } from "../../../core/model/collections.js";
+import type { ServiceAssessment } from "../../../core/services/assessment.js";
+import { adviseOnProbe, portCommand } from "../../../status/health/address-probe.js";
 import type { Finding } from "../../../status/health/findings.js";
+import type { StatusModel } from "../../../status/model.js";
 import { CommandError } from "../../common/command-error.js";
-import { primitivesIn } from "../../operations/object-names.js";
-import { findActiveNodes } from "../../operations/resource-location.js";
+import {
+  describeDoubt,
+  describePorts,
+  describeRound,
+  type ProbeRound,
+  probeNow,
+  tryFrom,
+} from "../../operations/address-probe.js";
 import type { Session } from "../../operations/session.js";
-import { chooseClient, runTrial, type Trial, trialOf, withAddress } from "../setup/address-trial.js";
-import { query } from "../setup/hosts.js";
 
-const MAX_ADDRESSES = 2;
-const MAX_TRIALS = 4;
-const TIMEOUT_MS: Millis = 10_000;
+const MAX_SERVICES = 2;
+const MAX_PROBLEMS = 2;
 const HTTP_PORT = 80;
 
 /** `suspect` is the primitive whose logs may explain the problem. */
@@ -27,109 +29,61 @@ export type Observation =
   | { readonly kind: "note"; readonly text: string }
   | { readonly kind: "problem"; readonly text: string; readonly suspect?: Pick<Finding, "resource" | "nodes"> };
 
-interface Route {
-  readonly client: NodeName;
-  readonly holder: NodeName;
-  readonly address: string;
-}
-
-/** `ids` are the primitives and checks of services that seem up. Only root may run these tests. */
+/** Returns the outcome of a fresh round for services that seem up. Only root may ask for one. */
 export async function observeFromNetwork(
   session: Session,
-  state: ClusterState,
-  ids: readonly ResourceId[],
+  model: StatusModel,
+  services: readonly ServiceAssessment[],
 ): Promise<Observation[]> {
   if (!session.isLive) return [];
-  const parts = [...new Set(ids)].flatMap((id) => primitivesIn(state, id));
-  const vips = parts.filter(({ agent }) => agent.provider === "quorate" && agent.type === "vip");
-  const results = vips.slice(0, MAX_ADDRESSES).map((vip) => {
-    const examination = examine(session, state, vip, parts).catch((error): Observation[] => {
+  const results = services.slice(0, MAX_SERVICES).map((service) =>
+    observe(session, model, service).catch((error): Observation[] => {
       if (!(error instanceof CommandError)) throw error;
-      return [{ kind: "note", text: `${vip.id} was not tried from the network: ${error.message}.` }];
-    });
-    const timeout: Observation = { kind: "problem", text: `the test of ${vip.id} has timed out` };
-    return Promise.race([examination, delay(TIMEOUT_MS, [timeout], { ref: false })]);
-  });
+      return [{ kind: "note", text: `${service.id} was not tried from the network: ${error.message}.` }];
+    }),
+  );
   return (await Promise.all(results)).flat();
 }
 
-async function examine(
-  session: Session,
-  state: ClusterState,
-  vip: Primitive,
-  parts: readonly Primitive[],
-): Promise<Observation[]> {
-  const addresses = addressesOf(vip);
-  const [address] = addresses;
-  const [holder] = findActiveNodes(vip.id, state, Date.now());
-  if (!address || !holder) return [];
-  const duplicates = await query<string[]>(session, holder, "find-duplicates", addresses.join(" "));
-  if (duplicates.length > 0)
-    return duplicates.map((each) => ({
-      kind: "problem",
-      text: `another host answers for ${each} besides ${holder}; unless it is a router with proxy ARP, remove the address there (\`arping -I INTERFACE ${each}\` on ${holder} shows its MAC address)`,
-    }));
-  const route = { client: chooseClient(state, holder), holder, address };
-  const trials = parts
-    .flatMap(({ id }) => findCheck(state.revision.configuration, id) ?? [])
-    .flatMap((check) => trialOf(check) ?? []);
-  const results = await Promise.all([
-    ...trials.slice(0, MAX_TRIALS).map((trial) => tryPort(session, route, trial.id, trial)),
-    tryProxy(session, route, parts),
-  ]);
-  const observations = results.flat();
-  if (observations.length > 0) return observations;
-  return [{ kind: "note", text: `${address} was not tried from the network: no check names a port for clients.` }];
+async function observe(session: Session, model: StatusModel, service: ServiceAssessment): Promise<Observation[]> {
+  const { configuration } = model.view.input;
+  const round = await probeNow(session, model, service);
+  if (!round) return [];
+  const { plan, holder, expected, passed, failures, doubts } = round;
+  const problems = [
+    ...failures.map((failure) => `${failure.reason}; ${adviseOnProbe(configuration, failure, holder)}`),
+    ...(passed.length === 0 ? doubts.map((doubt) => describeDoubt(round, doubt)) : []),
+  ];
+  const added = expected.length > 0 ? passed.filter((port) => !expected.some((each) => isSamePort(each, port))) : [];
+  const command = portCommand(
+    configuration,
+    at(plan.addresses, 0).resource,
+    [...new Set(passed.map(({ port }) => port))].join(),
+  );
+  const notes = [
+    ...describeRound(configuration, round),
+    ...(passed.length > 0 ? doubts.slice(0, 1).map((doubt) => `But ${describeDoubt(round, doubt)}.`) : []),
+    ...(added.length > 0 ? [`To have ${describePorts(added)} probed too: ${command}`] : []),
+  ];
+  return [
+    ...notes.map((text) => ({ kind: "note", text }) as const),
+    ...problems.slice(0, MAX_PROBLEMS).map((text) => ({ kind: "problem", text }) as const),
+    ...(failures.length === 0 ? await requestPage(session, round) : []),
+  ];
 }
 
-async function tryPort(
-  session: Session,
-  { client, holder, address }: Route,
-  resource: ResourceId,
-  trial: Trial,
-): Promise<Observation> {
-  const result = await runTrial(session, client, withAddress(trial, address));
-  const port = `port ${trial.port} of ${address}`;
-  if (result?.rc === OcfRc.ok) return { kind: "note", text: `${client} reaches ${port}.` };
-  if (result?.rc !== OcfRc.degraded) return { kind: "note", text: `${client} could not try ${port}.` };
-  return {
-    kind: "problem",
-    text: `${client} is not served on ${port} (${result.reason}); if clients use that port, check the firewall of ${holder}, and that the service listens on that address`,
-    suspect: { resource, nodes: [holder] },
+/** A proxy accepts connections even if it cannot serve them. The daemon makes no such request, which would fill the logs. */
+async function requestPage(session: Session, { plan, holder, prober, passed }: ProbeRound): Promise<Observation[]> {
+  const proxy = plan.servers.find(({ agent }) => traitsOf(agent).role === "proxy")?.resource;
+  const port = passed.find((each) => each.port === HTTP_PORT);
+  if (!proxy || !port || !prober) return [];
+  const url = new URL(`http://${formatClientPort(port)}/`).href;
+  const check: PortRequest["check"] = {
+    target: { kind: "http", url, statuses: [[200, 499]], verify: true },
+    timeoutMs: ATTEMPT_TIMEOUT_MS,
   };
-}
-
-/** Tries each port on which a proxy among `parts` accepts clients of the address. */
-async function tryProxy(session: Session, route: Route, parts: readonly Primitive[]): Promise<Observation[]> {
-  const { holder, address } = route;
-  const program = HOST_PROXIES.find((each) => parts.some(({ agent }) => agent.type === each));
-  const proxy = parts.find(({ agent }) => agent.type === program);
-  if (!program || !proxy) return [];
-  const { programs } = await query<HostReport>(session, holder, "report", "");
-  const { listeners } = programs[program];
-  const hosts = [address, address.includes(":") ? "::" : "0.0.0.0"];
-  const ports = listeners.flatMap((listener) => {
-    const colon = listener.lastIndexOf(":");
-    return hosts.includes(listener.slice(0, colon)) ? Number(listener.slice(colon + 1)) : [];
-  });
-  if (ports.length === 0 && listeners.length > 0)
-    return [{ kind: "note", text: `On ${holder}, ${program} listens only on ${listeners.join(", ")}.` }];
-  const lowest = [...new Set(ports)].sort((a, b) => a - b).slice(0, MAX_TRIALS);
-  return Promise.all(lowest.map((port) => tryProxyPort(session, route, proxy.id, port)));
-}
-
-/** A proxy accepts connections even if it cannot serve them, so the HTTP port also gets a request. */
-async function tryProxyPort(session: Session, route: Route, resource: ResourceId, port: number): Promise<Observation> {
-  const { client, holder, address } = route;
-  const trial = { id: `${resource}-${port}`, port, params: { target: `tcp://localhost:${port}` } };
-  const connection = await tryPort(session, route, resource, trial);
-  if (connection.kind === "problem" || port !== HTTP_PORT) return connection;
-  const request = withAddress({ ...trial, params: { target: "http://localhost/", status: "200-499" } }, address);
-  const result = await runTrial(session, client, request);
-  if (result?.rc !== OcfRc.degraded) return connection;
-  return {
-    kind: "problem",
-    text: `${client} connects, but its request for ${request.params.target} fails (${result.reason}); unless ${resource} serves only certain names or paths, check its servers, rules and connection limits`,
-    suspect: { resource, nodes: [holder] },
-  };
+  const [attempt] = await tryFrom(session, prober, [{ ...port, service: plan.service, method: "check", check }]);
+  if (attempt?.outcome !== "failed") return [];
+  const text = `${prober} connects, but its request for ${url} fails (${attempt.reason}); unless ${proxy} serves only certain names or paths, check its servers and rules`;
+  return [{ kind: "problem", text, suspect: { resource: proxy, nodes: [holder] } }];
 }

@@ -5,6 +5,7 @@
 
 import { listChecks } from "../../../core/cib/health/checks.js";
 import { addressesOf, setupOf } from "../../../core/cib/setups/setups.js";
+import { at } from "../../../core/model/collections.js";
 import { formatRoundedDuration } from "../../../core/model/duration.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -17,7 +18,9 @@ import {
 } from "../../../core/scheduler/explain/explain.js";
 import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
 import { isImpaired, type ServiceAssessment } from "../../../core/services/assessment.js";
+import { adviseOnProbe } from "../../../status/health/address-probe.js";
 import { assessmentOf } from "../../../status/health/assessment.js";
+import { listFaults } from "../../../status/health/faults.js";
 import { type Finding, listFindings } from "../../../status/health/findings.js";
 import { findProblems } from "../../../status/health/problems.js";
 import { describeWithheldRetry } from "../../../status/health/withheld-retries.js";
@@ -133,7 +136,7 @@ async function subjectLines(
 ): Promise<string[]> {
   const { state } = model;
   const { node, services, ids, findings } = subject;
-  const observations = node || services.some(isImpaired) ? [] : await observeFromNetwork(session, state, ids);
+  const observations = node || services.some(isImpaired) ? [] : await observeFromNetwork(session, model, services);
   const suspects = observations.flatMap((each) => (each.kind === "problem" && each.suspect) || []);
   const observed = (kind: Observation["kind"]) => [
     ...new Set(observations.flatMap((each) => (each.kind === kind ? each.text : []))),
@@ -215,6 +218,8 @@ function advise(model: StatusModel, { kind, resource, nodes }: Finding): string 
       return adviseOnFailure(model, resource);
     case "check":
       return `Repair what ${resource} tests on ${where}. The cluster notices that by itself; to test it now: crm resource check ${resource}`;
+    case "address-probe":
+      return adviseOnAddress(model, resource);
     case "server":
       return "Repair or enable the servers, or the network between the nodes and them. The proxy then uses them again.";
     case "warning":
@@ -233,4 +238,15 @@ function adviseOnFailure(model: StatusModel, resource: ResourceId): string {
   if (withheld) return withheld;
   const purpose = bans.length > 0 ? "try again at once" : "clear the failure";
   return `Repair what made ${resource} fail. Then, to ${purpose}: crm resource cleanup ${resource}`;
+}
+
+/** The first failure of a service explains its others, so they share its advice. */
+function adviseOnAddress({ view }: StatusModel, resource: ResourceId): string {
+  const faults = listFaults(view, "address-probe");
+  const service = faults.find((fault) => fault.resource === resource)?.service;
+  const first = at(
+    faults.filter((fault) => fault.service === service),
+    0,
+  );
+  return `${adviseOnProbe(view.input.configuration, first, first.node).replace(/^./, (letter) => letter.toUpperCase())}.`;
 }

@@ -16,6 +16,10 @@ function setupCommand(kind: SetupKind, summary: string, defaultName: string, opt
     options: [
       { flags: "--vip <address...>", summary: "An unused IPv4 or IPv6 address, with an optional /PREFIX. Required." },
       ...options,
+      {
+        flags: "--port <port...>",
+        summary: "A port that clients use, for another node to probe, or none (default: those that answer at first).",
+      },
       { flags: "--prefer <node>", summary: "Return to this node whenever it can serve." },
       { flags: "--nic <interface>", summary: "The interface (default: the one in the address's network)." },
       { flags: "--name <name>", summary: `The name of the set-up (default: ${defaultName}).` },

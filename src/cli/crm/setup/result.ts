@@ -38,7 +38,14 @@ function findStopped(state: ClusterState, { vips, server }: SetupPlan): readonly
 }
 
 /** Throws CommandError unless the addresses and the server are active. */
-export function reportResult(session: Session, state: ClusterState, setup: Setup, plan: SetupPlan, mode: Mode): void {
+export function reportResult(
+  session: Session,
+  state: ClusterState,
+  setup: Setup,
+  plan: SetupPlan,
+  mode: Mode,
+  probed: readonly string[],
+): void {
   const { vips, server } = plan;
   const [stopped] = findStopped(state, plan);
   if (stopped)
@@ -57,6 +64,7 @@ export function reportResult(session: Session, state: ClusterState, setup: Setup
   const runs = server ? `, and ${server.agent.type} runs on ${nodesOf(state, server).join(", ")}` : "";
   session.print([
     `${holder} serves ${vips.flatMap(addressesOf).join(", ")}${runs}.`,
+    ...probed,
     "",
     ...section("Next steps:", [
       ...mode.advice,

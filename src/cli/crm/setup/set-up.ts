@@ -21,7 +21,7 @@ import { describeTimingChange } from "../../operations/timing.js";
 import { describeActivity, waitUntilIdle, waitUntilQuiet } from "../../operations/wait-idle.js";
 import type { Invocation } from "../command.js";
 import { formatImpact } from "../configure/plan.js";
-import { tryThroughAddresses } from "./address-trial.js";
+import { probeSetup } from "./first-probe.js";
 import { addsProxy, checkHosts } from "./host-checks.js";
 import { refuseMaintenance, requireLiveCluster } from "./hosts.js";
 import { recordUnitListener, withListenerUsers } from "./listener-users.js";
@@ -61,8 +61,7 @@ export async function setUp(kind: SetupKind, call: Invocation): Promise<number> 
   const settled = await waitUntilQuiet(session, (each) => describeActivity(each) ?? describeTimingChange(each));
   const started = await waitForStart(session, settled, plan);
   await recordUnitListener(session, setup, call.line);
-  reportResult(session, started, setup, plan, mode);
-  await tryThroughAddresses(session, started, plan);
+  reportResult(session, started, setup, plan, mode, await probeSetup(session, started, plan));
   return ExitCode.ok;
 }
 

@@ -33,6 +33,7 @@ export interface CheckAttempt extends Pick<CheckResult, "reason" | "output"> {
   readonly hasPassed: boolean;
   /** Nothing listens on the port. */
   readonly isRefused?: boolean;
+  readonly hasTimedOut?: boolean;
   /** Of a ping: the number of hosts that have answered. */
   readonly answers?: number;
   /** The target was not tested, because the user or the program of the check is unusable on this node. */

@@ -7,6 +7,7 @@ import type { Name, ResourceId } from "../../model/names.js";
 import type { Values } from "../configuration.js";
 import type { BackendTrend } from "./backend-attributes.js";
 import type { CheckResults } from "./check-results.js";
+import type { ProbeResults } from "./probe-results.js";
 import type { ReadinessProblems } from "./readiness.js";
 import type { AddressFindings } from "./two-node.js";
 
@@ -21,6 +22,8 @@ export interface NodeConditions {
   readonly checks: CheckResults;
   /** Set by the DC, by `Backend.backend`. A backend that has just appeared with servers has no entry yet. */
   readonly backends?: Readonly<Record<string, BackendTrend>>;
+  /** What the address probe has found about the services that the node holds. Placement never reads it. */
+  readonly probes?: ProbeResults;
   /** Absent until the node has examined its managed files. */
   readonly files?: FileReport;
   /** Set by the DC: the id of the rollout whose files the node is to install. */

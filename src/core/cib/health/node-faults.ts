@@ -1,6 +1,6 @@
 /**
- * The faults of a node: the one interpretation of its checks, backends and readiness tests. Placement, handover, the
- * assessment, the history, the status and `crm why` all read this. See docs/internals/service-health.md.
+ * The faults of a node: the one interpretation of its checks, backends, readiness tests and address probes. Placement,
+ * handover, the assessment, the history, the status and `crm why` all read this. See docs/internals/service-health.md.
  *
  * It looks at one node only. Whether another node is better is for placement to say.
  */
@@ -11,6 +11,7 @@ import { type Configuration, primitivesOf, type Values } from "../configuration.
 import { backendsIn, belongsToProxy, hasNoServerUp, isEmptyBackend } from "./backend-attributes.js";
 import { findCheck, isNeededBy, listChecks } from "./checks.js";
 import type { NodeConditions } from "./conditions.js";
+import { isUnreachable, type ProbeFailure } from "./probe-results.js";
 import { type ReadinessProblem, readinessProblem, resourcesWithProblems } from "./readiness.js";
 import { serversIn } from "./server-attributes.js";
 
@@ -31,6 +32,8 @@ export type NodeFault = FaultBase &
     { readonly kind: "check"; readonly output?: string }
     | { readonly kind: "empty-backend"; readonly backend: string }
     | { readonly kind: "server-down"; readonly backend: string; readonly server: string }
+    /** It is only reported, and never acted on: a firewall may treat a node differently from a client. */
+    | ({ readonly kind: "address-probe"; readonly service: ResourceId } & ProbeFailure)
     | { readonly kind: "readiness"; readonly state: ReadinessProblem["state"] }
   );
 
@@ -51,6 +54,7 @@ export function nodeFaults(configuration: Configuration, node: NodeFacts): reado
     ...backendFaults(configuration, node),
     ...serverFaults(node),
     ...readinessFaults(node),
+    ...probeFaults(node),
   ];
   cache.set(node, { configuration, faults });
   return faults;
@@ -71,7 +75,7 @@ export function faultsOfKind<Kind extends NodeFault["kind"]>(
 /** Returns whether the primitive or check has a fault of its own with which the node would serve no client. */
 export function servesNobody(configuration: Configuration, node: NodeFacts, resource: ResourceId): boolean {
   return nodeFaults(configuration, node).some(
-    (fault) => fault.resource === resource && fault.effect === "serves-nobody",
+    (fault) => fault.kind !== "address-probe" && fault.resource === resource && fault.effect === "serves-nobody",
   );
 }
 
@@ -92,10 +96,18 @@ export function clientFaults(
   parts: readonly { readonly id: ResourceId; readonly mustBePromoted: boolean }[],
 ): NodeFault[] {
   return nodeFaults(configuration, node).filter(({ kind, resource, effect }) => {
+    if (kind === "address-probe") return false;
     if (effect !== "serves-nobody" && effect !== "serves-some") return false;
     const check = kind === "check" ? findCheck(configuration, resource) : undefined;
     return parts.some(({ id, mustBePromoted }) => (check ? isNeededBy(check, id, mustBePromoted) : id === resource));
   });
+}
+
+/** Returns what the address probe has found about a service. The functions above, on which actions depend, omit that. */
+export function probeFaultsOf(configuration: Configuration, node: NodeFacts, service: ResourceId) {
+  return nodeFaults(configuration, node)
+    .filter((fault) => fault.kind === "address-probe")
+    .filter((fault) => fault.service === service);
 }
 
 /** Returns whether the primitive has a check of its own without a result. That is no fault yet. */
@@ -151,5 +163,12 @@ function readinessFaults({ conditions }: NodeFacts): NodeFault[] {
     const { state, reason, since } = problem;
     const effect = state === "warning" ? "warning" : "cannot-start";
     return { kind: "readiness", resource, effect, reason, since: since * 1000, state };
+  });
+}
+
+function probeFaults({ conditions }: NodeFacts): NodeFault[] {
+  return Object.entries(conditions?.probes ?? {}).flatMap(([service, result]) => {
+    const effect = isUnreachable(result) ? "serves-nobody" : "serves-some";
+    return result.failures.map((failure) => ({ ...failure, kind: "address-probe", service, effect }));
   });
 }

@@ -11,6 +11,7 @@ import { parseRole, type Role } from "../../model/role.js";
 import { INFINITY, parseScore } from "../../model/score.js";
 import { parseTiming, TIMING_PROFILES, TIMING_SYNTAX } from "../../model/timing.js";
 import type { Values } from "../configuration.js";
+import { CLIENT_PORTS_SYNTAX, parseClientPorts } from "../health/client-ports.js";
 import { parseSetupOwner, SETUP_KINDS } from "../setups/setup-owner.js";
 
 export type ValueKind =
@@ -26,6 +27,7 @@ export type ValueKind =
   | { readonly kind: "role" }
   | { readonly kind: "addresses" }
   | { readonly kind: "setup" }
+  | { readonly kind: "ports" }
   | { readonly kind: "text" };
 
 /** The type of a parsed value. Durations are milliseconds. */
@@ -42,6 +44,7 @@ type ParsedValue<K extends ValueKind> = K extends { readonly values: readonly (i
       role: Role;
       addresses: string;
       setup: string;
+      ports: string;
       text: string;
     }[K["kind"]];
 
@@ -165,6 +168,8 @@ function parseValue(valueKind: ValueKind, text: string): ParsedValue<ValueKind> 
       return parseRole(text);
     case "addresses":
       return text.split(/[\s,]+/).every(isHostAddressText) ? text : undefined;
+    case "ports":
+      return parseClientPorts(text) && text;
     case "setup":
       return parseSetupOwner(text) && text;
     case "text":
@@ -210,6 +215,8 @@ export function describeExpected(valueKind: ValueKind): string {
       return `one of ${ROLES.join(", ")}`;
     case "addresses":
       return "IP addresses, separated by spaces or commas";
+    case "ports":
+      return CLIENT_PORTS_SYNTAX;
     case "setup":
       return `KIND:NAME, where KIND is one of ${SETUP_KINDS.join(", ")}`;
     case "text":

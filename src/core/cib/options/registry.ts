@@ -9,6 +9,7 @@
 
 import { ALERT_USER } from "../alert-users.js";
 import type { Configuration, Values } from "../configuration.js";
+import { CLIENT_PORTS } from "../health/client-ports.js";
 import { SETUP_META } from "../setups/setup-owner.js";
 import { LIMITS } from "../validation/limits.js";
 import { effectiveValues } from "./attribute-sets.js";
@@ -445,6 +446,13 @@ export const RESOURCE_META = [
 
 /** Meta-attributes that primitives have in addition to RESOURCE_META. */
 export const PRIMITIVE_META = [
+  option(
+    CLIENT_PORTS,
+    { kind: "ports" },
+    "",
+    "For an address: the ports that its clients use, which another node probes. The default for ocf:quorate:vip is those of its proxy, unit or checks that answered when it first ran.",
+    { ignoresRules: true },
+  ),
   option(
     "trace",
     TEXT,

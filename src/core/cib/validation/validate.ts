@@ -26,6 +26,7 @@ import {
 } from "../options/registry.js";
 import type { Path } from "../path.js";
 import { checkHealthChecks } from "./checks.js";
+import { checkClientPorts } from "./client-ports.js";
 import { checkConstraint, checkTags, checkTopology, knownNames } from "./constraints.js";
 import { checkCycles } from "./cycles.js";
 import { checkRequirements } from "./fencing.js";
@@ -66,6 +67,7 @@ export function validateConfiguration(configuration: Configuration, context: Val
     checkTemplate(issues, ["templates", template.id], template, nodes);
   for (const resource of configuration.resources) checkResource(issues, ["resources", resource.id], resource, known);
   checkHealthChecks(issues, configuration);
+  checkClientPorts(issues, configuration);
   checkTags(issues, configuration, known);
   for (const constraint of configuration.constraints) checkConstraint(issues, constraint, known);
   checkSelfColocations(issues, configuration);

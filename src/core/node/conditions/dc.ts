@@ -12,7 +12,7 @@ import type { StepContext } from "./state.js";
 export function storeConditions(
   context: StepContext,
   node: NodeName,
-  { problems, addresses, checks, alerts = [], round }: MessageOf<"conditions">,
+  { problems, addresses, checks, alerts = [], probes = {}, round }: MessageOf<"conditions">,
 ): void {
   const status = context.state.status.nodes[node];
   if (context.dc.phase === "gathering" || !status) return;
@@ -20,5 +20,7 @@ export function storeConditions(
   storeCheckResults(context, node, checks);
   if (!deepEqual(status.conditions?.alerts ?? [], alerts))
     changeStatus(context, [conditionsChange(context.state.status, node, { alerts })], { kind: "nothing" });
+  if (!deepEqual(status.conditions?.probes ?? {}, probes))
+    changeStatus(context, [conditionsChange(context.state.status, node, { probes })], { kind: "nothing" });
   finishRound(context, node, round);
 }

@@ -32,9 +32,11 @@ export function reportConditions(context: StepContext): void {
   const checks = ownCheckResults(state, stored.checks);
   const storedAlerts = stored.alerts ?? [];
   const alerts = ownAlertFailures(state, storedAlerts);
+  const probes = state.prober.results;
   const isSame =
     sent?.problems === problems &&
     sent.addresses === addresses &&
+    sent.probes === probes &&
     deepEqual(sent.checks, checks) &&
     deepEqual(sent.alerts, alerts);
   const isSent = isSame && sameViewId(sent.view, view) && now.mono < sent.at + RESEND_MS;
@@ -44,6 +46,7 @@ export function reportConditions(context: StepContext): void {
     const isStored =
       deepEqual(stored.readiness, problems) &&
       deepEqual(stored.addresses, addresses) &&
+      deepEqual(stored.probes ?? {}, probes) &&
       deepEqual(storedAlerts, alerts);
     if (!isSuperseding && isStored && showsCheckResults(status, checks)) {
       if (sent) setConditionsState(context, { sent: undefined });
@@ -51,7 +54,7 @@ export function reportConditions(context: StepContext): void {
     }
     if (isSent) return;
   }
-  setConditionsState(context, { sent: { problems, addresses, checks, alerts, view, at: now.mono } });
+  setConditionsState(context, { sent: { problems, addresses, checks, alerts, probes, view, at: now.mono } });
   context.send([view.node], {
     kind: "conditions",
     view,
@@ -59,6 +62,7 @@ export function reportConditions(context: StepContext): void {
     addresses,
     checks,
     ...(alerts.length > 0 && { alerts }),
+    ...(Object.keys(probes).length > 0 && { probes }),
     round: round ?? 0,
   });
 }

@@ -5,10 +5,14 @@ import type { ReadinessProblems } from "../../cib/health/readiness.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { DcSlice, Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
+import type { NodeState as Prober } from "../prober/state.js";
 import type { NodeState as Readiness } from "../readiness/state.js";
 
 /** The state visible to this subsystem: its own slices and those of its dependencies. */
-export type NodeState = Readiness & Slice<"conditions", ConditionsSlice> & DcSlice<"conditions", ConditionsDcSlice>;
+export type NodeState = Readiness &
+  Prober &
+  Slice<"conditions", ConditionsSlice> &
+  DcSlice<"conditions", ConditionsDcSlice>;
 export type StepContext = Context<NodeState>;
 
 export interface ConditionsSlice {
@@ -19,6 +23,7 @@ export interface ConditionsSlice {
         readonly addresses: NodeConditions["addresses"];
         readonly checks: NodeConditions["checks"];
         readonly alerts: NodeConditions["alerts"];
+        readonly probes: NodeConditions["probes"];
         readonly view: ViewId;
         readonly at: number;
       }

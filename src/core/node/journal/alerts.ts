@@ -3,7 +3,7 @@
  *
  * - Node and fencing events: every member, when it receives the DC's journal entry.
  * - Resource operations: the node that ran them. Probes and first monitors with the expected result are skipped.
- * - Checks and transient attributes: the node that they belong to.
+ * - Checks, address probes and transient attributes: the node that they belong to.
  *
  * Events that a node missed while offline are not replayed, since it would begin with a flood of alerts.
  *
@@ -26,7 +26,8 @@ export function alertOnEntries(context: StepContext, entries: readonly JournalEn
   for (const { event, time } of entries) {
     const once = context.state.dc !== undefined;
     if (event.kind === "fencing" && event.record.state !== "pending") sendAlerts(context, event, { time, once });
-    if (event.kind === "check" && event.node === context.self) sendAlerts(context, event, { time, once: true });
+    if ((event.kind === "check" || event.kind === "address-probe") && event.node === context.self)
+      sendAlerts(context, event, { time, once: true });
     if (event.kind !== "view") continue;
     const alertOnNode = (state: "member" | "lost") => (node: string) =>
       sendAlerts(context, { kind: "node", node, nodeId: context.state.nodeIds[node], state }, { time, once });
@@ -111,6 +112,8 @@ function alertFields(event: AlertEvent): TraceFields {
       return { kind, action: `${event.record.operation}:${event.record.resource}@${event.node}`, rc: event.record.rc };
     case "check":
       return { kind, check: event.check, node: event.node, passing: event.isPassing };
+    case "address-probe":
+      return { kind, service: event.service, node: event.node, failures: event.failures.length };
     case "attribute":
       return { kind, node: event.node, name: event.name, value: event.value };
   }

@@ -1,14 +1,16 @@
 /** Begins and ends the periods in which this node provides each service, from its own operations, leases and checks. */
 
+import { PROBE_INTERVAL_MS } from "../../address-probe/tasks.js";
 import { constraintReferences } from "../../cib/editing/references.js";
 import { type EstimatedTime, newServerChange } from "../../cib/health/backend-attributes.js";
-import { awaitsOwnCheck, clientFaults, lacksAllServers } from "../../cib/health/node-faults.js";
+import { awaitsOwnCheck, clientFaults, lacksAllServers, probeFaultsOf } from "../../cib/health/node-faults.js";
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import { idleStatus, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import type { ServingEnd, ServingPeriod } from "../../journal/event.js";
 import { describeServingEnd } from "../../journal/serving-text.js";
 import { addressState, heldLeases, isLease } from "../../lease/state.js";
+import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { tryView } from "../../scheduler/checked-view.js";
@@ -50,13 +52,27 @@ export function updatePeriods(context: StepContext): void {
   if (!ownStatus) return;
   const records = latestRecords(ownStatus);
   const earlierAttributes = before.ownStatus?.attributes ?? ownStatus.attributes;
+  const running: ResourceId[] = [];
   for (const service of services) {
     const parts = service.parts.map((part) => {
       const found = partState(context, part, records.get(part.id), ownStatus);
       return withServerChange(found, newServerChange(earlierAttributes, ownStatus.attributes, part.id), now.wall);
     });
-    updatePeriod(context, service, [...checkStates(context, service, ownStatus), ...parts], ownStatus);
+    const states = [...checkStates(context, service, ownStatus), ...parts];
+    const wasRunning = before.running.includes(service.id);
+    if (states.every(({ kind }) => kind === "up" || (kind === "unknown" && wasRunning))) running.push(service.id);
+    updatePeriod(context, service, [...states, ...probeStates(context, service, ownStatus)], ownStatus);
   }
+  if (!deepEqual(running, before.running)) setServingState(context, { running });
+}
+
+/** The service ended with its last port, on average half an interval before the probe noticed that. */
+function probeStates({ state }: StepContext, { id }: Service, status: NodeStatus): PartState[] {
+  const faults = probeFaultsOf(newestRevision(state).configuration, status, id);
+  if (!faults.some(({ effect }) => effect === "serves-nobody")) return [];
+  const errorMs = PROBE_INTERVAL_MS / 2;
+  const time = Math.max(...faults.map(({ since }) => since)) - errorMs;
+  return [{ kind: "down", end: { time, errorMs, reason: "unreachable", resource: id } }];
 }
 
 /** The service ended with the first failed attempt, before `fall` was reached. */

@@ -18,7 +18,9 @@ export interface ServingSlice {
   readonly services: readonly Service[];
   /** The open periods, and those that have ended since the last report. */
   readonly periods: readonly ServingPeriod[];
-  /** The inputs from which the two lists were derived. */
+  /** The services that are up as far as this node can tell by itself, which leaves out the address probe. */
+  readonly running: readonly ResourceId[];
+  /** The inputs from which the lists were derived. */
   readonly revision: Revision | undefined;
   readonly ownStatus: NodeStatus | undefined;
   readonly answering: readonly ResourceId[];
@@ -33,6 +35,7 @@ export interface ServingSlice {
 export const INITIAL_SERVING_STATE: ServingSlice = {
   services: [],
   periods: [],
+  running: [],
   revision: undefined,
   ownStatus: undefined,
   answering: [],

@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, linkSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { describeDownServers, describeReachedLimits } from "../../../../src/agents/builtin/servers/haproxy-replies.js";
+import { describeDownServers, parseReachedLimits } from "../../../../src/agents/builtin/servers/haproxy-replies.js";
 import { CheckedPrograms } from "../../../../src/daemon/diagnosis/checked-programs.js";
 import { diagnose } from "../../../../src/daemon/diagnosis/diagnose.js";
 import { describeFullFileSystems } from "../../../../src/daemon/diagnosis/file-systems.js";
@@ -125,12 +125,12 @@ test("a file system can run out of space or of inodes", () => {
 
 test("HAProxy's connection limits are named only when they are reached", () => {
   const statistics = "# pxname,svname\nweb,FRONTEND,,,40,40,40,9\nmail,FRONTEND,,,39,40,40,9\napp,web1,0,0,5,5,5,9\n";
-  assert.deepEqual(describeReachedLimits("Maxconn: 79\nCurrConns: 79\n", statistics), [
-    "global: maxconn 79 is reached, so new clients wait",
-    "frontend web: maxconn 40 is reached, so new clients wait",
+  assert.deepEqual(parseReachedLimits("Maxconn: 79\nCurrConns: 79\n", statistics), [
+    { section: "global", limit: 79 },
+    { section: "frontend web", limit: 40 },
   ]);
-  assert.deepEqual(describeReachedLimits("Maxconn: 80\nCurrConns: 79\n", ""), []);
-  assert.deepEqual(describeReachedLimits("", ""), []);
+  assert.deepEqual(parseReachedLimits("Maxconn: 80\nCurrConns: 79\n", ""), []);
+  assert.deepEqual(parseReachedLimits("", ""), []);
 });
 
 test("HAProxy's journal entries are selected by its executable and users, which no other user can take", async (context) => {

@@ -61,6 +61,8 @@ function boundaryValues(kind: ValueKind): Record<string, unknown> {
   const refused = (...texts: string[]) => Object.fromEntries(["", ...texts].map((text) => [text, undefined]));
   const valueIf = (allowed: boolean | undefined, value: number) => (allowed ? value : undefined);
   switch (kind.kind) {
+    case "ports":
+      return { ...refused("0", "65536", "none 80", "::1:80"), "80,[2001:2::1]:443": "80,[2001:2::1]:443" };
     case "setup":
       return { ...refused("dns", "address:", "proxy:dns"), "address:dns": "address:dns" };
     case "addresses":

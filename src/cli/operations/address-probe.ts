@@ -1,0 +1,129 @@
+/** Runs one round of the address probe on request, for `crm why` and `crm setup`. Only root may do that. */
+
+import { setTimeout as delay } from "node:timers/promises";
+import { judgeAttempts, judgeInspection, possibleProbers } from "../../core/address-probe/judge.js";
+import {
+  candidatePorts,
+  expectedPorts,
+  inspectionRequest,
+  mergePorts,
+  type ProbePlan,
+  planProbes,
+  portRequest,
+} from "../../core/address-probe/plan.js";
+import type { Inspection, PortAttempt, PortRequest } from "../../core/address-probe/tasks.js";
+import type { Configuration } from "../../core/cib/configuration.js";
+import { includesPort, isSamePort, type ProbedPort, type ProbeFailure } from "../../core/cib/health/probe-results.js";
+import { at, groupBy } from "../../core/model/collections.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { NodeName } from "../../core/model/names.js";
+import { findServices } from "../../core/scheduler/services.js";
+import type { ServiceAssessment } from "../../core/services/assessment.js";
+import { listNames } from "../../core/services/faults.js";
+import { portCommand, probeResultOf } from "../../status/health/address-probe.js";
+import type { StatusModel } from "../../status/model.js";
+import { CommandError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import type { Session } from "./session.js";
+
+/** The node that is asked may be the one that hangs. */
+const TIMEOUT_MS: Millis = 6000;
+
+export interface ProbeRound {
+  readonly plan: ProbePlan;
+  readonly holder: NodeName;
+  /** Undefined if no other node could try a port. */
+  readonly prober: NodeName | undefined;
+  readonly expected: readonly ProbedPort[];
+  readonly passed: readonly ProbedPort[];
+  /** The failures that the status reports if they last. */
+  readonly failures: readonly ProbeFailure[];
+  /** The failures of ports that have never answered and are not stated, so that clients may not use them. */
+  readonly doubts: readonly ProbeFailure[];
+}
+
+/** Returns undefined if the service does not run, or has no address to probe. Throws CommandError if a node cannot be asked. */
+export async function probeNow(
+  session: Session,
+  { view }: StatusModel,
+  service: ServiceAssessment,
+): Promise<ProbeRound | undefined> {
+  const { configuration, status } = view.input;
+  const plan = planProbes(configuration, findServices(view)).find((each) => each.service === service.id);
+  const [holder] = service.nodes;
+  if (!plan || !holder) return undefined;
+  const expected = expectedPorts(plan, probeResultOf(view, service)?.ports ?? []);
+  const inspection = await ask<Inspection>(session, holder, "inspect-service", inspectionRequest(plan, expected, true));
+  const requests = mergePorts(expected, candidatePorts(plan, inspection)).map((port) => portRequest(plan, port));
+  const { prober, attempts = [] } =
+    (await tryFromTwo(session, possibleProbers(configuration, status, plan, holder), requests)) ?? {};
+  const passed = attempts.filter(({ outcome }) => outcome === "passed");
+  const now = Date.now();
+  const required = attempts.filter((each) => includesPort(expected, each));
+  const others = attempts.filter((each) => !expected.some((port) => isSamePort(port, each)));
+  const failures = [
+    ...judgeInspection(plan, inspection, expected, now),
+    ...judgeAttempts(plan, inspection, required, now),
+  ];
+  return { plan, holder, prober, expected, passed, failures, doubts: judgeAttempts(plan, inspection, others, now) };
+}
+
+/** Returns the better of two nodes' attempts, because a failure counts only if a second node confirms it. */
+async function tryFromTwo(session: Session, probers: readonly NodeName[], requests: readonly PortRequest[]) {
+  const answers = await Promise.allSettled(
+    probers.slice(0, 2).map(async (prober) => ({ prober, attempts: await tryFrom(session, prober, requests) })),
+  );
+  const count = (attempts: readonly PortAttempt[], wanted: PortAttempt["outcome"]) =>
+    attempts.filter(({ outcome }) => outcome === wanted).length;
+  return answers
+    .flatMap((each) => (each.status === "fulfilled" ? each.value : []))
+    .filter(({ attempts }) => attempts.length === 0 || count(attempts, "untried") < attempts.length)
+    .sort((a, b) => count(b.attempts, "passed") - count(a.attempts, "passed"))[0];
+}
+
+/** Returns one attempt for each request. Throws CommandError if the node cannot be asked. */
+export function tryFrom(session: Session, node: NodeName, requests: readonly PortRequest[]): Promise<PortAttempt[]> {
+  return ask(session, node, "try-ports", requests);
+}
+
+async function ask<T>(
+  session: Session,
+  node: NodeName,
+  task: "inspect-service" | "try-ports",
+  subject: unknown,
+): Promise<T> {
+  const request = session.request({ kind: "inspect-host", node, task, subject: JSON.stringify(subject) });
+  const reply = await Promise.race([request, delay(TIMEOUT_MS, undefined, { ref: false })]);
+  if (reply === undefined) throw new CommandError(ExitCode.timeout, `${node} does not answer`);
+  return JSON.parse(reply);
+}
+
+/** Returns a phrase such as `ports 80, 443 of 192.0.2.10`. */
+export function describePorts(ports: readonly ProbedPort[]): string {
+  const phrases = [...groupBy(ports, ({ address }) => address)].map(([address, own]) => {
+    const numbers = [...new Set(own.map(({ port }) => port))];
+    return `${numbers.length > 1 ? "ports" : "port"} ${numbers.join(", ")} of ${address}`;
+  });
+  return listNames(phrases, "; ");
+}
+
+/** Returns a sentence that says which ports have answered, or why none was tried. Returns none if all have failed. */
+export function describeRound(
+  configuration: Configuration,
+  { plan, prober, passed, failures, doubts }: ProbeRound,
+): string[] {
+  const sound = passed.filter((port) => !failures.some((failure) => isSamePort(failure, port)));
+  if (sound.length > 0) return [`${prober} reaches ${describePorts(sound)}.`];
+  if (failures.length + doubts.length > 0) return [];
+  const { address, resource, statedPorts } = at(plan.addresses, 0);
+  if (!prober) return [`${address} is not probed, because no other node can try.`];
+  if (statedPorts) return [`${address} is not probed, because its port is set to none.`];
+  return [
+    `${address} is not probed. To name the port that its clients use: ${portCommand(configuration, resource, "PORT")}`,
+  ];
+}
+
+/** Returns a sentence without its full stop about one of `doubts`. */
+export function describeDoubt({ prober, holder }: ProbeRound, { reason, port }: ProbeFailure): string {
+  return `seen from ${prober}, ${reason}; if clients use port ${port}, check the firewall of ${holder}, and that the service listens on that address`;
+}

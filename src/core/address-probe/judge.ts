@@ -1,0 +1,79 @@
+/** Turns the observations of an address probe into failures with a cause. The daemon, `crm setup` and `crm why` share it. */
+
+import type { Configuration } from "../cib/configuration.js";
+import { obstacleToStart } from "../cib/health/node-faults.js";
+import { isSamePort, type ProbedPort, type ProbeFailure } from "../cib/health/probe-results.js";
+import type { ClusterStatus } from "../cib/status.js";
+import { type Name, type NodeName, sortedKeys } from "../model/names.js";
+import { publicText } from "../model/public-text.js";
+import { getOwn } from "../model/records.js";
+import type { ProbePlan } from "./plan.js";
+import type { Inspection, PortAttempt } from "./tasks.js";
+
+/** Returns the members that can stand in for a client. One that is cut off from the clients' network would blame the holder. */
+export function possibleProbers(
+  configuration: Configuration,
+  { nodes }: ClusterStatus,
+  plan: ProbePlan,
+  holder: NodeName,
+): NodeName[] {
+  return sortedKeys(nodes).filter((name) => {
+    const node = nodes[name];
+    if (name === holder || node?.state !== "member") return false;
+    return plan.addresses.every(
+      ({ resource }) =>
+        !obstacleToStart(configuration, node, resource) &&
+        getOwn(node.conditions?.addresses, resource)?.gateway !== "unreachable",
+    );
+  });
+}
+
+/** Returns the failures that the holder sees by itself. `since` is the present time, in milliseconds since 1970. */
+export function judgeInspection(
+  plan: ProbePlan,
+  { duplicates, limits, listeners }: Inspection,
+  expected: readonly ProbedPort[],
+  since: number,
+): ProbeFailure[] {
+  const stalled = listeners.filter((each) => each.isStalled && expected.some((port) => isSamePort(port, each)));
+  return [
+    ...duplicates.map(({ address, hardwareAddress }): ProbeFailure => {
+      const reason = publicText`another host (${hardwareAddress}) also answers for ${address}`;
+      return { cause: "duplicate", resource: ownerOf(plan, address), address, reason, since };
+    }),
+    ...limits.slice(0, 1).map(({ resource, section, limit }): ProbeFailure => {
+      const reason = publicText`maxconn ${limit} (${section}) is reached, so new clients wait`;
+      return { cause: "limit", resource, reason, since };
+    }),
+    ...stalled.map(({ address, port }): ProbeFailure => {
+      const reason = publicText`the server does not accept the connections to port ${port} of ${address}`;
+      return { cause: "not-accepting", resource: ownerOf(plan, address), address, port, reason, since };
+    }),
+  ];
+}
+
+/** Returns one failure for each port with a failed attempt. The holder's `listeners` tell a firewall from a wrong `bind`. */
+export function judgeAttempts(
+  plan: ProbePlan,
+  { listeners }: Inspection,
+  attempts: readonly PortAttempt[],
+  since: number,
+): ProbeFailure[] {
+  const failed = attempts.filter(({ outcome }) => outcome === "failed");
+  return failed.flatMap((attempt): ProbeFailure | [] => {
+    const { address, port, method, reason } = attempt;
+    const failure = { resource: ownerOf(plan, address), address, port, since };
+    const place = publicText`port ${port} of ${address}`;
+    if (method === "check") {
+      if (failed.some((each) => each.method === "handshake" && isSamePort(each, attempt))) return [];
+      return { ...failure, cause: "check", reason: publicText`the check fails through ${place}: ${reason}` };
+    }
+    return listeners.some((each) => isSamePort(each, attempt))
+      ? { ...failure, cause: "blocked", reason: publicText`${place} cannot be reached: ${reason}` }
+      : { ...failure, cause: "no-listener", reason: publicText`nothing listens on ${place}` };
+  });
+}
+
+function ownerOf({ addresses, service }: ProbePlan, address: Name) {
+  return addresses.find((each) => each.address === address)?.resource ?? service;
+}

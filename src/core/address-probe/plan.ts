@@ -1,0 +1,187 @@
+/** Derives from the configuration how each service is probed. The daemon, `crm setup` and `crm why` share it. */
+
+import { isAddressAgent, mayBeUnit, traitsOf } from "../cib/agent-traits.js";
+import { type Configuration, type Primitive, primitivesOf } from "../cib/configuration.js";
+import {
+  type CheckSettings,
+  type CheckTarget,
+  checkedPort,
+  parseCheck,
+  passwordOrigin,
+} from "../cib/health/check-settings.js";
+import { isNeededBy, listChecks } from "../cib/health/checks.js";
+import { CLIENT_PORTS, formatClientPort, MAX_CLIENT_PORTS, parseClientPorts } from "../cib/health/client-ports.js";
+import { includesPort, type ProbedPort } from "../cib/health/probe-results.js";
+import { primitiveValues } from "../cib/options/attribute-sets.js";
+import { addressesIn } from "../cib/setups/setups.js";
+import { type Millis, parseDuration } from "../model/duration.js";
+import { md5 } from "../model/md5.js";
+import type { Name, ResourceId } from "../model/names.js";
+import type { Service } from "../scheduler/services.js";
+import type { Inspection, InspectionRequest, PortRequest, ProbedServer } from "./tasks.js";
+
+const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
+/** An HTTP check with a longer interval may be too expensive to repeat every few seconds. */
+const MAX_REPEATED_INTERVAL_MS: Millis = 5000;
+/** Bounds the packets of a round, and the size of the status. */
+const MAX_PORTS_PER_SERVICE = 64;
+
+interface ProbedAddress {
+  readonly resource: ResourceId;
+  readonly address: Name;
+  /** Undefined unless the administrator has stated the ports. */
+  readonly statedPorts: readonly number[] | undefined;
+  readonly isExclusive: boolean;
+}
+
+/** A check that asks a port of its own node. */
+interface PortCheck {
+  readonly port: number;
+  readonly settings: CheckSettings;
+}
+
+export interface ProbePlan {
+  readonly service: ResourceId;
+  /** At least one. */
+  readonly addresses: readonly ProbedAddress[];
+  readonly servers: readonly ProbedServer[];
+  readonly checks: readonly PortCheck[];
+  /** Changes with anything that may give the service other ports. */
+  readonly digest: Name;
+}
+
+/** Returns a plan for each service that has an uncloned `ocf:quorate:vip`, or another address with stated ports. */
+export function planProbes(configuration: Configuration, services: readonly Service[]): ProbePlan[] {
+  const byId = new Map(
+    configuration.resources.flatMap((top) => primitivesOf(top).map((primitive) => [primitive.id, { primitive, top }])),
+  );
+  const serviceIds = new Set(services.map(({ id }) => id));
+  return services.flatMap((service) => {
+    const parts = service.parts.flatMap(({ id }) => byId.get(id) ?? []);
+    // An address that this service only follows is a service of its own.
+    const addresses = parts
+      .filter(({ top }) => top.kind !== "clone" && (top.id === service.id || !serviceIds.has(top.id)))
+      .flatMap(({ primitive }) => probedAddresses(configuration, primitive));
+    if (addresses.length === 0) return [];
+    const programs = parts
+      .map(({ primitive }) => primitive)
+      .filter(({ agent }) => traitsOf(agent).role === "proxy" || mayBeUnit(agent));
+    const { checks, units } = readChecks(configuration, service);
+    const servers = [...programs.map(({ id, agent }) => ({ resource: id, agent })), ...units];
+    const definition = [
+      addresses.map(({ address, statedPorts }) => [address, statedPorts]),
+      servers.map(({ agent }) => agent.type),
+      programs.map((each) => primitiveValues(each, configuration).params.conf),
+      checks.map(({ port, settings }) => [port, isRepeatable(settings) && settings.target]),
+    ];
+    return { service: service.id, addresses, servers, checks, digest: md5(JSON.stringify(definition)) };
+  });
+}
+
+function probedAddresses(configuration: Configuration, primitive: Primitive): ProbedAddress[] {
+  if (!isAddressAgent(primitive.agent)) return [];
+  const { params, meta } = primitiveValues(primitive, configuration);
+  const stated = parseClientPorts(meta[CLIENT_PORTS] ?? "");
+  const { detectsConflicts = false } = traitsOf(primitive.agent);
+  // An address that depends on a rule may differ from node to node.
+  const hasRule = primitive.params.some(({ rule, values }) => rule && addressesIn(values).length > 0);
+  if (hasRule || (!stated && !detectsConflicts)) return [];
+  return addressesIn(params).map((address) => ({
+    resource: primitive.id,
+    address,
+    statedPorts: stated?.filter((each) => (each.address ?? address) === address).map(({ port }) => port),
+    isExclusive: detectsConflicts && parseDuration(params.conflict_wait ?? "") !== 0,
+  }));
+}
+
+/** Omits a primary check, because it asks the database's manager, which clients do not use. */
+function readChecks(configuration: Configuration, { parts }: Service) {
+  const checks: PortCheck[] = [];
+  const units: ProbedServer[] = [];
+  for (const check of listChecks(configuration)) {
+    if (check.passesOn === "one" || !parts.some((part) => isNeededBy(check, part.id, part.mustBePromoted))) continue;
+    const parsed = parseCheck(check.owner, check.id, check.params, check.monitorMs);
+    if (!parsed.ok) continue;
+    const { settings } = parsed;
+    const local = checkedPort(settings.target);
+    if (local && LOOPBACK.test(local.host)) checks.push({ port: local.port, settings });
+    if (settings.target.kind === "systemd")
+      units.push({ resource: check.id, agent: { class: "systemd", type: settings.target.unit } });
+  }
+  return { checks, units };
+}
+
+/** A TCP check would leave an aborted connection in the server's log. A password, or a token in a query, must not leave its node. */
+function isRepeatable({ target, intervalMs }: CheckSettings): boolean {
+  if (target.kind !== "http") return target.kind === "dns";
+  const mayHaveSecret = passwordOrigin({ target: target.url }) !== undefined || new URL(target.url).search !== "";
+  return !mayHaveSecret && intervalMs <= MAX_REPEATED_INTERVAL_MS;
+}
+
+function repeatedCheck({ checks }: ProbePlan, port: number): CheckSettings | undefined {
+  return checks.find((each) => each.port === port && isRepeatable(each.settings))?.settings;
+}
+
+/** Returns the ways to try a port. The first must work if clients use the port; an HTTP check may be for its node alone. */
+function methodsFor(plan: ProbePlan, address: Name, port: number): [ProbedPort, ...ProbedPort[]] {
+  const handshake = { address, port, method: "handshake" } as const;
+  const check = { address, port, method: "check" } as const;
+  const kind = repeatedCheck(plan, port)?.target.kind;
+  if (kind === undefined) return [handshake];
+  return kind === "dns" ? [check] : [handshake, check];
+}
+
+/** Returns the union of the lists, up to the limit for one service. */
+export function mergePorts(...lists: readonly (readonly ProbedPort[])[]): ProbedPort[] {
+  const merged: ProbedPort[] = [];
+  for (const { address, port, method } of lists.flat())
+    if (merged.length < MAX_PORTS_PER_SERVICE && !includesPort(merged, { address, port, method }))
+      merged.push({ address, port, method });
+  return merged;
+}
+
+/** Returns the ports that must answer: the stated ones, and those that have answered before. */
+export function expectedPorts(plan: ProbePlan, learned: readonly ProbedPort[]): ProbedPort[] {
+  const stated = plan.addresses.flatMap(({ address, statedPorts = [] }) =>
+    statedPorts.map((port) => methodsFor(plan, address, port)[0]),
+  );
+  return mergePorts(stated, learned);
+}
+
+/** Returns the ports that clients may use: the stated ones, or else those of the checks and the lowest of the servers. */
+export function candidatePorts(plan: ProbePlan, { listeners }: Inspection): ProbedPort[] {
+  return plan.addresses.flatMap(({ address, statedPorts }) => {
+    const listening = listeners.flatMap((each) => (each.address === address ? each.port : [])).sort((a, b) => a - b);
+    const ports = statedPorts ?? [...new Set([...plan.checks.map(({ port }) => port), ...listening])];
+    return ports.slice(0, MAX_CLIENT_PORTS).flatMap((port) => methodsFor(plan, address, port));
+  });
+}
+
+export function inspectionRequest(
+  plan: ProbePlan,
+  expected: readonly ProbedPort[],
+  discovers: boolean,
+): InspectionRequest {
+  return {
+    service: plan.service,
+    addresses: plan.addresses.map(({ address }) => address),
+    exclusive: plan.addresses.flatMap(({ address, isExclusive }) => (isExclusive ? address : [])),
+    servers: plan.servers,
+    ports: [...new Set([...expected, ...plan.checks].map(({ port }) => port))],
+    discovers: discovers && plan.addresses.some(({ statedPorts }) => !statedPorts),
+  };
+}
+
+export function portRequest(plan: ProbePlan, port: ProbedPort): PortRequest {
+  const settings = port.method === "check" ? repeatedCheck(plan, port.port) : undefined;
+  const target = settings && aimedAt(settings.target, formatClientPort(port));
+  return { ...port, service: plan.service, check: settings && target && { target, timeoutMs: settings.timeoutMs } };
+}
+
+/** Drops `user`, because another node cannot tell which user listens. */
+function aimedAt(target: CheckTarget, endpoint: string): CheckTarget | undefined {
+  if (target.kind === "dns") return { ...target, user: undefined, server: endpoint };
+  if (target.kind !== "http") return undefined;
+  const { protocol, host, pathname, search } = new URL(target.url);
+  return { ...target, user: undefined, url: `${protocol}//${endpoint}${pathname}${search}`, host: target.host ?? host };
+}

@@ -1,0 +1,148 @@
+/**
+ * What the holder knows about one service after some rounds of the address probe.
+ *
+ * Never: a failure that was seen once is reported; a port that has never answered is expected to, unless it is stated.
+ */
+
+import {
+  includesPort,
+  isSamePort,
+  PROBE_CAUSES,
+  type ProbedPort,
+  type ProbeFailure,
+  type ProbeResult,
+} from "../cib/health/probe-results.js";
+import { judgeAttempts, judgeInspection } from "./judge.js";
+import { candidatePorts, expectedPorts, mergePorts, type ProbePlan } from "./plan.js";
+import type { Inspection, PortAttempt } from "./tasks.js";
+
+/** A server may open its ports one after another, so the search goes on for this many rounds after the first answer. */
+const SEARCHES_AFTER_ANSWER = 2;
+/** The search backs off to this many rounds, so that a closed firewall does not take it for a port scan. */
+const MAX_SEARCH_PAUSE = 100;
+/** After this many rounds in which no node could try the ports, their state is unknown. */
+const MAX_UNTRIED_ROUNDS = 3;
+
+/** The search for the ports that answer. `pause` and `wait` count rounds. */
+type Search =
+  | { readonly kind: "unanswered"; readonly pause: number; readonly wait: number }
+  | { readonly kind: "answered"; readonly remaining: number }
+  | { readonly kind: "ended" };
+
+interface Sighting {
+  readonly failure: ProbeFailure;
+  readonly isConfirmed: boolean;
+}
+
+export interface Tracker {
+  readonly plan: ProbePlan;
+  readonly learned: readonly ProbedPort[];
+  readonly search: Search;
+  /** The failures of the latest inspection, and of the latest attempts. */
+  readonly local: readonly Sighting[];
+  readonly remote: readonly Sighting[];
+  /** Selects the node that tries the ports. It advances after a failure, so that another node confirms that. */
+  readonly turn: number;
+  readonly untriedRounds: number;
+}
+
+/** Returns a tracker that continues from the ports and the confirmed failures that are on record. */
+export function startTracker(
+  plan: ProbePlan,
+  learned: readonly ProbedPort[],
+  failures: readonly ProbeFailure[],
+): Tracker {
+  const expected = expectedPorts(plan, learned);
+  const sightings = failures
+    .filter((failure) => failure.port === undefined || expected.some((port) => isSamePort(port, failure)))
+    .map((failure) => ({ failure, isConfirmed: true }));
+  const isLocal = ({ failure }: Sighting) => ["duplicate", "limit", "not-accepting"].includes(failure.cause);
+  return {
+    plan,
+    learned,
+    search: learned.length > 0 ? { kind: "ended" } : { kind: "unanswered", pause: 0, wait: 0 },
+    local: sightings.filter(isLocal),
+    remote: sightings.filter((each) => !isLocal(each)),
+    turn: 0,
+    untriedRounds: 0,
+  };
+}
+
+/** Returns whether the next round looks for further ports. */
+export function isSearching({ search }: Tracker): boolean {
+  return search.kind === "answered" || (search.kind === "unanswered" && search.wait === 0);
+}
+
+/** Returns the ports that another node is to try in this round. */
+export function portsToTry(tracker: Tracker, inspection: Inspection): ProbedPort[] {
+  const { plan, learned } = tracker;
+  return mergePorts(expectedPorts(plan, learned), isSearching(tracker) ? candidatePorts(plan, inspection) : []);
+}
+
+/** Returns the tracker after the first half of a round. `now` is in milliseconds since 1970. */
+export function withInspection(tracker: Tracker, inspection: Inspection, now: number): Tracker {
+  const { plan, learned, local } = tracker;
+  return { ...tracker, local: confirm(local, judgeInspection(plan, inspection, expectedPorts(plan, learned), now)) };
+}
+
+/** Returns the tracker after the second half of a round. `attempts` is empty if no node has answered. */
+export function withAttempts(
+  tracker: Tracker,
+  inspection: Inspection,
+  attempts: readonly PortAttempt[],
+  now: number,
+): Tracker {
+  const { plan, turn } = tracker;
+  const passed = attempts.filter(({ outcome }) => outcome === "passed");
+  const learned = mergePorts(tracker.learned, passed);
+  const next = { ...tracker, learned, search: advanceSearch(tracker.search, learned.length > 0) };
+  if (attempts.every(({ outcome }) => outcome === "untried")) {
+    const untriedRounds = tracker.untriedRounds + 1;
+    return { ...next, turn: turn + 1, untriedRounds, remote: untriedRounds < MAX_UNTRIED_ROUNDS ? tracker.remote : [] };
+  }
+  const expected = expectedPorts(plan, learned);
+  const failures = judgeAttempts(
+    plan,
+    inspection,
+    attempts.filter((each) => includesPort(expected, each)),
+    now,
+  );
+  const hasSucceeded = failures.length === 0 && passed.length > 0;
+  return { ...next, turn: hasSucceeded ? turn : turn + 1, untriedRounds: 0, remote: confirm(tracker.remote, failures) };
+}
+
+/** Returns the tracker after a round without another node. The search resumes as soon as there is one. */
+export function withoutProber(tracker: Tracker): Tracker {
+  return { ...tracker, untriedRounds: MAX_UNTRIED_ROUNDS, remote: [] };
+}
+
+export function resultOf({ plan, learned, local, remote, untriedRounds }: Tracker): ProbeResult {
+  const ports = expectedPorts(plan, learned);
+  const failures = [...local, ...remote]
+    .flatMap(({ failure, isConfirmed }) => (isConfirmed ? failure : []))
+    .sort((a, b) => PROBE_CAUSES.indexOf(a.cause) - PROBE_CAUSES.indexOf(b.cause));
+  return { ports, isProbed: ports.length > 0 && untriedRounds < MAX_UNTRIED_ROUNDS, failures };
+}
+
+/** A failure keeps its first wording while its cause stays, because each change raises an alert. */
+function confirm(earlier: readonly Sighting[], failures: readonly ProbeFailure[]): Sighting[] {
+  return failures.map((failure) => {
+    const first = earlier.find((each) => isSamePort(each.failure, failure))?.failure;
+    if (!first) return { failure, isConfirmed: false };
+    return { failure: first.cause === failure.cause ? first : { ...failure, since: first.since }, isConfirmed: true };
+  });
+}
+
+function advanceSearch(search: Search, hasAnswered: boolean): Search {
+  switch (search.kind) {
+    case "unanswered": {
+      if (hasAnswered) return { kind: "answered", remaining: SEARCHES_AFTER_ANSWER };
+      if (search.wait > 0) return { ...search, wait: search.wait - 1 };
+      return { kind: "unanswered", wait: search.pause, pause: Math.min(MAX_SEARCH_PAUSE, 2 * search.pause || 2) };
+    }
+    case "answered":
+      return search.remaining > 1 ? { ...search, remaining: search.remaining - 1 } : { kind: "ended" };
+    case "ended":
+      return search;
+  }
+}

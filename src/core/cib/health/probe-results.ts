@@ -1,0 +1,61 @@
+/** What the address probe has found. The node that holds a service reports it. See docs/internals/service-health.md. */
+import type { Name, ResourceId } from "../../model/names.js";
+import type { PublicText } from "../../model/public-text.js";
+
+/** `handshake`: a TCP handshake that is never completed. `check`: the service's own HTTP or DNS check. */
+export const PROBE_METHODS = ["handshake", "check"] as const;
+
+export interface ProbedPort {
+  readonly address: Name;
+  readonly port: number;
+  readonly method: (typeof PROBE_METHODS)[number];
+}
+
+/**
+ * A cause can explain those after it. The holder finds the first three itself.
+ * - `duplicate`: another host has the address.
+ * - `limit`: HAProxy has reached a `maxconn`.
+ * - `not-accepting`: connections wait in the queue of the listener.
+ * - `no-listener`, `blocked`: the handshake fails, and nothing or something listens on the holder.
+ * - `check`: the check fails through the address.
+ */
+export const PROBE_CAUSES = ["duplicate", "limit", "not-accepting", "no-listener", "blocked", "check"] as const;
+
+export interface ProbeFailure {
+  readonly cause: (typeof PROBE_CAUSES)[number];
+  /** The primitive of the address, or for `limit` that of the proxy. */
+  readonly resource: ResourceId;
+  readonly address?: Name;
+  readonly port?: number;
+  /** A clause, such as `nothing listens on port 80 of 192.0.2.10`. */
+  readonly reason: PublicText;
+  /** When it was first seen, in milliseconds since 1970. */
+  readonly since: number;
+}
+
+export interface ProbeResult {
+  /** The ports that must answer. */
+  readonly ports: readonly ProbedPort[];
+  /** Whether another node tries them. */
+  readonly isProbed: boolean;
+  /** Only confirmed ones, in the order of `PROBE_CAUSES`. */
+  readonly failures: readonly ProbeFailure[];
+}
+
+/** By the id of the service. A service without ports and failures has no entry. */
+export type ProbeResults = Readonly<Record<ResourceId, ProbeResult>>;
+
+type Place = Pick<ProbeFailure, "address" | "port">;
+
+export function isSamePort(a: Place, b: Place): boolean {
+  return a.address === b.address && a.port === b.port;
+}
+
+export function includesPort(ports: readonly ProbedPort[], wanted: ProbedPort): boolean {
+  return ports.some((each) => isSamePort(each, wanted) && each.method === wanted.method);
+}
+
+/** Returns whether no port serves a new client. */
+export function isUnreachable({ ports, failures }: ProbeResult): boolean {
+  return ports.length > 0 && ports.every((port) => failures.some((failure) => isSamePort(failure, port)));
+}

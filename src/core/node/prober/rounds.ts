@@ -1,0 +1,110 @@
+/** A round of the address probe: the holder inspects itself, and then another member tries the ports. */
+
+import { possibleProbers } from "../../address-probe/judge.js";
+import { expectedPorts, inspectionRequest, portRequest } from "../../address-probe/plan.js";
+import { ATTEMPT_TIMEOUT_MS, type Inspection, PROBE_INTERVAL_MS, type ServicePort } from "../../address-probe/tasks.js";
+import {
+  isSearching,
+  portsToTry,
+  type Tracker,
+  withAttempts,
+  withInspection,
+  withoutProber,
+} from "../../address-probe/tracker.js";
+import { actingView } from "../../membership/membership.js";
+import { append } from "../../model/collections.js";
+import type { Millis } from "../../model/duration.js";
+import type { NodeName } from "../../model/names.js";
+import type { MessageOf } from "../../protocol/peer-messages.js";
+import { newestRevision } from "../context/queries.js";
+import { alignedAfter, setHeld } from "./held-services.js";
+import { recordRound } from "./records.js";
+import type { HeldService, StepContext } from "./state.js";
+
+const REPLY_TIMEOUT_MS: Millis = 2 * ATTEMPT_TIMEOUT_MS;
+
+export function startDueRounds(context: StepContext): void {
+  const { state, now } = context;
+  if (state.prober.held.every(({ due }) => due > now.mono)) return;
+  const round = context.allocateCorrelationId();
+  const started: Tracker[] = [];
+  const held = state.prober.held.map((each): HeldService => {
+    const { phase, due } = each;
+    if (due > now.mono) return each;
+    const tracker = phase.kind === "trying" ? withAttempts(each.tracker, phase.inspection, [], now.wall) : each.tracker;
+    if (phase.kind === "trying") recordRound(context, tracker);
+    started.push(tracker);
+    // The host always answers, so a hung executor does not collect requests.
+    return {
+      tracker,
+      phase: { kind: "inspecting", round, nextAt: alignedAfter(context, PROBE_INTERVAL_MS) },
+      due: Infinity,
+    };
+  });
+  setHeld(context, held);
+  const requests = started.map((tracker) => {
+    const discovers = isSearching(tracker) && chooseProber(context, tracker) !== undefined;
+    return inspectionRequest(tracker.plan, expectedPorts(tracker.plan, tracker.learned), discovers);
+  });
+  context.emit({ kind: "inspect-services", round, requests });
+}
+
+export function handleInspections(context: StepContext, round: number, inspections: readonly Inspection[]): void {
+  const { state, now } = context;
+  const view = actingView(state.membership)?.id;
+  const portsByProber = new Map<NodeName, ServicePort[]>();
+  const held = state.prober.held.map((each): HeldService => {
+    if (each.phase.kind !== "inspecting" || each.phase.round !== round) return each;
+    const { nextAt } = each.phase;
+    const { service } = each.tracker.plan;
+    const inspection = inspections.find((found) => found.service === service);
+    if (!inspection || !view) return endRound(context, each.tracker, nextAt);
+    const tracker = withInspection(each.tracker, inspection, now.wall);
+    const prober = chooseProber(context, tracker);
+    if (!prober) return endRound(context, withoutProber(tracker), nextAt);
+    const ports = portsToTry(tracker, inspection);
+    if (ports.length === 0) return endRound(context, withAttempts(tracker, inspection, [], now.wall), nextAt);
+    for (const port of ports) append(portsByProber, prober, { ...port, service });
+    return {
+      tracker,
+      phase: { kind: "trying", round, nextAt, prober, inspection, askedAt: now.wall },
+      due: now.mono + REPLY_TIMEOUT_MS,
+    };
+  });
+  setHeld(context, held);
+  if (view)
+    for (const [prober, ports] of portsByProber) context.send([prober], { kind: "try-ports", view, round, ports });
+}
+
+function chooseProber({ state, self }: StepContext, { plan, turn }: Tracker): NodeName | undefined {
+  const probers = possibleProbers(newestRevision(state).configuration, state.status, plan, self);
+  return probers[turn % probers.length];
+}
+
+/** Tries ports for their holder. The addresses and checks come from this node's own configuration. */
+export function tryPorts(context: StepContext, holder: NodeName, { view, round, ports }: MessageOf<"try-ports">): void {
+  const requests = ports.flatMap((port) => {
+    const plan = context.state.prober.plans.find(({ service }) => service === port.service);
+    return plan?.addresses.some(({ address }) => address === port.address) ? portRequest(plan, port) : [];
+  });
+  context.emit({ kind: "try-ports", origin: { holder, view, round }, requests });
+}
+
+export function handleAttempts(
+  context: StepContext,
+  from: NodeName,
+  { round, attempts }: MessageOf<"ports-tried">,
+): void {
+  const held = context.state.prober.held.map((each) => {
+    const { tracker, phase } = each;
+    if (phase.kind !== "trying" || phase.round !== round || phase.prober !== from) return each;
+    const own = attempts.filter(({ service }) => service === tracker.plan.service);
+    return endRound(context, withAttempts(tracker, phase.inspection, own, phase.askedAt), phase.nextAt);
+  });
+  setHeld(context, held);
+}
+
+function endRound(context: StepContext, tracker: Tracker, due: number): HeldService {
+  recordRound(context, tracker);
+  return { tracker, phase: { kind: "waiting" }, due };
+}

@@ -1,0 +1,59 @@
+/** Tries the ports of services that another node holds, as a client would. */
+
+import { createProbe } from "../../agents/builtin/checks/check-agent.js";
+import { type Probe, runAttempt } from "../../agents/builtin/checks/probe.js";
+import { Network } from "../../agents/builtin/vip/network.js";
+import { ATTEMPT_TIMEOUT_MS, type PortAttempt, type PortRequest } from "../../core/address-probe/tasks.js";
+import type { CheckTarget } from "../../core/cib/health/check-settings.js";
+import { publicText } from "../../core/model/public-text.js";
+import { pick } from "../../core/model/records.js";
+import { sourceAddress, tryHandshake } from "../../linux/half-open.js";
+
+type Verdict = Pick<PortAttempt, "outcome" | "reason">;
+
+const HANDSHAKES = {
+  accepted: { outcome: "passed", reason: publicText`accepted` },
+  refused: { outcome: "failed", reason: publicText`connection refused` },
+  unanswered: { outcome: "failed", reason: publicText`no answer` },
+} as const;
+
+const MAX_CACHED_CHECKS = 512;
+/** By their target. An HTTPS check would otherwise load its authorities in every round. */
+const checks = new Map<string, Probe>();
+
+/** Resolves with one attempt for each request, within about `ATTEMPT_TIMEOUT_MS`. */
+export function tryPorts(requests: readonly PortRequest[]): Promise<PortAttempt[]> {
+  const network = new Network({ includesExpiring: true });
+  return Promise.all(
+    requests.map(async (request) => {
+      const verdict = await tryPort(request, network).catch(
+        (): Verdict => ({ outcome: "untried", reason: publicText`it cannot send to the address` }),
+      );
+      return { ...pick(request, "service", "address", "port", "method"), ...verdict };
+    }),
+  );
+}
+
+async function tryPort({ address, port, method, check }: PortRequest, network: Network): Promise<Verdict> {
+  // As during a drain. The packets would not leave this node.
+  if (network.holders([address]).length > 0)
+    return { outcome: "untried", reason: publicText`it has the address itself` };
+  const source = sourceAddress(address);
+  if (method === "handshake") return HANDSHAKES[await tryHandshake(source, { address, port }, ATTEMPT_TIMEOUT_MS)];
+  if (check?.target.kind !== "http" && check?.target.kind !== "dns")
+    return { outcome: "untried", reason: publicText`it has no such check` };
+  const { hasPassed, hasTimedOut, reason } = await runAttempt(checkOf(check.target), ATTEMPT_TIMEOUT_MS, []);
+  if (hasPassed) return { outcome: "passed", reason };
+  // One slow service must not hold up the round, but its own timeout says when it has failed.
+  return { outcome: hasTimedOut && check.timeoutMs > ATTEMPT_TIMEOUT_MS ? "untried" : "failed", reason };
+}
+
+function checkOf(target: CheckTarget): Probe {
+  const key = JSON.stringify(target);
+  const check =
+    checks.get(key) ??
+    createProbe(target, { timeoutMs: ATTEMPT_TIMEOUT_MS, environment: {}, changed: () => undefined });
+  if (checks.size >= MAX_CACHED_CHECKS) checks.clear();
+  checks.set(key, check);
+  return check;
+}

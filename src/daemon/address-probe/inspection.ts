@@ -1,0 +1,110 @@
+/** The holder's half of the address probe: its listeners, its proxy's limits, and other hosts that have its addresses. */
+
+import { setTimeout as delay } from "node:timers/promises";
+import { Network } from "../../agents/builtin/vip/network.js";
+import type { Inspection, InspectionRequest, Listener } from "../../core/address-probe/tasks.js";
+import { mayBeUnit } from "../../core/cib/agent-traits.js";
+import { isHaproxy } from "../../core/cib/health/server-states.js";
+import { groupBy } from "../../core/model/collections.js";
+import type { Millis } from "../../core/model/duration.js";
+import { findClaims } from "../../linux/duplicates.js";
+import { formatHardwareAddress } from "../../linux/netlink/neighbours.js";
+import { listTcpSockets, type TcpSocket } from "../../linux/netlink/tcp-sockets.js";
+import { readReachedLimits } from "../diagnosis/haproxy.js";
+import { findServerSockets, type ServerHost } from "./server-sockets.js";
+
+const ANSWER_MS: Millis = 100;
+const QUEUE_SAMPLES = 10;
+const SAMPLE_MS: Millis = 50;
+const MAX_LISTENERS_PER_USER = 256;
+/** A unit's listener on such a port was probably given it by the kernel, and gets another after a restart. */
+const FIRST_EPHEMERAL_PORT = 32768;
+
+/** Resolves with one inspection for each request. Rejects if the kernel cannot be asked. */
+export async function inspectServices(requests: readonly InspectionRequest[], host: ServerHost): Promise<Inspection[]> {
+  const addresses = ["0.0.0.0", "::", ...requests.flatMap((each) => each.addresses)];
+  const listOn = (ports?: number[]) =>
+    listTcpSockets({ states: ["listening"], addresses, ports, maxPerUser: MAX_LISTENERS_PER_USER });
+  const knownPorts = [...new Set(requests.flatMap(({ ports }) => ports))];
+  const known = listOn(knownPorts);
+  const all = requests.some(({ discovers, servers }) => discovers && servers.length > 0) ? listOn() : [];
+  const [duplicates, limits, stalled] = await Promise.all([
+    findDuplicates(requests.flatMap(({ exclusive }) => exclusive)),
+    findLimits(requests, host),
+    findStalled(known, () => listOn(knownPorts)),
+  ]);
+  const inspections: Inspection[] = [];
+  for (const request of requests) {
+    const sockets = [
+      ...known.filter(({ local }) => request.ports.includes(local.port)),
+      ...(request.discovers ? await discover(request, all, host) : []),
+    ];
+    inspections.push({
+      service: request.service,
+      listeners: request.addresses.flatMap((address) => listenersOn(address, sockets, stalled)),
+      duplicates: duplicates.filter(({ address }) => request.exclusive.includes(address)),
+      limits: limits.filter(({ resource }) => request.servers.some((server) => server.resource === resource)),
+    });
+  }
+  return inspections;
+}
+
+/** Returns those of the sockets that belong to the service's own servers. */
+async function discover({ servers }: InspectionRequest, sockets: readonly TcpSocket[], host: ServerHost) {
+  const found: TcpSocket[] = [];
+  for (const server of servers) {
+    const inodes = await findServerSockets(server, host);
+    const isStable = ({ local }: TcpSocket) => !mayBeUnit(server.agent) || local.port < FIRST_EPHEMERAL_PORT;
+    found.push(...sockets.filter((each) => inodes.has(each.inode) && isStable(each)));
+  }
+  return found;
+}
+
+/** A port can have several sockets, as during a reload. It is stalled if one of them is. */
+function listenersOn(address: string, sockets: readonly TcpSocket[], stalled: ReadonlySet<number>): Listener[] {
+  const isIpv6 = address.includes(":");
+  const reached = sockets.filter(({ local, isIpv6Only }) => {
+    if (local.address === "::") return isIpv6 || !isIpv6Only;
+    return local.address === "0.0.0.0" ? !isIpv6 : local.address === address;
+  });
+  return [...groupBy(reached, ({ local }) => local.port)].map(([port, own]) => ({
+    address,
+    port,
+    isStalled: own.some(({ inode }) => stalled.has(inode)),
+  }));
+}
+
+/** Resolves with the inodes of the listeners whose queue is not empty and never shrinks. That of a busy server does. */
+async function findStalled(sockets: readonly TcpSocket[], listAgain: () => TcpSocket[]): Promise<Set<number>> {
+  let waiting = sockets.filter(({ queued }) => queued > 0);
+  for (let sample = 0; sample < QUEUE_SAMPLES && waiting.length > 0; sample++) {
+    await delay(SAMPLE_MS);
+    const before = new Map(waiting.map(({ inode, queued }) => [inode, queued]));
+    waiting = listAgain().filter(({ inode, queued }) => queued >= (before.get(inode) ?? Infinity));
+  }
+  return new Set(waiting.map(({ inode }) => inode));
+}
+
+async function findDuplicates(addresses: readonly string[]): Promise<Inspection["duplicates"]> {
+  if (addresses.length === 0) return [];
+  const network = new Network();
+  const isOwn = (hardware: Buffer) =>
+    [...network.links.values()].some((link) => link.hardware?.address.equals(hardware));
+  const claims = await findClaims(network.holders(addresses), ANSWER_MS);
+  return addresses.flatMap((address) => {
+    const claim = claims.find((each) => each.address === address && !isOwn(each.hardware));
+    return claim ? { address, hardwareAddress: formatHardwareAddress(claim.hardware) } : [];
+  });
+}
+
+/** Asks each HAProxy once, however many addresses it serves. */
+async function findLimits(
+  requests: readonly InspectionRequest[],
+  { directory }: ServerHost,
+): Promise<Inspection["limits"]> {
+  const proxies = new Set(requests.flatMap(({ servers }) => servers.filter(isHaproxy)).map(({ resource }) => resource));
+  const limits = [...proxies].map(async (resource) =>
+    (await readReachedLimits(resource, directory)).map((limit) => ({ ...limit, resource })),
+  );
+  return (await Promise.all(limits)).flat();
+}

@@ -1,0 +1,72 @@
+/** The words for the address probe: what to do about a failure, and which services are not probed. */
+
+import { planProbes } from "../../core/address-probe/plan.js";
+import { allResources, type Configuration } from "../../core/cib/configuration.js";
+import { CLIENT_PORTS } from "../../core/cib/health/client-ports.js";
+import type { ProbeFailure, ProbeResult } from "../../core/cib/health/probe-results.js";
+import { setupOf } from "../../core/cib/setups/setups.js";
+import { at, groupBy } from "../../core/model/collections.js";
+import type { NodeName, ResourceId } from "../../core/model/names.js";
+import { getOwn } from "../../core/model/records.js";
+import type { ClusterView } from "../../core/scheduler/current.js";
+import type { ServiceAssessment } from "../../core/services/assessment.js";
+import { listNames } from "../../core/services/faults.js";
+import type { Assessment } from "./assessment.js";
+
+/** Returns the result that the holder of a service has reported, if any. */
+export function probeResultOf({ settings }: ClusterView, { id, nodes }: ServiceAssessment): ProbeResult | undefined {
+  return nodes.map((node) => getOwn(settings.nodesByName.get(node)?.conditions.probes, id)).find(Boolean);
+}
+
+/** Returns the cure for a failure, and the setting that ends a false alarm. */
+export function adviseOnProbe(
+  configuration: Configuration,
+  { cause, resource }: ProbeFailure,
+  holder: NodeName,
+): string {
+  const command = (ports: string) => `\`${portCommand(configuration, resource, ports)}\``;
+  switch (cause) {
+    case "duplicate":
+      return `remove the address from that host; if it is a router with proxy ARP, run \`crm resource param ${resource} set conflict_wait 0\``;
+    case "limit":
+      return `raise maxconn, or find the clients that hold the connections with \`ss -tn\` on ${holder}`;
+    case "not-accepting":
+      return `the server on ${holder} hangs, or has reached its connection limit: restart it, or raise the limit`;
+    case "no-listener":
+      return `make the server on ${holder} listen on that address; if clients use other ports, run ${command("PORT")}`;
+    case "blocked":
+      return `check the firewall and the routes of ${holder}; if only clients may connect, run ${command("none")}`;
+    case "check":
+      return `check the firewall of ${holder}, and that the server answers on that address; if only clients may ask, run ${command("none")}`;
+  }
+}
+
+/** Returns the command that states the ports of an address resource. */
+export function portCommand(configuration: Configuration, resource: ResourceId, ports: string): string {
+  const setup = findOwner(configuration, resource);
+  return setup
+    ? `crm setup ${setup.kind} --name ${setup.name} --port ${ports}`
+    : `crm resource meta ${resource} set ${CLIENT_PORTS} ${ports}`;
+}
+
+function findOwner(configuration: Configuration, id: ResourceId) {
+  const resource = allResources(configuration).find((each) => each.id === id);
+  return resource && setupOf(resource);
+}
+
+/** Returns a note for each reason why running services are not probed. That is no problem. */
+export function unprobedNotes(view: ClusterView, services: Assessment): string[] {
+  const { configuration } = view.input;
+  const isAlone = view.nodes.filter(({ online }) => online).length < 2;
+  const unprobed = planProbes(configuration, services).flatMap((plan) => {
+    const service = services.find(({ id }) => id === plan.service);
+    const result = service && probeResultOf(view, service);
+    if (!service?.nodes.length || result?.isProbed) return [];
+    const reason = isAlone || result?.ports.length ? "no other node can try" : "no port is known";
+    const isDisabled = plan.addresses.every(({ statedPorts }) => statedPorts?.length === 0);
+    return { reason: isDisabled ? "the port is set to none" : reason, address: at(plan.addresses, 0).address };
+  });
+  return [...groupBy(unprobed, ({ reason }) => reason)].map(
+    ([reason, all]) => `${listNames(all.map(({ address }) => address))}: not probed, because ${reason}`,
+  );
+}
