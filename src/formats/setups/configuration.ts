@@ -172,7 +172,10 @@ function refuseForeignResources(
       continue;
     }
     if (counterpart && counterpart !== resource)
-      throw new SetupConflict(`the resource ${id} was not created by crm setup: choose another name`);
+      throw new SetupConflict(
+        `the resource ${id} was not created by crm setup, or lacks the meta-attribute ` +
+          `${SETUP_META}=${formatSetupOwner(setup)}: choose another name`,
+      );
     if (isMisplaced) throw new SetupConflict(`${parent} now consists of ${id}: change it with \`crm configure edit\``);
     const taken = addressesOf(resource).find((address) => addresses.includes(address));
     if (taken) throw new SetupConflict(`${taken} already belongs to the resource ${id}: choose another address`);

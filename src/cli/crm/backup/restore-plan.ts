@@ -5,7 +5,6 @@ import type { Configuration, Options, Values } from "../../../core/cib/configura
 import { mapResources } from "../../../core/cib/editing/map-resources.js";
 import { nodeReferences, withoutNode } from "../../../core/cib/editing/node-references.js";
 import { renameNodes } from "../../../core/cib/editing/node-renaming.js";
-import { upgradeSetups } from "../../../core/cib/legacy/setups.js";
 import {
   isEtcdWitness,
   type MembershipConfig,
@@ -85,7 +84,7 @@ export function planRestore(backup: Backup, target: MembershipConfig, options: R
   const renamed = renameNodes(dropped.reduce(withoutNode, original), kept);
   const devices = options.keepFencing ? [] : fenceDevices(renamed).map(({ id }) => id);
   const properties = { "cluster-name": clusterName(backup), ...(options.stopped && { "stop-all-resources": "true" }) };
-  const configuration = withProperties(withStopped(upgradeSetups(renamed), devices), properties);
+  const configuration = withProperties(withStopped(renamed, devices), properties);
   const membership = planMembership(saved, target, kept);
   const warnings = [
     ...dropped.flatMap((node) => nodeReferences(original, node).map((object) => `dropped with ${node}: ${object}`)),

@@ -1,7 +1,6 @@
 /** `crm configure diff` and `rollback`. Revisions are identified by the versions that `history` lists. */
 
 import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
-import { upgradeSetups } from "../../../core/cib/legacy/setups.js";
 import { findRevision, isEmptyVersion } from "../../../core/cib/revisions/history.js";
 import { formatVersion, type Revision, versionKey } from "../../../core/cib/revisions/revision.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
@@ -28,8 +27,7 @@ export async function diff({ args, session }: Invocation): Promise<void> {
 export async function rollback(call: Invocation): Promise<number> {
   const { args, session } = call;
   const state = await session.pendingChanges.state();
-  const { configuration: stored, applied = NO_APPLIED_FILE } = findByVersion(args[0] ?? "", await session.revisions());
-  const configuration = upgradeSetups(stored);
+  const { configuration, applied = NO_APPLIED_FILE } = findByVersion(args[0] ?? "", await session.revisions());
   for (const line of formatChanges(state.revision.configuration, configuration)) session.info(line);
   const exitCode = await validateAndStage(call, state, configuration, true);
   if (state.revision.applied && session.pendingChanges.hasChanges) session.pendingChanges.stageAppliedFile(applied);

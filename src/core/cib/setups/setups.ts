@@ -38,7 +38,7 @@ export function setupOf({ meta }: Resource): SetupOwner | undefined {
   return parseSetupOwner(effectiveValues(meta)[SETUP_META] ?? "");
 }
 
-/** The description is for readers, and for the nodes of a rolling upgrade that do not know the attribute yet. */
+/** Returns the resource as a part of the set-up. The description is only for readers. */
 export function withSetupOwner<R extends Resource>(resource: R, owner: SetupOwner): R {
   const set = { [SETUP_META]: formatSetupOwner(owner) };
   return {

@@ -35,7 +35,6 @@ import {
 } from "./reconfiguration.js";
 import { initialConfigDcState, initialConfigState, type NodeState } from "./state.js";
 import { applyTiming, maintainTiming, timingDeadline } from "./timing.js";
-import { upgradeConfiguration } from "./upgrade.js";
 
 export const CONFIG = {
   name: "config",
@@ -95,7 +94,6 @@ export const CONFIG = {
     completePendingChange(context);
     // An automatic change would become the first revision, in place of the file.
     if (awaitsFirstConfiguration(context.state) || hasJustStartedListening(context.state)) return;
-    upgradeConfiguration(context);
     maintainMembershipConfig(context);
     maintainAdmissions(context);
     maintainCredentials(context);

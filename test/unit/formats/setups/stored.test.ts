@@ -6,7 +6,6 @@ import { diffConfigurations } from "../../../../src/core/cib/editing/diff.js";
 import { mapResources } from "../../../../src/core/cib/editing/map-resources.js";
 import { renameObject } from "../../../../src/core/cib/editing/renaming.js";
 import { listChecks } from "../../../../src/core/cib/health/checks.js";
-import { upgradeSetups } from "../../../../src/core/cib/legacy/setups.js";
 import { changeOptions } from "../../../../src/core/cib/options/changes.js";
 import { SETUP_KINDS, SETUP_META, type SetupKind } from "../../../../src/core/cib/setups/setup-owner.js";
 import { findSetup, listSetups } from "../../../../src/core/cib/setups/setups.js";
@@ -56,18 +55,17 @@ for (const kind of SETUP_KINDS) {
       assert.match(changes({ prefer: ["lb2"] }), /^~ constraint web-prefer: .* on lb2$/);
       assert.match(changes({ prefer: [] }), /^- constraint web-prefer: .*$/);
       assert.deepEqual(removeSetup(before, "web").resources, []);
-      assert.equal(upgradeSetups(before), before);
     }
   });
 
-  test(`${kind}: a set-up of an earlier build is converted`, () => {
+  test(`${kind}: resources that only a description marks are refused`, () => {
     const earlier = mapResources(create(kind), (each) => ({
       ...each,
       description: `created by crm setup ${kind}`,
       meta: changeOptions(each.meta, { set: {}, remove: [SETUP_META] }),
     }));
     assert.deepEqual(listSetups(earlier), []);
-    assert.deepEqual(upgradeSetups(earlier), create(kind));
+    assert.throws(() => run(earlier, kind, { ...COMMON, ...OPTIONS[kind] }), /lacks the meta-attribute crm-setup/);
   });
 }
 
