@@ -32,6 +32,21 @@ test("what commands have added or tuned stays until --prune", async () => {
   await crm("configure plan q.yaml --prune --detailed-exit-code");
 });
 
+test("a command and the file change strict together with its rule", async () => {
+  const original = configuration();
+  for (const [line, file] of [
+    ["resource param dns-check set strict true", FILE],
+    ["configure set dns-check.strict true", FILE],
+    ["configure apply q.yaml", FILE.replace(":53", ":53 strict=true")],
+  ] as const) {
+    await crm(line, 0, file);
+    assert.match(await crm("configure show"), /strict=true.*-inf: dns-check ne 1/s);
+    await crm("configure apply q.yaml");
+    assert.deepEqual(configuration(), original);
+  }
+  assert.match(await crm("resource param dns-check delete strict", 78), /lacks the parameter strict/);
+});
+
 test("a user who sees hidden values is told which permission is missing", async (context) => {
   const reader = await CommandRunner.start(readOnlySocketPath(dirname(cluster.socket)));
   context.after(() => reader.close());

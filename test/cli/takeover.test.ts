@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { userPermissions } from "../../src/core/access/rules.js";
 import { withMaintenance } from "../../src/core/change/imported-placement.js";
+import { listChecks } from "../../src/core/cib/health/checks.js";
 import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import { INFINITY } from "../../src/core/model/score.js";
 import { ADDRESS, type Model } from "./support/takeover/model.js";
@@ -265,6 +266,14 @@ test("a proxy's unit runs throughout the takeover and the way back", async () =>
   assert.match(JSON.stringify(model.quorate.configuration), /edge.service/);
   assert.equal((await model.run(TO_UNIT.command)).error, undefined);
   assert.deepEqual([...model.violations], []);
+});
+
+test("a check from keepalived is stored as strict", async () => {
+  const model = await FROM_PRIMARY.prepare(PAIR);
+  assert.equal((await model.run(FROM_PRIMARY.command)).error, undefined);
+  const [check] = listChecks({ ...model.quorate.configuration, tags: [] });
+  assert.equal(check?.strict, true);
+  assert.equal(check.dependents[0]?.kind, "required");
 });
 
 testRollbacks(FROM_PROXY, [

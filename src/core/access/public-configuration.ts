@@ -17,6 +17,7 @@ import type {
   Values,
 } from "../cib/configuration.js";
 import { checkAgentType } from "../cib/health/check-settings.js";
+import { listChecks } from "../cib/health/checks.js";
 import { CLIENT_PORTS } from "../cib/health/client-ports.js";
 import { isHaproxy, SERVER_STATES } from "../cib/health/server-states.js";
 import { failureAttributeResource } from "../cib/operations/failure-attributes.js";
@@ -89,7 +90,10 @@ export const publicConfiguration = memoize((configuration: Configuration): Publi
 /** The filter for permanent and transient node attributes. */
 export const publicAttributes = memoize((configuration: Configuration): ValueFilter => {
   const levelAttributes = configuration.fencingTopology.map(({ targetAttribute }) => targetAttribute?.name);
-  const compared = new Set(["site-name", ...levelAttributes, ...comparedAttributes(configuration)]);
+  const checkAttributes = listChecks(configuration).flatMap(({ isCompared, attribute }) =>
+    isCompared ? attribute : [],
+  );
+  const compared = new Set(["site-name", ...levelAttributes, ...checkAttributes, ...comparedAttributes(configuration)]);
   return obscureUnless((name, value) => {
     // The cluster's own attributes, which begin with `#`, can hold an agent's output or a private attribute.
     if (compared.has(name) && !name.startsWith("#")) return true;

@@ -1,9 +1,13 @@
 /** Prints a configuration for Pacemaker 2.1. What only Quorate has is translated or dropped, with a warning. */
 
 import { ALERT_USER } from "../../core/cib/alert-users.js";
-import { allResources, type Configuration } from "../../core/cib/configuration.js";
+import { allResources, type Condition, type Configuration, type Rule } from "../../core/cib/configuration.js";
+import { mapResources } from "../../core/cib/editing/map-resources.js";
+import { type ConfiguredCheck, listChecks } from "../../core/cib/health/checks.js";
+import { changeOptions } from "../../core/cib/options/changes.js";
 import { findOption } from "../../core/cib/options/option.js";
 import { CLUSTER_PROPERTIES } from "../../core/cib/options/registry.js";
+import { banCondition } from "../../core/cib/setups/check-rules.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";
 import { CIB_SCHEMA, configurationElement, type PrintContext } from "./printer.js";
@@ -17,10 +21,18 @@ export function exportForPacemaker(
   configuration: Configuration,
   context: PrintContext,
 ): { readonly text: string; readonly warnings: readonly string[] } {
-  const warnings = [...agentWarnings(configuration), ...alertUserWarnings(configuration)];
-  const section = translate(configurationElement(withoutAlertUsers(configuration), context), "", (message) =>
-    warnings.push(message),
+  const failOpen = listChecks(configuration).filter(({ dependents }) =>
+    dependents.some(({ kind }) => kind === "fail-open"),
   );
+  const warnings = [
+    ...agentWarnings(configuration),
+    ...alertUserWarnings(configuration),
+    ...failOpen.map(
+      ({ id }) => `${id}: made strict: under Pacemaker, the address stops when the check fails on every node`,
+    ),
+  ];
+  const exported = failOpen.reduce(withStrictCheck, withoutAlertUsers(configuration));
+  const section = translate(configurationElement(exported, context), "", (message) => warnings.push(message));
   const version = { admin_epoch: 0, epoch: context.version?.epoch ?? 1, num_updates: 0, "validate-with": CIB_SCHEMA };
   return { text: printXml(element("cib", version, [section, element("status")])), warnings };
 }
@@ -47,6 +59,25 @@ function alertUserWarnings({ alerts = [] }: Configuration): string[] {
 function withoutAlertUsers(configuration: Configuration): Configuration {
   const alerts = (configuration.alerts ?? []).map(({ meta: { user: _, ...meta }, ...alert }) => ({ ...alert, meta }));
   return { ...configuration, alerts };
+}
+
+/** Pacemaker has no penalty for a failed check. Without a ban, it would leave the address on a node that fails. */
+function withStrictCheck(configuration: Configuration, { id, attribute, dependents }: ConfiguredCheck): Configuration {
+  const strictRule = (rule: Rule): Rule => ({ ...rule, conditions: rule.conditions.map(strictCondition) });
+  const strictCondition = (test: Condition): Condition => {
+    if (test.kind === "rule") return strictRule(test);
+    const isLenient = test.kind === "attribute" && test.attribute === attribute && test.operation === "not_defined";
+    return isLenient ? { ...banCondition(test.attribute, true), id: test.id } : test;
+  };
+  const lenient = dependents.flatMap(({ kind, constraint }) => (kind === "fail-open" ? constraint : []));
+  const constraints = configuration.constraints.map((each) =>
+    each.kind === "location-rule" && lenient.includes(each.id) ? { ...each, rules: each.rules.map(strictRule) } : each,
+  );
+  return mapResources({ ...configuration, constraints }, (each) =>
+    each.id === id
+      ? { ...each, params: changeOptions(each.params ?? [], { set: { strict: "true" }, remove: [] }) }
+      : each,
+  );
 }
 
 /** `outerOwner` names the enclosing object in warnings. */

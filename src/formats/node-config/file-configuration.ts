@@ -98,8 +98,8 @@ export function parseFileConfiguration(text: string, file: string, context: Conf
 function findDefaults(complete: Configuration, written: Configuration, setups: readonly Setup[]): string[] {
   const blank = mapResources(complete, (resource) => {
     if (resource.kind !== "primitive") return resource;
-    // A set-up recognizes its parts by these.
-    const params = optionsOf(pick(effectiveValues(resource.params), "ip", "target"));
+    // A set-up recognizes its parts by these. `strict` is declared even by default, because the declared rule depends on it.
+    const params = optionsOf(pick(effectiveValues(resource.params), "ip", "target", "strict"));
     const meta = optionsOf(pick(effectiveValues(resource.meta), SETUP_META));
     return { ...resource, params, meta, operations: [] };
   });

@@ -16,8 +16,10 @@ import { CHECK_USER, commandOf, namesRoot } from "../../core/cib/health/check-us
 import { listChecks } from "../../core/cib/health/checks.js";
 import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
+import { withUpdatedCheckRules } from "../../core/cib/setups/check-rules.js";
 import { formatSetupOwner, SETUP_META } from "../../core/cib/setups/setup-owner.js";
 import { addressesOf, findSetup, preferenceId, type StoredSetup, setupOf } from "../../core/cib/setups/setups.js";
+import { describeMissingStrict } from "../../core/cib/validation/strict-checks.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { buildObjects, type SetupObjects, versionOf, vipId } from "./objects.js";
 import type { Setup } from "./options.js";
@@ -58,7 +60,9 @@ export function applySetup(current: Configuration, setup: Setup): SetupPlan {
     resources: replaceById(base.resources, resources),
     constraints: replaceById(base.constraints, constraints.filter((each) => !isReplaced(each, base)).map(keepChanges)),
   };
-  return { configuration, ...parts };
+  const [missing] = parts.checks.flatMap((check) => describeMissingStrict(configuration, check) ?? []);
+  if (missing) throw new SetupConflict(missing);
+  return { configuration: withUpdatedCheckRules(current, configuration), ...parts };
 }
 
 /** Also removes the constraints that refer to the set-up. An unknown name changes nothing. Throws SetupConflict. */

@@ -11,23 +11,27 @@
  * monitor interval or another id, survive another run.
  */
 
-import type {
-  AgentName,
-  Clone,
-  Constraint,
-  Group,
-  Options,
-  Primitive,
-  Resource,
-  Values,
+import { isRoutedAddress } from "../../core/cib/agent-traits.js";
+import {
+  type AgentName,
+  type Clone,
+  type Constraint,
+  type Group,
+  type Options,
+  type Primitive,
+  primitivesOf,
+  type Resource,
+  type Values,
 } from "../../core/cib/configuration.js";
 import { checkMetaName } from "../../core/cib/health/check-settings.js";
 import { commandOf } from "../../core/cib/health/check-users.js";
 import { CLIENT_PORTS, formatClientPort } from "../../core/cib/health/client-ports.js";
 import { effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../core/cib/options/changes.js";
+import { banCondition, checkRuleId } from "../../core/cib/setups/check-rules.js";
 import type { SetupOwner } from "../../core/cib/setups/setup-owner.js";
 import { addressesOf, preferenceId, type StoredSetup, setupOf, withSetupOwner } from "../../core/cib/setups/setups.js";
+import { parseBoolean } from "../../core/model/boolean.js";
 import { at } from "../../core/model/collections.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
@@ -123,13 +127,17 @@ function buildChecks(owner: Owner, wanted: readonly Values[]): Primitive[] {
   const ids = wanted.map((_, index) => checkId(owner.name, index));
   const freeIds = ids.filter((id) => !existing.some((check) => check.id === id));
   return wanted.map((params, index) => {
-    const initial = { params: optionsOf({ ...params, ...defaultCheckTiming(params) }) };
+    const initial = {
+      params: optionsOf({ ...params, ...defaultCheckTiming(params), strict: defaultStrict(params, owner.stored) }),
+    };
     const base =
       existing[index] ?? newPrimitive(owner, at(freeIds, index - existing.length), ownAgent("check"), initial);
     // A check that changes its position takes its timing along.
     const sameTarget = existing.filter((check) => targetOf(effectiveValues(check.params)) === targetOf(params));
     const { params: previous } = sameTarget.includes(base) ? base : (sameTarget[0] ?? base);
-    return { ...base, params: withValues(previous, { command: undefined, ...checkChanges(params) }) };
+    const changesKind = isPrimaryCheck(effectiveValues(previous)) !== isPrimaryCheck(params);
+    const strict = changesKind && { strict: defaultStrict(params, owner.stored) };
+    return { ...base, params: withValues(previous, { command: undefined, ...strict, ...checkChanges(params) }) };
   });
 }
 
@@ -142,6 +150,15 @@ function targetOf(params: Values): string | undefined {
 /** No other node can take the address of a primary, so one slow answer must not stop it. */
 export function defaultCheckTiming(params: Values): Values {
   return isPrimaryCheck(params) ? { interval: "1s", fall: "3" } : { interval: "1s", fall: "2", rise: "2" };
+}
+
+/**
+ * Returns `strict` for a check whose option omits it. An address must not stay on a replica, and a routed one must be
+ * withdrawn, because another site may announce it too.
+ */
+export function defaultStrict(params: Values, stored?: StoredSetup): string {
+  const primitives = stored?.resources.flatMap(primitivesOf) ?? [];
+  return String(isPrimaryCheck(params) || primitives.some(({ agent }) => isRoutedAddress(agent)));
 }
 
 /** Removes what the check no longer tests, but keeps its timing. A command also keeps what no option can set. */
@@ -210,16 +227,18 @@ function ownAgent(type: string): AgentName {
   return { class: "ocf", provider: "quorate", type };
 }
 
-/**
- * `ne 1` also holds while the check has no result. A rule of this form fails open (core/cib/health/checks.ts). Without the order,
- * the node that reports first would win.
- */
+/** Without the order, the node that reports first would win. */
 function checkConstraints(resource: string, { id: cloneId, child }: Clone): Constraint[] {
-  const attribute = effectiveValues(child.params).name ?? child.id;
-  const condition = { kind: "attribute", id: "", attribute, operation: "ne", value: "1" } as const;
+  const { name: attribute = child.id, strict = "" } = effectiveValues(child.params);
+  const condition = banCondition(attribute, parseBoolean(strict) !== false);
   const rule = { kind: "rule", id: "", boolean: "and", score: -INFINITY, conditions: [condition] } as const;
   return [
-    { kind: "location-rule", id: `${resource}-${attribute}`, of: { kind: "resource", id: resource }, rules: [rule] },
+    {
+      kind: "location-rule",
+      id: checkRuleId(resource, attribute),
+      of: { kind: "resource", id: resource },
+      rules: [rule],
+    },
     startOrder(`${resource}-after-${attribute}`, cloneId, resource, "Optional"),
   ];
 }

@@ -8,7 +8,7 @@ import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { addressesOf, type StoredSetup } from "../../core/cib/setups/setups.js";
 import { mappingTree, printYaml } from "../common/yaml-printer.js";
 import { formatCommandOption } from "./command-option.js";
-import { defaultCheckTiming, versionOf } from "./objects.js";
+import { defaultCheckTiming, defaultStrict, versionOf } from "./objects.js";
 import {
   type AddressFamily,
   type CurrentSetup,
@@ -55,7 +55,7 @@ function readFamily(vip: Primitive): AddressFamily {
 }
 
 function formatNodeCheck(params: Values): string {
-  return formatCheck("check", params, defaultCheckTiming(params));
+  return formatCheck("check", params, { ...defaultCheckTiming(params), strict: defaultStrict(params) });
 }
 
 /** Leaves out what the option cannot express: values with spaces, except after a command. */

@@ -9,6 +9,8 @@ import type { LocationConstraint } from "../../core/cib/configuration.js";
 import { expiryTime } from "../../core/cib/constraints/constraint-expiry.js";
 import { confirmedOffNodes } from "../../core/cib/membership/membership-config.js";
 import { isDegraded } from "../../core/cib/operations/operation-result.js";
+import { listSetups } from "../../core/cib/setups/setups.js";
+import { describeMissingStrict } from "../../core/cib/validation/strict-checks.js";
 import { currentFencing } from "../../core/fencing/summary.js";
 import { at, groupBy } from "../../core/model/collections.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../core/model/names.js";
@@ -191,6 +193,7 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
     ),
     ...resourceWarnings,
     ...readinessWarnings(model),
+    ...about("checks", incompleteChecks(model)),
     ...alertWarnings(model),
     ...ticketProblems(model),
     ...about(
@@ -208,6 +211,17 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
     ),
     ...about("key", keyRotationWarnings(state).map(clusterWarning)),
   ];
+}
+
+/** Validation refuses these checks, but a state directory of an earlier build can have them. */
+function incompleteChecks({ state }: StatusModel): HealthProblem[] {
+  const { configuration } = state.revision;
+  return listSetups(configuration)
+    .flatMap(({ checks }) => checks)
+    .flatMap((check) => {
+      const advice = describeMissingStrict(configuration, check);
+      return advice ? advise(resourceProblem(`incomplete check: ${check.id}`, check.id), advice) : [];
+    });
 }
 
 /** A node that is to load its quorate.yaml reports what that waits for. */

@@ -61,13 +61,30 @@ test("a check that fails everywhere does not hide the failure of another", () =>
 for (const [name, options, ...lines] of [
   ["a primary check", { "primary-check": [TARGET] }],
   ["a strict check", { check: [`${TARGET} strict=true`] }],
-  ["a check from keepalived", { check: [TARGET] }, "tag from-keepalived web-check-clone web-vip"],
   ["an administrator's rule", { check: [TARGET] }, "location own web-vip rule -inf: web-check ne 1"],
 ] as const) {
   test(`${name} does not fail open`, () => {
     assert.equal(start("address", options, ...lines)("4s", "health web-check fails a b c"), "down on no node");
   });
 }
+
+test("a stopped address waits for a check that is still starting, instead of failing open", () => {
+  const after = start("address", { check: [TARGET] });
+  after(
+    "3s",
+    "crm resource stop web-check-clone",
+    "health web-check fails a c",
+    "op-slow web-check start on b takes=8s",
+  );
+  after("3s", "crm resource start web-check-clone");
+  assert.equal(after("2s", "attribute a unrelated 1"), "down on no node");
+  assert.equal(after("6s"), "up on b");
+});
+
+test("a tag does not make a check strict", () => {
+  const after = start("address", { check: [TARGET] }, "tag from-keepalived web-check-clone web-vip");
+  assert.equal(after("4s", "health web-check fails a b c"), "down on a");
+});
 
 test("the address leaves a proxy without servers, and returns only when they have stayed up", () => {
   const after = start("load-balancer", { proxy: ["haproxy"] });

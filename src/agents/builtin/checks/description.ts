@@ -57,9 +57,9 @@ Run it as a clone and use the attribute in a location rule. For example, to keep
       "all, or one if the check passes on one node by design, as for a database primary. It is then no problem that it fails on the others.",
     ),
     parameter(
-      ["strict", "boolean", "false", "reloadable"],
+      ["strict", "boolean", "", "reloadable"],
       "Never fail open",
-      "If true, the address of a set-up stops when the check fails on every node.",
+      "If false, an address with the rule `-inf: not_defined CHECK` avoids the nodes where the check fails, but stays up if it fails on all. If true, a rule with -inf must also ban those nodes. Without a value, only the rules count. The check of a set-up needs a value.",
     ),
     parameter(
       ["status", "string", "200-399", "reloadable"],

@@ -18,6 +18,7 @@ import { changeProperties } from "../options/agent-properties.js";
 import { changeOptions, OverriddenOptionError, type ValueChanges } from "../options/changes.js";
 import { findOption, optionNames } from "../options/option.js";
 import { CLONE_META } from "../options/registry.js";
+import { withUpdatedCheckRules } from "../setups/check-rules.js";
 import { mapResources, type ResourceChange } from "./map-resources.js";
 
 export type EditResult =
@@ -51,8 +52,11 @@ function dispatchEdit(configuration: Configuration, edit: Edit, nodes: readonly 
       return editResource(configuration, edit.resource, (resource) =>
         withMeta(resource, edit, templateOf(resource, configuration)),
       );
-    case "resource-params":
-      return editPrimitive(configuration, edit, "has parameters", withParams);
+    case "resource-params": {
+      const edited = editPrimitive(configuration, edit, "has parameters", withParams);
+      if (edited.kind === "refused") return edited;
+      return { ...edited, configuration: withUpdatedCheckRules(configuration, edited.configuration) };
+    }
     case "resource-utilization":
       return editPrimitive(configuration, edit, "has utilization", withUtilization);
     case "add-location":

@@ -157,7 +157,8 @@ class CheckReader {
       if (this.params[name] && !kinds.includes(target.kind))
         throw new InvalidSetting(name, `does not apply to a check of the kind ${target.kind}: remove it`);
     if (!["all", "one"].includes(this.params.passes_on || "all")) this.invalid("passes_on", "all or one");
-    this.flag("strict", false);
+    if (!this.flag("strict", true) && (this.params.passes_on === "one" || this.flag("timer", false)))
+      throw new InvalidSetting("strict", "must be true for a primary check or a timer, which fail by design");
     const isResource = owner === "resource";
     const defaultIntervalMs = isResource ? DEFAULT_INTERVAL_MS : Math.max(MIN_INTERVAL_MS, monitorMs);
     return {

@@ -7,12 +7,10 @@ import { compilePattern } from "../../model/pattern.js";
 import { memoize } from "../../model/records.js";
 import type { Role } from "../../model/role.js";
 import { INFINITY } from "../../model/score.js";
-import { isAddressAgent, isRoutedAddress } from "../agent-traits.js";
 import {
   allResources,
   type Condition,
   type Configuration,
-  type Constraint,
   descendantsOf,
   type LocationSubject,
   type Primitive,
@@ -25,8 +23,6 @@ import { effectiveValues, primitiveValues } from "../options/attribute-sets.js";
 import { OBSCURED } from "../secrets/passwords.js";
 import { SECRET_PLACEHOLDER } from "../secrets/secret-values.js";
 import { obscureUrlPasswords } from "../secrets/url-secrets.js";
-import { KEEPALIVED_TAG } from "../setups/setup-owner.js";
-import { findSetup, setupOf } from "../setups/setups.js";
 import { type CheckOwner, checkAgentType, checkParameters } from "./check-settings.js";
 
 export interface ConfiguredCheck {
@@ -39,6 +35,8 @@ export interface ConfiguredCheck {
   readonly description: string;
   /** `one`: it passes on one node by design, as with a database primary. */
   readonly passesOn: "all" | "one";
+  /** The parameter `strict`. Without it, only the rules say what a failure does. */
+  readonly strict: boolean | undefined;
   /** It tests nothing, and only counts the time since it has started (keepalived's `preempt_delay`). It is no health check. */
   readonly isTimer: boolean;
   /** It keeps its last result, because it is in maintenance itself or its monitors are disabled. */
@@ -60,10 +58,12 @@ export interface ConfiguredCheck {
 interface CheckDependent {
   readonly resource: ResourceId;
   /**
-   * `required`: the rule can ban the resource. `fail-open`: it is the rule of a set-up, which bans only the nodes without a
-   * result, and avoids those where the check fails. `preference`: it is a weight.
+   * - `required`: the rule can ban the resource where the check fails.
+   * - `result-only`: the rule bans it only where the check has no result.
+   * - `fail-open`: the same rule, for a check with `strict=false`. An address also avoids the nodes where that fails.
+   * - `preference`: the rule is a weight.
    */
-  readonly kind: "required" | "fail-open" | "preference";
+  readonly kind: "required" | "result-only" | "fail-open" | "preference";
   readonly constraint: Name;
   readonly role: Role | undefined;
 }
@@ -105,21 +105,19 @@ function configuredCheck(configuration: Configuration, top: Resource, primitive:
   const metas = [own.meta, ...parents.map(({ meta }) => effectiveValues(meta))];
   const isTimer = parseBoolean(params.timer ?? "") === true;
   const isOrdinary = owner === "check" && !isTimer && params.passes_on !== "one";
-  // keepalived gives up an address when a script without a weight fails.
-  const isTakenOver = configuration.tags?.some((tag) => tag.id === KEEPALIVED_TAG && tag.members.includes(top.id));
-  const isStrict = parseBoolean(params.strict ?? "") ?? isTakenOver;
-  const setup = isOrdinary && !isStrict ? setupOf(primitive)?.name : undefined;
-  const dependents = attribute === undefined ? [] : dependentsOf(configuration, attribute, setup);
+  const strict = owner === "check" ? parseBoolean(params.strict ?? "") : undefined;
+  const dependents = attribute === undefined ? [] : dependentsOf(configuration, attribute, strict === false);
   return {
     id,
     owner,
     attribute,
     description: describe(owner, params),
     passesOn: params.passes_on === "one" ? "one" : "all",
+    strict,
     isTimer,
     isPaused: owner !== "resource" && (isDisabled || metas.some((meta) => parseBoolean(meta.maintenance ?? ""))),
     isReversed: attribute !== undefined && isReversed(configuration, attribute),
-    isCompared: isOrdinary && dependents.some(({ kind }) => kind !== "required"),
+    isCompared: isOrdinary && dependents.some(({ kind }) => kind === "fail-open" || kind === "preference"),
     dependents,
     params,
     monitorMs: monitors.length > 0 ? Math.min(...monitors.map(({ interval }) => interval)) : undefined,
@@ -137,42 +135,30 @@ function describe(owner: CheckOwner, { target, command, host_list: hosts }: Valu
   return line.length > MAX_DESCRIPTION ? `${line.slice(0, MAX_DESCRIPTION - 1)}…` : line;
 }
 
-/**
- * The constraints by which a set-up follows one of its checks: for each resource, the first of the form `-inf: CHECK ne 1`.
- * Any other is the administrator's. A routed address must be withdrawn, because another site may announce it too.
- */
-function rulesOfSetup(configuration: Configuration, setup: string, attribute: Name): Constraint[] {
-  const isOwnRule = ({ score, conditions: [test, ...others] }: Rule) => {
-    if (score !== -INFINITY || test?.kind !== "attribute" || others.length > 0) return false;
-    return test.attribute === attribute && test.operation === "ne" && test.value === "1";
-  };
-  const candidates = configuration.constraints
-    .filter((constraint) => constraint.kind === "location-rule")
-    .filter(({ rules }) => rules.length === 1 && rules.every(isOwnRule));
-  return (findSetup(configuration, setup)?.resources ?? [])
-    .filter((resource) => primitivesOf(resource).some(({ agent }) => isAddressAgent(agent)))
-    .filter((resource) => !primitivesOf(resource).some(({ agent }) => isRoutedAddress(agent)))
-    .flatMap(({ id }) => candidates.find(({ of }) => of.kind === "resource" && of.id === id) ?? []);
-}
-
-/** The rules of the set-up `lenientSetup` fail open. */
-function dependentsOf(
-  configuration: Configuration,
-  attribute: Name,
-  lenientSetup: string | undefined,
-): CheckDependent[] {
-  const failOpen = lenientSetup === undefined ? [] : rulesOfSetup(configuration, lenientSetup, attribute);
+function dependentsOf(configuration: Configuration, attribute: Name, failsOpen: boolean): CheckDependent[] {
   return configuration.constraints.flatMap((constraint) => {
     if (constraint.kind !== "location-rule") return [];
     return constraint.rules
       .filter((rule) => stance(rule, attribute) === "wants-passing")
-      .flatMap(({ score = 0, role = constraint.role }) => {
-        const written = score <= -INFINITY ? "required" : "preference";
-        const kind = failOpen.includes(constraint) ? "fail-open" : written;
+      .flatMap((rule) => {
+        const { role = constraint.role } = rule;
+        const kind = dependencyKind(rule, attribute, failsOpen);
         const primitives = subjectsOf(configuration, constraint.of).flatMap(primitivesOf);
         return primitives.map(({ id }): CheckDependent => ({ resource: id, kind, constraint: constraint.id, role }));
       });
   });
+}
+
+function dependencyKind(rule: Rule, attribute: Name, failsOpen: boolean): CheckDependent["kind"] {
+  if ((rule.score ?? 0) > -INFINITY) return "preference";
+  if (readsResult(rule, attribute)) return "required";
+  return failsOpen ? "fail-open" : "result-only";
+}
+
+/** Returns whether the condition asks more about the attribute than whether it is missing. */
+function readsResult(condition: Condition, attribute: Name): boolean {
+  if (condition.kind === "rule") return condition.conditions.some((each) => readsResult(each, attribute));
+  return condition.kind === "attribute" && condition.attribute === attribute && condition.operation !== "not_defined";
 }
 
 /** A rule wants a check to fail if it rewards `eq 0` or penalizes `eq 1`, as the import of keepalived's `reverse` does. */

@@ -10,6 +10,7 @@ import type { Path } from "../path.js";
 import { SECRET_PLACEHOLDER } from "../secrets/secret-values.js";
 import type { Issues } from "./issue.js";
 import { resourcesWithPaths } from "./resource-paths.js";
+import { checkStrictness } from "./strict-checks.js";
 
 const LOOPBACK = /^(localhost|127\.[\d.]+|\[::1\])$/;
 const FIRST_UNPRIVILEGED_PORT = 1024;
@@ -21,6 +22,7 @@ export function checkHealthChecks(issues: Issues, configuration: Configuration):
     const stray = Object.keys(primitiveValues(resource, configuration).meta).find((name) => /^check(-|$)/.test(name));
     if (check?.owner === "resource") checkResourceCheck(issues, path, check);
     else if (check) checkAgent(issues, path, resource, check);
+    checkStrictness(issues, path, configuration, resource);
     if (check) warnOfExposedPassword(issues, path, check);
     if (stray && check?.owner !== "resource") {
       const remedy = check ? "set the parameters of the agent instead" : "set the meta-attribute check too";

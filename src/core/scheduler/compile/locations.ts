@@ -5,15 +5,13 @@
 
 import type { LocationConstraint, LocationRuleConstraint, ResourceDiscovery } from "../../cib/configuration.js";
 import { hasExpired } from "../../cib/constraints/constraint-expiry.js";
-import { listChecks } from "../../cib/health/checks.js";
-import { servesNobody } from "../../cib/health/node-faults.js";
 import { append } from "../../model/collections.js";
 import { compilePattern } from "../../model/pattern.js";
 import type { Role } from "../../model/role.js";
 import { INFINITY, type Score } from "../../model/score.js";
 import { locationRuleScore, ruleHolds } from "../resolve/rules.js";
 import { type PrimitiveSettings, primitivesIn, type ResourceSettings } from "../resolve/settings.js";
-import { type CompileContext, cloneOf, expandSets, instancesIn, leadingPrimitives, resourcesNamed } from "./context.js";
+import { type CompileContext, cloneOf, expandSets, leadingPrimitives, resourcesNamed } from "./context.js";
 import { ban, type Preference, preferNode } from "./preference.js";
 
 type AnyLocation = LocationConstraint | LocationRuleConstraint;
@@ -109,12 +107,9 @@ function evaluateLocation(
     const { scoreOn } = preferNode(source, node, subject.score ?? constraint.score ?? 0);
     return [{ source, promotion: (subject.role ?? constraint.role) === "Promoted", scoreOn, discovery }];
   }
-  const lenient = findLenientCheck(context, id, resource);
   return constraint.rules.map((rule) => {
     const scores = settings.nodes.map((node) =>
-      lenient && servesNobody(context.input.configuration, node, lenient.id)
-        ? undefined
-        : locationRuleScore(rule, { now: settings.now, node, resource, captures }),
+      locationRuleScore(rule, { now: settings.now, node, resource, captures }),
     );
     return {
       source,
@@ -123,20 +118,6 @@ function evaluateLocation(
       discovery,
     };
   });
-}
-
-/**
- * The check whose failure the constraint does not ban, because soundness.ts gives a penalty instead. A resource that is
- * stopped first waits for the instances of the check that are starting, since one of them may pass.
- */
-function findLenientCheck(context: CompileContext, constraint: string, resource: ResourceSettings) {
-  const check = listChecks(context.input.configuration).find(({ dependents }) =>
-    dependents.some((each) => each.constraint === constraint && each.kind === "fail-open"),
-  );
-  if (!check || instancesIn(context, resource).some(({ active }) => active.length > 0)) return check;
-  const { instancesOf, nodes } = context.observation;
-  const activities = (instancesOf.get(check.id) ?? []).flatMap(({ active }) => active);
-  return activities.some(({ node, pending }) => pending === "start" && nodes[node]?.available) ? undefined : check;
 }
 
 /** A group's score must count once, so later members only learn which nodes the constraint enables or bans. */

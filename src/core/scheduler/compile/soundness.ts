@@ -2,7 +2,7 @@
  * Quorate rule: an address goes to a node that would serve its clients, as far as checks and backends tell. It leaves
  * its holder only for a node that is confirmed to be better. See docs/internals/checks.md.
  *
- * Never: these rules stop an address. They yield only penalties.
+ * Never: these rules stop an address. They yield penalties, and may delay a start.
  */
 
 import { isAddressAgent } from "../../cib/agent-traits.js";
@@ -20,7 +20,7 @@ import type { CompileContext } from "./context.js";
 import type { CompiledInstance } from "./instances.js";
 import type { ServedAddress } from "./model.js";
 import { type Penalty, scoreOf, withPenalties } from "./penalties.js";
-import { termsOn } from "./preference.js";
+import { ban, type Preference, termsOn } from "./preference.js";
 import { isRequestedMove } from "./readiness.js";
 import type { Unsoundness } from "./source.js";
 
@@ -51,8 +51,28 @@ export function withSoundness(
       ...checks.flatMap((check) => checkCriterion(configuration, check, resource.id) ?? []),
       ...proxiesOf(resource.id).map((proxy) => proxyCriterion(configuration, proxy)),
     ];
-    return criteria.length > 0 ? withPenalties(instance, findPenalties(context, instance, criteria)) : instance;
+    if (criteria.length === 0) return instance;
+    const preferences = [
+      ...instance.preferences,
+      ...checks.flatMap((check) => startDelay(context, instance, check) ?? []),
+    ];
+    return withPenalties({ ...instance, preferences }, findPenalties(context, instance, criteria));
   });
+}
+
+/** Returns a ban that keeps a stopped address off the failing nodes while the check starts elsewhere, and may pass. */
+function startDelay(
+  { input, settings, observation }: CompileContext,
+  { observed }: CompiledInstance,
+  { id, dependents }: ConfiguredCheck,
+): Preference | undefined {
+  const failsOpen = dependents.some(({ resource, kind }) => resource === observed.resource.id && kind === "fail-open");
+  if (!failsOpen || observed.active.length > 0) return undefined;
+  const activities = (observation.instancesOf.get(id) ?? []).flatMap(({ active }) => active);
+  if (!activities.some(({ node, pending }) => pending === "start" && at(observation.nodes, node).available))
+    return undefined;
+  const source = { kind: "unsound", id, problem: "failing-check" } as const;
+  return ban(source, (node) => servesNobody(input.configuration, at(settings.nodes, node), id));
 }
 
 function findPenalties(
@@ -102,7 +122,7 @@ function checkCriterion(
   address: ResourceId,
 ): Criterion | undefined {
   const kinds = check.dependents.flatMap(({ resource, kind }) => (resource === address ? kind : []));
-  if (kinds.every((kind) => kind === "required")) return undefined;
+  if (!kinds.includes("fail-open") && !kinds.includes("preference")) return undefined;
   const failsOn = (node: NodeSettings) => servesNobody(configuration, node, check.id);
   const resultOn = ({ name, conditions }: NodeSettings) => ({
     node: name,

@@ -113,8 +113,8 @@ const LOST = { runs: [], checks: {}, state: "lost" } as const;
 const DB_FAILED = { ...EMPTY, records: [record(DB, "start", { rc: 1, exitReason: "no disk" })] };
 const DB_BANNED = BASE + ban("db");
 const UP = /^up$/;
-/** The check of a set-up is compared between the nodes. */
-const AS_SETUP = BASE.replace(/^(group web|primitive port) .*/gm, "$& meta crm-setup=service:web");
+/** A check that fails open is compared between the nodes. */
+const FAIL_OPEN = BASE.replace("fall=3", "fall=3 strict=false").replace("port ne 1", "not_defined port");
 
 const VERDICTS: readonly (readonly [title: string, ClusterState, verdict: RegExp])[] = [
   ["all watched services run", BEFORE, UP],
@@ -145,7 +145,7 @@ const VERDICTS: readonly (readonly [title: string, ClusterState, verdict: RegExp
   ],
   ["a service is down, and a node was lost", cluster(DB_BANNED, { lb2: LOST }), /^pending: db is down/],
   ["a service may run elsewhere", { ...cluster(BASE, { lb2: EMPTY }), quorate: false }, /^pending: .*has no quorum/],
-  ["a standby is not yet confirmed", cluster(AS_SETUP, { lb1: { checks: PORT_FAILS } }), /^pending: web is down/],
+  ["a standby is not yet confirmed", cluster(FAIL_OPEN, { lb1: { checks: PORT_FAILS } }), /^pending: web is down/],
   [
     "a check fails everywhere",
     cluster(BASE, { lb1: { checks: PORT_FAILS }, lb2: { checks: PORT_FAILS }, lb3: { checks: PORT_FAILS } }),

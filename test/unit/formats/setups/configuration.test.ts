@@ -53,7 +53,7 @@ test("a changed set-up loses what it no longer has, but keeps the timing of a ch
   const second = apply(first, "address", { check: ["tcp://[::1]:80"] });
   assert.deepEqual(
     listChecks(second).map(({ params }) => params),
-    [{ target: "tcp://[::1]:80", fall: "7", interval: "1s", rise: "2" }],
+    [{ target: "tcp://[::1]:80", fall: "7", strict: "false", interval: "1s", rise: "2" }],
   );
   assert.deepEqual(
     second.constraints.map(({ id }) => id),
@@ -63,12 +63,17 @@ test("a changed set-up loses what it no longer has, but keeps the timing of a ch
 
 test("a command keeps its user, and another kind of check drops it", () => {
   const current = read(
-    "primitive address-check ocf:quorate:check meta crm-setup=address:address params command=true user=nobody command_timeout=1",
+    "primitive address-check ocf:quorate:check meta crm-setup=address:address params command=true user=nobody command_timeout=1 strict=true",
     "clone address-check-clone address-check meta crm-setup=address:address",
   );
   const paramsFor = (check: string) => listChecks(apply(current, "address", { check: [check] }))[0]?.params;
-  assert.deepEqual(paramsFor("command:false"), { target: "command:false", user: "nobody", command_timeout: "1" });
-  assert.deepEqual(paramsFor("ping:gateway"), { target: "ping:gateway" });
+  assert.deepEqual(paramsFor("command:false"), {
+    target: "command:false",
+    user: "nobody",
+    command_timeout: "1",
+    strict: "true",
+  });
+  assert.deepEqual(paramsFor("ping:gateway"), { target: "ping:gateway", strict: "true" });
 });
 
 test("a service keeps a member that an administrator has added", () => {

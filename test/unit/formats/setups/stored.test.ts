@@ -73,7 +73,7 @@ test("the primary's check keeps its settings when the other checks are removed",
   const checks = listChecks(run(create("address"), "address", { check: [] }));
   assert.deepEqual(
     checks.map(({ params }) => params),
-    [{ target: "tcp://[::1]:80", passes_on: "one", interval: "1s", fall: "3" }],
+    [{ target: "tcp://[::1]:80", passes_on: "one", interval: "1s", fall: "3", strict: "true" }],
   );
 });
 

@@ -10,6 +10,7 @@ import {
 } from "../../../../core/cib/configuration.js";
 import { mapChildren } from "../../../../core/cib/editing/map-resources.js";
 import { removeObjects } from "../../../../core/cib/editing/removal.js";
+import { checkAgentType } from "../../../../core/cib/health/check-settings.js";
 import { effectiveValues, possibleValues } from "../../../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../../../core/cib/options/changes.js";
 import { KEEPALIVED_TAG } from "../../../../core/cib/setups/setup-owner.js";
@@ -211,7 +212,7 @@ function buildTakeover(
   const resources = [
     ...(proxy ? [proxy.clone] : []),
     ...configuration.resources.map((each) =>
-      markAsSetup(isUnit(each) ? adaptUnit(each) : each, served.includes(each.id)),
+      markAsSetup(isUnit(each) ? adaptUnit(each) : mapChildren(each, asStrictCheck), served.includes(each.id)),
     ),
   ];
   const additions = {
@@ -250,6 +251,12 @@ function adaptUnit(unit: Resource): Resource {
   };
   if (unit.kind === "group") return { ...unit, members: unit.members.map(adapt) };
   return unit.kind === "clone" ? unit : adapt(unit);
+}
+
+/** keepalived gives up an address when a script without a weight fails, even if it fails on every node. */
+function asStrictCheck<R extends Resource>(resource: R): R {
+  if (resource.kind !== "primitive" || checkAgentType(resource.agent) !== "check") return resource;
+  return { ...resource, params: changeOptions(resource.params, { set: { strict: "true" }, remove: [] }) };
 }
 
 /** Marks a resource that the import has named like one of a set-up, so that `crm setup` can change and remove it. */
