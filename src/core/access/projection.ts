@@ -180,7 +180,8 @@ function projectNode(node: NodeStatus, configuration: Configuration, projection:
 }
 
 /** Conditions affect placement and health, so every reader needs them. Only their reasons are an agent's output. */
-function projectConditions(conditions: NodeConditions, { output }: Projection): Public<NodeConditions> {
+function projectConditions(conditions: NodeConditions, projection: Projection): Public<NodeConditions> {
+  const { output } = projection;
   const projectProblem = (problem: ReadinessProblem) => ({
     ...pick(problem, "state", "since"),
     reason: output(problem.reason),
@@ -197,6 +198,7 @@ function projectConditions(conditions: NodeConditions, { output }: Projection): 
     }),
     readiness: mapValues(conditions.readiness, projectProblem),
     outdated: mapValues(conditions.outdated, projectProblem),
+    ...(conditions.retried && { retried: mapValues(conditions.retried, (each) => projectOperation(each, projection)) }),
     ...(conditions.alerts && {
       alerts: conditions.alerts.map(({ alert, reason }) => ({ alert: output(alert, EMPTY), reason: output(reason) })),
     }),

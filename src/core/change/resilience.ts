@@ -35,8 +35,8 @@ export function lostService(
   baseline: () => Forecast,
   checks: readonly TrialFailure[],
 ): Consequence[] {
-  const assess = ({ state, view }: Forecast, failing: readonly TrialFailure[]) =>
-    assessServices(state, view, { checks: failing, maxSize: MAX_SIMULATION_SIZE });
+  const assess = ({ state, view, observed }: Forecast, failing: readonly TrialFailure[]) =>
+    assessServices(state, view, { checks: failing, observed, maxSize: MAX_SIMULATION_SIZE });
   const atRisk = assess(future, checks).filter((each) => isUnsound(each) || fatalLoss(each));
   if (atRisk.length === 0) return [];
   const served = assess(baseline(), []).filter(({ nodes }) => nodes.length > 0);

@@ -155,6 +155,7 @@ export function conditionsChange(
     files,
     installing,
     backends = {},
+    retried = {},
     ...others
   } = { ...(status.nodes[node]?.conditions ?? NO_CONDITIONS), ...changes };
   const conditions = {
@@ -162,6 +163,7 @@ export function conditionsChange(
     ...(files && { files }),
     ...(installing !== undefined && { installing }),
     ...(Object.keys(backends).length > 0 && { backends }),
+    ...(Object.keys(retried).length > 0 && { retried }),
   };
   return { kind: "conditions", node, conditions };
 }

@@ -108,8 +108,11 @@ function findNodeFencing({ input, settings: { options } }: ProtectionScope, node
   return watchdog.kind === "nothing" && problem ? { kind: "nothing", cause: problem } : watchdog;
 }
 
-/** A level of a topology counts only if all of its devices do. `problem` is the first reason why one does not. */
-function usableDevices({ configuration, status }: ScheduleInput, node: NodeName) {
+/**
+ * Returns the levels and devices that can fence the node. A level counts only if all of its devices do.
+ * `problem` is the first reason why one does not.
+ */
+export function usableDevices({ configuration, status }: ScheduleInput, node: NodeName) {
   const { levels, dynamic } = fencingPlan(configuration, node);
   // A CIB file does not say where sbd runs.
   const checked = status.imported ? [] : fenceDevices(configuration);
@@ -117,12 +120,14 @@ function usableDevices({ configuration, status }: ScheduleInput, node: NodeName)
   const all = [...levels, ...dynamic.map((id) => [id])];
   const usable = all.filter((level) => !level.some((id) => problems.get(id)));
   return {
+    levels: usable,
     devices: [...new Set(usable.flat())].filter((id) => id !== WATCHDOG),
     problem: all.flat().flatMap((id) => problems.get(id) ?? [])[0],
   };
 }
 
-function watchdogFencing(input: ScheduleInput, node: NodeName): NodeFencing {
+/** Returns the protection that the node's watchdog gives when no device fences it. */
+export function watchdogFencing(input: ScheduleInput, node: NodeName): NodeFencing {
   if (!hasWatchdog(input)) return { kind: "nothing", cause: "no-device" };
   if (input.twoNode) return { kind: "nothing", cause: "watchdog-with-two-node" };
   // A CIB file does not say whose watchdog is armed.

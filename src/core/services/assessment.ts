@@ -38,6 +38,8 @@ export interface ServiceAssessment extends Service, ServiceLocation {
 export interface AssessmentOptions {
   /** Starts that are expected to fail, besides those that the nodes' readiness tests predict. */
   readonly checks?: readonly TrialFailure[];
+  /** The cluster as it is, if `view` is a forecast. A forecast assumes that a failed fence device starts again. */
+  readonly observed?: ClusterView;
   /** Bounds primitives × nodes × simulated losses. Beyond it, only the obstacles that need no simulation are found. */
   readonly maxSize?: number;
 }
@@ -51,7 +53,7 @@ const MAX_SIMULATION_SIZE = 50_000;
 export function assessServices(
   state: ClusterState,
   view: ClusterView,
-  { checks = [], maxSize = MAX_SIMULATION_SIZE }: AssessmentOptions = {},
+  { checks = [], observed = view, maxSize = MAX_SIMULATION_SIZE }: AssessmentOptions = {},
 ): ServiceAssessment[] {
   const services = findServices(view).map((service) => assessState(service, state, view));
   const served = services.filter(isServed);
@@ -59,7 +61,7 @@ export function assessServices(
   const online = view.observation.nodes.filter(({ presence }) => presence === "online");
   const relevant = online.filter((node) => lossMayMatter(node, served, state, view));
   const simulationSize = view.settings.primitives.length * view.nodes.length * relevant.length;
-  const input = { state, view, checks, maySimulate: simulationSize <= maxSize };
+  const input = { state, view, observed, checks, maySimulate: simulationSize <= maxSize };
   const predictors = new Map(relevant.map((node) => [node, lossPredictor(node, input)]));
   return services.map((service) => {
     if (!isServed(service)) return service;

@@ -54,7 +54,9 @@ export function checksOf({ input }: ClusterView, parts: readonly ServicePart[]):
 function startingFault({ input, settings, observation }: ClusterView, id: ResourceId, node: number): Fault | undefined {
   const facts = at(settings.nodes, node);
   if (input.status.imported || !awaitsOwnCheck(input.configuration, facts, id)) return undefined;
-  const hasFailed = observation.instancesOf.get(id)?.some(({ failCounts }) => failCounts.length > 0);
+  const hasFailed =
+    getOwn(facts.conditions.retried, id) ||
+    observation.instancesOf.get(id)?.some(({ failCounts }) => failCounts.length > 0);
   return { kind: hasFailed ? "restarting" : "starting", resource: id, node: facts.name };
 }
 

@@ -30,6 +30,8 @@ export interface Forecast {
   /** The settled cluster, after the nodes that are shutting down have left. */
   readonly state: ClusterState;
   readonly view: ClusterView;
+  /** The cluster before the first simulated action. */
+  readonly observed: ClusterView;
   readonly runs: readonly SchedulerRun[];
   /** The actions that succeeded, in order. */
   readonly actions: readonly Action[];
@@ -58,6 +60,7 @@ export function forecast(state: ClusterState, checks: readonly TrialFailure[], n
   return {
     state: { ...state, status: { ...input.status, oneShotRequests: [] }, quorate: input.quorate },
     view,
+    observed: observedView(at(drained.runs, 0)),
     runs: phases.flatMap(({ runs }) => runs),
     actions: phases.flatMap(({ actions }) => actions),
     failures: phases.flatMap(({ failures }) => failures),

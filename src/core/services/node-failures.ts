@@ -20,10 +20,12 @@ export interface NodeFailure extends NodeEvent {
 const MAX_SIMULATION_SIZE = 50_000;
 
 /** Starts from a settled cluster. Undefined if the cluster is too large. Throws if the scheduler does. */
-export function forecastNodeFailures({ state, view }: Forecast): NodeFailure[] | undefined {
+export function forecastNodeFailures({ state, view, observed }: Forecast): NodeFailure[] | undefined {
   const { now } = view.input;
   if (view.settings.primitives.length * view.nodes.length ** 2 > MAX_SIMULATION_SIZE) return undefined;
-  const served = assessServices(state, view, { maxSize: MAX_SIMULATION_SIZE }).filter(({ nodes }) => nodes.length > 0);
+  const served = assessServices(state, view, { observed, maxSize: MAX_SIMULATION_SIZE }).filter(
+    ({ nodes }) => nodes.length > 0,
+  );
   const loss = (node: NodeName): NodeFailure => {
     const risks = served.flatMap(({ id: service, losses }) =>
       losses.flatMap((each) =>

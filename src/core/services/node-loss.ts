@@ -17,6 +17,7 @@ import type { PrimitiveSettings } from "../scheduler/resolve/settings.js";
 import { isHelper, type Service } from "../scheduler/services.js";
 import { withAssumedResults } from "./assumed-results.js";
 import { checksOf, describeFaults, type Fault, faultsOn, isAbsence } from "./faults.js";
+import { whyFencingFails } from "./fence-devices.js";
 import { afterLoss, locations, type TrialFailure } from "./forecast.js";
 import { hasQuorumAfter } from "./node-events.js";
 import { locateService, type ServiceLocation } from "./service-location.js";
@@ -43,6 +44,8 @@ type Simulation =
 interface LossInput {
   readonly state: ClusterState;
   readonly view: ClusterView;
+  /** Has the results of the fence devices. */
+  readonly observed: ClusterView;
   /** Starts that are expected to fail. */
   readonly checks: readonly TrialFailure[];
   readonly maySimulate: boolean;
@@ -121,21 +124,26 @@ function primaryChecksOn({ index }: ObservedNode, view: ClusterView): Configured
 function evidentFailure(service: LocatedService, context: LossContext): LossOutcome | undefined {
   const { view, lost, keepsQuorum, survivors } = context;
   if (isServedOnlyBy(service, lost)) {
-    const moving = movingPrimitives(service, view);
+    const moving = movingPrimitives(service, lost, view);
     if (moving.some(({ managed }) => !managed)) return UNMANAGED;
     if (survivors.length === 0) return { outcome: "fails", reason: "no other node is available" };
     if (keepsQuorum && moving.some((primitive) => !allowsFailover(protectionOf(view, primitive, lost.name))))
       return { outcome: "fails", reason: `${lost.name} cannot be fenced` };
+    const needsDevice = moving.some((primitive) => protectionOf(view, primitive, lost.name).kind === "fence-device");
+    const problem = keepsQuorum && needsDevice && whyFencingFails(view, lost.name, context.observed);
+    if (problem) return { outcome: "fails", reason: problem };
   }
   // Whatever `no-quorum-policy` says, the watchdog resets a node that runs resources without quorum.
   return !keepsQuorum && usesWatchdogFencing(view.input.configuration) ? QUORUM_LOST : undefined;
 }
 
 /** The parts that another node would have to start or promote. */
-function movingPrimitives({ parts }: Service, view: ClusterView): PrimitiveSettings[] {
+function movingPrimitives({ parts }: Service, lost: ObservedNode, view: ClusterView): PrimitiveSettings[] {
   return parts.flatMap(({ id, mustBePromoted }) => {
     const primitive = view.settings.resourcesById.get(id) as PrimitiveSettings;
-    return !primitive.clone || mustBePromoted ? primitive : [];
+    const replicas = view.observation.instancesOf.get(id) ?? [];
+    const runsElsewhere = replicas.some(({ active }) => active.some(({ node }) => node !== lost.index));
+    return !primitive.clone || mustBePromoted || !runsElsewhere ? primitive : [];
   });
 }
 

@@ -1,6 +1,6 @@
 /**
- * Assesses whether fencing can be expected to work: disabled, without a device, never tested, or last tested some time
- * ago.
+ * Assesses whether fencing can be expected to work: disabled, without a working device, never tested, or last tested
+ * some time ago.
  *
  * Passwords, cabling and firmware change, so a successful test expires. The node with the oldest test determines the
  * result for the cluster. A node with an armed watchdog needs no test. Disabling fencing is safe if addresses are
@@ -29,6 +29,7 @@ import {
   survivesFencingIfPaused,
 } from "../../core/scheduler/protection.js";
 import { needsFencing } from "../../core/scheduler/resolve/settings.js";
+import { whyFencingFails } from "../../core/services/fence-devices.js";
 import { awaitedNodes, type StatusModel } from "../model.js";
 import { hasArmedWatchdog } from "./membership.js";
 
@@ -129,7 +130,10 @@ function describeGaps(nodes: readonly NodeName[], view: ClusterView): string {
     const names = group.map(({ node }) => node).join(" ");
     return cause === "no-device" ? `no device for ${names}` : `${names} cannot be fenced (${describeGap(cause)})`;
   });
-  return texts.join("; ");
+  const failures = [...groupBy(nodes, (node) => whyFencingFails(view, node))].flatMap(([problem, names]) =>
+    problem ? `${names.join(" ")} cannot be fenced (${problem})` : [],
+  );
+  return [...texts, ...failures].join("; ");
 }
 
 /** Assesses one node. Returns undefined if fencing is disabled or the cluster has no fence device. */
@@ -138,6 +142,8 @@ export function assessNodeFencing(node: NodeName, { state, view, now }: StatusMo
   const fencing = nodeFencing(view, node);
   if (fencing.kind === "nothing" && !allowsFailover(fencing))
     return { style: "bad", text: fencing.cause === "no-device" ? "no fence device" : describeGap(fencing.cause) };
+  const problem = whyFencingFails(view, node);
+  if (problem) return { style: "bad", text: problem };
   if (survivesFencingIfPaused(view, node)) return { style: "warning", text: "cannot be fenced while paused" };
   if (hasArmedWatchdog(node, state)) return { style: "good", text: "watchdog armed" };
   const lastTest = lastConfirmedFencing(state.status.fencing, node);

@@ -7,7 +7,7 @@ import { passiveResources } from "../../core/services/passive-resources.js";
 import { mayRunElsewhere } from "../cluster/membership.js";
 import { usesAvailabilityMode } from "../cluster/two-node.js";
 import type { StatusModel } from "../model.js";
-import { failureBans } from "../resources/history.js";
+import { failureBans, retriedFailures } from "../resources/history.js";
 import { adviseOnProbe } from "./address-probe.js";
 import { type Assessment, essentialServices } from "./assessment.js";
 import { serverName } from "./backends.js";
@@ -51,7 +51,7 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
         return advice === undefined ? withExplainAdvice(problem) : advise(problem, advice);
       });
   const problems = [
-    ...flagged("failed resource", ({ on }) => on.some(({ failed }) => failed)),
+    ...flagged("failed resource", (each) => each.on.some(({ failed }) => failed) || isBeingRetried(model, each)),
     ...flagged("blocked resource", ({ blocked }) => blocked),
     ...stoppedResources(model, isCritical, explain),
     ...backendProblems(model, faults),
@@ -91,6 +91,13 @@ export function serviceProblems(model: StatusModel, services: Assessment, explai
     ),
     ...serverProblems(model),
   ];
+}
+
+function isBeingRetried(model: StatusModel, { on, historyId }: InstanceView): boolean {
+  return on.some(
+    ({ node, pending }) =>
+      pending === "Starting" && retriedFailures(model, node).some(({ resource }) => resource === historyId),
+  );
 }
 
 function stoppedResources(

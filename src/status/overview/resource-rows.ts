@@ -14,7 +14,7 @@ import { passiveResources } from "../../core/services/passive-resources.js";
 import { mayRunElsewhere } from "../cluster/membership.js";
 import type { Assessment } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
-import { OUTCOME_LABELS, operationName } from "../resources/history.js";
+import { OUTCOME_LABELS, operationName, retriedFailures } from "../resources/history.js";
 import type { Label, ResourceRow, Standby, Tone } from "./schema.js";
 
 export function resourceRows(model: StatusModel, services: Assessment): ResourceRow[] {
@@ -141,11 +141,13 @@ function sinceOf(instances: readonly InstanceView[], { state }: StatusModel): Pi
   return times.length > 0 ? { since: Math.max(...times) } : {};
 }
 
-function lastFailureOf(instances: readonly InstanceView[], { state }: StatusModel): Pick<ResourceRow, "lastFailure"> {
-  const keys = [...new Set(instances.map(({ historyId }) => lastFailureKey(historyId)))];
-  const failures = Object.entries(state.status.nodes).flatMap(([node, { operations }]) =>
-    keys.flatMap((key) => operations[key] ?? []).map((record) => ({ node, record })),
-  );
+function lastFailureOf(instances: readonly InstanceView[], model: StatusModel): Pick<ResourceRow, "lastFailure"> {
+  const ids = [...new Set(instances.map(({ historyId }) => historyId))];
+  const failures = Object.entries(model.state.status.nodes).flatMap(([node, { operations }]) => {
+    const current = ids.flatMap((id) => operations[lastFailureKey(id)] ?? []);
+    const retried = retriedFailures(model, node).filter(({ resource }) => ids.includes(resource));
+    return [...current, ...retried].map((record) => ({ node, record }));
+  });
   const latest = failures
     .filter(({ record }) => isFailedOperation(record))
     .sort((a, b) => b.record.lastRcChange - a.record.lastRcChange)[0];

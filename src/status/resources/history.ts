@@ -4,6 +4,7 @@ import type { NodeConditions } from "../../core/cib/health/conditions.js";
 import { preventsStart, readinessProblem } from "../../core/cib/health/readiness.js";
 import { RETRY_AT_PREFIX } from "../../core/cib/operations/failure-attributes.js";
 import { isDegraded, isFailedOperation, isProbe } from "../../core/cib/operations/operation-result.js";
+import { isStartFailure } from "../../core/cib/operations/retried-failures.js";
 import { lastFailureKey, type OperationRecord } from "../../core/cib/status.js";
 import { groupBy } from "../../core/model/collections.js";
 import { compareNames, type NodeName, primitiveId, sortedKeys } from "../../core/model/names.js";
@@ -81,7 +82,7 @@ const RESOLVED_SHOWN_MS = 5 * 60_000;
 export function failedActions(model: StatusModel, options: DisplayOptions): FailedAction[] {
   const { nodes } = model.state.status;
   const failed = sortedKeys(nodes).flatMap((node) =>
-    finishedRecords(nodes[node]?.operations ?? {})
+    [...retriedFailures(model, node), ...finishedRecords(nodes[node]?.operations ?? {})]
       .filter((record) => isFailedOperation(record) || isDegraded(record))
       .filter((record) => !record.notReady || isStillUnready(record, nodes[node]?.conditions))
       .map((record) => ({ node, record })),
@@ -98,6 +99,16 @@ export function failedActions(model: StatusModel, options: DisplayOptions): Fail
     .sort((a, b) => compareNames(a.record.resource, b.record.resource) || compareNames(a.node, b.node));
 }
 
+/** Returns the failures that retries have cleared on the node, unless the resource has failed there again. */
+export function retriedFailures({ state, now }: StatusModel, node: NodeName): OperationRecord[] {
+  const { operations = {}, conditions } = state.status.nodes[node] ?? {};
+  const hasFailedAgain = ({ resource }: OperationRecord) =>
+    Object.values(operations).some((record) => record.resource === resource && isFailedOperation(record));
+  return Object.values(conditions?.retried ?? {})
+    .filter((failure) => isStartFailure(failure) || now - failure.lastRcChange < RESOLVED_SHOWN_MS)
+    .filter((failure) => !hasFailedAgain(failure));
+}
+
 /** The resource runs again, or is disabled, and the failure does not keep it off the node. */
 function isResolved({ node, record }: FailedAction, model: StatusModel): boolean {
   const instances = model.view.resources
@@ -105,7 +116,7 @@ function isResolved({ node, record }: FailedAction, model: StatusModel): boolean
     .filter(({ historyId }) => historyId === record.resource);
   return (
     !isDegraded(record) &&
-    instances.some(({ on, disabled }) => on.length > 0 || disabled) &&
+    instances.some(({ on, disabled }) => on.some(({ pending }) => pending !== "Starting") || disabled) &&
     instances.every(
       ({ on, blocked }) => !blocked && on.every(({ failed, failureIgnored }) => !failed && !failureIgnored),
     ) &&

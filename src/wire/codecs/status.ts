@@ -153,6 +153,7 @@ export const nodeConditions = record<NodeConditions>({
   addresses: addressFindings,
   checks: checkResults,
   backends: optionalItems(dictionary(enumeration(enums.BackendTrend, BACKEND_TRENDS))),
+  retried: optionalItems(dictionary(operationRecord)),
   files: optional(fileReport),
   installing: optional(text),
   machine: optional(machineFacts),

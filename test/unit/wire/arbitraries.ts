@@ -424,6 +424,7 @@ const portAttempt = fc.record({
 const conditions: fc.Arbitrary<NodeConditions> = withOptional(
   { readiness: readinessProblems, outdated: readinessProblems, addresses: addressFindings, checks },
   {
+    retried: dictionary(operationRecord),
     files: fileReport,
     installing: text,
     machine: machineFacts,

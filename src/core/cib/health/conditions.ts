@@ -5,6 +5,7 @@
 
 import type { Name, ResourceId } from "../../model/names.js";
 import type { Values } from "../configuration.js";
+import type { OperationRecord } from "../operations/operation-record.js";
 import type { BackendTrend } from "./backend-attributes.js";
 import type { CheckResults } from "./check-results.js";
 import type { ProbeResults } from "./probe-results.js";
@@ -24,6 +25,8 @@ export interface NodeConditions {
   readonly backends?: Readonly<Record<string, BackendTrend>>;
   /** What the address probe has found about the services that the node holds. Placement never reads it. */
   readonly probes?: ProbeResults;
+  /** Set by the DC: the failures that retries have removed from the history (operations/retried-failures.ts). */
+  readonly retried?: Readonly<Record<ResourceId, OperationRecord>>;
   /** Absent until the node has examined its managed files. */
   readonly files?: FileReport;
   /** Set by the DC: the id of the rollout whose files the node is to install. */

@@ -17,6 +17,7 @@ import { abortTransition, completeAction } from "./abort.js";
 import { recordFailureForBackoff } from "./backoff.js";
 import { callKey } from "./call-key.js";
 import { completeInFlightAction } from "./in-flight-actions.js";
+import { endRetries } from "./retries.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import type { StepContext } from "./state.js";
 import { setControllerState } from "./writer.js";
@@ -39,7 +40,7 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   // A failed probe has no fail count, so it expires by its own timestamp, which must use the DC's clock.
   const stored =
     isProbe(record) && record.rc !== record.expectedRc ? { ...record, lastRcChange: context.now.wall } : record;
-  const outdated = clearOutdatedMonitors(node, status, record);
+  const outdated = [...clearOutdatedMonitors(node, status, record), ...endRetries(context.state.status, record)];
   changeStatus(context, [{ kind: "operation", node, key, record: stored }, ...failures, ...outdated], {
     kind: "nothing",
   });

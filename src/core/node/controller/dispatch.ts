@@ -20,7 +20,7 @@ import { completeAction } from "./abort.js";
 import { isDelayed } from "./backoff.js";
 import { callKey } from "./call-key.js";
 import { adoptInFlightAction, dropInFlightActions, isReadOnly } from "./in-flight-actions.js";
-import { beginRetry } from "./retries.js";
+import { beginRetry, retriedFailureChanges } from "./retries.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import { lockChanges } from "./shutdown-locks.js";
 import { awaitStartDelay, endStartDelays } from "./start-delay.js";
@@ -149,6 +149,7 @@ function dispatchClear(context: StepContext, action: ClearAction): void {
   const changes = status && [
     ...forgettingChanges(context.state.status.nodes, action.node, recordsToClear(action, status)),
     ...beginRetry(context, action),
+    ...retriedFailureChanges(context.state.status, action),
   ];
   if (changes) changeStatus(context, changes, { kind: "nothing" });
   completeAction(context, action.id, true);

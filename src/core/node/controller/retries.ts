@@ -1,8 +1,24 @@
 /** Announces and records the retries that the scheduler plans for resources that can run nowhere. */
 
 import { RETRY_AT_PREFIX, retryCountAttribute } from "../../cib/operations/failure-attributes.js";
+import { showsRunning } from "../../cib/operations/latest-records.js";
+import { isFailedOperation } from "../../cib/operations/operation-result.js";
+import {
+  dropRetriedFailures,
+  isStartFailure,
+  keepRetriedFailure,
+  newestRecord,
+} from "../../cib/operations/retried-failures.js";
+import {
+  type ClusterStatus,
+  NEW_NODE_STATUS,
+  type NodeStatus,
+  type OperationRecord,
+  operationKey,
+} from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { formatDuration } from "../../model/duration.js";
+import { sortedKeys } from "../../model/names.js";
 import type { TransitionPlan } from "../../planner/scheduler-job.js";
 import type { ClearAction } from "../../scheduler/graph.js";
 import { appendEntry } from "../journal/replication.js";
@@ -56,4 +72,28 @@ export function beginRetry(context: StepContext, { resource, node, retry }: Clea
   if (!retry) return [];
   clearBackoffOf(context, resource, node);
   return [{ kind: "attributes", node, set: retryCountAttribute(resource, retry), remove: [] }];
+}
+
+/** Returns the changes that keep the failure which the action clears, if another attempt follows. */
+export function retriedFailureChanges(status: ClusterStatus, action: ClearAction): StatusChange[] {
+  const { node, resource } = action;
+  const failure = retriedFailure(status.nodes[node] ?? NEW_NODE_STATUS, action);
+  if (failure) return [keepRetriedFailure(status, node, failure)];
+  return dropRetriedFailures(status, node, (each) => each.resource === resource);
+}
+
+function retriedFailure(status: NodeStatus, { resource, scope, retry }: ClearAction): OperationRecord | undefined {
+  if (retry) return newestRecord(status, resource, isFailedOperation);
+  // The expiry of a failed start leads to another attempt too, whose record replaces that of the failure.
+  const start = status.operations[operationKey(resource, "start", 0)];
+  return scope === "failures" && start && isFailedOperation(start) ? start : undefined;
+}
+
+/** Returns the changes that drop the kept start failures of a resource, if the result shows that it runs. */
+export function endRetries(status: ClusterStatus, result: OperationRecord): StatusChange[] {
+  const isConclusive = result.operation === "start" || result.operation === "monitor";
+  if (!isConclusive || isFailedOperation(result) || !showsRunning(result, false)) return [];
+  return sortedKeys(status.nodes).flatMap((node) =>
+    dropRetriedFailures(status, node, (failure) => failure.resource === result.resource && isStartFailure(failure)),
+  );
 }

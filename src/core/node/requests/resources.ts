@@ -3,6 +3,7 @@
 import { allResources } from "../../cib/configuration.js";
 import { forgettingChanges } from "../../cib/operations/migrations.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
+import { dropRetriedFailures } from "../../cib/operations/retried-failures.js";
 import { lastFailureKey, type NodeStatus, type OperationRecord } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../model/names.js";
@@ -165,7 +166,10 @@ function historyClearingChanges(
     .filter(([, record]) => !draining.includes(record.resource) || !isSuccessfulMigration(record))
     .map(([key]) => key);
   const attributes = failCountAttributes(status.attributes, isSelected, operation);
-  return forgettingChanges(context.state.status.nodes, node, { attributes, operations: keys });
+  return [
+    ...forgettingChanges(context.state.status.nodes, node, { attributes, operations: keys }),
+    ...dropRetriedFailures(context.state.status, node, ({ resource }) => isSelected(resource)),
+  ];
 }
 
 function isSuccessfulMigration(record: OperationRecord): boolean {

@@ -1,0 +1,70 @@
+/**
+ * Predicts whether the fence devices of a node would work, from the results of their starts and monitors.
+ *
+ * Never: this affects fencing itself, which tries every enabled device, or the protection of a resource.
+ */
+
+import { readRetryCount } from "../cib/operations/failure-attributes.js";
+import { isFailedOperation } from "../cib/operations/operation-result.js";
+import { newestRecord } from "../cib/operations/retried-failures.js";
+import { NEW_NODE_STATUS, type OperationRecord } from "../cib/status.js";
+import { fenceDevices } from "../fencing/device.js";
+import { WATCHDOG } from "../fencing/watchdog.js";
+import type { NodeName, ResourceId } from "../model/names.js";
+import { OcfRc } from "../model/ocf.js";
+import type { ClusterView } from "../scheduler/current.js";
+import type { ObservedInstance, ObservedNode } from "../scheduler/observe/observation.js";
+import { nodeFencing, usableDevices, watchdogFencing } from "../scheduler/protection.js";
+
+/**
+ * Returns why the node's devices would not fence it, such as "fence device bmc has failed". Undefined if one level or the
+ * watchdog is expected to work, or if the node has no device. `observed` has the results of the devices.
+ */
+export function whyFencingFails(view: ClusterView, target: NodeName, observed = view): string | undefined {
+  if (nodeFencing(view, target).kind !== "fence-device") return undefined;
+  if (watchdogFencing(view.input, target).kind === "watchdog") return undefined;
+  const enabled = fenceDevices(view.input.configuration).map(({ id }) => id);
+  const problemOf = (id: ResourceId) => {
+    if (id === WATCHDOG) return "the watchdog is not usable";
+    if (!enabled.includes(id)) return `fence device ${id} is disabled`;
+    return hasFailed(observed, id, target) ? `fence device ${id} has failed` : undefined;
+  };
+  const problems = usableDevices(view.input, target).levels.map((level) => level.map(problemOf).find(Boolean));
+  return problems.includes(undefined) ? undefined : [...new Set(problems)].join(", and ");
+}
+
+/** A device that has failed counts as broken until it runs again. A node never fences itself, so the others must reach it. */
+function hasFailed(view: ClusterView, id: ResourceId, target: NodeName): boolean {
+  const instances = view.observation.instancesOf.get(id) ?? [];
+  const online = view.observation.nodes.filter(({ presence }) => presence === "online");
+  const nodesWhere = (verdict: Verdict) =>
+    online.filter((node) => instances.some((instance) => verdictOn(view, instance, node) === verdict));
+  const failing = nodesWhere("fails");
+  if (failing.length === 0) return false;
+  const working = nodesWhere("works");
+  if (working.length === 0) return true;
+  if (working.some(({ name }) => name !== target)) return false;
+  // If a later retry on the target has succeeded, the device was down for all nodes and has recovered.
+  const lastRetry = readRetryCount(view.input.status.nodes[target]?.attributes ?? {}, id).time;
+  const laterFailures = instances
+    .flatMap(({ failCounts }) => failCounts)
+    .filter(({ lastFailure }) => lastFailure > lastRetry);
+  const isCutOff = (peer: ObservedNode) =>
+    failing.includes(peer) && laterFailures.some(({ node }) => node === peer.index);
+  return online.filter(({ name }) => name !== target).every(isCutOff);
+}
+
+type Verdict = "works" | "fails" | "unknown";
+
+function verdictOn({ input }: ClusterView, instance: ObservedInstance, { name, index }: ObservedNode): Verdict {
+  const result = newestRecord(input.status.nodes[name] ?? NEW_NODE_STATUS, instance.historyId, hasContactedDevice);
+  // A ban outlives the records when the daemon restarts.
+  if (!result) return instance.bans.some(({ node }) => node === index) ? "fails" : "unknown";
+  if (isFailedOperation(result)) return "fails";
+  return instance.active.some(({ node }) => node === index) ? "works" : "unknown";
+}
+
+/** A probe and a stop succeed whatever the state of the device. */
+function hasContactedDevice({ operation, interval, outcome, expectedRc }: OperationRecord): boolean {
+  return outcome !== "pending" && expectedRc === OcfRc.ok && (operation === "start" || interval > 0);
+}

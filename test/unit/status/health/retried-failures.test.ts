@@ -1,0 +1,122 @@
+/** What the status of a simulated cluster says while a fence device, or another resource, fails and is retried. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { dcStates } from "../../../../sim/checks/convergence.js";
+import { productionCore } from "../../../../sim/node-core.js";
+import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
+import { Scenario } from "../../../../sim/scenario/scenario.js";
+import { runVerb } from "../../../../sim/scenario/verbs.js";
+import { PUBLIC_PROJECTION, projectState } from "../../../../src/core/access/projection.js";
+import { describeImpact } from "../../../../src/core/change/consequence.js";
+import { predictImpact } from "../../../../src/core/change/predict.js";
+import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
+import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
+import { assessmentOf, describeRedundancy } from "../../../../src/status/health/assessment.js";
+import { checkHealth } from "../../../../src/status/health/problems.js";
+import { buildStatusModel } from "../../../../src/status/model.js";
+import { failedActions } from "../../../../src/status/resources/history.js";
+
+const RETRIES = "property failure-retry-max-delay=4s";
+const DB = ["primitive db ocf:test:Dummy op start timeout=5s op monitor interval=2s", "location home db 10: b"];
+const SURVIVES = /^Survives the loss of any one node/;
+const BMC_FAILED = /^Would not survive losing b: fence device bmc has failed/;
+
+const BMC_DIES = ["op-fail bmc monitor rc=1", "op-hang bmc start times=99"];
+
+function device(id: string): string {
+  return `primitive ${id} stonith:fence_sim params pcmk_host_list=a,b,c op start timeout=5s op monitor interval=2s timeout=2s`;
+}
+
+function start(configuration: readonly string[], nodes = "a b c") {
+  const scenario = new Scenario(productionCore, "none");
+  const run = (step: string, body: readonly string[] = []) => {
+    const [verb = "", ...words] = step.split(" ");
+    runVerb(scenario, verb, words, body, readConfiguration);
+  };
+  run(`cluster ${nodes} token=1s boot=never`);
+  run("config", configuration);
+  run("run until=idle");
+  const { world } = scenario;
+  const state = () => dcStates(world)[0] as ClusterState;
+  const now = () => world.machine(state().self).wall;
+  /** Runs the steps, waits, and returns the promise and the line of `crm_mon -s` in the public view. */
+  const after = (wait: string, ...steps: string[]) => {
+    for (const step of [...steps, `run for=${wait}`]) run(step);
+    const model = buildStatusModel(projectState(state(), PUBLIC_PROJECTION), now());
+    return `${describeRedundancy(model, assessmentOf(model)).text}; ${checkHealth(model).text}`;
+  };
+  return { after, state, now, repair: () => world.agentFaults.splice(0) };
+}
+
+for (const policy of [RETRIES, "rsc_defaults failure-timeout=4s"]) {
+  test(`a dead fence device is reported until it works again (${policy})`, () => {
+    const { after, repair } = start([policy, ...DB, device("bmc"), "location not-own bmc -inf: b"], "a b two_node=1");
+    assert.match(after("1s"), SURVIVES);
+    after("4s", ...BMC_DIES);
+    for (let second = 0; second < 25; second++) assert.match(after("1s"), BMC_FAILED);
+    repair();
+    const recovered = after("15s");
+    assert.match(recovered, SURVIVES);
+    assert.doesNotMatch(recovered, /bmc|failed/);
+  });
+}
+
+test("a new DC knows the failure that is being retried", () => {
+  const { after, state } = start([RETRIES, ...DB, device("bmc"), "location only bmc rule -inf: #uname ne c"], "a b c");
+  after("12s", ...BMC_DIES);
+  assert.equal(state().dc, "a");
+  after("1s", "shutdown a");
+  for (let second = 0; second < 15; second++)
+    assert.match(after("1s"), /cannot be fenced \(fence device bmc has failed/);
+  assert.notEqual(state().dc, "a");
+});
+
+for (const [name, expected, lines, nodes] of [
+  ["a second device", SURVIVES, [...DB, device("pdu")]],
+  ["a second level", SURVIVES, [...DB, device("pdu"), "fencing_topology b: bmc pdu"]],
+  ["a level that needs both devices", BMC_FAILED, [...DB, device("pdu"), "fencing_topology b: bmc,pdu"]],
+  [
+    "a disabled second level",
+    /^Would not .*pdu is disabled/,
+    [...DB, `${device("pdu")} meta target-role=Stopped`, "fencing_topology b: bmc pdu"],
+  ],
+  ["a watchdog", SURVIVES, [...DB, "property stonith-watchdog-timeout=20s"], "a b c watchdog=5s"],
+  ["a leased address", SURVIVES, ["primitive vip ocf:quorate:vip params ip=198.18.0.100"]],
+] as const) {
+  test(`a dead fence device, and ${name}`, () => {
+    assert.match(start([RETRIES, device("bmc"), ...lines], nodes).after("6s", ...BMC_DIES), expected);
+  });
+}
+
+test("a device that only its target can reach does not count, unless all nodes had lost it", () => {
+  const { after, repair } = start([RETRIES, ...DB, device("bmc"), "location first bmc 10: a"], "a b two_node=1");
+  assert.match(after("9s", "op-fail bmc monitor on a rc=1", "op-fail bmc start on a rc=1"), BMC_FAILED);
+  assert.match(after("9s", "crm resource ban bmc a", ...BMC_DIES), BMC_FAILED);
+  repair();
+  assert.match(after("15s"), SURVIVES);
+});
+
+test("a preview does not count on a device that is being retried", () => {
+  const { after, state, now } = start([RETRIES, ...DB, device("bmc"), device("pdu")]);
+  after("4s", ...BMC_DIES);
+  const edit = { kind: "resource-meta", resource: "pdu", set: { "target-role": "Stopped" }, remove: [] } as const;
+  for (let sample = 0; sample < 5; sample++) {
+    after("4s");
+    const impact = describeImpact(predictImpact(state(), [{ kind: "edit", edit, comment: "" }], [], now()));
+    assert.match(impact.join("\n"), /db will no longer fail over .*bmc has failed/);
+  }
+});
+
+test("any resource keeps its failure during a retry, until a cleanup", () => {
+  const { after, state, now } = start([RETRIES, ...DB, device("bmc"), "location only db -inf: a"], "a b two_node=1");
+  const failures = () =>
+    failedActions(buildStatusModel(state(), now()), DEFAULT_DISPLAY).map(({ record }) => record.operation);
+  assert.match(
+    after("6s", "op-fail db start rc=1", "op-hang db start", "kill-resource db on b"),
+    /failed resource: db/,
+  );
+  assert.equal(state().status.nodes.b?.operations.db_start_0?.outcome, "pending");
+  assert.deepEqual(failures(), ["start"]);
+  after("100ms", "crm resource cleanup db");
+  assert.deepEqual(failures(), []);
+});
