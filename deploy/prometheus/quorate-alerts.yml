@@ -107,12 +107,28 @@ groups:
           description: "Run `crm cluster health` for the remedy."
 
       - alert: QuorateBackendServerDown
-        expr: min by (job, resource, backend, server) (quorate_backend_server_up) == 0
+        expr: max by (job, resource, backend, server) (quorate_backend_server_fault) == 1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.backend }}/{{ $labels.server }} fails its health check"
-          description: "Check the server, or run `crm backend disable {{ $labels.backend }}/{{ $labels.server }}`."
+          summary: "{{ $labels.backend }}/{{ $labels.server }} is down"
+          description: "Run `crm why {{ $labels.resource }}`. If that is by design, as with a primary and replicas, run `crm backend expect {{ $labels.backend }} one --resource {{ $labels.resource }}`."
+
+      - alert: QuorateBackendEmpty
+        expr: max by (job, resource, backend) (quorate_backend_fault{kind="empty-backend"}) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "No server is up in backend {{ $labels.backend }}"
+          description: "Run `crm why {{ $labels.resource }}`. If clients do not need the backend, run `crm backend expect {{ $labels.backend }} optional --resource {{ $labels.resource }}`."
+
+      - alert: QuorateBackendOnBackup
+        expr: max by (job, resource, backend) (quorate_backend_fault{kind="backup-only"}) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Only backup servers are up in backend {{ $labels.backend }}"
+          description: "Run `crm why {{ $labels.resource }}`. If the backup is a full replacement with a health check, run `crm backend expect {{ $labels.backend }} one --resource {{ $labels.resource }}`."
 
       - alert: QuorateFileDiffers
         expr: max by (job, path, node, state) (quorate_file_state{state=~"drifted|outdated"}) == 1

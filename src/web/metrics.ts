@@ -8,6 +8,7 @@
 import { Gauge, Registry } from "prom-client";
 import { fileState } from "../core/cib/files/file-status.js";
 import { NO_FILES } from "../core/cib/files/managed-files.js";
+import { EXPECTATIONS } from "../core/cib/health/backend-expectations.js";
 import { lastConfirmedFencing } from "../core/fencing/summary.js";
 import { groupBy } from "../core/model/collections.js";
 import { MISMATCH_SETTINGS } from "../core/protocol/client-api.js";
@@ -35,6 +36,7 @@ interface Metric {
 const NODE_STATES = ["online", "standby", "maintenance", "pending", "unclean"] as const;
 const SERVICE_STATES = ["up", "degraded", "down", "unknown", "passive", "starting", "not monitored"] as const;
 const SERVER_STATES = ["ready", "drain", "maint"] as const;
+const BACKEND_FAULTS = ["empty-backend", "backup-only"] as const;
 const FILE_STATES = ["current", "candidate", "drifted", "outdated", "offline"] as const;
 const FENCING_STATES = ["pending", "succeeded", "failed"] as const;
 
@@ -204,10 +206,10 @@ const METRICS: Readonly<Record<string, Metric>> = {
     help: "Number of servers in a proxy backend, as reported by its agent",
     samples: (status) => {
       const reports = status.view.nodes.map(({ name: node }) => ({ node, backends: nodeBackends(node, status) }));
-      const names = new Set(reports.flatMap(({ backends }) => backends.map(({ backend }) => backend)));
+      const names = new Set(reports.flatMap(({ backends }) => backends.map(({ id }) => id)));
       return reports.flatMap(({ node, backends }) =>
         [...names].flatMap((backend): Sample[] => {
-          const { up = 0, down = 0 } = backends.find((each) => each.backend === backend) ?? {};
+          const { up = 0, down = 0 } = backends.find((each) => each.id === backend) ?? {};
           return [
             [{ node, backend, state: "up" }, up],
             [{ node, backend, state: "down" }, down],
@@ -215,6 +217,31 @@ const METRICS: Readonly<Record<string, Metric>> = {
         }),
       );
     },
+  },
+  backend_expectation: {
+    help: "Whether a backend has the given expectation, as set with crm backend expect",
+    samples: (status) =>
+      status.view.nodes
+        .flatMap(({ name }) => nodeBackends(name, status))
+        .flatMap(({ resource, backend, expectation }) =>
+          EXPECTATIONS.map((each): Sample => [{ resource, backend, expectation: each }, each === expectation]),
+        ),
+  },
+  backend_fault: {
+    help: "Whether a backend has no server or only backup servers on a node, against its expectation",
+    samples: (status) =>
+      status.view.nodes.flatMap(({ name: node }) =>
+        nodeBackends(node, status).flatMap(({ resource, backend, fault }) =>
+          BACKEND_FAULTS.map((kind): Sample => [{ resource, backend, node, kind }, kind === fault]),
+        ),
+      ),
+  },
+  backend_server_fault: {
+    help: "Whether a backend server is down for the proxy on a node, against the expectation of its backend",
+    samples: (status) =>
+      backendServers(status).flatMap(({ resource, backend, server, reports, faultyOn }) =>
+        reports.map(({ node }): Sample => [{ resource, backend, server, node }, faultyOn.includes(node)]),
+      ),
   },
   backend_server_state: {
     help: "Whether a backend server is in the given administrative state, as set with crm backend",

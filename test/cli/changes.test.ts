@@ -33,7 +33,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
     maintenance app; move web lb2; ban web lb1; clear web; cleanup; refresh; failcount app set lb1 1; param app set a 1;
     meta app set a 1; utilization app set cpu 1; trace db; untrace app; secret db stash port`,
   file: "add /srv/new --from one; push /srv/a --from one; rollback /srv/a; restore /srv/a; remove /srv/a",
-  backend: "drain app/one -F; disable app/one -F; enable app/three -F; weight app/one 5 -F",
+  backend: "drain app/one -F; disable app/one -F; enable app/three -F; weight app/one 5 -F; expect app one -F",
   configure: `primitive p Dummy -F; rsc_template t Dummy -F; group g idle; modgroup web add idle; clone c idle; ms m idle;
     location l web 1: lb2; order o idle web; colocation co 1: idle web; rsc_ticket r ticket: idle; node lb1 attributes a=1;
     property batch-limit=5; rsc_defaults priority=1; op_defaults timeout=30s; fencing_topology power; alert a /bin/true;

@@ -16,6 +16,7 @@ import type {
   Template,
   Values,
 } from "../cib/configuration.js";
+import { BACKEND_EXPECT, parseExpectations } from "../cib/health/backend-expectations.js";
 import { checkAgentType } from "../cib/health/check-settings.js";
 import { listChecks } from "../cib/health/checks.js";
 import { CLIENT_PORTS } from "../cib/health/client-ports.js";
@@ -57,18 +58,19 @@ const meta = keepOnly([...RESOURCE_META, ...GROUP_META, ...CLONE_META].map(({ na
 const resourceMeta: ValueFilter = (values) => ({
   ...meta(values),
   ...keepOnly([CLIENT_PORTS])(values),
+  ...(parseExpectations(values[BACKEND_EXPECT] ?? "") && keepOnly([BACKEND_EXPECT])(values)),
   ...(values.check && { check: assumePublic(OBSCURED) }),
 });
 const operationOptions = keepOnly(OPERATION_OPTIONS.map(({ name }) => name).filter((name) => name !== "description"));
 
 /** Node attributes that the scheduler or the status display interprets. */
 const INTERPRETED_ATTRIBUTE =
-  /^(?:(?:standby|maintenance|shutdown|terminate|pingd|#node-unfenced)$|#health|master-|(?:servers-(?:up|down|changed|interval)|held-connections|drain-deadline)\.)/;
+  /^(?:(?:standby|maintenance|shutdown|terminate|pingd|#node-unfenced)$|#health|master-|(?:servers-(?:up|down|backup|disabled|changed|interval)|held-connections|drain-deadline)\.)/;
 /** The values that mean something there. Agents can store any text under those names. */
 const NUMBERS = /^[-+]?(?:[\d., ]+|INFINITY)$/i;
 const KEYWORD = /^(?:true|false|on|off|yes|no|y|n|red|yellow|green|probing|free|in-use|yielding|(?:un)?reachable)$/i;
 /** A backend and the states of its servers, which the haproxy agent reports as `servers.RESOURCE.BACKEND`. */
-const SERVER_REPORTS = /^\S+(?: [\w.:-]+(?:,(?:ready|drain|maint|up|down|unchecked|\d+))+)+$/;
+const SERVER_REPORTS = /^\S+(?: [\w.:-]+(?:,(?:ready|drain|maint|up|down|unchecked|unresolved|\d+))+)+$/;
 
 const utilization = obscureUnless((_name, value) => NUMBERS.test(value));
 

@@ -134,7 +134,8 @@ export function describeFaults(faults: readonly Fault[], label = (id: ResourceId
     case "readiness":
       return `${names}${where}: ${first.reason}`;
     case "empty-backend":
-      return `no server is up in backend ${listNames(alike.flatMap((each) => ("backend" in each ? each.backend : [])))}${where}`;
+    case "backup-only":
+      return `${first.reason} in backend ${listNames(alike.flatMap((each) => ("backend" in each ? each.backend : [])))}${where}`;
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { PACEMAKER_ALERT_USER } from "../../core/cib/alert-users.js";
 import type { Configuration } from "../../core/cib/configuration.js";
+import { BACKEND_EXPECT } from "../../core/cib/health/backend-expectations.js";
 import { CLIENT_PORTS } from "../../core/cib/health/client-ports.js";
 import { SETUP_META } from "../../core/cib/setups/setup-owner.js";
 import { getOwn } from "../../core/model/records.js";
@@ -33,6 +34,7 @@ const OPTIONS: Readonly<Record<string, QuorateOption>> = {
   },
   [SETUP_META]: { consequence: "Pacemaker has no set-ups" },
   [CLIENT_PORTS]: { consequence: "Pacemaker does not probe addresses", actsAsRoot: true },
+  [BACKEND_EXPECT]: { consequence: "Pacemaker does not watch backends" },
   trace: { consequence: "use the parameter trace_ra", actsAsRoot: true },
   "trace-directory": { consequence: "use the parameter trace_dir", actsAsRoot: true },
   check: { consequence: "Pacemaker has no health checks, so only the agent's monitor remains", actsAsRoot: true },

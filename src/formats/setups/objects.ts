@@ -23,6 +23,7 @@ import {
   type Resource,
   type Values,
 } from "../../core/cib/configuration.js";
+import { BACKEND_EXPECT } from "../../core/cib/health/backend-expectations.js";
 import { checkMetaName } from "../../core/cib/health/check-settings.js";
 import { commandOf } from "../../core/cib/health/check-users.js";
 import { CLIENT_PORTS, formatClientPort } from "../../core/cib/health/client-ports.js";
@@ -170,9 +171,13 @@ function checkChanges(params: Values | undefined): Readonly<Record<string, strin
 }
 
 /** The clone of a proxy, and the constraints by which the resources `served` run only where it does. */
-export function buildProxy(owner: Owner, { proxy, config }: ProxySettings, served: readonly string[]) {
+export function buildProxy(owner: Owner, { proxy, config, expect }: ProxySettings, served: readonly string[]) {
   const base = buildServer(owner, `${owner.name}-proxy`, ownAgent(proxy), {});
-  const child = { ...base, params: withValues(base.params, { conf: config }) };
+  const child = {
+    ...base,
+    params: withValues(base.params, { conf: config }),
+    meta: withValues(base.meta, { [BACKEND_EXPECT]: expect }),
+  };
   const clone = buildClone(owner, `${owner.name}-proxies`, child);
   const constraints = served.flatMap((id) => [
     colocation(`${id}-with-proxy`, id, clone.id),

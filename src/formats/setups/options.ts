@@ -1,6 +1,11 @@
 /** Reads the short description of a set-up. The options of `crm setup` and the keys in a file are the same words. */
 
 import type { Values } from "../../core/cib/configuration.js";
+import {
+  EXPECTATIONS_SYNTAX,
+  formatExpectations,
+  parseExpectations,
+} from "../../core/cib/health/backend-expectations.js";
 import { type CheckOwner, parseCheck } from "../../core/cib/health/check-settings.js";
 import { CLIENT_PORTS_SYNTAX, type ClientPort, parseClientPorts } from "../../core/cib/health/client-ports.js";
 import type { SetupKind } from "../../core/cib/setups/setup-owner.js";
@@ -12,14 +17,14 @@ const COMMON_OPTIONS = ["name", "vip", "port", "nic", "prefer"] as const;
 
 /** The options of each kind of set-up. */
 export const SETUP_OPTIONS = {
-  "load-balancer": [...COMMON_OPTIONS, "proxy", "config", "check"],
+  "load-balancer": [...COMMON_OPTIONS, "proxy", "config", "check", "expect"],
   address: [...COMMON_OPTIONS, "check", "primary-check"],
   service: [...COMMON_OPTIONS, "unit", "check", "may-run-twice"],
 } as const;
 
 export type SetupOption = (typeof SETUP_OPTIONS)[SetupKind][number];
 
-/** Only `vip`, `port`, `check` and `primary-check` may have several values. `may-run-twice` is "true" or "false". */
+/** Only `vip`, `port`, `expect`, `check` and `primary-check` may have several values. `may-run-twice` is "true" or "false". */
 export type SetupValues = Readonly<Partial<Record<SetupOption, readonly string[]>>>;
 
 const PROXIES = ["haproxy", "nginx", "lvs"] as const;
@@ -27,6 +32,8 @@ const PROXIES = ["haproxy", "nginx", "lvs"] as const;
 export interface ProxySettings {
   readonly proxy: (typeof PROXIES)[number];
   readonly config: string | undefined;
+  /** The value of the meta-attribute `backend-expect`. */
+  readonly expect?: string | undefined;
 }
 
 export interface UnitSettings {
@@ -88,7 +95,7 @@ export function parseSetup(kind: SetupKind, named: SetupValues, current = NEW_SE
   for (const [option, { length }] of Object.entries(values) as [SetupOption, readonly string[]][]) {
     if (!SETUP_OPTIONS[kind].some((each) => each === option))
       throw new SetupOptionError(option, `is not an option of ${kind}: use ${SETUP_OPTIONS[kind].join(", ")}`);
-    if (length > 1 && !["vip", "port", "check", "primary-check"].includes(option))
+    if (length > 1 && !["vip", "port", "expect", "check", "primary-check"].includes(option))
       throw new SetupOptionError(option, "takes only one value");
   }
   const name = matching(
@@ -170,7 +177,16 @@ function matching(values: SetupValues, option: SetupOption, pattern: RegExp, pro
 function parseProxy(values: SetupValues): ProxySettings {
   const proxy = PROXIES.find((each) => each === values.proxy?.[0]);
   if (!proxy) throw new SetupOptionError("proxy", "must be haproxy, nginx or lvs");
-  return { proxy, config: matching(values, "config", /^\//, "must be an absolute path that exists on every node") };
+  const config = matching(values, "config", /^\//, "must be an absolute path that exists on every node");
+  const expectations = parseExpectations(values.expect?.join(" ") ?? "");
+  if (!expectations) throw new SetupOptionError("expect", `must be ${EXPECTATIONS_SYNTAX}`);
+  if (expectations.size === 0) return { proxy, config };
+  if (proxy === "nginx")
+    throw new SetupOptionError(
+      "expect",
+      "cannot be used with nginx, which does not report its backends: remove the option (--unset expect), and add a check",
+    );
+  return { proxy, config, expect: formatExpectations(expectations) };
 }
 
 function parseUnit(values: SetupValues): Omit<UnitSettings, "unitCheck"> {

@@ -1,6 +1,7 @@
 /** Reads the options of a set-up from its resources, and prints them as an entry of quorate.yaml. */
 
 import type { Primitive, Values } from "../../core/cib/configuration.js";
+import { BACKEND_EXPECT } from "../../core/cib/health/backend-expectations.js";
 import { type CheckOwner, checkParameters } from "../../core/cib/health/check-settings.js";
 import { commandOf } from "../../core/cib/health/check-users.js";
 import { CLIENT_PORTS, formatClientPort, parseClientPorts } from "../../core/cib/health/client-ports.js";
@@ -31,6 +32,7 @@ export function readSetup({ kind, name, vips, checks, server, preference }: Stor
     prefer: preference?.node,
     proxy: server?.agent.type,
     config: effectiveValues(server?.params).conf,
+    expect: meta[BACKEND_EXPECT]?.match(/[^\s,]+/g),
     unit: server?.agent.type,
     "may-run-twice": meta.requires === "quorum" ? "true" : undefined,
     check: [

@@ -1,6 +1,8 @@
 /** The state of proxy backends, as reported by resource agents. */
 
-import { type Backend, backendsIn } from "../../core/cib/health/backend-attributes.js";
+import type { Expectation } from "../../core/cib/health/backend-expectations.js";
+import { type Backend, expectationOf, reportedBackends } from "../../core/cib/health/backend-states.js";
+import type { BackendFault } from "../../core/cib/health/node-faults.js";
 import { type ReportedServer, type ServerState, serversIn } from "../../core/cib/health/server-attributes.js";
 import {
   haproxyResources,
@@ -15,10 +17,36 @@ import type { ProxyInstance } from "../../core/protocol/traffic.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import { nodeAttributes } from "../cluster/attributes.js";
 import type { StatusModel } from "../model.js";
+import { faultsOfBackend } from "./faults.js";
+
+export interface NodeBackend extends Backend {
+  /** The worst fault of the backend or its servers on the node. */
+  readonly fault: BackendFault["kind"] | undefined;
+}
 
 /** Returns the backends that proxy agents report on a node, or none if the node is offline. */
-export function nodeBackends(name: NodeName, model: StatusModel): readonly Backend[] {
-  return backendsIn(onlineAttributes(name, model));
+export function nodeBackends(name: NodeName, model: StatusModel): readonly NodeBackend[] {
+  return reportedBackends(model.state.revision.configuration, onlineAttributes(name, model)).map((backend) => ({
+    ...backend,
+    fault: faultsOfBackend(model.view, backend).find(({ node }) => node === name)?.kind,
+  }));
+}
+
+/** Returns what the count of servers does not tell, such as ` (expects one)`, or an empty string. */
+export function backendRemark({ state, expectation }: Backend): string {
+  const remarks = [
+    state === "backup-only" && "backup only",
+    state === "disabled" && "disabled",
+    expectation === "one" && "expects one",
+    expectation === "optional" && "optional",
+  ].filter(Boolean);
+  return remarks.length > 0 ? ` (${remarks.join(", ")})` : "";
+}
+
+/** Returns the colour of a backend on all screens. */
+export function backendTone({ fault, expectation, down, disabled }: NodeBackend): "good" | "warning" | "bad" {
+  if (fault === "empty-backend") return "bad";
+  return fault || (expectation === "all" && down > disabled) ? "warning" : "good";
 }
 
 function onlineAttributes(name: NodeName, model: StatusModel) {
@@ -46,6 +74,10 @@ export interface BackendServer {
   readonly override: ServerOverride;
   /** The nodes on which the override is not in force yet. */
   readonly pendingOn: readonly NodeName[];
+  /** That of its backend. */
+  readonly expectation: Expectation;
+  /** The nodes on which it is down, although it is expected to be up. */
+  readonly faultyOn: readonly NodeName[];
   readonly reports: readonly ServerReport[];
 }
 
@@ -59,7 +91,11 @@ export function backendServers(model: StatusModel): BackendServer[] {
       const [backend = "", server = ""] = name.split("/");
       const summary = summarize(reports.get(name) ?? [], overrides.get(name) ?? {});
       const health = reports.size === 0 ? "unknown" : summary.health;
-      return { resource: resource.id, backend, server, ...summary, health };
+      const expectation = expectationOf(configuration, resource.id, backend);
+      const faultyOn = faultsOfBackend(model.view, { resource: resource.id, backend })
+        .filter((fault) => fault.kind === "server-down" && fault.server === server)
+        .map(({ node }) => node);
+      return { resource: resource.id, backend, server, ...summary, health, expectation, faultyOn };
     });
   });
 }
@@ -77,7 +113,7 @@ export function describeServerState({ state, pendingOn }: BackendServer): string
 function summarize(
   reports: readonly ServerReport[],
   override: ServerOverride,
-): Omit<BackendServer, "resource" | "backend" | "server"> {
+): Omit<BackendServer, "resource" | "backend" | "server" | "expectation" | "faultyOn"> {
   const weight = override.weight ?? (override.state === "drain" ? undefined : reports[0]?.weight);
   const isCounted = reports.length > 0 && reports.every(({ sessions }) => sessions !== undefined);
   return {

@@ -1,6 +1,9 @@
 /** The faults of all online nodes (core/cib/health/node-faults.ts), as far as they need attention. */
+
+import { type Backend, backendId } from "../../core/cib/health/backend-states.js";
 import { listChecks } from "../../core/cib/health/checks.js";
-import { nodeFaults } from "../../core/cib/health/node-faults.js";
+import { type NodeFault, nodeFaults, ratedBackends } from "../../core/cib/health/node-faults.js";
+import { groupBy } from "../../core/model/collections.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { getOwn, memoize } from "../../core/model/records.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
@@ -23,7 +26,10 @@ export function listFaults<Kind extends ClusterFault["kind"]>(view: ClusterView,
   return clusterFaults(view).filter((fault): fault is FaultOf<Kind> => fault.kind === kind);
 }
 
-/** Returns all faults. A primary check is expected to fail on the other nodes while it passes on one. */
+/**
+ * Returns all faults. A primary check is expected to fail on the other nodes while it passes on one. A backend that needs
+ * only one server may run on its backups, unless another node reaches a regular server.
+ */
 export const clusterFaults = memoize(({ input, nodes, settings }: ClusterView): readonly ClusterFault[] => {
   const online = nodes.flatMap(({ name, online }) => (online && settings.nodesByName.get(name)) || []);
   const primaryChecks = listChecks(input.configuration).filter(
@@ -36,12 +42,30 @@ export const clusterFaults = memoize(({ input, nodes, settings }: ClusterView): 
     }),
   );
   const countPrimaries = (id: ResourceId) => primaries.filter(({ resource }) => resource === id).length;
+  const backends = online.flatMap((facts) => ratedBackends(input.configuration, facts));
+  const isExpectedBackup = (fault: NodeFault) =>
+    fault.kind === "backup-only" &&
+    fault.effect === "warning" &&
+    !backends.some(({ id, rating }) => id === backendId(fault) && rating === "up");
   return [
     ...online
       .flatMap((facts) => nodeFaults(input.configuration, facts).map((fault) => ({ ...fault, node: facts.name })))
+      .filter((fault) => !isExpectedBackup(fault))
       .filter(({ kind, resource }) => kind !== "check" || countPrimaries(resource) === 0),
     ...primaries
       .filter(({ resource }) => countPrimaries(resource) > 1)
       .map((each) => ({ ...each, kind: "several-primaries" as const })),
   ];
 });
+
+const faultsByBackend = memoize((view: ClusterView) =>
+  groupBy(
+    clusterFaults(view).filter((fault) => "backend" in fault),
+    backendId,
+  ),
+);
+
+/** Returns the faults of a backend and of its servers, on all nodes. */
+export function faultsOfBackend(view: ClusterView, backend: Pick<Backend, "resource" | "backend">) {
+  return faultsByBackend(view).get(backendId(backend)) ?? [];
+}

@@ -9,12 +9,13 @@ import { type NodeName, primitiveId, type ResourceId } from "../../core/model/na
 import { describeExitCode } from "../../core/model/ocf.js";
 import { memoize } from "../../core/model/records.js";
 import { instanceViews } from "../../core/scheduler/current.js";
+import { adviseExpectation } from "../../core/services/backend-advice.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
 import type { StatusModel } from "../model.js";
 import { failedActions } from "../resources/history.js";
 import { backendServers, serverName } from "./backends.js";
 import { describeResult } from "./checks.js";
-import { type ClusterFault, clusterFaults } from "./faults.js";
+import { type ClusterFault, clusterFaults, faultsOfBackend } from "./faults.js";
 import { describeWithheldRetry } from "./withheld-retries.js";
 
 export interface Finding {
@@ -39,7 +40,7 @@ interface Report extends Pick<Finding, "kind" | "resource"> {
 export function listFindings(model: StatusModel, ids: readonly ResourceId[], onlyOn?: NodeName): Finding[] {
   const operations = operationReports(model);
   const isNew = ({ node, reason }: Report) => !operations.some((each) => each.node === node && each.reason === reason);
-  const faults = clusterFaults(model.view).flatMap((fault) => faultReport(model, fault) ?? []);
+  const faults = clusterFaults(model.view).map((fault) => faultReport(model, fault));
   const reports = [
     ...operations,
     ...faults.filter(({ kind }) => kind !== "not-ready"),
@@ -98,8 +99,8 @@ function describeOutcome(record: OperationRecord): string {
   return record.operation === "monitor" ? "failed" : `failed to ${record.operation.replace(/[_-].*/, "")}`;
 }
 
-/** Returns the words for a fault, or undefined if other findings say more. */
-function faultReport({ view }: StatusModel, fault: ClusterFault): Report | undefined {
+/** Returns the words for a fault. */
+function faultReport({ view }: StatusModel, fault: ClusterFault): Report {
   const { resource, node, since: time } = fault;
   const check = `check ${resource} (${findCheck(view.input.configuration, resource)?.description})`;
   switch (fault.kind) {
@@ -119,10 +120,22 @@ function faultReport({ view }: StatusModel, fault: ClusterFault): Report | undef
         reason: fault.reason,
       };
     case "empty-backend":
-      return undefined;
+    case "backup-only": {
+      const statement = `${fault.reason} in backend ${fault.backend}`;
+      return {
+        kind: "server",
+        resource,
+        node,
+        statement,
+        reason: adviseExpectation(view.input.configuration, [fault]),
+      };
+    }
     case "server-down": {
-      const statement = `server ${serverName(fault)} is down for the proxy`;
-      return { kind: "server", resource, node, statement, reason: "" };
+      const statement = `server ${serverName(fault)} ${fault.isUnresolved ? "has no address in DNS" : "is down"} for the proxy`;
+      // The advice is given once for each backend.
+      const isLast = faultsOfBackend(view, fault).every((each) => "server" in each && each.server <= fault.server);
+      const reason = isLast ? adviseExpectation(view.input.configuration, [fault]) : "";
+      return { kind: "server", resource, node, statement, reason };
     }
     case "readiness": {
       const verdict = fault.effect === "warning" ? "has a warning" : "cannot start";

@@ -1,7 +1,9 @@
+import { backendId } from "../../core/cib/health/backend-states.js";
 import { at, groupBy } from "../../core/model/collections.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import { type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
 import { isImpaired } from "../../core/services/assessment.js";
+import { adviseExpectation } from "../../core/services/backend-advice.js";
 import { type Fault, listNames } from "../../core/services/faults.js";
 import { passiveResources } from "../../core/services/passive-resources.js";
 import { mayRunElsewhere } from "../cluster/membership.js";
@@ -12,7 +14,7 @@ import { adviseOnProbe } from "./address-probe.js";
 import { type Assessment, essentialServices } from "./assessment.js";
 import { serverName } from "./backends.js";
 import { describeResult } from "./checks.js";
-import { type ClusterFault, type FaultOf, listFaults } from "./faults.js";
+import { type ClusterFault, type FaultOf, faultsOfBackend, listFaults } from "./faults.js";
 import { failureAdvice } from "./findings.js";
 import {
   about,
@@ -145,30 +147,31 @@ function problemsOf<Kind extends ClusterFault["kind"]>(
   return groups.map((faults) => describe(at(faults, 0), faults.map(({ node }) => node).join(" ")));
 }
 
-function backendId({ resource, backend }: FaultOf<"empty-backend" | "server-down">): string {
-  return `${resource}.${backend}`;
-}
-
 /** `noticed` are the faults that clients notice. */
 function backendProblems(model: StatusModel, noticed: readonly Fault[]): HealthProblem[] {
-  return problemsOf(model, "empty-backend", backendId, (fault, nodes) => {
-    const critical = noticed.some((each) => each.kind === fault.kind && backendId(each) === backendId(fault));
-    return advise(
-      nodeProblem(`no server up: ${backendId(fault)} on ${nodes}`, fault.node, critical),
-      `\`crm why ${fault.resource}\` shows which servers to repair or enable`,
-    );
-  });
+  const list = (kind: "empty-backend" | "backup-only", label: string) =>
+    problemsOf(model, kind, backendId, (fault, nodes) => {
+      const critical = noticed.some((each) => each.kind === kind && backendId(each) === backendId(fault));
+      const alternative = adviseExpectation(model.view.input.configuration, [fault]);
+      return advise(
+        nodeProblem(`${label}: ${backendId(fault)} on ${nodes}`, fault.node, critical),
+        `\`crm why ${fault.resource}\` shows which servers to repair or enable; ${alternative}`,
+      );
+    });
+  return [...list("empty-backend", "no server up"), ...list("backup-only", "only backup servers up")];
 }
 
-/** Omits the servers of an empty backend, which has a problem of its own. */
+/** Returns one problem for each proxy. Omits the servers of a backend that has a problem of its own. */
 function serverProblems({ view }: StatusModel): HealthProblem[] {
-  const empty = listFaults(view, "empty-backend");
   const down = listFaults(view, "server-down").filter(
-    (server) => !empty.some((each) => each.node === server.node && backendId(each) === backendId(server)),
+    (server) => !faultsOfBackend(view, server).some(({ kind, node }) => kind !== "server-down" && node === server.node),
   );
-  if (!down[0]) return [];
-  const advice = `${down[0].reason}: repair the server, or run \`crm backend disable\`; \`crm why ${down[0].resource}\` has the result`;
-  return [advise(clusterWarning(`server down: ${listNames(down.map(serverName))}`), advice)];
+  return [...groupBy(down, ({ resource }) => resource)].map(([proxy, faults]) =>
+    advise(
+      clusterWarning(`server down: ${listNames(faults.map(serverName))}`),
+      `${at(faults, 0).reason}: repair the server, see \`crm why ${proxy}\`; ${adviseExpectation(view.input.configuration, faults)}`,
+    ),
+  );
 }
 
 /** The failed probe of an essential service is reported as its outage. */

@@ -1,5 +1,6 @@
 /** The shape of the JSON status (json.ts). `quorate-web` publishes it in its OpenAPI document. */
 import { z } from "zod";
+import { EXPECTATIONS } from "../../core/cib/health/backend-expectations.js";
 import type { Shape } from "../shape.js";
 
 export type StatusJson = Shape<typeof STATUS>;
@@ -79,12 +80,15 @@ const CHECK = z.object({
   output: z.string().optional().describe("The end of a failing command's output. Absent in the public view."),
 });
 
+const EXPECTATION = z.enum(EXPECTATIONS).describe("Which servers of the backend are meant to be up.");
+
 const BACKEND = z.object({
   resource: z.string(),
   name: z.string(),
   nodes: STRINGS.describe("The nodes whose proxies see the backend this way. Nodes that disagree have separate rows."),
   up: z.number(),
   total: z.number(),
+  expectation: EXPECTATION,
   state: LABEL.describe("For example `2/3 up`."),
 });
 
@@ -101,6 +105,8 @@ const SERVER = z.object({
   sessions: z.number().optional(),
   override: z.object({ state: SERVER_STATE.exclude(["ready"]).optional(), weight: z.number().optional() }),
   pendingOn: STRINGS.describe("The nodes on which the override from `crm backend` is not in force yet."),
+  expectation: EXPECTATION,
+  faultyOn: STRINGS.describe("The nodes on which the server is down, although it is expected to be up."),
   reports: z.array(
     z.object({
       node: z.string(),

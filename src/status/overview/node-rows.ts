@@ -44,7 +44,7 @@ function nodeState(node: NodeView): Label {
   return { text: isFenced ? "OFFLINE (fenced)" : node.statusText, tone: nodeTone(node) };
 }
 
-export function upCount(up: number, total: number): Label {
+function upCount(up: number, total: number): Label {
   if (up === 0) return { text: `${up}/${total} up`, tone: "bad" };
   return { text: `${up}/${total} up`, tone: up < total ? "warning" : "good" };
 }

@@ -1,17 +1,19 @@
 /** The "Proxy Backends" section: how many servers of each backend are up, by node, and the exceptions. */
 
-import type { Backend } from "../../core/cib/health/backend-attributes.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes } from "../filter.js";
 import {
   type BackendServer,
+  backendRemark,
   backendServers,
+  backendTone,
   describeServerState,
+  type NodeBackend,
   nodeBackends,
   serverName,
 } from "../health/backends.js";
 import type { StatusModel } from "../model.js";
-import { item, type Line, nodeItem, pluralize, type Style, section, styled } from "./lines.js";
+import { item, type Line, nodeItem, pluralize, section, styled } from "./lines.js";
 
 export function backendLines(model: StatusModel, options: DisplayOptions): Line[] {
   const nodes = filterNodes(model, options).flatMap(({ name }) =>
@@ -20,8 +22,8 @@ export function backendLines(model: StatusModel, options: DisplayOptions): Line[
   return section("Proxy Backends:", [...nodes, ...backendServers(model).filter(isNoteworthy).map(serverLine)]);
 }
 
-function isNoteworthy({ state, health, override }: BackendServer): boolean {
-  return state !== "ready" || override.weight !== undefined || health === "down" || health === "partial";
+function isNoteworthy({ state, faultyOn, override }: BackendServer): boolean {
+  return state !== "ready" || override.weight !== undefined || faultyOn.length > 0;
 }
 
 function serverLine(server: BackendServer): Line {
@@ -41,11 +43,8 @@ function serverLine(server: BackendServer): Line {
   );
 }
 
-function backendLine({ backend, up, down }: Backend): Line {
-  return item(2, `${backend}: `, styled(`${up} of ${pluralize(up + down, "server")} up`, backendStyle(up, down)));
-}
-
-function backendStyle(up: number, down: number): Style {
-  if (up === 0) return "bad";
-  return down > 0 ? "warning" : "good";
+function backendLine(backend: NodeBackend): Line {
+  const { id, up, down } = backend;
+  const text = `${up} of ${pluralize(up + down, "server")} up${backendRemark(backend)}`;
+  return item(2, `${id}: `, styled(text, backendTone(backend)));
 }

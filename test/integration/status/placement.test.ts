@@ -95,6 +95,39 @@ test("the address leaves a proxy without servers, and returns only when they hav
   assert.equal(after("1s", "crm node maintenance a"), "not monitored on a");
 });
 
+/** Returns the steps by which these nodes report a backend of two servers. */
+function report(nodes: string, backend: string, up: number, backup = 0): string[] {
+  const counts = Object.entries({ up, down: 2 - up, backup });
+  return [...nodes].flatMap((node) =>
+    counts.map(([name, count]) => `attribute ${node} servers-${name}.web-proxy.${backend} ${count}`),
+  );
+}
+
+test("backup servers are worse than regular ones, and better than none", () => {
+  const after = start("load-balancer", { proxy: ["haproxy"] });
+  after("9s", ...report("abc", "site", 2, 1));
+  assert.equal(after("3s", ...report("a", "site", 1, 1)), "degraded on a");
+  assert.equal(after("9s", ...report("bc", "site", 1, 1)), "degraded on a");
+  assert.equal(after("3s", ...report("c", "site", 2, 1)), "degraded on a");
+  assert.equal(after("6s"), "up on c");
+  assert.equal(after("9s", ...report("ac", "site", 0)), "degraded on b");
+});
+
+test("a database may run on its backup, but the address prefers a node that reaches the regular server", () => {
+  const after = start("load-balancer", { proxy: ["haproxy"], expect: ["db=one"] });
+  assert.equal(after("9s", ...report("abc", "db", 1, 1)), "up on a");
+  assert.equal(after("9s", ...report("c", "db", 2, 1)), "up on c");
+});
+
+test("an optional backend moves nothing until it is required", () => {
+  const after = start("load-balancer", { proxy: ["haproxy"], expect: ["acme=optional"] });
+  assert.equal(
+    after("9s", ...report("abc", "site", 2), ...report("ab", "acme", 0), ...report("c", "acme", 1)),
+    "up on a",
+  );
+  assert.equal(after("9s", "crm resource meta web-proxy set backend-expect acme=all"), "up on c");
+});
+
 test("proxies with slow checks get longer to notice a shared failure", () => {
   const after = start("load-balancer", { proxy: ["haproxy"] });
   after("9s", "health web-proxy.app passes a b c", "attribute a servers-interval.web-proxy.app 10000");

@@ -14,6 +14,7 @@ import { parse, stringify } from "yaml";
 import { PUBLIC_PROJECTION, projectState } from "../../../src/core/access/projection.js";
 import type { Values } from "../../../src/core/cib/configuration.js";
 import { NO_FILES } from "../../../src/core/cib/files/managed-files.js";
+import { backendAttributes } from "../../../src/core/cib/health/backend-attributes.js";
 import { NO_CONDITIONS, type NodeConditions } from "../../../src/core/cib/health/conditions.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import { publicText } from "../../../src/core/model/public-text.js";
@@ -85,6 +86,7 @@ function site(
 }
 
 const LINK = { peer: "lb2", link: 1, address: "198.18.1.2", up: false, since: NOW };
+const APP = { id: "haproxy.app", up: 1, down: 1, backup: 0, disabled: 0 };
 const DRIFT = { installed: { [PATH]: "r" }, drift: { [PATH]: "modified" } };
 
 /** Each state, with the alerts that must fire. No other may, except the summary of warnings. */
@@ -116,6 +118,8 @@ const CASES: readonly (readonly [ClusterState | undefined, string])[] = [
     }),
     "AddressProbeFailing",
   ],
+  [site({ attributes: backendAttributes({ ...APP, up: 0 }) }), "BackendEmpty Warning"],
+  [site({ attributes: backendAttributes({ ...APP, backup: 1 }) }), "BackendOnBackup Warning"],
   [site({ files: DRIFT }), "FileDiffers"],
   [site({}, 10 * DAY_MS), "CertificateExpiring"],
   [site({}, DAY_MS), "CertificateExpiring CertificateExpiryImminent"],

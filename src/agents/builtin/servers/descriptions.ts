@@ -62,7 +62,8 @@ also requires a status below 400 from the url parameter, if set. Unhealthy backe
 ports degrade the resource, but do not fail it.
 
 The node attributes servers-up.RESOURCE.BACKEND and servers-down.RESOURCE.BACKEND count
-each backend's available and unavailable (down, in maintenance or draining) servers. crm_mon displays them. The attributes
+each backend's available and unavailable (down, in maintenance or draining) servers, without the spare slots of a
+server-template. crm_mon displays them. The attributes
 servers.RESOURCE.BACKEND describe each server for 'crm backend'. Neither needs a stats socket.`,
   parameters: [
     conf("/etc/haproxy/haproxy.cfg", "The configuration file, or a directory whose *.cfg files HAProxy reads."),

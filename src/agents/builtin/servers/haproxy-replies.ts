@@ -1,5 +1,6 @@
 /** Interprets HAProxy's replies (Management Guide, "CSV format" and "show servers state"). */
 import { isServerName, type ServerOverrides } from "../../../core/cib/health/server-states.js";
+import { groupBy } from "../../../core/model/collections.js";
 import type { ServerState } from "./server-attributes.js";
 import type { TrafficCounters } from "./traffic-log.js";
 
@@ -9,6 +10,7 @@ export interface ServerStatistics {
   readonly server: string;
   /** The first word, such as UP, DOWN, or `no` for "no check". */
   readonly status: string;
+  readonly isBackup: boolean;
   /** The result of the last health check. Empty if the server has none. */
   readonly check: string;
   /** Includes queued requests. */
@@ -22,6 +24,10 @@ export interface ServerStatistics {
 /** A server in the reply to `show servers state`. */
 export interface HaproxyServer extends ServerState {
   readonly adminFlags: number;
+  /** It has the keyword `disabled`, and has not been enabled since. */
+  readonly isDisabledInFile: boolean;
+  /** It is a slot that waits for an address from DNS or from the runtime API, as those of a `server-template` do. */
+  readonly isVacant: boolean;
 }
 
 /** More rows of statistics do not fit into a reply. A hostile one could consist of millions of empty lines. */
@@ -31,8 +37,10 @@ const MAX_ROW_LENGTH = 2048;
 const CSV_FIELD = /(?:"((?:[^"]|"")*)"|([^,]*)),/gy;
 const TYPE_FRONTEND = "0";
 const TYPE_SERVER = "2";
-/** Bits of srv_admin_state: forced, inherited, and caused by name resolution. */
-const MAINTENANCE = 0x01 | 0x02 | 0x20 | 0x40;
+/** Bits of srv_admin_state. The bit 0x40 only says that the host name was set at run time, as from an SRV record. */
+const MAINTENANCE = 0x01 | 0x02;
+const CONFIGURED_MAINTENANCE = 0x04;
+const UNRESOLVED = 0x20;
 const DRAIN = 0x08 | 0x10;
 /** A bit of srv_check_state. */
 const CHECK_ENABLED = 0x04;
@@ -44,7 +52,15 @@ export function parseStatistics(reply: string): ServerStatistics[] {
     const [backend = "", server = "", queued, , current] = fields;
     const [status = ""] = (fields[17] ?? "").split(" ");
     const times = { unchangedMs: 1000 * Number(fields[23]) || 0, checkMs: Number(fields[38]) || 0 };
-    return { backend, server, status, check: fields[36] ?? "", sessions: Number(queued) + Number(current), ...times };
+    return {
+      backend,
+      server,
+      status,
+      isBackup: fields[20] === "1",
+      check: fields[36] ?? "",
+      sessions: Number(queued) + Number(current),
+      ...times,
+    };
   });
 }
 
@@ -86,15 +102,28 @@ export function countTraffic(reply: string, servers: readonly ServerStatistics[]
 }
 
 export function parseServerTable(reply: string): HaproxyServer[] {
-  return reply.split("\n", MAX_LINES).flatMap((line) => {
-    const fields = line.split(" ", 14);
-    const [, backend = "", , server = "", , operational, flags, weight = ""] = fields;
-    if (line.startsWith("#") || fields.length < 14 || !isServerName(`${backend}/${server}`)) return [];
+  const rows = reply
+    .split("\n", MAX_LINES)
+    .map((line) => line.split(" ", 20))
+    .filter(
+      (fields) => !fields[0]?.startsWith("#") && fields.length >= 14 && isServerName(`${fields[1]}/${fields[3]}`),
+    );
+  // The servers of a backend that have the same host name and port share the addresses of that name.
+  const poolOf = (fields: readonly string[]) => `${fields[1]} ${fields[17]} ${fields[18]}`;
+  const pools = groupBy(rows, poolOf);
+  return rows.map((fields) => {
+    const [, backend = "", , server = "", address, operational, flags, weight = ""] = fields;
     const adminFlags = Number(flags);
     const admin = adminFlags & MAINTENANCE ? "maint" : adminFlags & DRAIN ? "drain" : "ready";
-    const checked = Number(fields[13]) & CHECK_ENABLED ? "up" : "unchecked";
-    const health = admin === "maint" ? "unchecked" : operational === "0" ? "down" : checked;
-    return { backend, server, admin, adminFlags, health, weight };
+    const isUnresolved = (adminFlags & UNRESOLVED) !== 0;
+    const working = Number(fields[13]) & CHECK_ENABLED ? "up" : "unchecked";
+    const stopped = isUnresolved ? "unresolved" : "down";
+    const health = admin === "maint" ? "unchecked" : operational === "0" ? stopped : working;
+    const isDisabledInFile = admin === "maint" && (adminFlags & CONFIGURED_MAINTENANCE) !== 0;
+    const hasSrvRecord = (fields[19] ?? "-") !== "-";
+    const isPooled = hasSrvRecord || pools.get(poolOf(fields))?.length !== 1;
+    const isVacant = isUnresolved ? isPooled : isDisabledInFile && address === "0.0.0.0";
+    return { backend, server, admin, adminFlags, health, weight, isDisabledInFile, isVacant };
   });
 }
 

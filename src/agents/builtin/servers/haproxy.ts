@@ -27,10 +27,10 @@ import {
   countTraffic,
   type HaproxyServer,
   isBackendKnownUp,
-  isUp,
   parseStatistics,
   type ServerStatistics,
 } from "./haproxy-replies.js";
+import { surveyServers } from "./haproxy-servers.js";
 import {
   type Enforcement,
   enforceStates,
@@ -430,24 +430,27 @@ async function publish(
 ): Promise<void> {
   const { call, configuration, warnings } = inspection;
   const resource = resourceOf(call);
-  const servers = statistics.kind === "answered" ? statistics.servers : [];
+  const answered = statistics.kind === "answered" ? statistics.servers : [];
+  const servers = statistics.kind === "not-asked" && table.length > 0 ? await askMaster(inspection) : answered;
   const change = outages.observe(servers, configuration, Date.now());
   const sessions = table.length > 0 ? await readSessions(inspection) : undefined;
   const intervals = outages.checkIntervals(configuration);
-  // The table comes from the master process, so it needs no stats socket.
-  const counts =
-    statistics.kind === "not-asked"
-      ? countAttributes(resource, table, ({ admin, health }) => admin === "ready" && health !== "down", intervals)
-      : countAttributes(resource, servers, isUp, intervals);
+  const { counted, listed } = surveyServers(servers, table, parseServerStates(storedStates(inspection)));
   const attributes = {
-    ...counts,
-    ...stateAttributes(resource, table, sessions),
+    ...countAttributes(resource, counted, ({ category }) => category, intervals),
+    ...stateAttributes(resource, listed, sessions),
     ...(change && serverChangeAttribute(resource, change)),
   };
   const fits =
     Object.keys(attributes).length <= MAX_ATTRIBUTES && JSON.stringify(attributes).length <= MAX_ATTRIBUTES_LENGTH;
   if (!fits) warnings.push("the backends are not monitored: HAProxy reports too many of them");
   call.publishAttributes(fits ? attributes : {});
+}
+
+/** Returns the statistics without a stats socket. The table of servers does not say which are backups. */
+async function askMaster(inspection: Inspection): Promise<ServerStatistics[]> {
+  const socket = findCommandSocket(inspection, inspection.configuration);
+  return parseStatistics(await queryWorkers(inspection.call, socket, SHOW_SERVERS));
 }
 
 /** Those of the servers that are out of service. If a worker does not answer, they are left out, not underestimated. */

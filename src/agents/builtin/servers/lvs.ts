@@ -228,7 +228,7 @@ function isUsable({ admin, health }: ServerState): boolean {
 function publish(call: AgentCall, servers: readonly ServerState[], configured: readonly VirtualServer[]): void {
   const intervals = new Map(configured.map((each) => [backendName(each), each.checkIntervalMs]));
   call.publishAttributes({
-    ...countAttributes(resourceOf(call), servers, isUsable, intervals),
+    ...countAttributes(resourceOf(call), servers, (server) => (isUsable(server) ? "up" : "down"), intervals),
     ...stateAttributes(resourceOf(call), servers),
   });
 }

@@ -1,6 +1,6 @@
 /** The node attributes in which a proxy reports the servers of its backends. */
 
-import { checkIntervalAttribute } from "../../../core/cib/health/backend-attributes.js";
+import { backendAttributes, checkIntervalAttribute } from "../../../core/cib/health/backend-attributes.js";
 import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { AgentCall } from "../agent.js";
@@ -9,9 +9,13 @@ export interface ServerState {
   readonly backend: string;
   readonly server: string;
   readonly admin: "ready" | "drain" | "maint";
-  readonly health: "up" | "down" | "unchecked";
+  /** `unresolved`: DNS has no address for it. */
+  readonly health: "up" | "down" | "unchecked" | "unresolved";
   readonly weight: string;
 }
+
+/** How a server is counted. `backup` is a kind of up, and `disabled` a kind of down; see `BackendCounts`. */
+export type ServerCategory = "up" | "backup" | "down" | "disabled";
 
 /** The longest time between two checks of a server, by backend. */
 export type CheckIntervals = ReadonlyMap<string, Millis>;
@@ -21,20 +25,22 @@ export function resourceOf({ instance }: AgentCall): string {
   return instance.replace(/:.*/, "");
 }
 
-/** The attributes servers-up.*, servers-down.* and servers-interval.*, which core/cib/health/backend-attributes.ts reads. */
+/** Returns the counts and check intervals of the backends as attributes, which core/cib/health/backend-attributes.ts reads. */
 export function countAttributes<T extends { readonly backend: string }>(
   resource: string,
   servers: readonly T[],
-  isUp: (server: T) => boolean,
+  categoryOf: (server: T) => ServerCategory,
   checkIntervals: CheckIntervals,
 ): Record<string, string> {
   const entries = [...groupBy(servers, ({ backend }) => backend)].flatMap(([backend, all]) => {
-    const up = all.filter(isUp).length;
-    return [
-      [`servers-up.${resource}.${backend}`, String(up)],
-      [`servers-down.${resource}.${backend}`, String(all.length - up)],
-      ...Object.entries(checkIntervalAttribute(`${resource}.${backend}`, checkIntervals.get(backend) ?? 0)),
-    ];
+    const id = `${resource}.${backend}`;
+    const categories = all.map(categoryOf);
+    const count = (category: ServerCategory) => categories.filter((each) => each === category).length;
+    const up = count("up") + count("backup");
+    return Object.entries({
+      ...backendAttributes({ id, up, down: all.length - up, backup: count("backup"), disabled: count("disabled") }),
+      ...checkIntervalAttribute(id, checkIntervals.get(backend) ?? 0),
+    });
   });
   return Object.fromEntries(entries);
 }

@@ -29,14 +29,20 @@ type Change = (server: BackendServer) => ServerOverride;
 export async function changeServers(call: Invocation, names: readonly string[], change: Change): Promise<number> {
   const { session } = call;
   const timeoutMs = readTimeout(call);
+  const targets = await retryOnConflict(() => commitChange(call, names, change));
+  if (session.options.wait && session.isLive) await waitForServers(session, targets, timeoutMs);
+  return ExitCode.ok;
+}
+
+/** Returns the result of `commit`, which is repeated if another change has come first. */
+export async function retryOnConflict<T>(commit: () => Promise<T>): Promise<T> {
   for (let attempt = 1; ; attempt++) {
-    const targets = await commitChange(call, names, change).catch((error: unknown) => {
+    try {
+      return await commit();
+    } catch (error) {
       const isConflict = error instanceof CommandError && error.exitCode === ExitCode.outdated;
       if (!isConflict || attempt === MAX_ATTEMPTS) throw error;
-    });
-    if (!targets) continue;
-    if (session.options.wait && session.isLive) await waitForServers(session, targets, timeoutMs);
-    return ExitCode.ok;
+    }
   }
 }
 

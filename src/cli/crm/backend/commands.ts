@@ -1,7 +1,8 @@
 /**
  * `crm backend`: drains, disables, enables and weights the servers of HAProxy on all nodes.
  *
- * A command only changes the resource's `server_states` parameter (core/cib/health/server-states.ts). The agent does the rest.
+ * Except for `expect`, a command only changes the resource's `server_states` parameter (core/cib/health/server-states.ts).
+ * The agent does the rest.
  */
 
 import { MAX_WEIGHT, parseWeight, type ServerOverride } from "../../../core/cib/health/server-states.js";
@@ -11,6 +12,7 @@ import { multiLine } from "../../common/output.js";
 import { formatTable } from "../columns.js";
 import { type Commands, type Invocation, wantsJson } from "../command.js";
 import { changeServers } from "./change.js";
+import { expect, warnOfUnknownBackends } from "./expect.js";
 import { NO_QUORUM_HINT, NO_REPORT_HINT, readProxies } from "./selection.js";
 
 const RESOURCE_OPTION = { flags: "--resource <rsc>", summary: "Only this proxy resource. The default is all." };
@@ -51,6 +53,13 @@ export const BACKEND: Commands = {
     options: CHANGE_OPTIONS,
     run: setWeight,
   },
+  expect: {
+    arguments: "<backend> <all|one|optional>",
+    summary:
+      "Say which servers are meant to be up: all (the default), at least one, or possibly none. Separate several backends with commas.",
+    options: [RESOURCE_OPTION],
+    run: expect,
+  },
 };
 
 function enabled({ override: { state: _, ...weight }, health }: BackendServer): ServerOverride {
@@ -69,12 +78,16 @@ async function setWeight(call: Invocation): Promise<number> {
 
 async function list({ args: [backend], options, session }: Invocation): Promise<void> {
   const isJson = wantsJson(options);
-  const { servers, unreported, isIsolated } = readProxies(await session.state(), options, backend);
+  const state = await session.state();
+  const { servers, unreported, isIsolated } = readProxies(state, options, backend);
   if (isJson) session.print([multiLine(JSON.stringify(servers, undefined, 2))]);
   else if (servers.length > 0)
-    session.print(formatTable([["RESOURCE", "SERVER", "STATE", "HEALTH", "WEIGHT", "SESSIONS"], ...servers.map(row)]));
+    session.print(
+      formatTable([["RESOURCE", "SERVER", "STATE", "HEALTH", "WEIGHT", "SESSIONS", "EXPECT"], ...servers.map(row)]),
+    );
   if (isIsolated) session.warn(NO_QUORUM_HINT);
   else for (const id of unreported) session.warn(`${id} reports no servers: ${NO_REPORT_HINT}`);
+  if (backend === undefined) warnOfUnknownBackends(session, state, servers);
   for (const server of servers.filter(({ health }) => health === "missing")) {
     const name = serverName(server);
     session.warn(`${name} is no longer in the configuration of ${server.resource}; run: crm backend enable ${name}`);
@@ -91,5 +104,6 @@ function row(server: BackendServer): string[] {
     health === "partial" ? `down on ${downOn.join(" ")}` : health,
     override.weight === undefined ? String(weight ?? "-") : `${weight} (set)`,
     String(sessions ?? "-"),
+    server.expectation,
   ];
 }

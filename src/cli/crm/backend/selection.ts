@@ -36,7 +36,8 @@ export function readProxies(state: ClusterState, options: Invocation["options"],
   return { servers, unreported, isIsolated: !mayRunResources(model) };
 }
 
-function selectResources(state: ClusterState, name: unknown): readonly ResourceId[] {
+/** Returns the proxies that `--resource` selects. Throws CommandError if there is none. */
+export function selectResources(state: ClusterState, name: unknown): readonly ResourceId[] {
   const { configuration } = state.revision;
   const id = name === undefined ? undefined : requireResource(state, String(name), "server");
   const primitives = primitivesIn(state, id);
@@ -64,7 +65,15 @@ export function findServers({ servers, unreported }: Proxies, name: string, forc
   if (unreported.length === 0) throw noSuchObject(`unknown server '${name}'${validNames}`);
   const problem = `cannot check the name '${name}', because ${unreported.join(", ")} reports no servers`;
   if (!force) throw noSuchObject(`${problem}: ${NO_REPORT_HINT}; use --force to store it unchecked${validNames}`);
-  const unknown = { state: "ready", health: "unknown", override: {}, pendingOn: [], reports: [] } as const;
+  const unknown = {
+    state: "ready",
+    health: "unknown",
+    override: {},
+    pendingOn: [],
+    expectation: "all",
+    faultyOn: [],
+    reports: [],
+  } as const;
   return unreported.map((resource) => ({ resource, backend, server, ...unknown }));
 }
 

@@ -35,7 +35,7 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
     ),
   },
   file: { ...withoutAliases("add push show diff history rollback restore"), list: ["status"], remove: ["delete"] },
-  backend: { list: ["show", "status"], ...withoutAliases("drain disable enable weight") },
+  backend: { list: ["show", "status"], ...withoutAliases("drain disable enable weight expect") },
   configure: {
     primitive: ["resource"],
     ...withoutAliases(

@@ -23,6 +23,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "resource meta": ["crm resource meta vip set migration-threshold 3"],
   "resource failcount": ["crm resource failcount vip show lb1", "crm resource failcount vip delete lb1"],
   "backend drain": ["crm backend drain app/web1", "crm backend drain app/web1 app/web2 --wait --timeout 10min"],
+  "backend expect": ["crm backend expect primary,replicas one", "crm backend expect certbot optional"],
   "backend weight": ["crm backend weight app/web1 50", "crm backend weight app/web1 default"],
   "configure primitive": [
     "crm configure primitive vip IPaddr2 params ip=192.0.2.10 cidr_netmask=24 op monitor interval=10s timeout=20s",

@@ -46,6 +46,11 @@ export const SETUP: Commands = {
         "The proxy's configuration on every node (default: the program's own; for lvs, /etc/keepalived/lvs.conf).",
     },
     { flags: "--check <target...>", summary: "A health check, such as http://127.0.0.1/health." },
+    {
+      flags: "--expect <expectation...>",
+      summary:
+        "Which servers of a backend are meant to be up: BACKEND=all (the default), BACKEND=one or BACKEND=optional.",
+    },
   ]),
   address: setupCommand("address", "Keep a virtual IP on a node where your own service works.", "address", [
     { flags: "--check <target...>", summary: "A health check that must pass, such as tcp://127.0.0.1:53." },

@@ -22,6 +22,7 @@ const PHRASES: Partial<Record<SetupOption, (value: string) => string>> = {
   prefer: (node) => `return to ${node} whenever it can serve`,
   proxy: (program) => `run ${program} on every node, and keep the address where it works`,
   config: (path) => `configure the proxy from ${path}`,
+  expect: (entry) => `judge a backend by the expectation ${entry}`,
   unit: (unit) => `run the unit ${unit} on the node that has the address`,
   "may-run-twice": () => "accept that the unit may run twice when a node is lost",
   check: (target) => `check ${withDefaultUser(target)}`,

@@ -21,6 +21,7 @@ import { describeTimingChange } from "../../operations/timing.js";
 import { describeActivity, waitUntilIdle, waitUntilQuiet } from "../../operations/wait-idle.js";
 import type { Invocation } from "../command.js";
 import { formatImpact } from "../configure/plan.js";
+import { reviewBackends } from "./backends.js";
 import { probeSetup } from "./first-probe.js";
 import { addsProxy, checkHosts } from "./host-checks.js";
 import { refuseMaintenance, requireLiveCluster } from "./hosts.js";
@@ -62,6 +63,7 @@ export async function setUp(kind: SetupKind, call: Invocation): Promise<number> 
   const started = await waitForStart(session, settled, plan);
   await recordUnitListener(session, setup, call.line);
   reportResult(session, started, setup, plan, mode, await probeSetup(session, started, plan));
+  if (plan.server) await reviewBackends(call, started, plan.server.id);
   return ExitCode.ok;
 }
 

@@ -25,6 +25,7 @@ import {
   type RequestOf,
 } from "../../../core/protocol/client-api.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
+import { describeUnseenBackends } from "../../../core/services/backend-advice.js";
 import { asCommandError, CommandError, commandFailed, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Confirmation } from "../pending-changes.js";
@@ -67,6 +68,7 @@ function withResources(configuration: Configuration, added: readonly Resource[])
  */
 export async function commitAndWatch({ session, line }: CommandContext, candidate: Candidate): Promise<void> {
   const { before, configuration, confirmation, required = [] } = candidate;
+  for (const warning of describeUnseenBackends(before.revision.configuration, configuration)) session.warn(warning);
   const steps = stepsTo(before, configuration);
   const send = await session.approveSteps(steps, [], confirmation);
   const after = applyChanges(before, steps, Date.now());

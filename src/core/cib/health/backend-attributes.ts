@@ -2,6 +2,7 @@
  * The node attributes in which proxy agents count the servers of each backend: servers-up.RESOURCE.BACKEND and
  * servers-down.RESOURCE.BACKEND. The attribute servers-changed.RESOURCE says when the proxy lost its last server, or
  * regained its first. servers-interval.RESOURCE.BACKEND is the time between two checks of a server in milliseconds, if that is long.
+ * servers-backup.* and servers-disabled.* are further counts, which are absent if they are 0.
  */
 
 import type { Millis } from "../../model/duration.js";
@@ -11,30 +12,41 @@ import type { Values } from "../configuration.js";
 
 const UP_PREFIX = "servers-up.";
 const DOWN_PREFIX = "servers-down.";
+const BACKUP_PREFIX = "servers-backup.";
+const DISABLED_PREFIX = "servers-disabled.";
 const CHANGED_PREFIX = "servers-changed.";
 const INTERVAL_PREFIX = "servers-interval.";
 /** A shorter interval is not published. */
 const USUAL_INTERVAL_MS: Millis = 2000;
 
 /** A proxy backend, with the number of its servers that are up and down. */
-export interface Backend {
+export interface BackendCounts {
   /** The resource id and backend name, such as `haproxy.app`. */
-  readonly backend: string;
+  readonly id: string;
   readonly up: number;
   readonly down: number;
+  /** How many of `up` only stand in for the regular servers. */
+  readonly backup: number;
+  /** How many of `down` are disabled by `crm backend` or in the proxy's configuration. */
+  readonly disabled: number;
 }
 
-/** `up` and `down`: the backend has had a server, or none, for several seconds. `changing`: it was empty within that time. */
-export const BACKEND_TRENDS = ["up", "down", "changing"] as const;
+/**
+ * For several seconds, the backend has had a regular server (`up`), only backup servers (`backup`), or none (`down`).
+ * `changing`: it has gone from one of these to another within that time.
+ */
+export const BACKEND_TRENDS = ["up", "down", "changing", "backup"] as const;
 export type BackendTrend = (typeof BACKEND_TRENDS)[number];
 
-export const backendsIn = memoize((attributes: Values): readonly Backend[] =>
+export const backendsIn = memoize((attributes: Values): readonly BackendCounts[] =>
   sortedKeys(attributes).flatMap((key) => {
     if (!key.startsWith(UP_PREFIX)) return [];
-    const backend = key.slice(UP_PREFIX.length);
+    const id = key.slice(UP_PREFIX.length);
     const up = parseCount(attributes[key]);
-    const down = parseCount(attributes[DOWN_PREFIX + backend]);
-    return up !== undefined && down !== undefined ? [{ backend, up, down }] : [];
+    const down = parseCount(attributes[DOWN_PREFIX + id]);
+    const backup = parseCount(attributes[BACKUP_PREFIX + id]) ?? 0;
+    const disabled = parseCount(attributes[DISABLED_PREFIX + id]) ?? 0;
+    return up !== undefined && down !== undefined ? [{ id, up, down, backup, disabled }] : [];
   }),
 );
 
@@ -42,14 +54,14 @@ export function belongsToProxy(backend: string, proxy: ResourceId): boolean {
   return backend.startsWith(`${proxy}.`);
 }
 
-export function isEmptyBackend({ up, down }: Backend): boolean {
-  return up === 0 && down > 0;
-}
-
-/** Whether the proxy has servers, and none of them is up in any backend. */
-export function hasNoServerUp(backends: readonly Backend[], proxy: ResourceId): boolean {
-  const own = backends.filter(({ backend }) => belongsToProxy(backend, proxy));
-  return own.some(({ down }) => down > 0) && own.every(({ up }) => up === 0);
+/** Returns the attributes from which `backendsIn` reads these counts. */
+export function backendAttributes({ id, up, down, backup, disabled }: BackendCounts): Values {
+  return {
+    [UP_PREFIX + id]: String(up),
+    [DOWN_PREFIX + id]: String(down),
+    ...(backup > 0 && { [BACKUP_PREFIX + id]: String(backup) }),
+    ...(disabled > 0 && { [DISABLED_PREFIX + id]: String(disabled) }),
+  };
 }
 
 export function checkIntervalAttribute(backend: string, intervalMs: Millis): Values {
@@ -71,14 +83,10 @@ export function serverChangeAttribute(proxy: ResourceId, { time, errorMs }: Esti
   return { [CHANGED_PREFIX + proxy]: `${Math.round(time)} ${Math.round(errorMs)}` };
 }
 
-/**
- * The time of the change, if the proxy has lost its last server or regained its first between two versions of a node's
- * attributes. An old time that is published again, for example after a rejoin, does not count.
- */
-export function newServerChange(before: Values, after: Values, proxy: ResourceId): EstimatedTime | undefined {
+/** Returns the time of the change, if the proxy has published another one between two versions of a node's attributes. */
+export function publishedServerChange(before: Values, after: Values, proxy: ResourceId): EstimatedTime | undefined {
   const value = after[CHANGED_PREFIX + proxy];
   if (value === undefined || value === before[CHANGED_PREFIX + proxy]) return undefined;
-  if (hasNoServerUp(backendsIn(before), proxy) === hasNoServerUp(backendsIn(after), proxy)) return undefined;
   const match = /^(\d{1,15}) (\d{1,9})$/.exec(value);
   return match ? { time: Number(match[1]), errorMs: Number(match[2]) } : undefined;
 }

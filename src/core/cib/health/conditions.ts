@@ -21,7 +21,7 @@ export interface NodeConditions {
   readonly addresses: Readonly<Record<ResourceId, AddressFindings>>;
   /** The results of the health checks that run on the node. */
   readonly checks: CheckResults;
-  /** Set by the DC, by `Backend.backend`. A backend that has just appeared with servers has no entry yet. */
+  /** Set by the DC, by `Backend.id`. A backend that has just appeared with servers has no entry yet. */
   readonly backends?: Readonly<Record<string, BackendTrend>>;
   /** What the address probe has found about the services that the node holds. Placement never reads it. */
   readonly probes?: ProbeResults;

@@ -7,8 +7,9 @@
 
 import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
-import { type Configuration, primitivesOf, type Values } from "../configuration.js";
-import { backendsIn, belongsToProxy, hasNoServerUp, isEmptyBackend } from "./backend-attributes.js";
+import type { Configuration, Values } from "../configuration.js";
+import { type BackendTrend, type EstimatedTime, publishedServerChange } from "./backend-attributes.js";
+import { type Backend, backendId, expectationOf, requiredBackends } from "./backend-states.js";
 import { findCheck, isNeededBy, listChecks } from "./checks.js";
 import type { NodeConditions } from "./conditions.js";
 import { isUnreachable, type ProbeFailure } from "./probe-results.js";
@@ -31,11 +32,20 @@ export type NodeFault = FaultBase &
     | /** `resource` is the check, or the primitive that has it. `reason` is public, and `output` is not. */
     { readonly kind: "check"; readonly output?: string }
     | { readonly kind: "empty-backend"; readonly backend: string }
-    | { readonly kind: "server-down"; readonly backend: string; readonly server: string }
+    | { readonly kind: "backup-only"; readonly backend: string }
+    | {
+        readonly kind: "server-down";
+        readonly backend: string;
+        readonly server: string;
+        readonly isUnresolved: boolean;
+      }
     /** It is only reported, and never acted on: a firewall may treat a node differently from a client. */
     | ({ readonly kind: "address-probe"; readonly service: ResourceId } & ProbeFailure)
     | { readonly kind: "readiness"; readonly state: ReadinessProblem["state"] }
   );
+
+/** A fault of a backend, or of one of its servers. */
+export type BackendFault = Extract<NodeFault, { readonly backend: string }>;
 
 /** What is known of one node. Both `NodeStatus` and the scheduler's `NodeSettings` have this shape. */
 export interface NodeFacts {
@@ -52,7 +62,7 @@ export function nodeFaults(configuration: Configuration, node: NodeFacts): reado
   const faults = [
     ...checkFaults(configuration, node),
     ...backendFaults(configuration, node),
-    ...serverFaults(node),
+    ...serverFaults(configuration, node),
     ...readinessFaults(node),
     ...probeFaults(node),
   ];
@@ -82,6 +92,47 @@ export function servesNobody(configuration: Configuration, node: NodeFacts, reso
 /** Returns whether the proxy has no server for any client. */
 export function lacksAllServers(configuration: Configuration, node: NodeFacts, proxy: ResourceId): boolean {
   return faultsOfKind(configuration, node, "empty-backend", proxy).some(({ effect }) => effect === "serves-nobody");
+}
+
+/** A backend by which nodes are compared. */
+interface RatedBackend extends Backend {
+  /** The trend that it will have if nothing changes. */
+  readonly rating: Exclude<BackendTrend, "changing">;
+  /** It has had this rating for so long that the other proxies would have noticed a shared failure. */
+  readonly isSettled: boolean;
+}
+
+/** Returns the required backends that serve or have a fault. */
+export function ratedBackends(configuration: Configuration, node: NodeFacts): RatedBackend[] {
+  const backends = requiredBackends(configuration, node.attributes);
+  if (backends.length === 0) return [];
+  const ratings = new Map<string, RatedBackend["rating"]>();
+  for (const fault of nodeFaults(configuration, node)) {
+    if (fault.kind === "empty-backend") ratings.set(backendId(fault), "down");
+    if (fault.kind === "backup-only") ratings.set(backendId(fault), "backup");
+  }
+  return backends.flatMap((backend) => {
+    if (backend.state === "disabled" && !ratings.has(backend.id)) return [];
+    const rating = ratings.get(backend.id) ?? "up";
+    return { ...backend, rating, isSettled: getOwn(node.conditions?.backends, backend.id) === rating };
+  });
+}
+
+/**
+ * Returns the proxy's estimate of when it lost its last server or regained its first, if that has happened between two
+ * versions of a node's status. An old time that is published again, for example after a rejoin, does not count.
+ */
+export function newServerChange(
+  configuration: Configuration,
+  before: NodeFacts,
+  after: NodeFacts,
+  proxy: ResourceId,
+): EstimatedTime | undefined {
+  const change = publishedServerChange(before.attributes, after.attributes, proxy);
+  if (!change) return undefined;
+  return lacksAllServers(configuration, before, proxy) === lacksAllServers(configuration, after, proxy)
+    ? undefined
+    : change;
 }
 
 /** Returns the fault that is expected to make a start of the primitive fail, if there is one. */
@@ -128,32 +179,43 @@ function checkFaults(configuration: Configuration, { attributes, conditions }: N
   });
 }
 
-function backendFaults({ resources }: Configuration, { attributes }: NodeFacts): NodeFault[] {
-  const backends = backendsIn(attributes);
-  return backends.filter(isEmptyBackend).flatMap(({ backend }) => {
-    const proxies = resources.flatMap(primitivesOf).filter(({ id }) => belongsToProxy(backend, id));
-    return proxies.map(({ id }) => ({
-      kind: "empty-backend",
-      resource: id,
-      effect: hasNoServerUp(backends, id) ? "serves-nobody" : "serves-some",
-      reason: "no server is up",
-      backend: backend.slice(id.length + 1),
-    }));
+function backendFaults(configuration: Configuration, { attributes }: NodeFacts): NodeFault[] {
+  const backends = requiredBackends(configuration, attributes);
+  const serving = new Set(backends.filter(({ up }) => up > 0).map(({ resource }) => resource));
+  const failing = new Set(backends.filter(({ state }) => state === "empty").map(({ resource }) => resource));
+  return backends.flatMap(({ resource, backend, state, expectation }): NodeFault | [] => {
+    if (state === "up") return [];
+    if (state === "backup-only") {
+      // A backup may be a maintenance page or a working database, so it never counts as serving nobody.
+      const isReplaced = expectation === "one" && !reliesOnUncheckedServers(attributes, resource, backend);
+      const effect = isReplaced ? "warning" : "serves-some";
+      return { kind: "backup-only", resource, backend, effect, reason: "only backup servers are up" };
+    }
+    // A disabled backend is deliberate. It is a fault only if nothing else explains why the proxy has no server.
+    if (state === "disabled" && (serving.has(resource) || failing.has(resource))) return [];
+    const effect = serving.has(resource) ? "serves-some" : "serves-nobody";
+    return { kind: "empty-backend", resource, backend, effect, reason: "no server is up" };
   });
 }
 
-/** A server that an administrator has taken out of service is not at fault. */
-function serverFaults({ attributes }: NodeFacts): NodeFault[] {
-  return serversIn(attributes)
-    .filter(({ report }) => report.state === "ready" && report.health === "down")
-    .map(({ proxy, backend, server }) => ({
-      kind: "server-down",
-      resource: proxy,
-      effect: "warning",
-      reason: "the health check fails",
-      backend,
-      server,
-    }));
+/** Returns whether no server in use has passed a health check. A maintenance page usually has none. */
+function reliesOnUncheckedServers(attributes: Values, proxy: ResourceId, backend: string): boolean {
+  const healths = serversIn(attributes)
+    .filter((each) => each.proxy === proxy && each.backend === backend && each.report.state === "ready")
+    .map(({ report }) => report.health);
+  return healths.includes("unchecked") && !healths.includes("up");
+}
+
+/** A server is not at fault if an administrator has taken it out of service, or if its backend meets its expectation. */
+function serverFaults(configuration: Configuration, { attributes }: NodeFacts): NodeFault[] {
+  const empty = new Set(requiredBackends(configuration, attributes).flatMap(({ id, up }) => (up === 0 ? id : [])));
+  return serversIn(attributes).flatMap(({ proxy: resource, backend, server, report, isUnresolved }): NodeFault | [] => {
+    if (report.state !== "ready" || report.health !== "down") return [];
+    if (expectationOf(configuration, resource, backend) !== "all" && !empty.has(backendId({ resource, backend })))
+      return [];
+    const reason = isUnresolved ? "DNS has no address for it" : "the health check fails";
+    return { kind: "server-down", resource, effect: "warning", reason, backend, server, isUnresolved };
+  });
 }
 
 function readinessFaults({ conditions }: NodeFacts): NodeFault[] {

@@ -8,7 +8,7 @@ import { memoize } from "../../model/records.js";
 import type { Values } from "../configuration.js";
 
 const PREFIX = "servers.";
-const ENTRY = /^([\w.:-]+),(ready|drain|maint),(up|down|unchecked),(\d{1,10})(?:,(\d{1,9}))?$/;
+const ENTRY = /^([\w.:-]+),(ready|drain|maint),(up|down|unchecked|unresolved),(\d{1,10})(?:,(\d{1,9}))?$/;
 
 /** HAProxy's administrative states. `maint` is what `crm backend disable` sets. */
 export type ServerState = "ready" | "drain" | "maint";
@@ -28,6 +28,8 @@ interface ServerEntry {
   readonly backend: string;
   readonly server: string;
   readonly report: ReportedServer;
+  /** The server is down because DNS has no address for it. */
+  readonly isUnresolved: boolean;
 }
 
 /** Returns the servers of all proxies on a node. Skips malformed entries, because users can set these attributes too. */
@@ -41,11 +43,13 @@ export const serversIn = memoize((attributes: Values): readonly ServerEntry[] =>
       const [, server, state, health, weight, sessions] = ENTRY.exec(entry) ?? [];
       if (server === undefined) return [];
       const counted = sessions === undefined ? {} : { sessions: Number(sessions) };
+      const isUnresolved = health === "unresolved";
       return {
         proxy,
         backend,
         server,
-        report: { state, health, weight: Number(weight), ...counted } as ReportedServer,
+        isUnresolved,
+        report: { state, health: isUnresolved ? "down" : health, weight: Number(weight), ...counted } as ReportedServer,
       };
     });
   }),

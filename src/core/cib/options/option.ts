@@ -11,6 +11,7 @@ import { parseRole, type Role } from "../../model/role.js";
 import { INFINITY, parseScore } from "../../model/score.js";
 import { parseTiming, TIMING_PROFILES, TIMING_SYNTAX } from "../../model/timing.js";
 import type { Values } from "../configuration.js";
+import { EXPECTATIONS_SYNTAX, parseExpectations } from "../health/backend-expectations.js";
 import { CLIENT_PORTS_SYNTAX, parseClientPorts } from "../health/client-ports.js";
 import { parseSetupOwner, SETUP_KINDS } from "../setups/setup-owner.js";
 
@@ -28,6 +29,7 @@ export type ValueKind =
   | { readonly kind: "addresses" }
   | { readonly kind: "setup" }
   | { readonly kind: "ports" }
+  | { readonly kind: "expectations" }
   | { readonly kind: "text" };
 
 /** The type of a parsed value. Durations are milliseconds. */
@@ -45,6 +47,7 @@ type ParsedValue<K extends ValueKind> = K extends { readonly values: readonly (i
       addresses: string;
       setup: string;
       ports: string;
+      expectations: string;
       text: string;
     }[K["kind"]];
 
@@ -172,6 +175,8 @@ function parseValue(valueKind: ValueKind, text: string): ParsedValue<ValueKind> 
       return parseClientPorts(text) && text;
     case "setup":
       return parseSetupOwner(text) && text;
+    case "expectations":
+      return parseExpectations(text)?.size ? text : undefined;
     case "text":
       return text;
     default:
@@ -219,6 +224,8 @@ export function describeExpected(valueKind: ValueKind): string {
       return CLIENT_PORTS_SYNTAX;
     case "setup":
       return `KIND:NAME, where KIND is one of ${SETUP_KINDS.join(", ")}`;
+    case "expectations":
+      return EXPECTATIONS_SYNTAX;
     case "text":
       return "text";
   }

@@ -9,6 +9,7 @@
 
 import { ALERT_USER } from "../alert-users.js";
 import type { Configuration, Values } from "../configuration.js";
+import { BACKEND_EXPECT } from "../health/backend-expectations.js";
 import { CLIENT_PORTS } from "../health/client-ports.js";
 import { SETUP_META } from "../setups/setup-owner.js";
 import { LIMITS } from "../validation/limits.js";
@@ -451,6 +452,13 @@ export const PRIMITIVE_META = [
     { kind: "ports" },
     "",
     "For an address: the ports that its clients use, which another node probes. The default for ocf:quorate:vip is those of its proxy, unit or checks that answered when it first ran.",
+    { ignoresRules: true },
+  ),
+  option(
+    BACKEND_EXPECT,
+    { kind: "expectations" },
+    "",
+    "For HAProxy and LVS: which servers of each backend are meant to be up. A backend that is not listed expects all. crm backend expect sets it.",
     { ignoresRules: true },
   ),
   option(

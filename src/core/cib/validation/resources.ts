@@ -6,6 +6,7 @@
 import { isValidDuration, MAX_DURATION_DAYS, parseDuration } from "../../model/duration.js";
 import { assertNever } from "../../model/invariant.js";
 import { LOOPBACK_PROBLEM } from "../addresses/address-agents.js";
+import { traitsOf } from "../agent-traits.js";
 import {
   type AgentName,
   type Clone,
@@ -19,6 +20,7 @@ import {
   type Template,
   type Values,
 } from "../configuration.js";
+import { BACKEND_EXPECT } from "../health/backend-expectations.js";
 import { effectiveValues } from "../options/attribute-sets.js";
 import { parseHosts } from "../options/host-map.js";
 import { FENCE_DEVICE_PARAMS, OPERATION_NAMES, OPERATION_OPTIONS } from "../options/registry.js";
@@ -40,6 +42,11 @@ export function checkResource(issues: Issues, path: Path, resource: Resource, kn
   checkAttributeSets(issues, [...path, "meta"], resource.meta, (itemPath, values, set) => {
     checkMeta(issues, itemPath, resource.kind, values);
     if (resource.kind === "primitive") checkTracing(issues, itemPath, values, resource.agent, set.rule);
+    if (resource.kind === "primitive" && values[BACKEND_EXPECT] && (set.rule || !traitsOf(resource.agent).servers))
+      issues.error(
+        [...itemPath, BACKEND_EXPECT],
+        `${BACKEND_EXPECT} works only for ocf:quorate:haproxy and ocf:quorate:lvs, and without a rule: remove it`,
+      );
   });
   switch (resource.kind) {
     case "primitive":

@@ -4,13 +4,9 @@
  */
 
 import { primitivesOf } from "../../cib/configuration.js";
-import {
-  type BackendTrend,
-  backendsIn,
-  belongsToProxy,
-  checkIntervalOf,
-  isEmptyBackend,
-} from "../../cib/health/backend-attributes.js";
+import { type BackendTrend, belongsToProxy, checkIntervalOf } from "../../cib/health/backend-attributes.js";
+import { reportedBackends } from "../../cib/health/backend-states.js";
+import { ratedBackends } from "../../cib/health/node-faults.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";
@@ -34,11 +30,12 @@ type Timers = Record<string, number>;
 
 export function trackBackends(context: StepContext): void {
   if (context.state.dc?.phase !== "ready") return;
+  const { configuration } = newestRevision(context.state);
   const settling: Timers = {};
   for (const [node, status] of Object.entries(context.state.status.nodes)) {
     if (status.state !== "member") continue;
     const stored = status.conditions?.backends;
-    if (!stored && backendsIn(status.attributes).length === 0) continue;
+    if (!stored && reportedBackends(configuration, status.attributes).length === 0) continue;
     const backends = { ...rememberedTrends(context.state, status), ...reportedTrends(context, node, status, settling) };
     if (deepEqual(backends, stored ?? {})) continue;
     const mayMoveAddress = hasBackendProblem(context.state);
@@ -56,23 +53,19 @@ export function backendDeadline({ dc }: NodeState): number {
 /** Adds the timers that are still running to `settling`. */
 function reportedTrends(context: StepContext, node: NodeName, status: NodeStatus, settling: Timers): Trends {
   const trends: Trends = {};
-  for (const each of backendsIn(status.attributes)) {
-    const stored = getOwn(status.conditions?.backends, each.backend);
-    const isEmpty = isEmptyBackend(each);
-    const settled = isEmpty ? "down" : "up";
-    if (stored === settled) {
-      trends[each.backend] = settled;
+  for (const { id, rating, isSettled } of ratedBackends(newestRevision(context.state).configuration, status)) {
+    if (isSettled) {
+      trends[id] = rating;
       continue;
     }
-    const key = `${node} ${each.backend} ${settled}`;
-    const dueAt =
-      getOwn(context.dc.conditions.settling, key) ?? context.now.mono + settleMs(context.state, status, each.backend);
+    const key = `${node} ${id} ${rating}`;
+    const dueAt = getOwn(context.dc.conditions.settling, key) ?? context.now.mono + settleMs(context.state, status, id);
     if (dueAt <= context.now.mono) {
-      trends[each.backend] = settled;
+      trends[id] = rating;
       continue;
     }
     settling[key] = dueAt;
-    if (stored || isEmpty) trends[each.backend] = "changing";
+    if (getOwn(status.conditions?.backends, id) || rating !== "up") trends[id] = "changing";
   }
   return trends;
 }
@@ -91,9 +84,9 @@ function settleMs(state: NodeState, { attributes }: NodeStatus, backend: string)
 function rememberedTrends(state: NodeState, { attributes, conditions }: NodeStatus): Trends {
   const problems = Object.entries(conditions?.backends ?? {}).flatMap(([name, trend]) => (trend === "up" ? [] : name));
   if (problems.length === 0) return {};
-  const silent = newestRevision(state)
-    .configuration.resources.flatMap(primitivesOf)
-    .filter(({ id }) => !backendsIn(attributes).some(({ backend }) => belongsToProxy(backend, id)));
+  const { configuration } = newestRevision(state);
+  const reporting = reportedBackends(configuration, attributes).map(({ resource }) => resource);
+  const silent = configuration.resources.flatMap(primitivesOf).filter(({ id }) => !reporting.includes(id));
   const remembered = problems.filter((backend) => silent.some(({ id }) => belongsToProxy(backend, id)));
   return Object.fromEntries(remembered.map((backend) => [backend, "changing"]));
 }

@@ -5,7 +5,7 @@
  */
 
 import type { Configuration } from "../../cib/configuration.js";
-import { backendsIn, belongsToProxy } from "../../cib/health/backend-attributes.js";
+import { requiredBackends } from "../../cib/health/backend-states.js";
 import { obstacleToStart, servesNobody } from "../../cib/health/node-faults.js";
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
@@ -57,7 +57,8 @@ export function updateReport(context: StepContext): void {
     bans: findBans(context, catalog, own),
   });
   const penalty = catalog.services.reduce((sum, service) => sum + PENALTIES[judge(context, service, own)], 0);
-  const settleMs = backendsIn(own.attributes).length > 0 ? BACKEND_SETTLE_MS : CHECK_SETTLE_MS;
+  const settleMs =
+    requiredBackends(catalog.configuration, own.attributes).length > 0 ? BACKEND_SETTLE_MS : CHECK_SETTLE_MS;
   const pending = hasSettled ? undefined : before.settlesAt;
   const settlesAt = penalty === before.report?.penalty ? pending : now.mono + settleMs;
   const report = {
@@ -78,7 +79,8 @@ function judge(context: StepContext, service: AddressService, own: OwnStatus): k
   if (!(isManaged ? mayStart(context, service, own) : isHolder)) return "excluded";
   if ([...parts, ...checks.map(({ id }) => id)].some((id) => faulty.includes(id))) return "failing";
   // The witness chooses before a check can notice a pulled cable. If that choice is final, the carrier must predict it.
-  const hasBackends = backendsIn(own.attributes).some(({ backend }) => parts.some((id) => belongsToProxy(backend, id)));
+  const backends = requiredBackends(newestRevision(state).configuration, own.attributes);
+  const hasBackends = backends.some(({ resource }) => parts.includes(resource));
   const mayFailSoon = (checks.length > 0 || hasBackends) && hasNoCarrier(state);
   return mayFailSoon && !catalog?.allowsVoteTransfer ? "failing" : "none";
 }

@@ -2,8 +2,14 @@
 
 import { PROBE_INTERVAL_MS } from "../../address-probe/tasks.js";
 import { constraintReferences } from "../../cib/editing/references.js";
-import { type EstimatedTime, newServerChange } from "../../cib/health/backend-attributes.js";
-import { awaitsOwnCheck, clientFaults, lacksAllServers, probeFaultsOf } from "../../cib/health/node-faults.js";
+import type { EstimatedTime } from "../../cib/health/backend-attributes.js";
+import {
+  awaitsOwnCheck,
+  clientFaults,
+  lacksAllServers,
+  newServerChange,
+  probeFaultsOf,
+} from "../../cib/health/node-faults.js";
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import { idleStatus, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
@@ -51,12 +57,16 @@ export function updatePeriods(context: StepContext): void {
   for (const { id } of before.services) if (!services.some((service) => service.id === id)) retire(context, id);
   if (!ownStatus) return;
   const records = latestRecords(ownStatus);
-  const earlierAttributes = before.ownStatus?.attributes ?? ownStatus.attributes;
+  const earlierStatus = before.ownStatus ?? ownStatus;
   const running: ResourceId[] = [];
   for (const service of services) {
     const parts = service.parts.map((part) => {
       const found = partState(context, part, records.get(part.id), ownStatus);
-      return withServerChange(found, newServerChange(earlierAttributes, ownStatus.attributes, part.id), now.wall);
+      return withServerChange(
+        found,
+        newServerChange(revision.configuration, earlierStatus, ownStatus, part.id),
+        now.wall,
+      );
     });
     const states = [...checkStates(context, service, ownStatus), ...parts];
     const wasRunning = before.running.includes(service.id);

@@ -25,7 +25,7 @@ const PENALTIES = {
   "no-better": { weight: 4, group: "service" },
   /** The standby may only seem better than the holder. */
   unconfirmed: { weight: 3, group: "service" },
-  /** Some backends have no server. It grows with their share, up to twice this weight. */
+  /** Some backends have no server, or only backups. It grows with their share, up to twice this weight. */
   "serves-some": { weight: 2, group: "service" },
 } as const;
 

@@ -7,10 +7,11 @@
 
 import { isAddressAgent } from "../../cib/agent-traits.js";
 import type { Configuration } from "../../cib/configuration.js";
-import { backendsIn, belongsToProxy, isEmptyBackend } from "../../cib/health/backend-attributes.js";
+import { belongsToProxy } from "../../cib/health/backend-attributes.js";
+import { requiredBackends } from "../../cib/health/backend-states.js";
 import { isConfirmedDifference } from "../../cib/health/check-evidence.js";
 import { type ConfiguredCheck, listChecks } from "../../cib/health/checks.js";
-import { faultsOfKind, servesNobody } from "../../cib/health/node-faults.js";
+import { lacksAllServers, ratedBackends, servesNobody } from "../../cib/health/node-faults.js";
 import { at } from "../../model/collections.js";
 import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
@@ -25,6 +26,9 @@ import { isRequestedMove } from "./readiness.js";
 import type { Unsoundness } from "./source.js";
 
 type Weight = Pick<Penalty, "kind" | "factor">;
+
+/** How much of a backend is lost. Backup servers are better than none. */
+const LOSS = { up: 0, backup: 0.5, down: 1 } as const;
 
 /** A check or a proxy by which the nodes are compared. */
 interface Criterion {
@@ -141,9 +145,10 @@ function checkCriterion(
 
 function proxyCriterion(configuration: Configuration, id: ResourceId): Criterion {
   const weightsOn = (node: NodeSettings): Weight[] => {
-    const faults = faultsOfKind(configuration, node, "empty-backend", id);
-    if (faults.some(({ effect }) => effect === "serves-nobody")) return [{ kind: "serves-nobody" }];
-    return faults.length > 0 ? [{ kind: "serves-some", factor: 1 + faults.length / backendsOf(id, node).length }] : [];
+    if (lacksAllServers(configuration, node, id)) return [{ kind: "serves-nobody" }];
+    const backends = backendsOf(configuration, id, node);
+    const loss = backends.reduce((sum, { rating }) => sum + LOSS[rating], 0);
+    return loss > 0 ? [{ kind: "serves-some", factor: 1 + loss / backends.length }] : [];
   };
   const scoreOn = (node: NodeSettings) => scoreOf(...weightsOn(node));
   return {
@@ -151,40 +156,46 @@ function proxyCriterion(configuration: Configuration, id: ResourceId): Criterion
     problem: "empty-backend",
     weightsOn,
     isUnconfirmed(node, holder) {
-      if (scoreOn(node) === scoreOn(holder)) return isRecovering(id, node);
-      return scoreOn(node) > scoreOn(holder) && !hasBetterBackend(id, node, holder);
+      if (scoreOn(node) === scoreOn(holder)) return isRecovering(configuration, id, node);
+      return scoreOn(node) > scoreOn(holder) && !hasBetterBackend(configuration, id, node, holder);
     },
   };
 }
 
-function backendsOf(proxy: ResourceId, { attributes }: NodeSettings) {
-  return backendsIn(attributes).filter(({ backend }) => belongsToProxy(backend, proxy));
+function backendsOf(configuration: Configuration, proxy: ResourceId, node: NodeSettings) {
+  return ratedBackends(configuration, node).filter(({ resource }) => resource === proxy);
 }
 
-/** Whether the proxy has had servers on `node` for a while, in a backend that has had none on `other`. */
-export function hasBetterBackend(proxy: ResourceId, node: NodeSettings, other: NodeSettings): boolean {
-  const working = backendsOf(proxy, node).filter(
-    ({ backend, up }) => up > 0 && getOwn(node.conditions.backends, backend) === "up",
-  );
-  const all = backendsOf(proxy, other);
-  const down = all.filter((each) => isEmptyBackend(each) && getOwn(other.conditions.backends, each.backend) === "down");
+/** Returns whether a backend of the proxy has been in a better state on `node` than on `other` for a while. */
+export function hasBetterBackend(
+  configuration: Configuration,
+  proxy: ResourceId,
+  node: NodeSettings,
+  other: NodeSettings,
+): boolean {
+  const settled = backendsOf(configuration, proxy, node).filter(({ isSettled }) => isSettled);
+  const theirs = backendsOf(configuration, proxy, other);
+  const impaired = theirs.filter(({ rating, isSettled }) => rating !== "up" && isSettled);
   // The nodes may have different backends.
-  if (down.length > 0 && down.length === all.length) return working.length > 0;
-  return working.some(({ backend }) => down.some((each) => each.backend === backend));
+  const hasNoServer = theirs.every(({ rating, isSettled }) => rating === "down" && isSettled);
+  return impaired.some((worse) =>
+    settled.some(({ id, rating }) => (hasNoServer || id === worse.id) && LOSS[rating] < LOSS[worse.rating]),
+  );
 }
 
-/** Whether a backend was empty until a moment ago. */
-function isRecovering(proxy: ResourceId, node: NodeSettings): boolean {
-  const empty = backendsOf(proxy, node).filter(isEmptyBackend);
+/** Returns whether a backend had a fault until a moment ago. */
+function isRecovering(configuration: Configuration, proxy: ResourceId, node: NodeSettings): boolean {
+  const impaired = backendsOf(configuration, proxy, node).filter(({ rating }) => rating !== "up");
   return Object.entries(node.conditions.backends ?? {}).some(
-    ([name, trend]) => trend !== "up" && belongsToProxy(name, proxy) && !empty.some(({ backend }) => backend === name),
+    ([name, trend]) => trend !== "up" && belongsToProxy(name, proxy) && !impaired.some(({ id }) => id === name),
   );
 }
 
 /** Returns a function that lists the cloned proxies behind an address. Nothing is known of the standbys of any other. */
 function proxyFinder(context: CompileContext, served: readonly ServedAddress[]): (address: ResourceId) => ResourceId[] {
   const { primitives, nodes } = context.settings;
-  const proxies = primitives.filter(({ id, clone }) => clone && nodes.some((node) => backendsOf(id, node).length > 0));
+  const backends = nodes.flatMap(({ attributes }) => requiredBackends(context.input.configuration, attributes));
+  const proxies = primitives.filter(({ id, clone }) => clone && backends.some(({ resource }) => resource === id));
   if (proxies.length === 0) return () => [];
   const services = findServices(context).map(({ parts }) => parts.map(({ id }) => id));
   return (address) =>

@@ -133,7 +133,7 @@ function lacksServers({ input, settings, observation }: Model, proxy: ResourceId
   const own = at(settings.nodes, node);
   if (!lacksAllServers(input.configuration, own, proxy)) return false;
   return settings.nodes.some(
-    (other) => at(observation.nodes, other.index).available && hasBetterBackend(proxy, other, own),
+    (other) => at(observation.nodes, other.index).available && hasBetterBackend(input.configuration, proxy, other, own),
   );
 }
 

@@ -2,6 +2,7 @@
 
 import type { AttributeCondition, Rule } from "../../cib/configuration.js";
 import { isCliConstraint } from "../../cib/constraints/cli-constraints.js";
+import { faultsOfKind } from "../../cib/health/node-faults.js";
 import { alternativeToDevice } from "../../cib/validation/fencing.js";
 import { at } from "../../model/collections.js";
 import { formatRoundedDuration } from "../../model/duration.js";
@@ -514,8 +515,11 @@ function describeUnsoundness(
       const text = publicText`check ${id} fails on ${name}`;
       return { text: result ? publicText`${text} (${result.reason})` : text };
     }
-    case "empty-backend":
-      return { text: publicText`${id} has a backend with no server up on ${name}`, command: "crm backend list" };
+    case "empty-backend": {
+      const isEmpty = faultsOfKind(model.input.configuration, at(model.settings.nodes, node), problem, id).length > 0;
+      const servers = isEmpty ? publicText`no server` : publicText`only backup servers`;
+      return { text: publicText`${id} has a backend with ${servers} up on ${name}`, command: "crm backend list" };
+    }
     case "unconfirmed":
       return { text: publicText`${id} has yet to confirm that ${name} would serve clients` };
   }

@@ -4,16 +4,12 @@ import { test } from "node:test";
 import { ServerOutageWatch } from "../../../../src/agents/builtin/servers/haproxy-outages.js";
 import type { ServerStatistics } from "../../../../src/agents/builtin/servers/haproxy-replies.js";
 import { countAttributes } from "../../../../src/agents/builtin/servers/server-attributes.js";
-import {
-  checkIntervalOf,
-  newServerChange,
-  serverChangeAttribute,
-} from "../../../../src/core/cib/health/backend-attributes.js";
+import { checkIntervalOf } from "../../../../src/core/cib/health/backend-attributes.js";
 
 const NOW = 1_000_000;
 
 function server(status: string, unchangedMs = 0, checkMs = 0): ServerStatistics {
-  return { backend: "app", server: "one", status, check: "", sessions: 0, unchangedMs, checkMs };
+  return { backend: "app", server: "one", status, isBackup: false, check: "", sessions: 0, unchangedMs, checkMs };
 }
 
 /** How long before NOW the outage began, if a monitor at NOW finds the server like this. */
@@ -43,19 +39,14 @@ test("an outage ends when a server is marked up, and that time does not change",
   assert.equal(watch.observe([server("UP", 3000)], "", NOW + 2400)?.time, NOW - 1000);
 });
 
-test("a reported time counts only together with the change of the servers", () => {
-  const counts = (up: number) => ({ "servers-up.proxy.app": String(up), "servers-down.proxy.app": String(1 - up) });
-  const change = { time: NOW, errorMs: 500 };
-  const after = { ...counts(1), ...serverChangeAttribute("proxy", change) };
-  assert.deepEqual(newServerChange(counts(0), after, "proxy"), change);
-  assert.equal(newServerChange({}, after, "proxy"), undefined);
-});
-
 test("a backend reports the longest interval of its checks", () => {
   const watch = new ServerOutageWatch();
   const reported = (options: string) => {
     const intervals = watch.checkIntervals(`backend app\n server one a:80 ${options}\n server two b:80 inter 1s\n`);
-    return checkIntervalOf(countAttributes("proxy", [server("UP")], Boolean, intervals), "proxy.app");
+    return checkIntervalOf(
+      countAttributes("proxy", [server("UP")], () => "up", intervals),
+      "proxy.app",
+    );
   };
   assert.deepEqual(["check", "inter 10s", "inter 3000 downinter 1m"].map(reported), [2000, 10_000, 60_000]);
 });

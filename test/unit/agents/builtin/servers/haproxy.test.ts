@@ -15,6 +15,7 @@ import {
   parseServerTable,
   parseStatistics,
 } from "../../../../../src/agents/builtin/servers/haproxy-replies.js";
+import { surveyServers } from "../../../../../src/agents/builtin/servers/haproxy-servers.js";
 import {
   countAttributes,
   resourceOf,
@@ -31,7 +32,18 @@ const OVERRIDES: ServerOverrides = new Map([
 
 /** A server's row in the reply to `show stat`, with one queued request and two sessions. */
 function statisticsRow(server: string, status: string, check = "L7OK"): string {
-  const columns = { 0: "app", 1: server, 2: 1, 4: 2, 17: status, 23: 5, 32: 2, 36: check, 38: 12 };
+  const columns = {
+    0: "app",
+    1: server,
+    2: 1,
+    4: 2,
+    17: status,
+    20: Number(server === "backup"),
+    23: 5,
+    32: 2,
+    36: check,
+    38: 12,
+  };
   return `${Object.assign([], columns).join()}\n`;
 }
 
@@ -105,8 +117,8 @@ test("the flags of a server give its state and health", () => {
     [0, 0x10, 6, "drain down"],
     [0, 0x09, 6, "maint unchecked"],
     [0, 0x02, 6, "maint unchecked"],
-    [0, 0x20, 6, "maint unchecked"],
-    [0, 0x40, 6, "maint unchecked"],
+    [0, 0x20, 6, "ready unresolved"],
+    [2, 0x40, 6, "ready up"],
   ] as const;
   for (const [operational, adminFlags, checkFlags, expected] of cases) {
     const row = stateRow("a", operational, adminFlags, checkFlags);
@@ -133,13 +145,62 @@ test("the attributes count servers, and the sessions of a draining one in all wo
     statisticsRow("a", "DRAIN") + statisticsRow("b", "UP") + statisticsRow("c", "no check"),
   );
   const resource = resourceOf(agentCall("monitor", {}, { OCF_RESOURCE_INSTANCE: "proxy:1" }));
-  assert.deepEqual(countAttributes(resource, statistics, isUp, new Map()), {
-    "servers-up.proxy.app": "2",
-    "servers-down.proxy.app": "1",
-  });
+  assert.deepEqual(
+    countAttributes(resource, statistics, (each) => (isUp(each) ? "up" : "down"), new Map()),
+    {
+      "servers-up.proxy.app": "2",
+      "servers-down.proxy.app": "1",
+    },
+  );
   const table = parseServerTable(stateRow("a", 2, 8, 6) + stateRow("b", 2, 0, 6));
   const sessions = countSessions(OVERRIDES, [...statistics, ...statistics]);
   assert.deepEqual(stateAttributes(resource, table, sessions), {
     "servers.proxy.app": "app a,drain,up,10,6 b,ready,up,10",
   });
 });
+
+/** The status in `show stat`, and the columns of `show servers state` from srv_addr on, as HAProxy 2.6 writes them. */
+const SERVERS = {
+  up: ["UP", "198.18.0.21 2 0 1 1 1 6 3 4 6 0 0 0 - 80 -"],
+  down: ["DOWN", "198.18.0.21 0 0 1 1 1 8 2 0 6 0 0 0 - 80 -"],
+  backup: ["no check", "127.0.0.1 2 0 1 1 1 1 0 2 0 0 0 0 - 80 -"],
+  tracking: ["UP", "198.18.0.21 2 0 1 1 1 1 0 2 0 0 0 0 - 80 -"],
+  srv: ["UP", "198.18.0.21 2 64 1 1 1 6 3 4 6 0 0 0 a.test 80 _app._tcp.test"],
+  srvSlot: ["MAINT (resolution)", "- 0 96 1 1 1 1 0 0 14 0 0 0 - 0 _app._tcp.test"],
+  named: ["UP", "198.18.0.21 2 0 1 1 1 6 3 4 6 0 0 0 a.test 80 -"],
+  unresolved: ["MAINT (resolution)", "- 0 32 1 1 1 1 0 0 14 0 0 0 a.test 80 -"],
+  apiSlot: ["MAINT", "0.0.0.0 0 5 1 1 1 1 0 0 14 0 0 0 - 80 -"],
+  disabled: ["MAINT", "198.18.0.21 0 5 1 1 1 1 0 0 14 0 0 0 - 80 -"],
+  byHand: ["MAINT", "198.18.0.21 0 1 1 1 1 1 0 0 14 0 0 0 - 80 -"],
+  t2: ["MAINT", "198.18.0.21 0 1 1 1 1 1 0 0 14 0 0 0 - 80 -"],
+} as const;
+
+for (const [title, names, categories, healths] of [
+  ["a spare slot for SRV records is left out", ["srv", "srvSlot"], "up", "up"],
+  ["a spare slot for A records is left out", ["named", "unresolved"], "up", "up"],
+  ["a spare slot for the runtime API is left out", ["up", "apiSlot"], "up", "up"],
+  ["a single server whose name does not resolve is down", ["up", "unresolved"], "up down", "up unresolved"],
+  ["slots are down if DNS has no server", ["srvSlot", "backup"], "down backup", "unresolved unchecked"],
+  ["slots are down if nobody has filled one", ["apiSlot"], "down", "unchecked"],
+  ["a backup is counted apart", ["down", "backup"], "down backup", "down unchecked"],
+  ["a backup that stands in for nothing is a regular server", ["backup"], "up", "unchecked"],
+  ["a server that tracks another is checked", ["tracking"], "up", "up"],
+  [
+    "only the file and an override disable a server on purpose",
+    ["disabled", "t2", "byHand"],
+    "disabled disabled down",
+    "unchecked unchecked unchecked",
+  ],
+] as const) {
+  test(title, () => {
+    const rows = names.map((name) => statisticsRow(name, SERVERS[name][0]));
+    const table = names.map((name) => `3 app 1 ${name} ${SERVERS[name][1]}\n`);
+    const { counted, listed } = surveyServers(
+      parseStatistics(rows.join("")),
+      parseServerTable(table.join("")),
+      OVERRIDES,
+    );
+    assert.equal(counted.map(({ category }) => category).join(" "), categories);
+    assert.equal(listed.map(({ health }) => health).join(" "), healths);
+  });
+}

@@ -65,6 +65,8 @@ function boundaryValues(kind: ValueKind): Record<string, unknown> {
       return { ...refused("0", "65536", "none 80", "::1:80"), "80,[2001:2::1]:443": "80,[2001:2::1]:443" };
     case "setup":
       return { ...refused("dns", "address:", "proxy:dns"), "address:dns": "address:dns" };
+    case "expectations":
+      return { ...refused("db", "db=two", "db/a=one", "db=one db=all"), "db=one a=optional": "db=one a=optional" };
     case "addresses":
       return { ...refused("router", "192.0.2.1/24", "224.0.0.1"), "192.0.2.1, fe80::1": "192.0.2.1, fe80::1" };
     case "boolean":

@@ -1,0 +1,102 @@
+/**
+ * Shows the backends of a set-up as the nodes see them, and proposes expectations.
+ *
+ * Never: a proposal is stored without an answer to its own question. A broken server looks exactly like a replica.
+ */
+
+import { reportedBackends } from "../../../core/cib/health/backend-states.js";
+import { ratedBackends } from "../../../core/cib/health/node-faults.js";
+import { at, groupBy } from "../../../core/model/collections.js";
+import type { Millis } from "../../../core/model/duration.js";
+import type { ResourceId } from "../../../core/model/names.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { adviseExpectation, EXPLANATIONS, findPossibleDesigns } from "../../../core/services/backend-advice.js";
+import { listNames } from "../../../core/services/faults.js";
+import { type BackendServer, backendServers } from "../../../status/health/backends.js";
+import { buildStatusModel } from "../../../status/model.js";
+import { backendRows } from "../../../status/overview/backend-rows.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { CommandContext, Session } from "../../operations/session.js";
+import { waitUntilQuiet } from "../../operations/wait-idle.js";
+import { storeExpectation, warnOfUnknownBackends } from "../backend/expect.js";
+import { section } from "./steps.js";
+
+/** Enough for the default interval of HAProxy's checks. */
+const SETTLE_TIMEOUT_MS: Millis = 10_000;
+
+/** Does nothing unless `proxy` reports servers. */
+export async function reviewBackends(call: CommandContext, started: ClusterState, proxy: ResourceId): Promise<void> {
+  const { session } = call;
+  const servers = backendServers(buildStatusModel(started, Date.now())).filter(({ resource }) => resource === proxy);
+  if (reportingNodes(started, proxy).length === 0) return;
+  const hasChecks = servers.some(({ health }) => health !== "unchecked");
+  const state = hasChecks ? await waitForChecks(session, started, proxy) : started;
+  const rows = backendRows(buildStatusModel(state, Date.now())).filter(({ resource }) => resource === proxy);
+  const lines = rows.map((row) => `${row.name}: ${row.state.text} on ${row.nodes.join(", ")}`);
+  session.print(["", ...section("Backends:", lines).slice(0, -1)]);
+  warnOfUnknownBackends(session, state, servers);
+  noteUncheckedBackends(session, servers);
+  if (hasSettled(state, proxy)) await proposeExpectations(call, state, proxy);
+  else if (hasChecks) session.info("the proxy is still testing its servers: check `crm status` in a minute");
+}
+
+async function proposeExpectations(call: CommandContext, state: ClusterState, proxy: ResourceId): Promise<void> {
+  const { session } = call;
+  const { configuration } = state.revision;
+  const designs = findPossibleDesigns(configuration, reportingNodes(state, proxy), proxy);
+  for (const [kind, faults] of groupBy(designs, (fault) => fault.kind)) {
+    const finding = kind === "server-down" ? "the same servers are down" : at(faults, 0).reason;
+    const names = listNames(faults.map(({ backend }) => backend));
+    session.warn(
+      `on every node, ${finding} in backend ${names}: repair the servers, or ${adviseExpectation(configuration, faults)}`,
+    );
+    if (session.options.yes || session.options.force) continue;
+    const { expectation } = EXPLANATIONS[kind];
+    for (const fault of faults) {
+      const isAccepted = await session.offer(
+        `Is that by design in ${fault.backend}, so that its expectation is "${expectation}"`,
+      );
+      if (isAccepted) await storeExpectation(call, [fault], expectation);
+    }
+  }
+}
+
+function noteUncheckedBackends(session: Session, servers: readonly BackendServer[]): void {
+  const needed = servers.filter(({ state, expectation }) => state === "ready" && expectation !== "optional");
+  const unchecked = [...groupBy(needed, ({ backend }) => backend)].flatMap(([backend, own]) =>
+    own.every(({ health }) => health === "unchecked") ? backend : [],
+  );
+  if (unchecked.length === 0) return;
+  session.info(
+    `no server in backend ${listNames(unchecked)} has a health check, so a failure may go unnoticed: ` +
+      "add checks to the proxy's configuration, or use --check",
+  );
+}
+
+/** Returns the last state. A proxy that has just started calls its servers up until it has tested them. */
+async function waitForChecks(session: Session, state: ClusterState, proxy: ResourceId): Promise<ClusterState> {
+  if (hasSettled(state, proxy)) return state;
+  const work = "waiting for the proxy to test its servers";
+  session.info(work);
+  return waitUntilQuiet(session, (each) => (hasSettled(each, proxy) ? undefined : work), SETTLE_TIMEOUT_MS).catch(
+    (error) => {
+      if (error instanceof CommandError && error.exitCode === ExitCode.timeout) return session.state();
+      throw error;
+    },
+  );
+}
+
+function hasSettled(state: ClusterState, proxy: ResourceId): boolean {
+  return reportingNodes(state, proxy)
+    .flatMap((node) => ratedBackends(state.revision.configuration, node))
+    .every(({ resource, isSettled }) => resource !== proxy || isSettled);
+}
+
+function reportingNodes({ revision, status }: ClusterState, proxy: ResourceId) {
+  return Object.values(status.nodes).filter(
+    ({ state, attributes }) =>
+      state === "member" &&
+      reportedBackends(revision.configuration, attributes).some(({ resource }) => resource === proxy),
+  );
+}

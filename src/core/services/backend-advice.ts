@@ -1,0 +1,84 @@
+/** The expectations that would explain the faults of backends. Only the administrator can tell a design from an outage. */
+
+import { traitsOf } from "../cib/agent-traits.js";
+import type { Configuration } from "../cib/configuration.js";
+import type { Expectation } from "../cib/health/backend-expectations.js";
+import { expectationOf, expectationsOf } from "../cib/health/backend-states.js";
+import { type BackendFault, type NodeFacts, nodeFaults } from "../cib/health/node-faults.js";
+import { reportingProxies } from "../cib/health/server-states.js";
+import { effectiveValues } from "../cib/options/attribute-sets.js";
+import { listSetups, type StoredSetup } from "../cib/setups/setups.js";
+import { at, groupBy } from "../model/collections.js";
+import type { ResourceId } from "../model/names.js";
+
+/** For each kind of fault, the expectation that ends the alarm, and the case in which that is right. */
+export const EXPLANATIONS = {
+  "empty-backend": { expectation: "optional", condition: "clients do not need the backend" },
+  "backup-only": { expectation: "one", condition: "the backup is a full replacement with a health check" },
+  "server-down": { expectation: "one", condition: "that is by design, as with a primary and replicas" },
+} as const satisfies Record<BackendFault["kind"], { expectation: Expectation; condition: string }>;
+
+/** Returns a clause with the command that declares these faults normal. It covers those of the first one's kind and proxy. */
+export function adviseExpectation(configuration: Configuration, faults: readonly BackendFault[]): string {
+  const { kind, resource, backend } = at(faults, 0);
+  const isDeclared = expectationOf(configuration, resource, backend) === EXPLANATIONS[kind].expectation;
+  const { expectation, condition } = EXPLANATIONS[isDeclared ? "empty-backend" : kind];
+  const alike = faults.filter((each) => each.kind === kind && each.resource === resource);
+  const backends = [...new Set(alike.map((each) => each.backend))].join();
+  const selection = reportingProxies(configuration).length > 1 ? ` --resource ${resource}` : "";
+  return `if ${condition}, run \`crm backend expect ${backends} ${expectation}${selection}\``;
+}
+
+/**
+ * Returns one fault for each backend of the proxy that may look like this by design. All `nodes` must see the same faults
+ * in it, the proxy must have a server, and the backend must have no stored expectation.
+ */
+export function findPossibleDesigns(
+  configuration: Configuration,
+  nodes: readonly NodeFacts[],
+  proxy: ResourceId,
+): BackendFault[] {
+  const [first, ...others] = nodes.map((node) => {
+    const faults = nodeFaults(configuration, node).filter((fault) => "backend" in fault);
+    return groupBy(
+      faults.filter(({ resource }) => resource === proxy),
+      ({ backend }) => backend,
+    );
+  });
+  const outline = (faults: readonly BackendFault[] = []) =>
+    faults
+      .map((fault) => (fault.kind === "server-down" ? fault.server : `${fault.kind} ${fault.effect}`))
+      .sort()
+      .join();
+  return [...(first ?? [])].flatMap(([backend, faults]) => {
+    const isShared = others.every((other) => outline(other.get(backend)) === outline(faults));
+    const isOutage = faults.some(({ effect }) => effect === "serves-nobody");
+    return isShared && !isOutage && !expectationsOf(configuration, proxy).has(backend) ? at(faults, 0) : [];
+  });
+}
+
+/** Returns a warning for each set-up that a change leaves with a proxy whose backends nothing watches. */
+export function describeUnseenBackends(before: Configuration, after: Configuration): string[] {
+  const known = listSetups(before)
+    .filter(hasUnseenBackends)
+    .map(({ name }) => name);
+  return listSetups(after)
+    .filter((setup) => hasUnseenBackends(setup) && !known.includes(setup.name))
+    .map(
+      ({ kind, name, server }) =>
+        `Quorate cannot see the backends of ${server?.agent.type}, so ${name} counts as healthy even if they are down. ` +
+        `If it has backends, check a URL that reaches them: crm setup ${kind} --name ${name} --check http://127.0.0.1/`,
+    );
+}
+
+function hasUnseenBackends({ server, checks }: StoredSetup): boolean {
+  if (!server) return false;
+  const { role, servers } = traitsOf(server.agent);
+  const targets = [
+    effectiveValues(server.meta).check,
+    ...checks.map(({ params }) => effectiveValues(params).target ?? "command:"),
+  ];
+  // A proxy accepts a TCP connection whether or not it has a server.
+  const mayReachBackends = targets.some((target) => target && !/^(interface|ping|tcp):/.test(target));
+  return role === "proxy" && !servers && !mayReachBackends && !effectiveValues(server.params).url;
+}

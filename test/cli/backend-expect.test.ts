@@ -1,0 +1,97 @@
+/** The ways to set the expectation of a backend. The tests set the attributes that the agent would report. */
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { reviewBackends } from "../../src/cli/crm/setup/backends.js";
+import { Session } from "../../src/cli/operations/session.js";
+import { formatExpectations } from "../../src/core/cib/health/backend-expectations.js";
+import { expectationsOf } from "../../src/core/cib/health/backend-states.js";
+import { CommandRunner } from "./support/command-runner.js";
+import { SimulatedCluster } from "./support/simulated-cluster.js";
+
+let cluster: SimulatedCluster;
+let runner: CommandRunner;
+
+before(async () => {
+  cluster = await SimulatedCluster.open("property cluster-name=sim");
+  runner = await CommandRunner.start(cluster.socket);
+});
+after(async () => {
+  await runner.close();
+  await cluster.close();
+});
+
+const stored = () => formatExpectations(expectationsOf(cluster.state.revision.configuration, "lb-proxy"));
+
+async function crm(line: string, exitCode = 0): Promise<string> {
+  const result = await runner.run("crm", line.split(" "));
+  assert.equal(result.exitCode, exitCode, result.stderr);
+  cluster.settle();
+  return result.stdout + result.stderr;
+}
+
+test("a set-up says when it cannot see the backends", async () => {
+  const nginx = "setup load-balancer --dry-run --vip 198.18.0.100 --proxy nginx";
+  assert.match(await crm(nginx), /cannot see the backends of nginx.*--name lb --check http:/);
+  assert.doesNotMatch(await crm(`${nginx} --check http://127.0.0.1/`), /cannot see/);
+  assert.match(await crm(`${nginx} --expect db=one`, 64), /--expect cannot be used with nginx/);
+  const apache = "setup service --dry-run --vip 198.18.0.100 --unit apache2 --may-run-twice";
+  assert.match(await crm(apache), /cannot see the backends of apache2/);
+});
+
+test("a set-up proposes an expectation, and --yes does not accept it", async () => {
+  await crm("setup load-balancer --yes --vip 198.18.0.100 --proxy haproxy --expect acme=optional");
+  const attributes = { "servers-up": "1", "servers-down": "1", servers: "db a,ready,up,1 b,ready,down,1" };
+  for (const [name, value] of Object.entries(attributes))
+    await runner.run("attrd_updater", ["-N", "lb1", "-n", `${name}.lb-proxy.db`, "-U", value]);
+  cluster.settle();
+  const output = await crm("setup load-balancer --yes");
+  assert.match(output, /db: 1\/2 up on lb1.*reports no backend acme.*`crm backend expect db one`/s);
+  assert.equal(stored(), "acme=optional");
+});
+
+test("the command changes one backend, and runs no operation", async () => {
+  const operations = () => Object.values(cluster.state.status.nodes).map((node) => node.operations);
+  const earlier = operations();
+  await crm("backend expect db one");
+  assert.equal(stored(), "acme=optional db=one");
+  await crm("backend expect acme all");
+  assert.match(await crm("setup show"), /expect: db=one }/);
+  assert.deepEqual(operations(), earlier);
+});
+
+test("mistakes are refused", async () => {
+  assert.match(await crm("backend expect db,bd optional", 105), /unknown backend 'bd'.*are: db/);
+  assert.match(await crm("backend expect db/a one", 64), /not the name of a backend/);
+  assert.match(await crm("backend expect db two", 64), /optional/);
+  assert.match(await crm("setup load-balancer --expect db=one --expect db=all", 64), /no backend twice/);
+  assert.match(await crm("resource meta lb-proxy set backend-expect db", 78), /BACKEND=one/);
+  assert.equal(stored(), "db=one");
+});
+
+test("a file keeps the expectations until it declares them", async () => {
+  const apply = async (option: string) => {
+    const entry = `load-balancer: { vip: 198.18.0.100, proxy: haproxy${option} }`;
+    writeFileSync(join(runner.folder, "quorate.yaml"), `cluster: sim\nnodes: []\nsetup:\n  - ${entry}\n`);
+    await crm("configure apply quorate.yaml");
+    return stored();
+  };
+  assert.equal(await apply(""), "db=one");
+  assert.equal(await apply(", expect: [db=one, acme=optional]"), "acme=optional db=one");
+  assert.equal(await apply(""), "");
+});
+
+test("at a terminal, a proposal is stored only if the answer is yes", async () => {
+  process.env.QUORATE_SOCKET = cluster.socket;
+  const answer = async (text: string) => {
+    const terminal = { isTty: true, print: () => undefined, printError: () => undefined, prompt: async () => text };
+    const options = { force: false, yes: false, no: false, wait: false, colour: false };
+    const session = new Session(terminal, options);
+    await reviewBackends({ session, line: "setup" }, cluster.state, "lb-proxy").finally(() => session.close());
+    cluster.settle();
+    return stored();
+  };
+  assert.equal(await answer("n"), "");
+  assert.equal(await answer("y"), "db=one");
+});
