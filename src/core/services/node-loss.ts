@@ -3,6 +3,7 @@
  * without one does the scheduler simulate the recovery, once for all services.
  */
 
+import { backendId } from "../cib/health/backend-states.js";
 import { type ConfiguredCheck, listChecks } from "../cib/health/checks.js";
 import { obstacleToStart } from "../cib/health/node-faults.js";
 import { usesWatchdogFencing } from "../cib/options/registry.js";
@@ -166,7 +167,7 @@ function withPassingChecks(state: ClusterState, lost: NodeName, checks: readonly
   );
 }
 
-function simulatedOutcome(service: Service, simulation: Simulation, context: LossContext): LossOutcome {
+function simulatedOutcome(service: LocatedService, simulation: Simulation, context: LossContext): LossOutcome {
   switch (simulation.kind) {
     case "too-large":
       return { outcome: "unknown", reason: "the losses of nodes were not simulated" };
@@ -177,7 +178,7 @@ function simulatedOutcome(service: Service, simulation: Simulation, context: Los
   }
 }
 
-function outcomeOfRecovery(service: Service, recovery: Recovery, context: LossContext): LossOutcome {
+function outcomeOfRecovery(service: LocatedService, recovery: Recovery, context: LossContext): LossOutcome {
   const { view, lost, keepsQuorum, primaryChecks } = context;
   const { nodes, faults } = locateService(service, recovery.view);
   const awaited = faults.find(
@@ -190,6 +191,9 @@ function outcomeOfRecovery(service: Service, recovery: Recovery, context: LossCo
     if (lost.maintenance) return UNMANAGED;
     return { outcome: "fails", reason: findObstacle(service, faults, recovery, context) };
   }
+  const impaired = service.faults.flatMap((fault) => ("backend" in fault ? backendId(fault) : []));
+  const lostBackends = faults.filter((fault) => "backend" in fault && !impaired.includes(backendId(fault)));
+  if (lostBackends.length > 0) return { outcome: "fails", reason: describeFaults(lostBackends) };
   const primary = checksOf(view, service.parts).find((check) => primaryChecks.includes(check));
   if (primary) return { outcome: "conditional", reason: `${primary.id} then passes on another node` };
   return { outcome: "survives", nodes };

@@ -135,6 +135,20 @@ test("a proxy without servers counts only on the node that has the address", () 
   assert.equal(verdictWith(...noServer("a")).service.text, "Down: no server is up in backend web on a");
 });
 
+test("a service does not survive a loss that would leave it with a maintenance page", () => {
+  const redundancyWithBackupsOn = (...nodes: readonly string[]) => {
+    const steps = nodes.flatMap((node) =>
+      ["up", "down", "backup"].map((count) => `attribute ${node} servers-${count}.proxy.web 1`),
+    );
+    return buildOverview(simulate([...ADDRESS, ...PROXY], ...steps).model).verdict.redundancy.text;
+  };
+  assert.match(
+    redundancyWithBackupsOn("b", "c"),
+    /^Would not survive losing a: only backup servers are up in backend web/,
+  );
+  assert.match(redundancyWithBackupsOn("b"), /^Survives/);
+});
+
 const EXPORTER = "primitive exporter ocf:test:Dummy meta requires=quorum critical=false op monitor interval=1s";
 const NOTIFIER = "primitive exporter ocf:quorate:notify op monitor interval=1s";
 
