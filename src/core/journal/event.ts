@@ -181,12 +181,20 @@ export interface ServingPeriod {
   readonly isLeased: boolean;
   /** A probe found the service running, so it may be older than `since`. */
   readonly wasFound: boolean;
+  /** The service arrived by a migration that kept its connections. */
+  readonly wasMigrated?: boolean;
   readonly end?: ServingEnd;
 }
 
 /**
- * `no-server`: every server behind the proxy is down. `disabled`: the service is no longer meant to run.
- * `unreachable`: the address probe fails on every port.
+ * A migration holds new connections back until the target answers. If that takes longer than this, it is an outage: TCP
+ * then considers its first attempt lost (RFC 6298, section 2.1), and impatient clients give up.
+ */
+export const MAX_MIGRATION_PAUSE_MS: Millis = 1000;
+
+/**
+ * `no-server`: every server behind the proxy is down. `disabled`: the service is no longer meant to run. `migrated`: it
+ * left by a migration that kept its connections. `unreachable`: the address probe fails on every port.
  */
 export const END_REASONS = [
   "stopped",
@@ -196,6 +204,7 @@ export const END_REASONS = [
   "disabled",
   "check-failed",
   "unreachable",
+  "migrated",
 ] as const;
 
 export interface ServingEnd {

@@ -4,6 +4,7 @@ import type { EventOf, ServingEnd } from "./event.js";
 export function describeServingEnd({ reason, resource }: Pick<ServingEnd, "reason" | "resource">): string {
   const texts = {
     stopped: `${resource} stopped`,
+    migrated: `${resource} migrated`,
     failed: `${resource} failed`,
     "check-failed": `check ${resource} failed`,
     "lease-ended": `the lease of ${resource} ended`,

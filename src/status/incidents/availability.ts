@@ -6,7 +6,7 @@
  */
 
 import type { JournalEntry } from "../../core/journal/entry.js";
-import type { ServingEnd, ServingPeriod } from "../../core/journal/event.js";
+import { MAX_MIGRATION_PAUSE_MS, type ServingEnd, type ServingPeriod } from "../../core/journal/event.js";
 import { append } from "../../core/model/collections.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { isolatedSince } from "../cluster/isolation.js";
@@ -94,12 +94,18 @@ function findGaps(reports: readonly Report[], absences: readonly Absence[]): Out
     gaps.push({ service: report.service, start, ...(until < Infinity && { end: until }), node: report.node, cause });
   };
   for (const [index, report] of reports.entries()) {
-    addGap(report.since);
+    if (last && !isSeamless(last, report)) addGap(report.since);
     const end = findEnd(report, reports.slice(index + 1), absences);
     if (!last || end.time >= last.time) last = { ...end, report };
   }
   addGap(Number.POSITIVE_INFINITY);
   return gaps;
+}
+
+/** Whether a migration has carried the clients from one period to the `next`, so that no request has failed. */
+function isSeamless({ time, cause }: End, next: Report): boolean {
+  const hasMigrated = cause.kind === "reported" && cause.reason === "migrated" && next.wasMigrated === true;
+  return hasMigrated && next.since - time <= MAX_MIGRATION_PAUSE_MS;
 }
 
 /** The time is Infinity while the period lasts. `later` are the periods that began after it, on any node. */

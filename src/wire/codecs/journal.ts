@@ -63,6 +63,7 @@ const servingPeriod = record<ServingPeriod>({
   since: number,
   isLeased: flag,
   wasFound: flag,
+  wasMigrated: optional(flag),
   end: optional(servingEnd),
 });
 

@@ -1,4 +1,5 @@
 /** Administration of a cluster with an address and a proxy: drills, access control, secrets and the audit journal. */
+
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, statSync } from "node:fs";
@@ -9,6 +10,7 @@ import type { CommandResult } from "../../../lab/common/command.js";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
 import { agentToolArgv, PROJECT, programArgv } from "../../../lab/common/project.js";
 import { assertSafety } from "../../../lab/common/safety.js";
+import { MAX_MIGRATION_PAUSE_MS } from "../../../src/core/journal/event.js";
 import { groupId, userIds } from "../../../src/daemon/system/accounts.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
@@ -63,7 +65,7 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
   });
 
-  test("a drill reports the outage of each service, and the client is served again", { skip }, async (context) => {
+  test("a drill reports no outage for a handover, and the client is served again", { skip }, async (context) => {
     const prober = lab().startProber({
       machine: await lab().startClient("client"),
       host: "198.18.0.100",
@@ -82,11 +84,9 @@ await inLab(import.meta.url, () => {
     context.diagnostic(
       `${output.trim().replace(/\n/g, ", ")}; the client: ${outage.downtimeMs.toFixed(0)} ms, ${outage.failed} failed`,
     );
-    assert.deepEqual(
-      downtimes.map(([name]) => name),
-      ["web"],
-      output,
-    );
+    assert.equal(output.match(/^(No service was interrupted|web: down for)/gm)?.length, 2, output);
+    // On a busy machine, a handover may be slow enough to count.
+    for (const [, ms] of downtimes) assert.ok(ms >= MAX_MIGRATION_PAUSE_MS, output);
   });
 
   const AS_NOBODY = {

@@ -743,7 +743,14 @@ const journalEvent = oneOf<JournalEvent>({
     periods: fc.array(
       withOptional(
         { service: text, since: number, isLeased: fc.boolean(), wasFound: fc.boolean() },
-        { end: fc.record({ time: number, reason: fc.constantFrom("lease-ended", "check-failed"), resource: text }) },
+        {
+          wasMigrated: fc.boolean(),
+          end: fc.record({
+            time: number,
+            reason: fc.constantFrom("lease-ended", "check-failed", "migrated"),
+            resource: text,
+          }),
+        },
       ),
       few,
     ),

@@ -13,7 +13,7 @@ import {
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
 import { idleStatus, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
-import type { ServingEnd, ServingPeriod } from "../../journal/event.js";
+import { MAX_MIGRATION_PAUSE_MS, type ServingEnd, type ServingPeriod } from "../../journal/event.js";
 import { describeServingEnd } from "../../journal/serving-text.js";
 import { addressState, heldLeases, isLease } from "../../lease/state.js";
 import { deepEqual } from "../../model/deep-equal.js";
@@ -140,18 +140,32 @@ function updatePeriod(
     replacePeriod(context, open, { ...open, end: { ...down.end, time: Math.max(open.since, down.end.time) } });
   } else if (!open && states.every((part) => part.kind === "up")) {
     const isLeased = parts.some((part) => context.state.leases.holder.leased.includes(part.id));
-    const wasFound = parts.every(
-      (part) => !STARTS.some((operation) => operations[operationKey(part.id, operation, 0)]),
+    const starts = parts.flatMap((part) =>
+      STARTS.flatMap((operation) => operations[operationKey(part.id, operation, 0)] ?? []),
     );
+    const origin = { wasFound: starts.length === 0, ...(arrivedByMigration(starts) && { wasMigrated: true }) };
     const since = Math.min(context.now.wall, ...states.flatMap((part) => part.since ?? []));
     context.trace("info", "local.service-up", { service: id }, `service ${id} is up on this node`);
-    replacePeriod(context, undefined, { service: id, since, isLeased, wasFound });
+    replacePeriod(context, undefined, { service: id, since, isLeased, ...origin });
   }
 }
 
-/** The executor logs a stop, and the lease subsystem the end of a lease. */
+/** Whether the parts that started last came with their connections. A replica of a clone was there before them. */
+function arrivedByMigration(starts: readonly OperationRecord[]): boolean {
+  const sorted = starts.toSorted((a, b) => a.callId - b.callId);
+  const latest = [...new Map(sorted.map((record) => [record.resource, record])).values()];
+  const migrations = latest.filter(({ operation }) => operation === "migrate_from");
+  return sorted.at(-1)?.operation === "migrate_from" && migrations.every(keptConnections);
+}
+
+/** An agent that falls back to a plain move succeeds, but gives an exit reason (docs/internals/handover.md). */
+function keptConnections({ operation, exitReason }: OperationRecord): boolean {
+  return (operation === "migrate_to" || operation === "migrate_from") && !exitReason;
+}
+
+/** The executor logs a stop or a migration, and the lease subsystem the end of a lease. */
 function logServiceEnd(context: StepContext, service: ResourceId, end: ServingEnd): void {
-  if (end.reason === "stopped" || end.reason === "lease-ended") return;
+  if (end.reason === "stopped" || end.reason === "migrated" || end.reason === "lease-ended") return;
   const text = `service ${service} is down on this node: ${describeServingEnd(end)}`;
   context.trace("warn", "local.service-down", { service, reason: end.reason }, text);
 }
@@ -162,7 +176,8 @@ function findOpenPeriod({ state }: StepContext, id: ResourceId): ServingPeriod |
 
 function replacePeriod(context: StepContext, old: ServingPeriod | undefined, period: ServingPeriod): void {
   setServingState(context, { periods: [...context.state.serving.periods.filter((each) => each !== old), period] });
-  scheduleReport(context);
+  // The target reports first, or the journal would show an outage between the two reports.
+  scheduleReport(context, period.end?.reason === "migrated" ? MAX_MIGRATION_PAUSE_MS : 0);
 }
 
 function partState(
@@ -176,7 +191,7 @@ function partState(
     ({ kind: "down", end: { time, reason, resource: id } }) as const;
   if (record && isFailedOperation(record))
     return { kind: "down", end: { ...estimateFailureTime(context, record), reason: "failed", resource: id } };
-  if (record && !showsRunning(record, mustBePromoted)) return down("stopped");
+  if (record && !showsRunning(record, mustBePromoted)) return down(keptConnections(record) ? "migrated" : "stopped");
   if (state.leases.holder.leased.includes(id) && !state.serving.answering.includes(id)) {
     const lease = addressState(state.leases.holder, id);
     return down("lease-ended", now.wall - (isLease(lease) ? now.mono - lease.endsAt : 0));

@@ -11,8 +11,9 @@ import { setServingState } from "./writer.js";
 /** The delay keeps the report out of a failover, and lets many addresses share one entry. */
 const REPORT_DELAY_MS: Millis = 250;
 
-export function scheduleReport(context: StepContext): void {
-  setServingState(context, { reportAt: Math.min(context.state.serving.reportAt, context.now.mono + REPORT_DELAY_MS) });
+export function scheduleReport(context: StepContext, extraDelayMs: Millis = 0): void {
+  const dueAt = context.now.mono + REPORT_DELAY_MS + extraDelayMs;
+  setServingState(context, { reportAt: Math.min(context.state.serving.reportAt, dueAt) });
 }
 
 export function reportPeriods(context: StepContext): void {
@@ -20,7 +21,8 @@ export function reportPeriods(context: StepContext): void {
   const isSettled = journal.sync.done && journal.notes.length === 0;
   if (isSettled && journal.entries !== serving.comparedEntries) {
     setServingState(context, { comparedEntries: journal.entries });
-    if (isJournalOutdated(context, openPeriods(serving.periods))) scheduleReport(context);
+    const isScheduled = serving.reportAt !== Number.POSITIVE_INFINITY;
+    if (!isScheduled && isJournalOutdated(context, openPeriods(serving.periods))) scheduleReport(context);
   }
   const { reportAt, periods } = context.state.serving;
   // A daemon that is shutting down may exit before the delay is over.
