@@ -27,7 +27,7 @@ test("is refused with quorum, and while a missing node is heard", async () => {
 
 test("is named by the status, and needs a confirmation", async () => {
   for (const step of ["crash lb3", "heal", "run for=2s"]) cluster.step(step);
-  assert.match((await crm("status")).stdout, /`crm cluster quorum force` .* run twice/);
+  assert.match((await crm("status")).stdout, /`crm cluster quorum force`\..* run twice/s);
   const { exitCode, stderr } = await crm("cluster quorum force");
   assert.notEqual(exitCode, 0);
   assert.match(stderr, /these nodes are powered off: lb2, lb3\?/);

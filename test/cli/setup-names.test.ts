@@ -85,3 +85,11 @@ test("crm why lists recent incidents, says how each node left, and advises on qu
   assert.match(stdout, /offline node: lb2 \(lost without a shutdown\)/);
   assert.equal(stdout.match(/1 of 3 votes/g)?.length, 1);
 });
+
+test("every screen gives the advice on quorum as separate sentences", async () => {
+  const sentences = /Votes are missing from lb2, lb3\.[\s*]+Check the power [^;]*quorum force`\.[\s*]+That starts/;
+  for (const line of ["why", "why shop", "status", "cluster status", "cluster quorum show"])
+    await expectOutput(line, sentences);
+  assert.match((await runner.run("crm_mon", ["-1"])).stdout, sentences);
+  assert.match((await runner.run("crm", ["--force", "node", "standby", "lb1"])).stderr, sentences);
+});

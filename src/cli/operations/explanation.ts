@@ -27,7 +27,8 @@ export async function explainResources(state: ClusterState, id?: string, nodeNam
 export function missingVotesLines(state: ClusterState): readonly string[] {
   if (state.quorate) return [];
   return [
-    `No quorum: ${describeMissingVotes(state)}`,
+    `No quorum: ${state.quorumNote}.`,
+    ...describeMissingVotes(state),
     "This is one partition's view: the missing nodes may run resources.",
   ];
 }

@@ -33,41 +33,52 @@ interface Partition extends Mismatches {
   readonly revision: Pick<Revision, "version">;
   readonly view?: View | undefined;
   readonly status: { readonly quorum?: QuorumStatus | undefined };
-  readonly quorumNote: PublicText;
 }
 
-const FORCE_ADVICE = publicText`if every missing node is powered off, \`crm cluster quorum force\` starts the services here (if one is still running, they run twice)`;
+const FORCE_ADVICE = [
+  publicText`If every missing node is powered off, run \`crm cluster quorum force\`.`,
+  publicText`That starts the services here. If a missing node is still up, they run twice.`,
+];
 
-/** As in `1 of 3 votes; missing: lb2, lb3; check ...`. Only `quorumNote` until the DC has counted the view's votes. */
-export function describeMissingVotes(partition: Partition): PublicText {
-  const { view, revision, quorumNote } = partition;
+/**
+ * Returns lines of complete sentences: first the cause, then each step. They follow the count of the votes, and are empty
+ * until the DC has made that count for the view.
+ */
+export function describeMissingVotes(partition: Partition): PublicText[] {
+  const { self, view, revision } = partition;
   const { quorum } = partition.status;
   const membership = votingConfig(partition.membership);
-  if (!view || !quorum || !sameViewId(quorum.view, view.id)) return quorumNote;
+  if (!view || !quorum || !sameViewId(quorum.view, view.id)) return [];
   const members = memberNames(view);
   const absent = sortedNames(votersOf(membership)).filter((node) => !members.includes(node));
   const apart = absent.filter((node) => isKeptApart(partition, node));
   const blocked = apart.filter((node) => isBehindFirewall(partition, node));
   if (blocked.length > 0)
-    return publicText`${quorumNote}; missing: ${joinPublic(absent, ", ")}; a firewall may be blocking heartbeats between ${partition.self} and ${joinPublic(blocked, ", ")}`;
-  if (apart.length > 0 || isKeptApart(partition, partition.self))
-    return publicText`${quorumNote}; ${partition.self} and ${apart.length > 0 ? joinPublic(apart, ", ") : "its cluster"} do not accept each other; \`crm cluster health\` says why`;
+    return [
+      publicText`Votes are missing from ${joinPublic(absent, ", ")}.`,
+      publicText`A firewall may be blocking heartbeats between ${self} and ${joinPublic(blocked, ", ")}.`,
+    ];
+  if (apart.length > 0 || isKeptApart(partition, self))
+    return [
+      publicText`${self} and ${apart.length > 0 ? joinPublic(apart, ", ") : "its cluster"} do not accept each other.`,
+      publicText`Run \`crm cluster health\` to see why.`,
+    ];
   const lacksWitness = maxWitnessVotes(membership) > 0 && quorum.votes <= sumVotes(members, membership);
   const witness = isEtcdWitness(membership.quorum.witness) ? publicText`etcd` : publicText`the witness`;
   const missing = [...absent.map((node) => publicText`${node}`), ...(lacksWitness ? [witness] : [])];
   if (missing.length === 0)
-    return publicText`${quorumNote}; all nodes are online, so check expected_votes with \`crm cluster quorum\``;
+    return [publicText`All nodes are online.`, publicText`Check expected_votes with \`crm cluster quorum\`.`];
   const isWaitingForAll = membership.quorum.waitForAll && quorum.votes >= quorum.requiredVotes;
   const mayForce = absent.length > 0 && !isEmptyVersion(revision.version);
-  const steps = [
+  return [
+    publicText`Votes are missing from ${joinPublic(missing, ", ")}.`,
     ...(absent.length > 0
-      ? [publicText`check the power and the network, and run \`crm cluster start\` on ${joinPublic(absent, " and ")}`]
+      ? [publicText`Check the power and the network, and run \`crm cluster start\` on ${joinPublic(absent, " and ")}.`]
       : []),
-    ...(lacksWitness ? [publicText`\`crm corosync status qdevice\` says why ${witness} does not vote`] : []),
-    ...(mayForce ? [FORCE_ADVICE] : []),
+    ...(lacksWitness ? [publicText`Run \`crm corosync status qdevice\` to see why ${witness} does not vote.`] : []),
+    ...(mayForce ? FORCE_ADVICE : []),
     ...(isWaitingForAll && !mayForce
-      ? [publicText`if every missing node is powered off, run \`crm cluster quorum cancel-wait\``]
+      ? [publicText`If every missing node is powered off, run \`crm cluster quorum cancel-wait\`.`]
       : []),
   ];
-  return publicText`${quorumNote}; missing: ${joinPublic(missing, ", ")}; ${joinPublic(steps, "; ")}`;
 }

@@ -22,12 +22,23 @@ export interface HealthProblem {
   readonly critical: boolean;
   readonly text: string;
   readonly subject?: Subject;
-  /** The cause and the next step, unless `text` has them. `crm_mon -s` omits it. */
+  /** The cause and the next step, unless `text` has them: a clause, or complete sentences. `crm_mon -s` omits it. */
   readonly advice?: string;
 }
 
 export function advise(problem: HealthProblem, advice: string): HealthProblem {
   return { ...problem, advice };
+}
+
+/** Returns a problem and its advice as one paragraph. */
+export function describeProblem(text: string, advice: string | undefined): string {
+  return advice ? `${text}${advice.endsWith(".") ? "." : ";"} ${advice}` : text;
+}
+
+/** Returns advice as lines, one for each sentence. */
+export function splitAdvice(advice: string | undefined): string[] {
+  if (!advice) return [];
+  return advice.endsWith(".") ? advice.split(/(?<=\.) (?=[A-Z])/) : [advice];
 }
 
 export function about(topic: Topic, problems: readonly HealthProblem[]): HealthProblem[] {

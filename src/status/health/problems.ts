@@ -102,9 +102,7 @@ function criticalProblems(model: StatusModel, resourceProblems: readonly HealthP
     ({ on }) => on.length > 1 && on.every(({ pending }) => pending === undefined),
   );
   return [
-    ...(state.quorate || usesAvailabilityMode(model)
-      ? []
-      : about("nodes", [{ critical: true, text: `no quorum (${describeMissingVotes(state)})` }])),
+    ...(state.quorate || usesAvailabilityMode(model) ? [] : [quorumProblem(model, true)]),
     ...(schedulerError === undefined
       ? []
       : [{ critical: true, text: `scheduler failed: ${schedulerError}`, advice: "run `crm configure verify`" }]),
@@ -135,6 +133,11 @@ function criticalProblems(model: StatusModel, resourceProblems: readonly HealthP
   ];
 }
 
+function quorumProblem({ state }: StatusModel, critical: boolean): HealthProblem {
+  const advice = describeMissingVotes(state).join(" ");
+  return { topic: "nodes", critical, text: `no quorum (${state.quorumNote})`, ...(advice && { advice }) };
+}
+
 function forcedQuorumWarnings({ state }: StatusModel): HealthProblem[] {
   const nodes = confirmedOffNodes(state.membership);
   if (nodes.length === 0 || !state.quorate) return [];
@@ -150,9 +153,7 @@ function findWarnings(model: StatusModel, resourceWarnings: readonly HealthProbl
   const { state, view } = model;
   const offline = view.nodes.filter((node) => !node.online && node.unclean === undefined);
   return [
-    ...(!state.quorate && usesAvailabilityMode(model)
-      ? about("nodes", [clusterWarning(`no quorum (${describeMissingVotes(state)})`)])
-      : []),
+    ...(!state.quorate && usesAvailabilityMode(model) ? [quorumProblem(model, false)] : []),
     ...(state.dc === undefined
       ? [advise(clusterWarning("No DC"), "if the election does not end, run `crm cluster health`")]
       : []),

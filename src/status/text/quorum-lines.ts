@@ -97,7 +97,7 @@ export function quorumLines(state: ClusterState): string[] {
   const voters = votersOf(votingConfig(membership));
   return [
     `quorum: ${state.quorate ? "yes" : "NO"}, ${state.quorumNote}, ${requiredVotes} needed`,
-    ...(state.quorate ? [] : [`no quorum: ${describeMissingVotes(state)}`]),
+    ...(state.quorate ? [] : describeMissingVotes(state)),
     ...(revision.previousMembership
       ? ["membership change in progress: quorum is required in both the old and the new configuration"]
       : []),

@@ -5,6 +5,7 @@ import { listNames } from "../../core/services/faults.js";
 import { usesAvailabilityMode } from "../cluster/two-node.js";
 import { unprobedNotes } from "../health/address-probe.js";
 import { assessmentOf } from "../health/assessment.js";
+import { splitAdvice } from "../health/problem.js";
 import type { StatusModel } from "../model.js";
 import { buildOverview } from "../overview/overview.js";
 import type { Overview, ServiceRow } from "../overview/schema.js";
@@ -61,7 +62,7 @@ function problemLines({ verdict: { problems, redundancy }, services }: Overview)
   return [
     ...problems.flatMap(({ text, critical, advice }) => [
       line(styled(text, critical ? "bad" : "warning")),
-      ...(advice ? [line(`  ${advice}`)] : []),
+      ...splitAdvice(advice).map((sentence) => line(`  ${sentence}`)),
     ]),
     ...(isRiskHidden ? [line(styled(redundancy.text, "warning"))] : []),
   ];

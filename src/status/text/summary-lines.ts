@@ -81,11 +81,12 @@ function optionLines({ view }: StatusModel): Line[] {
 /** Renders cluster-wide warnings and the fencing readiness. */
 function warningLines(model: StatusModel, { followsVerdict }: DisplayOptions): Line[] {
   const { state } = model;
-  const votes = followsVerdict ? state.quorumNote : describeMissingVotes(state);
+  const missingVotes = state.quorate || followsVerdict ? [] : describeMissingVotes(state);
   const { schedulerError } = state.status;
   const fencing = assessClusterFencing(model);
   return [
-    ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${votes}`, "bad"))]),
+    ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${state.quorumNote}`, "bad"))]),
+    ...missingVotes.map((sentence) => item(2, sentence)),
     ...(schedulerError === undefined ? [] : [item(1, styled(describeSchedulerError(schedulerError), "bad"))]),
     ...(fencing === undefined ? [] : [item(1, "Fencing: ", styled(fencing.text, fencing.style))]),
     ...twoNodeNotes(model).map((note) => item(1, note)),

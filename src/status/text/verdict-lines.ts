@@ -1,4 +1,5 @@
 /** The verdict that `crm status` prints above the sections of `crm_mon`. */
+import { splitAdvice } from "../health/problem.js";
 import type { Verdict } from "../overview/schema.js";
 import { heading, item, type Line, type Span, styled } from "./lines.js";
 
@@ -16,7 +17,7 @@ export function verdictLines({ level, service, redundancy, problems }: Verdict):
     ...(service.state === "none" ? [] : [item(1, styled(redundancy.text, redundancy.tone))]),
     ...problems.flatMap(({ text, critical, advice }) => [
       item(1, styled(text, critical ? "bad" : "warning")),
-      ...(advice ? [item(2, advice)] : []),
+      ...splitAdvice(advice).map((sentence) => item(2, sentence)),
     ]),
   ];
 }

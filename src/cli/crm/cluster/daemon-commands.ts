@@ -52,8 +52,11 @@ export const DAEMON_COMMANDS: Commands = {
       const cluster = clusterName(state);
       const membership =
         status.nodes[self]?.state === "member" ? `a member of ${cluster}` : `not yet a member of ${cluster}`;
-      const quorum = quorate ? `quorum: ${quorumNote}` : `no quorum: ${describeMissingVotes(state)}`;
-      session.print([`quorated is running; ${self} is ${membership}; DC: ${dc ?? "none"}; ${quorum}`]);
+      const quorum = `${quorate ? "quorum" : "no quorum"}: ${quorumNote}`;
+      session.print([
+        `quorated is running; ${self} is ${membership}; DC: ${dc ?? "none"}; ${quorum}`,
+        ...(quorate ? [] : describeMissingVotes(state)),
+      ]);
     },
   },
   health: {

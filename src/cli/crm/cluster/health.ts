@@ -13,7 +13,7 @@ import { isImpaired } from "../../../core/services/assessment.js";
 import { DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { failedLinks } from "../../../status/cluster/membership.js";
 import { assessmentOf, describeRedundancy, essentialServices } from "../../../status/health/assessment.js";
-import type { Topic } from "../../../status/health/problem.js";
+import { describeProblem, type Topic } from "../../../status/health/problem.js";
 import { findProblems } from "../../../status/health/problems.js";
 import { buildStatusModel, type StatusModel } from "../../../status/model.js";
 import type { BundledRuntime } from "../../common/installation.js";
@@ -48,7 +48,7 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
   const byTopic = groupBy(findProblems(model), ({ topic }) => topic ?? "cluster");
   const check = (subject: Topic | "cluster", okText = "", notes: readonly string[] = []): HealthCheck => {
     const problems = (byTopic.get(subject) ?? []).map(({ text, advice }) =>
-      (advice ? `${text}; ${advice}` : text).replace(new RegExp(`^${subject}: `), ""),
+      describeProblem(text, advice).replace(new RegExp(`^${subject}: `), ""),
     );
     return { subject, problems, notes, okText };
   };

@@ -169,9 +169,8 @@ function findQuorumObstacle(context: StepContext): string | undefined {
       view: context.dc.view,
       mismatches: mismatchReports(context.state),
       status,
-      quorumNote,
     };
-    return `this partition has no quorum (${describeMissingVotes(partition)})`;
+    return [`this partition has no quorum (${quorumNote}).`, ...describeMissingVotes(partition)].join(" ");
   }
   const { configuration, previousMembership } = context.dc.replication.revision;
   // In this mode nothing fences the peer, so the obstacle lasts until an administrator acts.

@@ -37,7 +37,7 @@ export function changeTicket(
   if (obstacle && !isRevocationOnly(before, request))
     return { code: "no-quorum", message: `cannot change ticket ${name}, other than to revoke it: ${obstacle}` };
   if (obstacle) {
-    const message = `${obstacle}: ticket ${name} may remain granted on other nodes until they rejoin`;
+    const message = `ticket ${name} may remain granted on other nodes until they rejoin: ${obstacle}`;
     setTicket(context, name, after, { kind: "reply", to: client, message });
     return undefined;
   }

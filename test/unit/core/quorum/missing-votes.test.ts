@@ -22,20 +22,19 @@ function adviceOnA(
     revision: { version },
     view,
     status,
-    quorumNote: result.note,
-  });
+  }).join("\n");
 }
 
 test("names the absent nodes and the command that starts them", () => {
   assert.equal(
     adviceOnA(["a", "b", "c"]),
-    "1 of 3 votes; missing: b, c; check the power and the network, and run `crm cluster start` on b and c",
+    "Votes are missing from b, c.\nCheck the power and the network, and run `crm cluster start` on b and c.",
   );
 });
 
 test("names a witness that does not vote", () => {
   const witness = { address: "198.18.9.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
-  assert.match(adviceOnA(["a", "b"], { witness }), /missing: b, the witness; .*status qdevice/);
+  assert.match(adviceOnA(["a", "b"], { witness }), /missing from b, the witness\..*status qdevice/s);
 });
 
 test("offers cancel-wait only if it would give quorum", () => {
@@ -44,12 +43,12 @@ test("offers cancel-wait only if it would give quorum", () => {
 });
 
 test("points to expected_votes if no node is absent", () => {
-  assert.match(adviceOnA(["a"], { expectedVotes: 3 }), /check expected_votes/);
+  assert.match(adviceOnA(["a"], { expectedVotes: 3 }), /Check expected_votes/);
 });
 
 test("offers forced quorum, with its risk, to a node that has a configuration", () => {
   assert.match(
     adviceOnA(["a", "b", "c"], {}, { epoch: 1, number: 1 }),
-    /powered off, `crm cluster quorum force` .* run twice/,
+    /powered off, run `crm cluster quorum force`\.\n.* run twice/,
   );
 });
