@@ -13,12 +13,14 @@ import { errorMessage, unlessThrown } from "../core/model/invariant.js";
 import { timerDelay } from "../core/model/timer-delay.js";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
 import { DEFAULT_PATHS } from "../formats/node-config/quorate-config.js";
-import { type ClientFrame, PROTOCOL, type ServerFrame } from "../wire/frames.js";
+import { type ClientFrame, PROTOCOL, type ServerFrame, STARTUP_SOCKET_NAME } from "../wire/frames.js";
 import { FrameReader, frame } from "../wire/framing.js";
 import { clientFrameCodec, serverFrameCodec } from "../wire/message-codecs.js";
 
 const DEFAULT_SOCKET = "/run/quorate/quorated.sock";
 const READ_ONLY_SOCKET_NAME = "quorated.ro.sock";
+const STARTUP_REPLY_TIMEOUT_MS = 2000;
+const MAX_STARTUP_REPLY_LENGTH = 4096;
 
 /** The path of the daemon's socket: $QUORATE_SOCKET, or the default. */
 export function socketPath(): string {
@@ -67,8 +69,8 @@ export class ClusterClient {
       return new ClusterClient(path, await connect(path));
     } catch (error) {
       const readOnly = join(dirname(path), READ_ONLY_SOCKET_NAME);
-      if (errorCode(error) !== "EACCES" || readOnly === path) throw connectionError(path, error);
-      const socket = await connect(readOnly).catch(() => Promise.reject(connectionError(path, error)));
+      if (errorCode(error) !== "EACCES" || readOnly === path) throw await connectionError(path, error);
+      const socket = await connect(readOnly).catch(async () => Promise.reject(await connectionError(path, error)));
       return new ClusterClient(readOnly, socket);
     }
   }
@@ -224,7 +226,28 @@ async function connect(path: string): Promise<Socket> {
   return socket;
 }
 
-function connectionError(path: string, error: unknown): NotConnected {
+/**
+ * Returns a message that says what the daemon is waiting for before it can open its socket at `path`. Returns undefined if
+ * no daemon is waiting.
+ */
+export async function describeStartupWait(path = socketPath()): Promise<string | undefined> {
+  const signal = AbortSignal.timeout(STARTUP_REPLY_TIMEOUT_MS);
+  let reason = "";
+  try {
+    const socket = createConnection({ path: join(dirname(path), STARTUP_SOCKET_NAME), signal });
+    for await (const chunk of socket.setEncoding("utf8")) {
+      reason += chunk;
+      if (reason.length > MAX_STARTUP_REPLY_LENGTH) return undefined;
+    }
+  } catch {
+    return undefined;
+  }
+  return reason ? `quorated is running, but is ${reason}` : undefined;
+}
+
+async function connectionError(path: string, error: unknown): Promise<NotConnected> {
+  const wait = await describeStartupWait(path);
+  if (wait) return new NotConnected(path, wait);
   switch (errorCode(error)) {
     case "ENOENT":
     case "ECONNREFUSED":

@@ -2,7 +2,7 @@
 
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { formatProblem } from "../formats/common/problem.js";
 import { DEFAULT_PATHS, type QuorateConfig } from "../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../formats/node-config/quorate-yaml.js";
@@ -52,6 +52,9 @@ interface Options {
   readonly crash?: boolean;
 }
 
+/** The options that cannot be combined with one that ends the daemon. */
+const OTHER_ACTIONS = ["check", "repairAddresses", "listUnits", "witnessKey", "restart"];
+
 const STOP_POLL_MS = 50;
 /** Also named by RestartKillSignal in the unit file. */
 const RESTART_SIGNAL = "SIGUSR2";
@@ -69,22 +72,32 @@ export async function quorated(argv: readonly string[]): Promise<number> {
     )
     .option("--list-units", "Print the systemd units that the cluster starts or replaces, then exit.")
     .option("--witness-key", "Print the key that quorate-witness needs for this cluster, then exit.")
-    .option("--stop", "Stop the running daemon and wait until it has moved its resources away.")
+    .addOption(
+      new Option("--stop", "Stop the running daemon and wait until it has moved its resources away.").conflicts(
+        OTHER_ACTIONS,
+      ),
+    )
     .option(
       "--restart",
       "Make the running daemon announce a restart, and wait until it has exited. Does not start the next one.",
     )
-    .option("--crash", "Kill the running daemon, for testing. The node counts as lost unless it is restarted in time.");
+    .addOption(
+      new Option(
+        "--crash",
+        "Kill the running daemon, for testing. The node counts as lost unless it is restarted in time.",
+      ).conflicts(OTHER_ACTIONS),
+    );
   return runProgram<Options>(command, argv, async (options) => {
+    // A daemon must be stoppable even if this machine has lost its address or its key.
+    if (options.stop || options.crash)
+      return stopRunningDaemon((await readVersions(options)).chosen.config, options.stop ? "SIGTERM" : "SIGKILL");
     const startsDaemon = Object.keys(options).every((name) => name === "config");
     const settings = await readSettings(options, startsDaemon);
     if (options.check) await printResult(settings, checkNode);
     else if (options.repairAddresses) await printResult(settings, repairAddresses);
     else if (options.listUnits) await printResult(settings, listUnits);
     else if (options.witnessKey) process.stdout.write(`${formatWitnessKey(settings)}\n`);
-    else if (options.stop) await stopRunningDaemon(settings.config, "SIGTERM");
     else if (options.restart) await stopRunningDaemon(settings.config, RESTART_SIGNAL);
-    else if (options.crash) await stopRunningDaemon(settings.config, "SIGKILL");
     else await run(settings);
   });
 }
@@ -129,17 +142,29 @@ function chooseVersion(current: FileResult, previous: ValidSettings | undefined)
   throw new StartupError(ExitCode.configuration, current.reason);
 }
 
+function mayFallBack({ check, repairAddresses }: Options): boolean {
+  return !check && !repairAddresses;
+}
+
+/** Returns the node's file, its last valid copy, and the one of them that applies. */
+async function readVersions(options: Options) {
+  const current = await readNodeFile(options);
+  const previous = mayFallBack(options) ? await readPreviousSettings(options.config) : undefined;
+  return { current, previous, chosen: chooseVersion(current, previous) };
+}
+
 async function readSettings(options: Options, mayWait: boolean): Promise<DaemonSettings> {
   const file = options.config;
-  const mayFallBack = !options.check && !options.repairAddresses;
-  const current = await readNodeFile(options);
-  const previous = mayFallBack ? await readPreviousSettings(file) : undefined;
-  const { text, config: written } = chooseVersion(current, previous);
-  if (!options.stop && !options.crash) await checkDirectories(written);
+  const { current, previous, chosen } = await readVersions(options);
+  const { text, config: written } = chosen;
+  await checkDirectories(written);
   const stored = await withStoredIdentity(written);
-  const key = await (mayFallBack ? readKeyOrCopy(stored) : readClusterKey(stored.keyFile));
+  const key = await (mayFallBack(options) ? readKeyOrCopy(stored) : readClusterKey(stored.keyFile));
   const config = mayWait && key.ok ? await withAnnouncedNodes(stored, key.key, thisMachine()) : stored;
-  if (mayWait) await waitUntilRecognized(config);
+  if (mayWait)
+    await waitUntilRecognized(config, file).catch((error: Error) => {
+      throw toStartupError(config, error);
+    });
   const self = findLocalNode(config, thisMachine());
   const errors = [self, key].flatMap((each) => (each.ok ? [] : [`${file}: ${each.reason}`]));
   if (!self.ok || !key.ok) throw new StartupError(ExitCode.configuration, errors.join("\n"));

@@ -86,3 +86,6 @@ export const serverFrame = union<ServerFrame>({
   state: { id: count, state: clusterState },
   goodbye: { reason: text },
 });
+
+/** The socket beside the client sockets on which a daemon that cannot start yet sends the reason, as text without a frame. */
+export const STARTUP_SOCKET_NAME = "startup.sock";

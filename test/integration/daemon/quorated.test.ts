@@ -200,6 +200,21 @@ test("without its address, --check fails and the daemon waits until it is stoppe
   await startDaemon(context, setup, "waiting for the address of this node");
 });
 
+test("commands see that a daemon waits for its address, until it is killed or stopped", async (context) => {
+  const setup = await setUpNode(context, (yaml) => yaml.replace("127.0.0.1", "198.18.0.9"));
+  const named = readFileSync(setup.config, "utf8");
+  for (const [yaml, ending] of [
+    [named, "--crash"],
+    [named.replace("node: lb1\n", ""), "--stop"],
+  ] as const) {
+    writeFileSync(setup.config, yaml);
+    await startDaemon(context, setup, "waiting for the address");
+    await assert.rejects(ClusterClient.open(setup), /is waiting for the address .*198.18.0.9.*--repair-addresses/);
+    assert.equal((await quorated(context, ["--config", setup.config, ending]).exited).code, 0);
+    await assert.rejects(ClusterClient.open(setup), /start it with `crm cluster start`/);
+  }
+});
+
 test("a daemon that waits for its address tells systemd, whose start timeout would restart it", async (context) => {
   const setup = await setUpNode(context, (yaml) => yaml.replace("127.0.0.1", "198.18.0.9"));
   // Node.js cannot receive Unix datagrams.

@@ -132,7 +132,7 @@ async function start({ session }: Invocation, service = localService()): Promise
     session.info("quorated is already running");
     return;
   }
-  await service.start();
+  await service.start((message) => session.info(message));
   session.info(`started quorated ${service.description}`);
 }
 
@@ -150,7 +150,7 @@ async function restart({ session }: Invocation, service: Service): Promise<void>
     session.info("announcing the restart to the cluster");
   }
   await exitDaemonForRestart();
-  await service.start();
+  await service.start((message) => session.info(message));
   await waitUntilMember(session);
   if (before) await waitUntilRejoined(session, before);
   session.info(`restarted quorated ${service.description}`);

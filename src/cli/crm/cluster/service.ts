@@ -8,12 +8,14 @@ import { closeSync, existsSync, fstatSync, mkdirSync, openSync, readFileSync } f
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
-import { ClusterClient } from "../../../client/cluster-client.js";
+import { ClusterClient, describeStartupWait } from "../../../client/cluster-client.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
 import { CommandError, commandFailed } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { QUORATED, QUORATED_UNIT } from "../../common/installation.js";
+
+type WaitListener = (message: string) => void;
 
 export interface Service {
   /** Completes the sentence "start quorated ..." in progress messages. */
@@ -22,8 +24,8 @@ export interface Service {
   readonly canEnable: boolean;
   /** The path of the log, or the command that shows it. */
   readonly log: string;
-  /** Resolves once the daemon accepts connections. */
-  start(): Promise<void>;
+  /** Resolves once the daemon accepts connections. Calls `onWaiting` if the daemon says that it cannot start yet. */
+  start(onWaiting?: WaitListener): Promise<void>;
   /** Resolves once all resources have left the node and the daemon has exited. There is no timeout. */
   stop(): Promise<void>;
   /** Sets whether the daemon starts at boot. */
@@ -47,9 +49,9 @@ const SYSTEMD_SERVICE: Service = {
   description: `as ${UNIT}`,
   canEnable: true,
   log: `journalctl -u ${UNIT}`,
-  start: async () => {
+  start: async (onWaiting) => {
     await systemctl("start");
-    await waitForDaemon(STARTUP_TIMEOUT_MS, SYSTEMD_SERVICE.log);
+    await waitForDaemon(STARTUP_TIMEOUT_MS, SYSTEMD_SERVICE.log, onWaiting);
   },
   stop: () => systemctl("stop"),
   enable: (enabled) => systemctl(enabled ? "enable" : "disable"),
@@ -71,7 +73,8 @@ const BACKGROUND_SERVICE: Service = {
   description: `in the background (systemd is not running); log: ${LOG_FILE}`,
   canEnable: false,
   log: LOG_FILE,
-  start: async () => {
+  start: async (onWaiting) => {
+    if (await describeStartupWait()) return waitForDaemon(STARTUP_TIMEOUT_MS, LOG_FILE, onWaiting);
     mkdirSync(DEFAULT_PATHS.runDir, { recursive: true, mode: 0o755 });
     const log = openSync(LOG_FILE, "a", 0o600);
     const logOffset = fstatSync(log).size;
@@ -83,10 +86,10 @@ const BACKGROUND_SERVICE: Service = {
     });
     // Without the abort, polling would keep the command alive after the daemon has exited.
     const polling = new AbortController();
-    await Promise.race([exited, waitForDaemon(STARTUP_TIMEOUT_MS, LOG_FILE, polling.signal)]).finally(() =>
-      polling.abort(),
-    );
-    daemon.unref();
+    await Promise.race([exited, waitForDaemon(STARTUP_TIMEOUT_MS, LOG_FILE, onWaiting, polling.signal)]).finally(() => {
+      polling.abort();
+      daemon.unref();
+    });
   },
   stop: () => checkExit(execFileAsync(process.execPath, [QUORATED, "--stop"])),
   enable: async () => {
@@ -98,9 +101,9 @@ const CONTAINER_SERVICE: Service = {
   ...BACKGROUND_SERVICE,
   description: "in this container",
   log: "the container's log",
-  start: async () => {
-    process.kill(Number(readFileSync(SUPERVISOR_PID_FILE, "utf8")), "SIGUSR1");
-    await waitForDaemon(STARTUP_TIMEOUT_MS, CONTAINER_SERVICE.log);
+  start: async (onWaiting) => {
+    if (!(await describeStartupWait())) process.kill(Number(readFileSync(SUPERVISOR_PID_FILE, "utf8")), "SIGUSR1");
+    await waitForDaemon(STARTUP_TIMEOUT_MS, CONTAINER_SERVICE.log, onWaiting);
   },
 };
 
@@ -129,11 +132,23 @@ export async function isDaemonReachable(): Promise<boolean> {
   return client !== undefined;
 }
 
-/** Waits until the daemon accepts connections, or `signal` aborts. The timeout error refers the user to `log`. */
-export async function waitForDaemon(timeoutMs: Millis, log: string, signal?: AbortSignal): Promise<void> {
+/**
+ * Waits until the daemon accepts connections, or `signal` aborts. The timeout error says what the daemon is waiting for,
+ * or else refers the user to `log`.
+ */
+export async function waitForDaemon(
+  timeoutMs: Millis,
+  log: string,
+  onWaiting?: WaitListener,
+  signal?: AbortSignal,
+): Promise<void> {
+  let reported: string | undefined;
   for (const deadline = performance.now() + timeoutMs; !(await isDaemonReachable()); ) {
+    const wait = await describeStartupWait();
     if (performance.now() > deadline)
-      throw new CommandError(ExitCode.timeout, `quorated is not responding; see ${log}`);
+      throw new CommandError(ExitCode.timeout, wait ?? `quorated is not responding; see ${log}`);
+    if (wait && wait !== reported) onWaiting?.(wait);
+    reported = wait;
     await delay(POLL_MS, undefined, { signal });
   }
 }
