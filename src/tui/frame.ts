@@ -12,7 +12,7 @@ import { fit, justify, type Line, lineWidth, type Row, span } from "./text.js";
 /** `now` is in milliseconds since the epoch. */
 export function renderFrame(model: LiveModel, now: number): readonly Row[] {
   const { connection, page, rows, columns } = model;
-  const header = headerLines(model, now).map((spans) => ({ spans }));
+  const header = headerLines(model, heightAboveFooter(model), now).map((spans) => ({ spans }));
   const footer = rows > 1 ? footerLines(model).slice(1 - rows) : [];
   const height = bodyHeight(model, now);
   // Ages stop with the data that they describe.
@@ -26,7 +26,12 @@ export function renderFrame(model: LiveModel, now: number): readonly Row[] {
 }
 
 export function bodyHeight(model: LiveModel, now: number): number {
-  return Math.max(0, model.rows - headerLines(model, now).length - footerLines(model).length);
+  const height = heightAboveFooter(model);
+  return Math.max(0, height - headerLines(model, height, now).length);
+}
+
+function heightAboveFooter(model: LiveModel): number {
+  return Math.max(0, model.rows - footerLines(model).length);
 }
 
 /** Returns the greatest useful scroll position of a page. */

@@ -1,6 +1,6 @@
 /** Shares the rows below the header among the tables, and renders the visible part of each. */
 
-import { sum } from "../core/model/collections.js";
+import { at, sum } from "../core/model/collections.js";
 import { incidentLines } from "./incident-lines.js";
 import type { LiveModel } from "./model.js";
 import { cellSpans, type Item, layOutColumns, MARGIN, type Table } from "./table.js";
@@ -14,6 +14,15 @@ const MIN_TABLE_ROWS = 2;
 /** From this width on, the incidents are beside the tables. */
 const MIN_WIDE_COLUMNS = 160;
 const TABLE_SHARE = 0.55;
+
+/** Returns the number of rows that show all services and all nodes, with their titles. */
+export function essentialRows({ tables }: LiveModel): number {
+  return sum(tables.filter(isEssential).map(({ items }) => (items.length > 0 ? items.length + 1 : 0)));
+}
+
+function isEssential({ name }: Table): boolean {
+  return name === "services" || name === "nodes";
+}
 
 export function tableRows(model: LiveModel, height: number, now: number): Row[] {
   const incidents = model.tables.find(({ name }) => name === "incidents");
@@ -34,7 +43,8 @@ function stackedRows(model: LiveModel, height: number, now: number): Row[] {
   const needed = tables.map(({ name, items }) =>
     name !== "incidents" ? items.length + 1 : items.length > 0 ? MIN_INCIDENT_ROWS : MIN_TABLE_ROWS,
   );
-  const isSpacious = height >= 30 || sum(needed) + tables.length <= height;
+  const isSpacious =
+    (height >= 30 && essentialRows(model) + tables.length <= height) || sum(needed) + tables.length <= height;
   const heights = shareRows(tables, needed, height - (isSpacious ? tables.length : 0), model.selected);
   return tables.flatMap((table, index) => {
     const rows = heights[index] ?? 0;
@@ -45,29 +55,31 @@ function stackedRows(model: LiveModel, height: number, now: number): Row[] {
 }
 
 /**
- * The services take their rows first, and the other tables get the rest in turn. If not every table gets any, the one with
- * the selection comes first, then those with a problem.
+ * The selection stays visible. The services and the nodes then take their rows, and the other tables get the rest in turn.
+ * If not every table gets any, those with a problem come first.
  */
 function shareRows(tables: readonly Table[], needed: readonly number[], height: number, selected = ""): number[] {
   const priorities = tables.map(({ items }) =>
     items.some(({ key }) => key === selected) ? 2 : Number(items.some(({ hasProblem }) => hasProblem)),
   );
   const order = [...tables.keys()].sort((a, b) => (priorities[b] ?? 0) - (priorities[a] ?? 0));
-  const heights = tables.map(({ name, items }, index) => {
-    if (name !== "services") return 0;
-    const room = items.some(({ key }) => key === selected) ? height : height - MIN_TABLE_ROWS;
-    const rows = needed[index] ?? 0;
-    // A list that must scroll in any case gets only its share.
-    return rows <= room ? rows : 0;
-  });
-  for (let dealt = -1; dealt !== sum(heights); ) {
-    dealt = sum(heights);
-    for (const index of order) {
-      const rows = heights[index] ?? 0;
-      const step = rows === 0 ? MIN_TABLE_ROWS : 1;
-      if (rows < (needed[index] ?? 0) && sum(heights) + step <= height) heights[index] = rows + step;
+  const heights = priorities.map((priority): number =>
+    priority === 2 && height >= MIN_TABLE_ROWS ? MIN_TABLE_ROWS : 0,
+  );
+  const dealTo = (indexes: readonly number[]) => {
+    for (let dealt = -1; dealt !== sum(heights); ) {
+      dealt = sum(heights);
+      for (const index of indexes) {
+        const rows = heights[index] ?? 0;
+        const step = rows === 0 ? MIN_TABLE_ROWS : 1;
+        if (rows < (needed[index] ?? 0) && sum(heights) + step <= height) heights[index] = rows + step;
+      }
     }
-  }
+  };
+  // Services that scroll in any case share their rows with the table in which the user is browsing.
+  const mustScroll = sum(needed.filter((_, index) => isEssential(at(tables, index)))) > height;
+  dealTo(order.filter((index) => isEssential(at(tables, index)) || (mustScroll && priorities[index] === 2)));
+  dealTo(order);
   const last = tables.length - 1;
   if (tables[last]?.name === "incidents" && heights[last]) heights[last] += height - sum(heights);
   return heights;

@@ -91,12 +91,21 @@ export function wrap(line: Line, width: number, indent: number): Line[] {
   for (let start = 0; start < text.length || lines.length === 0; ) {
     const prefix = lines.length === 0 ? 0 : margin;
     const limit = start + Math.max(1, width - prefix);
-    const space = text.lastIndexOf(" ", limit);
+    const space = findBreak(text, start + margin - prefix, limit);
     const end = limit < text.length && space > start + margin - prefix ? space : limit;
     lines.push([span(" ".repeat(prefix)), ...slice(safe, start, end)]);
     start = text[end] === " " ? end + 1 : end;
   }
   return lines;
+}
+
+/** Returns the index of the last space up to `limit`. A command in backticks that begins after `from` stays in one piece. */
+function findBreak(text: string, from: number, limit: number): number {
+  const space = text.lastIndexOf(" ", limit);
+  const command = [...text.matchAll(/ `[^`]*`/g)].find(
+    (match) => match.index < space && space < match.index + match[0].length,
+  );
+  return command && command.index > from ? command.index : space;
 }
 
 function slice(line: Line, start: number, end: number): Span[] {

@@ -117,13 +117,14 @@ test("the selection is preserved when the status changes", () => {
 
 test("among 300 resources, the failed one comes first and all can be reached", () => {
   const many = liveModel(24, 80, manyResources(300, 250));
-  assert.match(screenText(many), /RESOURCE.* 1-\d+\/301\n r250 +✗ FAILED/);
-  assert.match(screenText(many), /NODE.*INCIDENTS/s);
+  assert.match(screenText(many), /SERVICE.* 1-\d+\/300\n›r250 +✗ down/);
+  assert.match(screenText(many), /NODE.*\n lb1.*\n lb2.*\n lb3/);
+  assert.match(screenText(press(many, "tab", "tab")), /RESOURCE.* 1-\d+\/301\n›r250 +✗ FAILED/);
   assert.equal(selectedText(press(many, "end")), "r299");
   assert.deepEqual(screenText(press(many, "p")).match(/^.r\d+/gm), ["›r250", " r250"]);
   const filtered = press(many, "/", "R", "1", "7", "x", "backspace", "7", "enter");
   assert.deepEqual(screenText(filtered).match(/^.r\d+/gm), ["›r177", " r177"]);
-  assert.match(screenText(press(filtered, "escape")), /\/301\n/);
+  assert.match(screenText(press(filtered, "escape")), /\/300\n/);
 });
 
 test("--node and --resource restrict the tables; other display options open the text view", () => {
@@ -182,6 +183,24 @@ test("at 80x24 the services come first, and nothing pushes one off the screen", 
     assert.match(screenText(press(model, ...keys)), /Failover.*\n SERVICE.*(\n.r\d+ +● up .*){12}/);
   const opened = pressKey(model, "enter", NOW);
   assert.deepEqual(opened !== "quit" && opened.crm, ["why", "r0"]);
+});
+
+test("at 80x24 all nodes and the cure are shown, with any number of services", () => {
+  for (const count of [1, 8, 14, 40]) {
+    const text = screenText(liveModel(24, 80, manyResources(count, 0)));
+    assert.match(text, /`crm why r0`[\s\S]*NODE.*\n lb1.*\n lb2.*\n lb3/);
+    if (count <= 14) assert.equal(text.match(/^.r\d+ +(● up|✗ down)/gm)?.length, count, text);
+  }
+});
+
+test("a problem that is longer than the screen loses its middle, not its cure", () => {
+  const started = running(FENCE, VIP, API, HAPROXY);
+  const failure = record(HAPROXY, "monitor", { interval: 10_000, rc: 7, exitReason: "a long story ".repeat(200) });
+  const state = clusterState({ nodes: { lb1: member([...started, failure]) } });
+  assert.match(
+    screenText(liveModel(24, 80, state)),
+    /failed resource: haproxy.*….*`crm why haproxy`.*cl-api.*\n lb3 /s,
+  );
 });
 
 test("each display key toggles its section", () => {
