@@ -119,3 +119,15 @@ test("a start that has failed on the other nodes is not promised", async () => {
   assert.match(stdout, /may fail again until it is repaired/);
   assert.doesNotMatch(stdout, /will start|Wait for/);
 });
+
+test("crm why fits 80x24 with the cause, the program's error and the cure, and --full has the rest", async () => {
+  const noise = Array.from({ length: 11 }, (_, index) => `step ${index} ${"of a long shutdown ".repeat(5)}`);
+  const journal = { source: "the journal", lines: ["bad key", ...noise], keyLines: ["bad key"], command: "journalctl" };
+  const port = { source: "port 80", lines: ["nothing listens"], command: "ss" };
+  const response = doneResponse(JSON.stringify([port, journal]));
+  const { stdout } = await crm("why shop", response);
+  assert.ok(stdout.replace(/.{80}(?=.)/g, "$&\n").split("\n").length <= 24, stdout);
+  assert.match(stdout, /line 14.*nothing listens.*\| bad key.*crm resource cleanup app.*crm why shop --full\n$/s);
+  const full = (await crm("why shop --full", response)).stdout;
+  for (const line of [...noise, "Protection of app"]) assert.ok(full.includes(line), line);
+});

@@ -12,7 +12,7 @@ import type { DiagnosisSubject, Excerpt } from "../../core/protocol/diagnosis.js
 import { type CheckedPrograms, listenerExcerpts } from "./checked-programs.js";
 import { fullFileSystemsExcerpt } from "./file-systems.js";
 import { haproxyExcerpts } from "./haproxy.js";
-import { excerptOf, MAX_LINES, quoteLine, readOutput } from "./quoting.js";
+import { ERROR_WORDS, excerptOf, MAX_LINES, quoteLine, readOutput } from "./quoting.js";
 import { unitExcerpts } from "./units.js";
 
 const LOG_TAIL_BYTES = 8192;
@@ -34,9 +34,10 @@ export async function diagnose(
   return excerpts
     .flat()
     .filter(({ lines }) => lines.length > 0)
-    .map(({ source, lines, command }) => ({
+    .map(({ source, lines, keyLines = [], command }) => ({
       source: quote(source),
       lines: lines.slice(-MAX_LINES).map(quote),
+      ...(keyLines.length > 0 && { keyLines: keyLines.slice(0, MAX_LINES).map(quote) }),
       command: quote(command),
     }));
 }
@@ -73,8 +74,10 @@ async function processExcerpt(resource: string, logfile: string | undefined): Pr
   return { source: `the output of ${resource}`, lines: ["it is discarded, because logfile is not set"], command };
 }
 
-function logExcerpt(path: string): Promise<Excerpt> {
-  return excerptOf(`the end of ${path}`, `less ${path}`, readLastLines(path));
+async function logExcerpt(path: string): Promise<Excerpt> {
+  const excerpt = await excerptOf(`the end of ${path}`, `less ${path}`, readLastLines(path));
+  const complaints = excerpt.lines.slice(-MAX_LINES).filter((line) => ERROR_WORDS.test(line));
+  return { ...excerpt, keyLines: complaints.reverse() };
 }
 
 /** A separate process reads the file, because its file system may not answer. */

@@ -11,6 +11,9 @@ import type { Excerpt } from "../../core/protocol/diagnosis.js";
 import { exitReason, oneLine } from "../executor/exit-reason.js";
 
 export const MAX_LINES = 12;
+/** Standard error has no priorities, so only the words suggest which line to quote. */
+export const ERROR_WORDS =
+  /error|exception|\b(?:alert|emerg|fatal|panic|fail|cannot|can't|unable|denied|invalid|unknown|no such|not found)/i;
 const TIMEOUT_MS: Millis = 3000;
 const MAX_OUTPUT_BYTES = 256 * 1024;
 /** Bounds the work of the patterns below. Far less is shown. */

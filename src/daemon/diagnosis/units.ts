@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { Excerpt } from "../../core/protocol/diagnosis.js";
-import { excerptOf, MAX_LINES, quoteLine, readOutput } from "./quoting.js";
+import { ERROR_WORDS, excerptOf, MAX_LINES, quoteLine, readOutput } from "./quoting.js";
 import { findMissingPrerequisites, readUnitProperties } from "./unit-properties.js";
 
 const MAX_ENTRIES = 60;
@@ -18,9 +18,6 @@ const INCIDENT_MARGIN_MS: Millis = 10_000;
 /** A program that has run for weeks has logged other incidents too. */
 const MAX_LEAD_MS: Millis = 600_000;
 const FIELDS = "MESSAGE,_PID,_SYSTEMD_INVOCATION_ID,INVOCATION_ID,EXIT_CODE";
-/** Standard error has no priorities, so only the words suggest which line to quote. */
-const ERROR_WORDS =
-  /error|exception|\b(?:alert|emerg|fatal|panic|fail|cannot|can't|unable|denied|invalid|unknown|no such|not found)/i;
 
 export interface LogEntry {
   /** Milliseconds since 1970. */
@@ -29,6 +26,8 @@ export interface LogEntry {
   readonly isFromSystemd: boolean;
   /** Identifies one start of the unit. */
   readonly invocation: string;
+  /** systemd reports how the program has ended. */
+  readonly isExit: boolean;
   /** systemd reports that a signal has ended the program. */
   readonly wasKilled: boolean;
 }
@@ -53,6 +52,7 @@ export function parseJournal(output: string): LogEntry[] {
       message,
       isFromSystemd,
       invocation: String(fields._SYSTEMD_INVOCATION_ID ?? fields.INVOCATION_ID ?? ""),
+      isExit: isFromSystemd && fields.EXIT_CODE !== undefined,
       wasKilled: isFromSystemd && fields.EXIT_CODE === "killed",
     };
   });
@@ -91,20 +91,37 @@ export async function readUnitError(type: string, since: number): Promise<string
 
 /**
  * The last distinct messages, each with its time. Restarts and stack traces would push the program's error out of view,
- * so that is always included.
+ * so the key entries are always included.
  */
 export function formatEntries(entries: readonly LogEntry[]): string[] {
-  const error = selectError(entries);
   const distinct = entries.filter((entry) => entry === entries.findLast(({ message }) => message === entry.message));
-  return distinct
-    .filter(({ message }, index) => message === error || index > distinct.length - MAX_LINES)
-    .map(
-      ({ time, message }) =>
-        `${new Date(time)
-          .toString()
-          .slice(4, 24)
-          .replace(/ \d{4}/, "")} ${message}`,
-    );
+  const chosen = [...new Set([...selectKeyEntries(entries), ...distinct.reverse()])].slice(0, MAX_LINES);
+  return entries.filter((entry) => chosen.includes(entry)).map(formatEntry);
+}
+
+function formatEntry({ time, message }: LogEntry): string {
+  const date = new Date(time).toString().slice(4, 24);
+  return `${date.replace(/ \d{4}/, "")} ${message}`;
+}
+
+/** Returns the entries that are likely to say why the program has failed, the most likely first. */
+export function selectKeyEntries(entries: readonly LogEntry[]): LogEntry[] {
+  const exit = entries.findLast(({ isExit }) => isExit);
+  // If systemd has restarted the program, the latest run is not the one that failed.
+  const failedRun = exit ? entries.filter(({ invocation }) => invocation === exit.invocation) : entries;
+  const lastComplaint = failedRun.findLast(
+    ({ isFromSystemd, message }) => !isFromSystemd && /^\S/.test(message) && ERROR_WORDS.test(message),
+  );
+  const latestError = selectError(entries);
+  const isStillFailing = ERROR_WORDS.test(latestError ?? "");
+  const messages = [
+    isStillFailing && latestError,
+    selectError(failedRun),
+    lastComplaint?.message,
+    exit?.message,
+    latestError,
+  ];
+  return [...new Set(messages)].flatMap((each) => entries.findLast(({ message }) => message === each) ?? []);
 }
 
 /** Drops the entries of earlier incidents. Keeps the run that was the latest at `failedAt`, and what followed it. */
@@ -117,11 +134,12 @@ export function selectIncident(entries: readonly LogEntry[], failedAt = Number.P
 }
 
 /** The entries around `failedAt` (milliseconds since 1970), or else the latest ones. */
-export function journalExcerpt(source: string, matches: readonly string[], failedAt?: number): Promise<Excerpt> {
+export async function journalExcerpt(source: string, matches: readonly string[], failedAt?: number): Promise<Excerpt> {
   // The next run may log so much that the failure would be out of view.
   const until = failedAt === undefined ? [] : [`--until=@${Math.ceil(failedAt / 1000)}`];
-  const lines = readJournal([...until, ...matches]).then((entries) => formatEntries(selectIncident(entries, failedAt)));
-  return excerptOf(source, `journalctl -e ${matches.join(" ")}`, lines);
+  const entries = readJournal([...until, ...matches]).then((all) => selectIncident(all, failedAt));
+  const excerpt = await excerptOf(source, `journalctl -e ${matches.join(" ")}`, entries.then(formatEntries));
+  return { ...excerpt, keyLines: selectKeyEntries(await entries.catch(() => [])).map(formatEntry) };
 }
 
 /** The state and the journal of a unit, what it lacks, and the journals of the failed units that it depends on. */

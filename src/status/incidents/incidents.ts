@@ -2,6 +2,7 @@
  * Groups journal entries into incidents, such as the loss of a node with its fencing and the resulting failover. The
  * event pane of crm_mon and the dashboard's timeline show them. Incidents are plain JSON data.
  */
+
 import { entryKey, formatEntryId, type JournalEntry } from "../../core/journal/entry.js";
 import { describeEntry, type FindEntry } from "../text/journal-entries.js";
 import { findOutages } from "./availability.js";
@@ -10,6 +11,7 @@ import type { EntryGroup, Incident, IncidentEvent } from "./incident.js";
 import { assignOutages, outageIncidents, withBackendCause, withOutages } from "./outages.js";
 import { findPhases } from "./phases.js";
 import { describeRollout } from "./rollouts.js";
+import { type IncidentScope, isInScope, narrowToScope } from "./scope.js";
 import { type Summary, summarize } from "./summary.js";
 
 export type { Incident } from "./incident.js";
@@ -18,16 +20,19 @@ const MAX_EVENTS = 30;
 
 /**
  * Returns the incidents, newest first. `entries` must be in journal order. Attribute updates, probes and commands that
- * changed no resource belong to no incident.
+ * changed no resource belong to no incident. With `scope`, the incidents and their outages are those of one service.
  */
-export function findIncidents(entries: readonly JournalEntry[]): Incident[] {
+export function findIncidents(entries: readonly JournalEntry[], scope?: IncidentScope): Incident[] {
   const byId = new Map(entries.map((entry) => [entryKey(entry.id), entry]));
   const findEntry: FindEntry = (id) => byId.get(entryKey(id));
   const groups = groupEntries(entries);
-  const { byGroup, unexplained } = assignOutages(groups, findOutages(entries).outages);
-  const incidents = groups.map((group) => {
+  const ownOutages = findOutages(entries).outages.filter(({ service }) => !scope || scope.ids.includes(service));
+  const { byGroup, unexplained } = assignOutages(groups, ownOutages);
+  const ownGroups = groups.filter((group) => !scope || byGroup.has(group) || isInScope(group, scope, entries));
+  const incidents = ownGroups.map((group) => {
     const outages = byGroup.get(group) ?? [];
-    return withOutages(withBackendCause(toIncident(group, findEntry, entries), outages), outages);
+    const incident = toIncident(scope ? narrowToScope(group, scope) : group, findEntry, entries);
+    return withOutages(withBackendCause(incident, outages), outages);
   });
   // The journal's order is independent of the nodes' clocks, so only the incidents without entries are placed by time.
   for (const outage of outageIncidents(unexplained))

@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { WHOLE_NODE } from "../../../core/cib/health/readiness.js";
+import { truncate } from "../../../core/journal/truncation.js";
 import { at, groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../../core/model/names.js";
@@ -11,6 +12,7 @@ import type { StatusModel } from "../../../status/model.js";
 import { CommandError } from "../../common/command-error.js";
 import { refusalExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
+import type { Detail } from "./why-detail.js";
 
 const MAX_NODES_PER_RESOURCE = 3;
 const MAX_RESOURCES = 4;
@@ -22,39 +24,52 @@ type Answer =
   | { readonly kind: "excerpts"; readonly node: NodeName; readonly excerpts: readonly Excerpt[] }
   | { readonly kind: "unavailable"; readonly note: string };
 
-/** Nodes that say the same share one excerpt. */
-export async function excerptLines(
+/** Returns what the nodes with these findings say, or why they cannot be asked. */
+export async function readExcerpts(
   session: Session,
   model: StatusModel,
   findings: readonly Pick<Finding, "resource" | "nodes">[],
-): Promise<string[]> {
+): Promise<Answer[]> {
   if (!session.isLive) return [];
   const byResource = groupBy(
     findings.filter(({ resource }) => resource !== WHOLE_NODE),
     ({ resource }) => resource,
   );
-  const answers = await Promise.all(
+  return Promise.all(
     [...byResource].slice(0, MAX_RESOURCES).flatMap(([resource, own]) => {
       const nodes = [...new Set(own.flatMap((finding) => finding.nodes))].slice(0, MAX_NODES_PER_RESOURCE);
       return nodes.sort().map((node) => ask(session, node, taskSubject(model, resource, node)));
     }),
   );
+}
+
+/** Nodes that say the same share one excerpt. */
+export function excerptLines(answers: readonly Answer[], detail: Detail): string[] {
   const excerpts = answers.flatMap((answer) =>
     answer.kind === "excerpts" ? answer.excerpts.map((excerpt) => ({ ...excerpt, node: answer.node })) : [],
   );
   const alike = groupBy(excerpts, ({ source, lines }) =>
     [source, ...new Set(lines.map(withoutTimesAndPids))].sort().join("\n"),
   );
-  const quoted = [...alike.values()].flatMap((group) => {
-    const { node, source, lines, command } = at(group, 0);
+  const byLog = groupBy([...alike.values()], (group) => at(group, 0).command);
+  const shown = detail.quotesEveryNode ? [...alike.values()] : [...byLog.values()].map((groups) => at(groups, 0));
+  const quoted = shown.flatMap((group) => {
+    const { node, source, command } = at(group, 0);
     const others = [...new Set(group.map((each) => each.node))].filter((each) => each !== node);
     return [
       `On ${node}${others.length > 0 ? ` (likewise ${others.join(", ")})` : ""}, ${source}:`,
-      ...lines.map((line) => `  | ${line}`),
+      ...selectLines(at(group, 0), detail.quotedLines).map((line) => `  | ${truncate(line, detail.quoteLength)}`),
       `  for more, run there: ${command}`,
     ];
   });
   return [...quoted, ...new Set(answers.flatMap((answer) => (answer.kind === "unavailable" ? answer.note : [])))];
+}
+
+/** Returns at most `count` lines in their original order. The key lines are chosen first, and then the last ones. */
+function selectLines({ lines, keyLines = [] }: Excerpt, count: number): string[] {
+  const keyIndexes = keyLines.map((line) => lines.lastIndexOf(line)).filter((index) => index >= 0);
+  const chosen = [...new Set([...keyIndexes, ...[...lines.keys()].reverse()])].slice(0, count);
+  return lines.filter((_, index) => chosen.includes(index));
 }
 
 /** Adds the time of the newest failure on the node, unless the resource still has another problem there. */

@@ -7,6 +7,7 @@
 import { explanationLines, missingVotesLines, scheduleCurrentState } from "../../operations/explanation.js";
 import { requireNode, requireResourceOrHistory } from "../../operations/object-names.js";
 import type { Command, Invocation } from "../command.js";
+import { type Answer, answerLines, FULL_DETAIL, fitToScreen } from "./why-detail.js";
 
 export const EXPLAIN: Command = {
   supersededBy: "crm why",
@@ -18,6 +19,7 @@ export const EXPLAIN: Command = {
 export const WHY: Command = {
   arguments: "[rsc] [node]",
   summary: "Say whether each service, or RSC, works, what broke and what to do, or why it is not on NODE.",
+  options: [{ flags: "--full", summary: "Show all details, instead of one screen for each service." }],
   run: whyCommand,
 };
 
@@ -31,10 +33,13 @@ async function explainCommand({ args, session }: Invocation): Promise<void> {
   session.print(missingVotesLines(state));
 }
 
-async function whyCommand({ args, session }: Invocation): Promise<void> {
+async function whyCommand({ args, options, session }: Invocation): Promise<void> {
   const state = await session.state();
-  const { explainAllServices, whyLines } = await import("./why.js");
-  if (args[0] === undefined) return explainAllServices(session, state);
+  const { explainAllServices, explainService } = await import("./why.js");
+  const format = (answer: Answer, name: string) =>
+    options.full === true ? answerLines(answer, FULL_DETAIL) : fitToScreen(answer, `crm why ${name} --full`);
+  if (args[0] === undefined) return explainAllServices(session, state, format);
   const resource = requireResourceOrHistory(state, args[0], "service");
-  session.print(await whyLines(session, state, resource, args[1] && requireNode(state, args[1])));
+  const answer = await explainService(session, state, resource, args[1] && requireNode(state, args[1]));
+  session.print(format(answer, args.join(" ")));
 }

@@ -5,7 +5,7 @@
 
 import { listChecks } from "../../../core/cib/health/checks.js";
 import { addressesOf, setupOf } from "../../../core/cib/setups/setups.js";
-import { at } from "../../../core/model/collections.js";
+import { at, groupBy } from "../../../core/model/collections.js";
 import { formatRoundedDuration } from "../../../core/model/duration.js";
 import { type NodeName, primitiveId, type ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -22,8 +22,10 @@ import { adviseOnProbe } from "../../../status/health/address-probe.js";
 import { assessmentOf } from "../../../status/health/assessment.js";
 import { listFaults } from "../../../status/health/faults.js";
 import { type Finding, listFindings } from "../../../status/health/findings.js";
+import { describeProblem, splitAdvice } from "../../../status/health/problem.js";
 import { findProblems } from "../../../status/health/problems.js";
 import { describeWithheldRetry } from "../../../status/health/withheld-retries.js";
+import type { IncidentScope } from "../../../status/incidents/scope.js";
 import { buildStatusModel, type StatusModel } from "../../../status/model.js";
 import { buildOverview } from "../../../status/overview/overview.js";
 import { failureBans } from "../../../status/resources/history.js";
@@ -31,12 +33,12 @@ import { maintenanceNotes } from "../../../status/resources/maintenance.js";
 import { explanationLines, missingVotesLines, scheduleCurrentState } from "../../operations/explanation.js";
 import { definitionOf, primitivesIn } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
-import { excerptLines } from "./excerpts.js";
+import { excerptLines, readExcerpts } from "./excerpts.js";
 import { type Observation, observeFromNetwork } from "./reachability.js";
-import { recentIncidentLines } from "./recent-incidents.js";
+import { incidentLines, readRecentIncidents } from "./recent-incidents.js";
 import { adviseOnStartPeriod } from "./start-period-advice.js";
+import { type Answer, type Detail, FULL_DETAIL } from "./why-detail.js";
 
-const MAX_FINDINGS = 12;
 /** Bounds the time of `crm why` without a name, which asks the nodes about one service after another. */
 const MAX_SERVICES = 20;
 
@@ -51,21 +53,42 @@ interface Subject {
 }
 
 /** With `node`, covers only the problems of that node, and says why the resource is or is not there. */
-export async function whyLines(
+export async function explainService(
   session: Session,
   state: ClusterState,
   resource: ResourceId,
   node?: NodeName,
-): Promise<string[]> {
+): Promise<Answer> {
   const model = buildStatusModel(state, Date.now());
   const subject = findSubject(model, resource, node);
-  const incidents = node ? [] : await recentIncidentLines(session, model.now, subject.ids);
-  const lines = await subjectLines(session, model, subject, await scheduleCurrentState(state));
-  return joinSections([[...lines, ...missingVotesLines(state)], incidents]);
+  const incidents = node ? [] : await readRecentIncidents(session, model.now, incidentScope(state, subject));
+  const answer = await explainSubject(session, model, subject, await scheduleCurrentState(state));
+  const absences = state.quorate ? absentNodeLines(model, subject) : missingVotesLines(state);
+  return (detail) => [...answer(detail), absences, incidentLines(incidents, model.now, detail)];
+}
+
+function incidentScope({ revision }: ClusterState, { ids, services }: Subject): IncidentScope {
+  const files = revision.files?.current.filter(({ resources }) => resources.some((id) => ids.includes(id))) ?? [];
+  return { ids: [...ids, ...services.map(({ id }) => id)], paths: files.map(({ path }) => path) };
+}
+
+/** Names the absent nodes and how to bring them back, if the service is down or would not survive another loss. */
+function absentNodeLines(model: StatusModel, { services }: Subject): string[] {
+  const absent = model.view.nodes.filter(({ online }) => !online).map(({ name }) => name);
+  const isAtRisk = services.some((each) => isImpaired(each) || each.losses.some(({ outcome }) => outcome === "fails"));
+  if (absent.length === 0 || !isAtRisk) return [];
+  const lines = findProblems(model)
+    .filter(({ subject }) => subject?.kind === "node" && absent.includes(subject.id))
+    .map(({ text, advice }) => `  * ${describeProblem(text, advice)}`);
+  return lines.length > 0 ? ["Absent nodes:", ...lines] : [];
 }
 
 /** Prints the cluster's problems, explains each service that has one, and tries the others through their addresses. */
-export async function explainAllServices(session: Session, state: ClusterState): Promise<void> {
+export async function explainAllServices(
+  session: Session,
+  state: ClusterState,
+  format: (answer: Answer, name: string) => string[],
+): Promise<void> {
   const model = buildStatusModel(state, Date.now());
   const subjects = listSubjects(model);
   const broken = subjects.filter(hasProblem);
@@ -77,11 +100,13 @@ export async function explainAllServices(session: Session, state: ClusterState):
       broken.flatMap(({ ids }) => ids),
     ),
   );
-  const incidents = await recentIncidentLines(session, model.now);
+  const incidents = incidentLines(await readRecentIncidents(session, model.now), model.now, FULL_DETAIL);
   if (incidents.length > 0) session.print(["", ...incidents]);
   const run = broken.length > 0 ? await scheduleCurrentState(state) : undefined;
-  for (const subject of ordered.slice(0, MAX_SERVICES))
-    session.print(["", ...(await subjectLines(session, model, subject, hasProblem(subject) ? run : undefined))]);
+  for (const subject of ordered.slice(0, MAX_SERVICES)) {
+    const answer = await explainSubject(session, model, subject, hasProblem(subject) ? run : undefined);
+    session.print(["", ...format(answer, subject.resource)]);
+  }
   if (ordered.length > MAX_SERVICES)
     session.print(["", `${ordered.length - MAX_SERVICES} more were not examined: run \`crm why NAME\`.`]);
 }
@@ -122,18 +147,18 @@ function clusterLines(model: StatusModel, explained: readonly ResourceId[]): str
   const lines = findProblems(model).flatMap(({ topic, subject, text, advice }) => {
     const isCovered = subject?.kind === "resource" ? explained.includes(primitiveId(subject.id)) : explained.length > 0;
     const isExplained = isCovered && (topic === "services" || topic === "checks");
-    return [`  * ${text}`, ...(advice && !isExplained ? [`      ${advice}`] : [])];
+    return [`  * ${text}`, ...(isExplained ? [] : splitAdvice(advice).map((sentence) => `      ${sentence}`))];
   });
   return lines.length > 0 ? ["The cluster reports:", ...lines] : ["The cluster's own monitors report no problem now."];
 }
 
 /** Without `run`, the placement is left out. */
-async function subjectLines(
+async function explainSubject(
   session: Session,
   model: StatusModel,
   subject: Subject,
   run: SchedulerRun | undefined,
-): Promise<string[]> {
+): Promise<Answer> {
   const { state } = model;
   const { node, services, ids, findings } = subject;
   const observations = node || services.some(isImpaired) ? [] : await observeFromNetwork(session, model, services);
@@ -142,24 +167,21 @@ async function subjectLines(
     ...new Set(observations.flatMap((each) => (each.kind === kind ? each.text : []))),
   ];
   const problems = observed("problem").map((text) => `  * ${text}`);
-  const sections = [
+  const excerpts = await readExcerpts(session, model, [...findings, ...suspects]);
+  const paragraphs = run && placement(run, subject);
+  return (detail) => [
     [
       ...services.flatMap((service) => serviceLines(state, service)),
       ...(problems.length > 0 ? ["But a test from the network FAILS."] : []),
       ...observed("note"),
     ],
     findings.length > 0 || !run ? maintenanceNotes(model, ids) : [],
-    findingLines(findings, model.now),
+    findingLines(findings, model.now, detail),
     problems.length > 0 ? ["Seen from the network:", ...problems] : [],
-    await excerptLines(session, model, [...findings, ...suspects]),
-    run ? explanationLines(placement(run, subject)) : [],
+    excerptLines(excerpts, detail),
+    paragraphs ? explanationLines(paragraphs[detail.placement]) : [],
     adviceLines(model, findings),
   ];
-  return joinSections(sections);
-}
-
-function joinSections(sections: readonly string[][]): string[] {
-  return sections.filter((lines) => lines.length > 0).flatMap((lines, index) => (index === 0 ? lines : ["", ...lines]));
 }
 
 function serviceLines(cluster: ClusterState, { id, state, nodes, cause, losses }: ServiceAssessment): string[] {
@@ -175,29 +197,48 @@ function serviceLines(cluster: ClusterState, { id, state, nodes, cause, losses }
   ];
 }
 
-function findingLines(findings: readonly Finding[], now: number): string[] {
+function findingLines(findings: readonly Finding[], now: number, detail: Detail): string[] {
   if (findings.length === 0) return [];
-  const lines = findings.slice(0, MAX_FINDINGS).map(({ kind, text, time }) => {
+  const similar = groupBy(findings, ({ kind, resource }) => `${kind} ${resource}`);
+  const shown = [...similar.values()].flatMap((group) => group.slice(0, detail.similarFindings));
+  const lines = shown.map(({ kind, text, time }) => {
     if (time === undefined) return `  * ${text}`;
     const age = formatRoundedDuration(Math.max(0, now - time));
     return `  * ${text} (${kind === "failure" ? `${age} ago` : `for ${age}`})`;
   });
   const omitted = findings.length - lines.length;
-  return ["Problems:", ...lines, ...(omitted > 0 ? [`  * and ${omitted} more: run \`crm status full\``] : [])];
+  return ["Problems:", ...lines, ...(omitted > 0 ? [`  * and ${omitted} more`] : [])];
 }
 
-/** If something is broken, the findings have the checks' results, and the advice has the commands that follow a repair. */
-function placement(run: SchedulerRun, { resource, node, findings }: Subject): Paragraph[] {
-  if (node) return explainNode(run, resource, node);
+/**
+ * Returns the explanation of the placement for each level of detail. If something is broken, the findings have the checks'
+ * results, and the advice has the commands that follow a repair.
+ */
+function placement(
+  run: SchedulerRun,
+  { resource, node, findings }: Subject,
+): Record<Detail["placement"], readonly Paragraph[]> {
+  if (node) {
+    const all = explainNode(run, resource, node);
+    return { all, brief: all, cures: all };
+  }
+  const states = explainState(run, resource);
   const checks = findings.some(({ kind }) => kind === "check") ? [] : explainChecks(run, resource);
   const hasAdvice = findings.some(({ kind }) => kind === "failure");
   const said = new Set<string>();
-  const paragraphs = [...explainState(run, resource), ...checks].map(({ heading, points }) => {
+  const paragraphs = [...states, ...checks].map(({ heading, points }): Paragraph => {
     const unsaid = points.filter(({ text }) => !said.has(text));
     for (const { text } of points) said.add(text);
     return { heading, points: unsaid.map((point) => (hasAdvice && point.needsRepair ? { text: point.text } : point)) };
   });
-  return [...paragraphs, ...explainProtection(run, resource)];
+  const withReasons = (count: number) =>
+    paragraphs.slice(0, states.length).map(({ heading, points }) => ({
+      heading,
+      points: points.filter(({ command }, index) => index < count || command !== undefined),
+    }));
+  // Without a finding, only the placement has the cause.
+  const cures = withReasons(findings.length > 0 ? 0 : 1).filter(({ points }) => points.length > 0);
+  return { all: [...paragraphs, ...explainProtection(run, resource)], brief: withReasons(1), cures };
 }
 
 function adviceLines(model: StatusModel, findings: readonly Finding[]): string[] {

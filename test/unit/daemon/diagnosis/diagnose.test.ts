@@ -11,7 +11,13 @@ import { diagnose } from "../../../../src/daemon/diagnosis/diagnose.js";
 import { describeFullFileSystems } from "../../../../src/daemon/diagnosis/file-systems.js";
 import { senderMatches } from "../../../../src/daemon/diagnosis/haproxy.js";
 import { findMissingPrerequisites, parseUnitProperties } from "../../../../src/daemon/diagnosis/unit-properties.js";
-import { formatEntries, parseJournal, selectError, selectIncident } from "../../../../src/daemon/diagnosis/units.js";
+import {
+  formatEntries,
+  parseJournal,
+  selectError,
+  selectIncident,
+  selectKeyEntries,
+} from "../../../../src/daemon/diagnosis/units.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
 async function readLog(directory: string, name: string): Promise<readonly string[]> {
@@ -70,6 +76,16 @@ test("a unit's error is the first of its latest run, even before a long stack tr
 
 test("the last words of a killed program are not its error", () => {
   assert.equal(selectError(journal(fromProgram("GET /"), exit("killed"))), undefined);
+});
+
+test("the key entries are those of the run that failed, although its successor has logged more", () => {
+  const successor = Array.from({ length: 20 }, (_, index) => fromProgram(`loaded ${index}`, "c"));
+  const entries = journal(fromProgram("hello"), fromProgram("out of memory"), exit("dumped"), ...successor);
+  assert.deepEqual(
+    selectKeyEntries(entries).map(({ message }) => message),
+    ["out of memory", "Main process failed", "loaded 19"],
+  );
+  assert.match(formatEntries(entries).join(), /out of memory.*Main process failed/);
 });
 
 test("a server that is down is described by its last check", () => {

@@ -1,0 +1,43 @@
+/** The incidents of one service. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { JournalEntry } from "../../../../src/core/journal/entry.js";
+import type { JournalEvent } from "../../../../src/core/journal/event.js";
+import { at } from "../../../../src/core/model/collections.js";
+import { findIncidents } from "../../../../src/status/incidents/incidents.js";
+import { journalAfter } from "./two-services.js";
+
+const SCOPES = { web: { ids: ["web"], paths: [] }, db: { ids: ["db", "db-vip", "server"], paths: ["/etc/db.conf"] } };
+
+function servicesWithIncident(journal: readonly JournalEntry[]): string[] {
+  return Object.entries(SCOPES).flatMap(([name, scope]) =>
+    findIncidents(journal, scope).some(({ severity }) => severity !== "info") ? name : [],
+  );
+}
+
+test("a failure or a lost node belongs to the services that it hits, and lost quorum to all", () => {
+  assert.deepEqual(servicesWithIncident(journalAfter("kill-resource server on alpha")), ["db"]);
+  assert.deepEqual(servicesWithIncident(journalAfter("crash gamma")), ["web"]);
+  assert.deepEqual(servicesWithIncident(journalAfter("crash alpha gamma")), ["web", "db"]);
+});
+
+test("an incident that names no resource belongs to the service of its file, node or outage", () => {
+  const journal = journalAfter();
+  const { id, time } = at(journal, journal.length - 1);
+  const after = (node: string, event: JournalEvent) =>
+    servicesWithIncident([...journal, { id: { ...id, number: id.number + 1 }, time: time + 60_000, node, event }]);
+  assert.deepEqual(
+    after("gamma", { kind: "rollout", id: "r", step: "rejected", paths: ["/etc/db.conf"], reason: "typo" }),
+    ["db"],
+  );
+  assert.deepEqual(after("beta", { kind: "link", peer: "gamma", link: 1, up: false }), ["web"]);
+  assert.deepEqual(after("beta", { kind: "stall", lateMs: 900, tokenMs: 1000, suggestedTokenMs: 3000 }), []);
+  assert.deepEqual(after("beta", { kind: "scheduler", error: "bug" }), ["web", "db"]);
+  assert.deepEqual(after("alpha", { kind: "serving", periods: [] }), ["db"]);
+});
+
+test("a shared incident has only the actions and the outage of the service", () => {
+  const [loss] = findIncidents(journalAfter("crm resource move db gamma", "run for=5s", "crash gamma"), SCOPES.web);
+  assert.match(loss?.summary ?? "", /^gamma lost; (lease expired; )?web started on \w+$/);
+  assert.deepEqual(loss?.outage?.services, ["web"]);
+});
