@@ -125,7 +125,7 @@ test("an address follows its checks beside the load balancer, and is removed wit
     0,
     /Plan: change address .*\n {2}- return to lb2 whenever it can serve\n\n/,
   );
-  await expectNoChange("setup address --unset vip", 64, /cannot remove 'vip': use nic, prefer/);
+  await expectNoChange("setup address --unset vip", 64, /cannot remove 'vip': use port, nic, prefer/);
   await expectNoChange("setup address --unset prefer --prefer lb1", 64, /contradicts/);
   await expectNoChange("setup address --name adress --prefer lb1", 64, /use --name with one of address/);
   await expectNoChange("resource meta address-vip set crm-setup dns", 78, /must be KIND:NAME/);

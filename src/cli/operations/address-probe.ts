@@ -8,7 +8,7 @@ import {
   inspectionRequest,
   mergePorts,
   type ProbePlan,
-  planProbes,
+  planAddressProbes,
   portRequest,
 } from "../../core/address-probe/plan.js";
 import type { Inspection, PortAttempt, PortRequest } from "../../core/address-probe/tasks.js";
@@ -49,7 +49,7 @@ export async function probeNow(
   service: ServiceAssessment,
 ): Promise<ProbeRound | undefined> {
   const { configuration, status } = view.input;
-  const plan = planProbes(configuration, findServices(view)).find((each) => each.service === service.id);
+  const plan = planAddressProbes(configuration, findServices(view)).find((each) => each.service === service.id);
   const [holder] = service.nodes;
   if (!plan || !holder) return undefined;
   const expected = expectedPorts(plan, probeResultOf(view, service)?.ports ?? []);

@@ -51,7 +51,7 @@ export interface ProbePlan {
 }
 
 /** Returns a plan for each service that has an uncloned `ocf:quorate:vip`, or another address with stated ports. */
-export function planProbes(configuration: Configuration, services: readonly Service[]): ProbePlan[] {
+export function planAddressProbes(configuration: Configuration, services: readonly Service[]): ProbePlan[] {
   const byId = new Map(
     configuration.resources.flatMap((top) => primitivesOf(top).map((primitive) => [primitive.id, { primitive, top }])),
   );

@@ -1,6 +1,6 @@
 /** The words for the address probe: what to do about a failure, and which services are not probed. */
 
-import { planProbes } from "../../core/address-probe/plan.js";
+import { planAddressProbes } from "../../core/address-probe/plan.js";
 import { allResources, type Configuration } from "../../core/cib/configuration.js";
 import { CLIENT_PORTS } from "../../core/cib/health/client-ports.js";
 import type { ProbeFailure, ProbeResult } from "../../core/cib/health/probe-results.js";
@@ -58,7 +58,7 @@ function findOwner(configuration: Configuration, id: ResourceId) {
 export function unprobedNotes(view: ClusterView, services: Assessment): string[] {
   const { configuration } = view.input;
   const isAlone = view.nodes.filter(({ online }) => online).length < 2;
-  const unprobed = planProbes(configuration, services).flatMap((plan) => {
+  const unprobed = planAddressProbes(configuration, services).flatMap((plan) => {
     const service = services.find(({ id }) => id === plan.service);
     const result = service && probeResultOf(view, service);
     if (!service?.nodes.length || result?.isProbed) return [];

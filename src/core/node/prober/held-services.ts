@@ -1,6 +1,6 @@
 /** Begins and ends the probing of each service. One that this node knows to be down has a better explanation already. */
 
-import { type ProbePlan, planProbes } from "../../address-probe/plan.js";
+import { type ProbePlan, planAddressProbes } from "../../address-probe/plan.js";
 import { resultOf, startTracker } from "../../address-probe/tracker.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
@@ -17,7 +17,8 @@ export function updateHeldServices(context: StepContext): void {
   const { services, running } = state.serving;
   const before = state.prober;
   if (services === before.services && running === before.running) return;
-  const plans = services === before.services ? before.plans : planProbes(newestRevision(state).configuration, services);
+  const plans =
+    services === before.services ? before.plans : planAddressProbes(newestRevision(state).configuration, services);
   setProberState(context, { plans, services, running });
   const held = plans
     .filter(({ service }) => running.includes(service))

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
-import { candidatePorts, planProbes, portRequest } from "../../../../src/core/address-probe/plan.js";
+import { candidatePorts, planAddressProbes, portRequest } from "../../../../src/core/address-probe/plan.js";
 import { at } from "../../../../src/core/model/collections.js";
 
 /** Returns what another node would send for an address that follows a check with these parameters. */
@@ -12,7 +12,7 @@ function requestsFor(address: string, params: string): string[] {
     "location follows vip rule -inf: alive ne 1",
   ];
   const service = { id: "vip", kind: "main", parts: [{ id: "vip", mustBePromoted: false }] } as const;
-  const plan = at(planProbes(readConfiguration(lines, { lb1: 1 }), [service]), 0);
+  const plan = at(planAddressProbes(readConfiguration(lines, { lb1: 1 }), [service]), 0);
   return candidatePorts(plan, { service: "vip", listeners: [], duplicates: [], limits: [] }).map((port) => {
     const target = portRequest(plan, port).check?.target;
     if (target?.kind === "http") return `${target.url} as ${target.host}`;
