@@ -36,6 +36,7 @@ async function open(context: TestContext, configuration: string, mapInput?: (inp
 test("an outage that another node sees reaches the status and the history with its cause", async (context) => {
   const { crm, healthAfter } = await open(context, WEB);
   assert.match(healthAfter("listen 80 443"), /OK/);
+  assert.doesNotMatch(await crm("status"), /not probed/);
   assert.match(healthAfter("ports blocked lb1"), /CRIT: service down: web \(port 80 of 198.18.0.80 cannot be reached/);
   assert.match(await crm("why web"), /is down on lb1.*firewall and the routes of lb1.*meta vip set client-ports none/);
   assert.match(healthAfter("ports open lb1"), /OK/);
@@ -60,6 +61,7 @@ test("a port that has never answered is no alarm until it is stated", AS_ROOT, a
     /seen from lb2, port 53 of 198.18.0.53 cannot be reached: no answer; if clients use port 53/,
   );
   assert.match(healthAfter("listen 53"), /OK/);
+  assert.match(await crm("status"), /address-vip: not probed/);
   await crm("setup address --yes --port 53");
   assert.match(await crm("setup show"), /port: "?53/);
   assert.match(healthAfter("listen 53"), /CRIT: service down/);

@@ -10,7 +10,6 @@ import { checkHealth } from "../../status/health/problems.js";
 import { DEFAULT_PAGE, type PageOptions, statusHtml } from "../../status/html.js";
 import { statusJson } from "../../status/json/json.js";
 import { buildStatusModel, type StatusModel } from "../../status/model.js";
-import { buildOverview } from "../../status/overview/overview.js";
 import { joinSections, plainText } from "../../status/text/lines.js";
 import { serviceLines } from "../../status/text/service-lines.js";
 import { statusText } from "../../status/text/status-text.js";
@@ -66,7 +65,7 @@ function statusLines(model: StatusModel, request: StatusRequest): readonly Outpu
     case "services":
       return serviceLines(model).map((line) => (colour ? line : plainText(line)));
     case "text": {
-      const verdict = request.withVerdict ? verdictLines(buildOverview(model).verdict) : [];
+      const verdict = request.withVerdict ? verdictLines(model) : [];
       const lines = joinSections([verdict, statusText(model, { ...display, followsVerdict: verdict.length > 0 })]);
       return lines.map((line) => (colour ? line : plainText(line)));
     }

@@ -5,12 +5,10 @@ import { allResources, type Configuration } from "../../core/cib/configuration.j
 import { CLIENT_PORTS } from "../../core/cib/health/client-ports.js";
 import type { ProbeFailure, ProbeResult } from "../../core/cib/health/probe-results.js";
 import { setupOf } from "../../core/cib/setups/setups.js";
-import { at, groupBy } from "../../core/model/collections.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { getOwn } from "../../core/model/records.js";
 import type { ClusterView } from "../../core/scheduler/current.js";
 import type { ServiceAssessment } from "../../core/services/assessment.js";
-import { listNames } from "../../core/services/faults.js";
 import type { Assessment } from "./assessment.js";
 
 /** Returns the result that the holder of a service has reported, if any. */
@@ -54,19 +52,10 @@ function findOwner(configuration: Configuration, id: ResourceId) {
   return resource && setupOf(resource);
 }
 
-/** Returns a note for each reason why running services are not probed. That is no problem. */
-export function unprobedNotes(view: ClusterView, services: Assessment): string[] {
-  const { configuration } = view.input;
-  const isAlone = view.nodes.filter(({ online }) => online).length < 2;
-  const unprobed = planAddressProbes(configuration, services).flatMap((plan) => {
-    const service = services.find(({ id }) => id === plan.service);
-    const result = service && probeResultOf(view, service);
-    if (!service?.nodes.length || result?.isProbed) return [];
-    const reason = isAlone || result?.ports.length ? "no other node can try" : "no port is known";
-    const isDisabled = plan.addresses.every(({ statedPorts }) => statedPorts?.length === 0);
-    return { reason: isDisabled ? "the port is set to none" : reason, address: at(plan.addresses, 0).address };
-  });
-  return [...groupBy(unprobed, ({ reason }) => reason)].map(
-    ([reason, all]) => `${listNames(all.map(({ address }) => address))}: not probed, because ${reason}`,
-  );
+/** Returns the ids of the services that count as up, although no other node tries their addresses. That is no problem. */
+export function unprobedServices(view: ClusterView, services: Assessment): ResourceId[] {
+  const planned = new Set(planAddressProbes(view.input.configuration, services).map(({ service }) => service));
+  return services
+    .filter((each) => each.state === "up" && planned.has(each.id) && !probeResultOf(view, each)?.isProbed)
+    .map(({ id }) => id);
 }

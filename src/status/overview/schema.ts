@@ -17,7 +17,7 @@ export interface ServiceRow {
   /** The row of the resource table that stands for the service. */
   readonly resource: string;
   readonly addresses: readonly string[];
-  /** The state of the assessment, or `disabled`. */
+  /** The state of the assessment, `up, not probed` or `disabled`. */
   readonly state: Label;
   readonly nodes: readonly string[];
   /** The outcome if one of `nodes` fails. Absent unless clients are served. */

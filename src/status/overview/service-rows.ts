@@ -7,6 +7,7 @@ import { primitivesIn, type ResourceSettings } from "../../core/scheduler/resolv
 import { isHelper } from "../../core/scheduler/services.js";
 import type { ServiceAssessment } from "../../core/services/assessment.js";
 import { listNames } from "../../core/services/faults.js";
+import { unprobedServices } from "../health/address-probe.js";
 import type { Assessment } from "../health/assessment.js";
 import type { StatusModel } from "../model.js";
 import type { Label, ResourceRow, ServiceRow, Tone } from "./schema.js";
@@ -22,6 +23,7 @@ export function serviceRows(
   const setups = listSetups(view.input.configuration);
   const setupOf = ({ id }: ResourceSettings) => setups.find((setup) => setup.resources.some((each) => each.id === id));
   const assessments = new Map(services.map((service) => [service.id, service]));
+  const unprobed = unprobedServices(view, services);
   const rows = new Map(resources.map((row) => [row.id, row]));
   const roots = view.settings.resources.filter(
     (root) => assessments.has(root.id) || (isDisabled(root) && !(root.kind === "clone" && setupOf(root))),
@@ -40,7 +42,7 @@ export function serviceRows(
       name,
       resource: rows.has(first.id) ? first.id : at(own, 0).id,
       addresses: [...new Set(addressed.flatMap(({ id }) => rows.get(id)?.address?.split(" ") ?? []))],
-      state: stateOf(assessed),
+      state: stateOf(assessed, unprobed),
       nodes: sortedNames(
         new Set(
           assessed.length > 0
@@ -57,8 +59,9 @@ function isDisabled(resource: ResourceSettings): boolean {
   return primitivesIn(resource).find((each) => !isHelper(each))?.targetRole === "Stopped";
 }
 
-function stateOf(services: Assessment): Label {
+function stateOf(services: Assessment, unprobed: readonly string[]): Label {
   if (services.length === 0) return { text: "disabled", tone: "quiet" };
+  if (services.every(({ id }) => unprobed.includes(id))) return { text: "up, not probed", tone: "good" };
   const states = services.map(({ state }) => state);
   const impaired = states.find((state) => state !== "up") ?? "up";
   const state = impaired === "down" && states.includes("up") ? "degraded" : impaired;

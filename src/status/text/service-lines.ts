@@ -3,8 +3,6 @@
 import { isHelper } from "../../core/scheduler/services.js";
 import { listNames } from "../../core/services/faults.js";
 import { usesAvailabilityMode } from "../cluster/two-node.js";
-import { unprobedNotes } from "../health/address-probe.js";
-import { assessmentOf } from "../health/assessment.js";
 import { splitAdvice } from "../health/problem.js";
 import type { StatusModel } from "../model.js";
 import { buildOverview } from "../overview/overview.js";
@@ -73,7 +71,6 @@ function notes(model: StatusModel, { servers }: Overview): string[] {
   return [
     ...maintenanceNotes(model),
     ...splitRisk(model),
-    ...unprobedNotes(model.view, assessmentOf(model)),
     ...listDrains(model.state).map(describeDrain),
     ...servers.flatMap(({ backend, server, state, status }) =>
       state === "ready" ? [] : `server ${backend}/${server}: ${status.text}`,

@@ -1,5 +1,11 @@
 /** The verdict that `crm status` prints above the sections of `crm_mon`. */
+
+import { listNames } from "../../core/services/faults.js";
+import { unprobedServices } from "../health/address-probe.js";
+import { assessmentOf } from "../health/assessment.js";
 import { splitAdvice } from "../health/problem.js";
+import type { StatusModel } from "../model.js";
+import { buildOverview } from "../overview/overview.js";
 import type { Verdict } from "../overview/schema.js";
 import { heading, item, type Line, type Span, styled } from "./lines.js";
 
@@ -10,7 +16,9 @@ export function levelSpan(level: Verdict["level"]): Span {
   return styled(word, style);
 }
 
-export function verdictLines({ level, service, redundancy, problems }: Verdict): Line[] {
+export function verdictLines(model: StatusModel): Line[] {
+  const { level, service, redundancy, problems } = buildOverview(model).verdict;
+  const unprobed = unprobedServices(model.view, assessmentOf(model));
   return [
     [...heading("Verdict: "), levelSpan(level)],
     item(1, styled(service.text, service.tone)),
@@ -19,5 +27,6 @@ export function verdictLines({ level, service, redundancy, problems }: Verdict):
       item(1, styled(text, critical ? "bad" : "warning")),
       ...splitAdvice(advice).map((sentence) => item(2, sentence)),
     ]),
+    ...(unprobed.length > 0 ? [item(1, `${listNames(unprobed)}: not probed from another node`)] : []),
   ];
 }

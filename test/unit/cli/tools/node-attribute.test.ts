@@ -52,5 +52,6 @@ test("the connection is not retried if no daemon is running", async (context) =>
   const session = new Session(processTerminal(), { force: false, yes: false, no: false, wait: false, colour: false });
   const connect = context.mock.method(Socket.prototype, "connect");
   await assert.rejects(changeAttribute(session, "lb1", "pingd", "reboot", "1000"), { exitCode: 102 });
-  assert.equal(connect.mock.callCount(), 1);
+  // The second connection asks whether a daemon is waiting for its address.
+  assert.equal(connect.mock.callCount(), 2);
 });

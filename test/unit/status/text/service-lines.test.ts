@@ -52,12 +52,12 @@ test("five healthy services fit in ten lines, under the names of their set-ups",
     screen(servedByLb1(FIVE_SERVICES)).replaceAll(/to lb[23]/g, "to lbN"),
     `web: healthy (3 of 3 nodes online)
 
-SERVICE  ADDRESS         STATE  ON   IF THAT NODE FAILS
-lb       198.18.0.10 +1  up     lb1  moves to lbN
-grafana  198.18.0.30     up     lb1  moves to lbN
-dns      198.18.0.50     up     lb1  moves to lbN
-ntp      198.18.0.51     up     lb1  moves to lbN
-mail     198.18.0.52     up     lb1  moves to lbN
+SERVICE  ADDRESS         STATE           ON   IF THAT NODE FAILS
+lb       198.18.0.10 +1  up, not probed  lb1  moves to lbN
+grafana  198.18.0.30     up, not probed  lb1  moves to lbN
+dns      198.18.0.50     up, not probed  lb1  moves to lbN
+ntp      198.18.0.51     up, not probed  lb1  moves to lbN
+mail     198.18.0.52     up, not probed  lb1  moves to lbN
 
 May run twice when a node is lost: grafana-unit`,
   );
