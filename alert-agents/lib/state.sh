@@ -5,7 +5,7 @@
 service_state() {
   [ "${CRM_alert_kind:-}" = resource ] && [ "${CRM_alert_rsc:-}" = "$1" ] || return 0
   # The node keeps its role, and a script for FAULT may stop the service.
-  [ "${CRM_alert_task:-}" != address-probe ] || return 0
+  case ${CRM_alert_task:-} in address-probe | backends) return 0 ;; esac
   [ "${CRM_alert_rc:-0}" = "${CRM_alert_target_rc:-0}" ] || { echo FAULT; return; }
   case ${CRM_alert_task:-}:${2:-no} in
     promote:* | start:no | migrate_from:no) echo MASTER ;;

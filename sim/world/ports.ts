@@ -29,6 +29,7 @@ export class Ports {
           .filter((address) => this.stolen.has(address))
           .map((address) => ({ address, hardwareAddress: "02:00:00:00:00:99" })),
         limits: [],
+        replies: [],
       };
     });
   }

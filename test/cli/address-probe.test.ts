@@ -72,6 +72,19 @@ test("a port that has never answered is no alarm until it is stated", AS_ROOT, a
   assert.match(await crm("configure primitive app ocf:quorate:Dummy meta client-ports=53"), /set it on an address/);
 });
 
+test("a change keeps the alarm of a port that the service still has, and forgets the others", async (context) => {
+  const { cluster, crm, healthAfter } = await open(context, WEB);
+  healthAfter("listen 80");
+  healthAfter("ports blocked lb1");
+  await crm("--force resource meta proxy set check http://127.0.0.1/health");
+  assert.match(healthAfter("listen 80"), /CRIT.*port 80/);
+  cluster.step("ports open lb1");
+  assert.match(healthAfter("listen 81"), /CRIT: service down.*nothing listens on port 80/);
+  await crm("--force resource meta proxy set check http://127.0.0.1:81/health");
+  assert.match(healthAfter("listen 81"), /OK/);
+  assert.match(healthAfter("ports blocked lb1"), /CRIT.*port 81/);
+});
+
 test("crm why probes at once, and also asks a proxy for a page", AS_ROOT, async (context) => {
   let hasServers = true;
   const { cluster, crm, healthAfter } = await open(context, WEB, (input) => {

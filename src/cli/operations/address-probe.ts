@@ -123,7 +123,15 @@ export function describeRound(
   ];
 }
 
-/** Returns a sentence without its full stop about one of `doubts`. */
-export function describeDoubt({ prober, holder }: ProbeRound, { reason, port }: ProbeFailure): string {
-  return `seen from ${prober}, ${reason}; if clients use port ${port}, check the firewall of ${holder}, and that the service listens on that address`;
+/** Returns what to say about one of `doubts`, without a final full stop. */
+export function describeDoubt(
+  configuration: Configuration,
+  { prober, holder, passed }: ProbeRound,
+  { reason, resource, port }: ProbeFailure,
+): string {
+  const ports = new Set([...passed.map((each) => each.port), port]);
+  return (
+    `seen from ${prober}, ${reason}; if clients use port ${port}, check the firewall of ${holder}, and that the service listens on that address. ` +
+    `The status ignores a port that has never answered, unless you run \`${portCommand(configuration, resource, [...ports].join())}\``
+  );
 }

@@ -2,6 +2,7 @@
 
 import { isAddressAgent, mayBeUnit, traitsOf } from "../cib/agent-traits.js";
 import { type Configuration, type Primitive, primitivesOf } from "../cib/configuration.js";
+import { backendId, expectationsOf } from "../cib/health/backend-states.js";
 import {
   type CheckSettings,
   type CheckTarget,
@@ -46,6 +47,8 @@ export interface ProbePlan {
   readonly addresses: readonly ProbedAddress[];
   readonly servers: readonly ProbedServer[];
   readonly checks: readonly PortCheck[];
+  /** By `backendId`. */
+  readonly optionalBackends: readonly string[];
   /** Changes with anything that may give the service other ports. */
   readonly digest: Name;
 }
@@ -68,13 +71,25 @@ export function planAddressProbes(configuration: Configuration, services: readon
       .filter(({ agent }) => traitsOf(agent).role === "proxy" || mayBeUnit(agent));
     const { checks, units } = readChecks(configuration, service);
     const servers = [...programs.map(({ id, agent }) => ({ resource: id, agent })), ...units];
+    const optionalBackends = programs.flatMap(({ id: resource }) =>
+      [...expectationsOf(configuration, resource)].flatMap(([backend, expectation]) =>
+        expectation === "optional" ? backendId({ resource, backend }) : [],
+      ),
+    );
     const definition = [
       addresses.map(({ address, statedPorts }) => [address, statedPorts]),
       servers.map(({ agent }) => agent.type),
       programs.map((each) => primitiveValues(each, configuration).params.conf),
       checks.map(({ port, settings }) => [port, isRepeatable(settings) && settings.target]),
     ];
-    return { service: service.id, addresses, servers, checks, digest: md5(JSON.stringify(definition)) };
+    return {
+      service: service.id,
+      addresses,
+      servers,
+      checks,
+      optionalBackends,
+      digest: md5(JSON.stringify(definition)),
+    };
   });
 }
 
@@ -146,6 +161,15 @@ export function expectedPorts(plan: ProbePlan, learned: readonly ProbedPort[]): 
     statedPorts.map((port) => methodsFor(plan, address, port)[0]),
   );
   return mergePorts(stated, learned);
+}
+
+/** Returns those of the ports of an earlier definition that may still apply. An HTTP check must pass again first. */
+export function inheritedPorts(plan: ProbePlan, earlier: readonly ProbedPort[]): ProbedPort[] {
+  return earlier.filter(
+    ({ address, port, method }) =>
+      plan.addresses.some((each) => each.address === address && !each.statedPorts) &&
+      methodsFor(plan, address, port)[0].method === method,
+  );
 }
 
 /** Returns the ports that clients may use: the stated ones, or else those of the checks and the lowest of the servers. */

@@ -41,6 +41,16 @@ export interface Inspection {
   readonly duplicates: readonly { readonly address: Name; readonly hardwareAddress: Name }[];
   /** `section` is `global` or `frontend NAME`. */
   readonly limits: readonly { readonly resource: ResourceId; readonly section: Name; readonly limit: number }[];
+  /** Only of the backends that have had an error. */
+  readonly replies: readonly ReplyCounts[];
+}
+
+/** The replies of a backend's servers since HAProxy has loaded its configuration: those with a 5xx status, and the others. */
+export interface ReplyCounts {
+  readonly resource: ResourceId;
+  readonly backend: Name;
+  readonly errors: number;
+  readonly others: number;
 }
 
 export interface ServicePort extends ProbedPort {

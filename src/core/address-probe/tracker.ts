@@ -12,9 +12,17 @@ import {
   type ProbeFailure,
   type ProbeResult,
 } from "../cib/health/probe-results.js";
+import { type ErrorStreak, extendStreaks, judgeStreaks } from "./error-streaks.js";
 import { judgeAttempts, judgeInspection } from "./judge.js";
-import { candidatePorts, expectedPorts, mergePorts, type ProbePlan } from "./plan.js";
-import type { Inspection, PortAttempt } from "./tasks.js";
+import {
+  candidatePorts,
+  expectedPorts,
+  inheritedPorts,
+  inspectionRequest,
+  mergePorts,
+  type ProbePlan,
+} from "./plan.js";
+import type { Inspection, InspectionRequest, PortAttempt } from "./tasks.js";
 
 /** A server may open its ports one after another, so the search goes on for this many rounds after the first answer. */
 const SEARCHES_AFTER_ANSWER = 2;
@@ -25,6 +33,8 @@ const MAX_UNTRIED_ROUNDS = 3;
 
 /** The search for the ports that answer. `pause` and `wait` count rounds. */
 type Search =
+  /** The definition is new. The next inspection shows which ports of an earlier one the service still has. */
+  | { readonly kind: "redefined" }
   | { readonly kind: "unanswered"; readonly pause: number; readonly wait: number }
   | { readonly kind: "answered"; readonly remaining: number }
   | { readonly kind: "ended" };
@@ -41,6 +51,7 @@ export interface Tracker {
   /** The failures of the latest inspection, and of the latest attempts. */
   readonly local: readonly Sighting[];
   readonly remote: readonly Sighting[];
+  readonly streaks: readonly ErrorStreak[];
   /** Selects the node that tries the ports. It advances after a failure, so that another node confirms that. */
   readonly turn: number;
   readonly untriedRounds: number;
@@ -49,18 +60,22 @@ export interface Tracker {
 /** Returns a tracker that continues from the ports and the confirmed failures that are on record. */
 export function startTracker(
   plan: ProbePlan,
-  learned: readonly ProbedPort[],
+  recorded: { readonly digest: string; readonly ports: readonly ProbedPort[] } | undefined,
   failures: readonly ProbeFailure[],
 ): Tracker {
+  const isCurrent = recorded?.digest === plan.digest;
+  const learned = isCurrent ? recorded.ports : inheritedPorts(plan, recorded?.ports ?? []);
   const expected = expectedPorts(plan, learned);
   const sightings = failures
     .filter((failure) => failure.port === undefined || expected.some((port) => isSamePort(port, failure)))
     .map((failure) => ({ failure, isConfirmed: true }));
-  const isLocal = ({ failure }: Sighting) => ["duplicate", "limit", "not-accepting"].includes(failure.cause);
+  const isLocal = ({ failure }: Sighting) =>
+    ["duplicate", "limit", "not-accepting", "server-errors"].includes(failure.cause);
   return {
     plan,
     learned,
-    search: learned.length > 0 ? { kind: "ended" } : { kind: "unanswered", pause: 0, wait: 0 },
+    search: { kind: isCurrent ? "ended" : "redefined" },
+    streaks: [],
     local: sightings.filter(isLocal),
     remote: sightings.filter((each) => !isLocal(each)),
     turn: 0,
@@ -68,9 +83,17 @@ export function startTracker(
   };
 }
 
-/** Returns whether the next round looks for further ports. */
-export function isSearching({ search }: Tracker): boolean {
-  return search.kind === "answered" || (search.kind === "unanswered" && search.wait === 0);
+/** Returns what the holder is to inspect in the next round. Further ports are of no use unless another node can try them. */
+export function nextInspection(tracker: Tracker, hasProber: boolean): InspectionRequest {
+  const { plan, learned, search } = tracker;
+  if (search.kind === "redefined") return inspectionRequest(plan, expectedPorts(plan, []), true);
+  return inspectionRequest(plan, expectedPorts(plan, learned), hasProber && isSearching(tracker));
+}
+
+/** The search pauses while a port fails. */
+function isSearching({ search, remote }: Tracker): boolean {
+  if (remote.length > 0) return false;
+  return search.kind === "unanswered" ? search.wait === 0 : search.kind !== "ended";
 }
 
 /** Returns the ports that another node is to try in this round. */
@@ -80,9 +103,23 @@ export function portsToTry(tracker: Tracker, inspection: Inspection): ProbedPort
 }
 
 /** Returns the tracker after the first half of a round. `now` is in milliseconds since 1970. */
-export function withInspection(tracker: Tracker, inspection: Inspection, now: number): Tracker {
+export function withInspection(before: Tracker, inspection: Inspection, now: number): Tracker {
+  const tracker = before.search.kind === "redefined" ? withoutFormerPorts(before, inspection) : before;
   const { plan, learned, local } = tracker;
-  return { ...tracker, local: confirm(local, judgeInspection(plan, inspection, expectedPorts(plan, learned), now)) };
+  const streaks = extendStreaks(tracker.streaks, inspection.replies);
+  const failures = [
+    ...judgeInspection(plan, inspection, expectedPorts(plan, learned), now),
+    ...judgeStreaks(plan, streaks, now),
+  ];
+  return { ...tracker, streaks, local: confirm(local, failures) };
+}
+
+/** The other ports stay expected, so that a change during an outage does not end its alarm. */
+function withoutFormerPorts(tracker: Tracker, inspection: Inspection): Tracker {
+  const candidates = candidatePorts(tracker.plan, inspection);
+  const learned = tracker.learned.filter((port) => includesPort(candidates, port));
+  const remote = tracker.remote.filter(({ failure }) => candidates.some((port) => isSamePort(port, failure)));
+  return { ...tracker, learned, remote, search: { kind: "unanswered", pause: 0, wait: 0 } };
 }
 
 /** Returns the tracker after the second half of a round. `attempts` is empty if no node has answered. */
@@ -94,19 +131,17 @@ export function withAttempts(
 ): Tracker {
   const { plan, turn } = tracker;
   const passed = attempts.filter(({ outcome }) => outcome === "passed");
-  const learned = mergePorts(tracker.learned, passed);
-  const next = { ...tracker, learned, search: advanceSearch(tracker.search, learned.length > 0) };
+  const expected = expectedPorts(plan, tracker.learned);
+  const required = attempts.filter((each) => includesPort(expected, each));
+  const failures = judgeAttempts(plan, inspection, required, now);
+  // A port that appears while another fails may be the mistake.
+  const learned = failures.length > 0 ? tracker.learned : mergePorts(tracker.learned, passed);
+  const search = failures.length > 0 ? tracker.search : advanceSearch(tracker.search, learned.length > 0);
+  const next = { ...tracker, learned, search };
   if (attempts.every(({ outcome }) => outcome === "untried")) {
     const untriedRounds = tracker.untriedRounds + 1;
     return { ...next, turn: turn + 1, untriedRounds, remote: untriedRounds < MAX_UNTRIED_ROUNDS ? tracker.remote : [] };
   }
-  const expected = expectedPorts(plan, learned);
-  const failures = judgeAttempts(
-    plan,
-    inspection,
-    attempts.filter((each) => includesPort(expected, each)),
-    now,
-  );
   const hasSucceeded = failures.length === 0 && passed.length > 0;
   return { ...next, turn: hasSucceeded ? turn : turn + 1, untriedRounds: 0, remote: confirm(tracker.remote, failures) };
 }
@@ -118,8 +153,10 @@ export function withoutProber(tracker: Tracker): Tracker {
 
 export function resultOf({ plan, learned, local, remote, untriedRounds }: Tracker): ProbeResult {
   const ports = expectedPorts(plan, learned);
-  const failures = [...local, ...remote]
-    .flatMap(({ failure, isConfirmed }) => (isConfirmed ? failure : []))
+  const confirmed = remote.filter(({ isConfirmed }) => isConfirmed);
+  // What the holder sees is the likely cause of a confirmed failure, so it need not wait for another round.
+  const failures = [...local.filter(({ isConfirmed }) => isConfirmed || confirmed.length > 0), ...confirmed]
+    .map(({ failure }) => failure)
     .sort((a, b) => PROBE_CAUSES.indexOf(a.cause) - PROBE_CAUSES.indexOf(b.cause));
   return { ports, isProbed: ports.length > 0 && untriedRounds < MAX_UNTRIED_ROUNDS, failures };
 }
@@ -127,7 +164,9 @@ export function resultOf({ plan, learned, local, remote, untriedRounds }: Tracke
 /** A failure keeps its first wording while its cause stays, because each change raises an alert. */
 function confirm(earlier: readonly Sighting[], failures: readonly ProbeFailure[]): Sighting[] {
   return failures.map((failure) => {
-    const first = earlier.find((each) => isSamePort(each.failure, failure))?.failure;
+    const first = earlier.find(
+      (each) => isSamePort(each.failure, failure) && each.failure.backendName === failure.backendName,
+    )?.failure;
     if (!first) return { failure, isConfirmed: false };
     return { failure: first.cause === failure.cause ? first : { ...failure, since: first.since }, isConfirmed: true };
   });
@@ -142,6 +181,7 @@ function advanceSearch(search: Search, hasAnswered: boolean): Search {
     }
     case "answered":
       return search.remaining > 1 ? { ...search, remaining: search.remaining - 1 } : { kind: "ended" };
+    case "redefined":
     case "ended":
       return search;
   }

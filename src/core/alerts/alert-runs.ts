@@ -24,6 +24,13 @@ export type AlertEvent =
   | { readonly kind: "fencing"; readonly record: FencingRecord }
   | { readonly kind: "resource"; readonly node: NodeName; readonly record: OperationRecord }
   | Extract<JournalEvent, { kind: "check" | "address-probe" }>
+  /** The backends of the proxy `resource` that fail their clients on `node` have changed. Each of `failures` is a clause. */
+  | {
+      readonly kind: "backends";
+      readonly node: NodeName;
+      readonly resource: string;
+      readonly failures: readonly string[];
+    }
   | { readonly kind: "attribute"; readonly node: NodeName; readonly name: string; readonly value: string };
 
 export interface AlertRun {
@@ -61,11 +68,12 @@ const SUBJECTS: Readonly<Record<AlertEvent["kind"], AlertSubject>> = {
   fencing: "fencing",
   resource: "resources",
   check: "resources",
+  backends: "resources",
   "address-probe": "resources",
   attribute: "attributes",
 };
 const DEFAULT_SUBJECTS: readonly AlertSubject[] = ["nodes", "fencing", "resources"];
-/** Agents that were written for Pacemaker know no other kind, so checks and address probes appear as operations. */
+/** Agents that were written for Pacemaker know no other kind, so checks, backends and address probes appear as operations. */
 const AS_OPERATION: Values = { kind: "resource", interval: "0", status: "0", target_rc: "0" };
 const NO_RECIPIENT: AlertRecipient = { value: "", attributes: {}, meta: {} };
 
@@ -136,6 +144,7 @@ export function describeEvent(event: AlertEvent): string {
       return desc;
     case "resource":
     case "check":
+    case "backends":
     case "address-probe":
       return `${task} of ${rsc} on ${node}: ${desc}`;
     case "attribute":
@@ -173,6 +182,12 @@ function eventFields(event: AlertEvent): Values {
         ? { rc: "0", desc: hasStopped ? "stopped" : "passing" }
         : { rc: "1", desc: `failing: ${reason}` };
       return { ...AS_OPERATION, node, rsc: check, task: kind, ...result };
+    }
+    case "backends": {
+      const { node, resource, failures } = event;
+      const result =
+        failures.length > 0 ? { rc: "1", desc: `failing: ${failures.join("; ")}` } : { rc: "0", desc: "passing" };
+      return { ...AS_OPERATION, node, rsc: resource, task: kind, ...result };
     }
     case "address-probe": {
       const rc = event.failures.length > 0 ? "1" : "0";

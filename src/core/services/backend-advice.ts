@@ -20,13 +20,16 @@ export const EXPLANATIONS = {
 
 /** Returns a clause with the command that declares these faults normal. It covers those of the first one's kind and proxy. */
 export function adviseExpectation(configuration: Configuration, faults: readonly BackendFault[]): string {
-  const { kind, resource, backend } = at(faults, 0);
+  const { kind, resource, backend, effect } = at(faults, 0);
   const isDeclared = expectationOf(configuration, resource, backend) === EXPLANATIONS[kind].expectation;
   const { expectation, condition } = EXPLANATIONS[isDeclared ? "empty-backend" : kind];
   const alike = faults.filter((each) => each.kind === kind && each.resource === resource);
   const backends = [...new Set(alike.map((each) => each.backend))].join();
   const selection = reportingProxies(configuration).length > 1 ? ` --resource ${resource}` : "";
-  return `if ${condition}, run \`crm backend expect ${backends} ${expectation}${selection}\``;
+  // Otherwise the command would only hide an outage.
+  const proviso =
+    effect === "serves-nobody" ? "only if the proxy serves its clients without any server" : `if ${condition}`;
+  return `${proviso}, run \`crm backend expect ${backends} ${expectation}${selection}\``;
 }
 
 /**

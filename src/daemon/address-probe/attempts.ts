@@ -23,7 +23,7 @@ const checks = new Map<string, Probe>();
 
 /** Resolves with one attempt for each request, within about `ATTEMPT_TIMEOUT_MS`. */
 export function tryPorts(requests: readonly PortRequest[]): Promise<PortAttempt[]> {
-  const network = new Network({ includesExpiring: true });
+  const network = new Network();
   return Promise.all(
     requests.map(async (request) => {
       const verdict = await tryPort(request, network).catch(
@@ -35,7 +35,7 @@ export function tryPorts(requests: readonly PortRequest[]): Promise<PortAttempt[
 }
 
 async function tryPort({ address, port, method, check }: PortRequest, network: Network): Promise<Verdict> {
-  // As during a drain. The packets would not leave this node.
+  // The packets would not leave this node. Those to an address that it only drains do, and `network` omits such an address.
   if (network.holders([address]).length > 0)
     return { outcome: "untried", reason: publicText`it has the address itself` };
   const source = sourceAddress(address);

@@ -10,7 +10,7 @@ import type { Millis } from "../../core/model/duration.js";
 import { findClaims } from "../../linux/duplicates.js";
 import { formatHardwareAddress } from "../../linux/netlink/neighbours.js";
 import { listTcpSockets, type TcpSocket } from "../../linux/netlink/tcp-sockets.js";
-import { readReachedLimits } from "../diagnosis/haproxy.js";
+import { inspectHaproxy, limitsOf } from "./haproxy.js";
 import { findServerSockets, type ServerHost } from "./server-sockets.js";
 
 const ANSWER_MS: Millis = 100;
@@ -28,9 +28,9 @@ export async function inspectServices(requests: readonly InspectionRequest[], ho
   const knownPorts = [...new Set(requests.flatMap(({ ports }) => ports))];
   const known = listOn(knownPorts);
   const all = requests.some(({ discovers, servers }) => discovers && servers.length > 0) ? listOn() : [];
-  const [duplicates, limits, stalled] = await Promise.all([
+  const [duplicates, proxies, stalled] = await Promise.all([
     findDuplicates(requests.flatMap(({ exclusive }) => exclusive)),
-    findLimits(requests, host),
+    inspectProxies(requests, host),
     findStalled(known, () => listOn(knownPorts)),
   ]);
   const inspections: Inspection[] = [];
@@ -39,11 +39,13 @@ export async function inspectServices(requests: readonly InspectionRequest[], ho
       ...known.filter(({ local }) => request.ports.includes(local.port)),
       ...(request.discovers ? await discover(request, all, host) : []),
     ];
+    const own = proxies.filter(({ resource }) => request.servers.some((server) => server.resource === resource));
     inspections.push({
       service: request.service,
       listeners: request.addresses.flatMap((address) => listenersOn(address, sockets, stalled)),
       duplicates: duplicates.filter(({ address }) => request.exclusive.includes(address)),
-      limits: limits.filter(({ resource }) => request.servers.some((server) => server.resource === resource)),
+      limits: own.flatMap((proxy) => limitsOf(proxy, request)),
+      replies: own.flatMap(({ replies }) => replies),
     });
   }
   return inspections;
@@ -98,13 +100,7 @@ async function findDuplicates(addresses: readonly string[]): Promise<Inspection[
 }
 
 /** Asks each HAProxy once, however many addresses it serves. */
-async function findLimits(
-  requests: readonly InspectionRequest[],
-  { directory }: ServerHost,
-): Promise<Inspection["limits"]> {
+function inspectProxies(requests: readonly InspectionRequest[], { directory }: ServerHost) {
   const proxies = new Set(requests.flatMap(({ servers }) => servers.filter(isHaproxy)).map(({ resource }) => resource));
-  const limits = [...proxies].map(async (resource) =>
-    (await readReachedLimits(resource, directory)).map((limit) => ({ ...limit, resource })),
-  );
-  return (await Promise.all(limits)).flat();
+  return Promise.all([...proxies].map((resource) => inspectHaproxy(resource, directory)));
 }

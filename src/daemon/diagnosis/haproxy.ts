@@ -3,13 +3,11 @@
 import { readFile, realpath } from "node:fs/promises";
 import { isAbsolute, join } from "node:path";
 import { SEARCH_PATH } from "../../agents/agent-files.js";
-import { readIfPresent } from "../../agents/builtin/agent.js";
 import { listStatements } from "../../agents/builtin/servers/haproxy-configuration.js";
-import { describeDownServers, parseReachedLimits } from "../../agents/builtin/servers/haproxy-replies.js";
+import { describeDownServers } from "../../agents/builtin/servers/haproxy-replies.js";
 import { masterSocketOf } from "../../agents/builtin/servers/haproxy-states.js";
 import { querySocket } from "../../agents/builtin/servers/requests.js";
 import type { ServerUnit } from "../../agents/builtin/servers/server.js";
-import { parseSavedUnit } from "../../agents/builtin/servers/unit-lookup.js";
 import { scopePrefix } from "../../agents/systemd/scopes.js";
 import { isSystemdRunning } from "../../agents/systemd/unit-name.js";
 import type { ResourceId } from "../../core/model/names.js";
@@ -18,7 +16,6 @@ import { MAX_LINES, readOutput } from "./quoting.js";
 import { journalExcerpt, unitExcerpts } from "./units.js";
 
 const SHOW_FRONTENDS_AND_SERVERS = "show stat -1 5 -1";
-const SHOW_FRONTENDS = "show stat -1 1 -1";
 const LEAD_SECONDS = 60;
 
 /** `directory` has the state files of the built-in agents. */
@@ -44,21 +41,19 @@ export async function haproxyExcerpts(
   return [await journalExcerpt("HAProxy's last warnings", matches, failedAt)];
 }
 
-/** Resolves with the connection limits that HAProxy has reached, or with none if it does not answer. */
-export async function readReachedLimits(resource: ResourceId, directory: string) {
-  const unit = parseSavedUnit(readIfPresent(stateFile(resource, directory, "last-unit")));
-  const ask = (command: string) => askWorker(resource, directory, unit, command);
-  const [info, statistics] = await Promise.all([ask("show info"), ask(SHOW_FRONTENDS)]);
-  return parseReachedLimits(info, statistics);
-}
-
-async function askWorker(resource: ResourceId, directory: string, unit: ServerUnit | undefined, command: string) {
+/** Resolves with the reply of the current worker, which is empty if it does not answer. */
+export async function askWorker(
+  resource: ResourceId,
+  directory: string,
+  unit: ServerUnit | undefined,
+  command: string,
+) {
   const socket = (unit && masterSocketOf(unit)) ?? stateFile(resource, directory, "sock");
   const reply = await querySocket(socket, `@1 ${command}`, new AbortController().signal);
   return reply.kind === "answered" ? reply.text : "";
 }
 
-function stateFile(resource: ResourceId, directory: string, key: string): string {
+export function stateFile(resource: ResourceId, directory: string, key: string): string {
   return join(directory, `haproxy-${resource}.${key}`);
 }
 

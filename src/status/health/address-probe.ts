@@ -19,7 +19,7 @@ export function probeResultOf({ settings }: ClusterView, { id, nodes }: ServiceA
 /** Returns the cure for a failure, and the setting that ends a false alarm. */
 export function adviseOnProbe(
   configuration: Configuration,
-  { cause, resource }: ProbeFailure,
+  { cause, resource, backendName }: ProbeFailure,
   holder: NodeName,
 ): string {
   const command = (ports: string) => `\`${portCommand(configuration, resource, ports)}\``;
@@ -30,6 +30,8 @@ export function adviseOnProbe(
       return `raise maxconn, or find the clients that hold the connections with \`ss -tn\` on ${holder}`;
     case "not-accepting":
       return `the server on ${holder} hangs, or has reached its connection limit: restart it, or raise the limit`;
+    case "server-errors":
+      return `read the logs of its servers, which still pass their checks; if the errors are intended, run \`crm backend expect ${backendName} optional --resource ${resource}\``;
     case "no-listener":
       return `make the server on ${holder} listen on that address; if clients use other ports, run ${command("PORT")}`;
     case "blocked":

@@ -76,7 +76,12 @@ function explains({ event, time, node: origin }: JournalEntry, { service, start,
     return changes.some(({ subject, from }) => from === node && (subject === service || subject === cause.resource));
   }
   if (cause.reason === "unreachable")
-    return event.kind === "address-probe" && event.service === service && event.failures.length > 0;
+    return (
+      event.kind === "address-probe" &&
+      event.service === service &&
+      event.failures.length > 0 &&
+      time >= start - NOTICEABLE_MS
+    );
   if (cause.reason === "check-failed")
     return event.kind === "check" && !event.isPassing && event.check === cause.resource && event.node === node;
   return event.kind === "ordered" ? event.actions.some(isCause) : event.kind === "operation" && isCause(event);

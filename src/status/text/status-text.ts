@@ -10,6 +10,7 @@ import { describeArbitration, type TicketView, ticketViews } from "../cluster/ti
 import type { DisplayOptions, Section } from "../display-options.js";
 import { filterNodes, isHistoryShown, isNodeShown } from "../filter.js";
 import { checkRows, describeResult } from "../health/checks.js";
+import { listFaults } from "../health/faults.js";
 import { describeReadinessProblem, readinessProblems } from "../health/readiness.js";
 import type { StatusModel } from "../model.js";
 import { activeCliConstraints, filterBans } from "../resources/constraints.js";
@@ -44,6 +45,7 @@ export function statusText(model: StatusModel, options: DisplayOptions): readonl
     historyLines(model, options),
     ifShown("failures", failureLines),
     ifShown("failures", failureBanLines),
+    ifShown("failures", addressProbeLines),
     ifShown("failures", readinessLines),
     ifShown("failures", fileLines),
     failedFencingLines(model, options),
@@ -127,6 +129,15 @@ function protectionLines(model: StatusModel, options: DisplayOptions): Line[] {
     return item(1, `${group.map(({ id }) => id).join(" ")}: `, styled(text, style));
   });
   return section("Protection:", items);
+}
+
+function addressProbeLines(model: StatusModel, options: DisplayOptions): Line[] {
+  const items = listFaults(model.view, "address-probe")
+    .filter(({ node, resource }) => isNodeShown(node, model, options) && isHistoryShown(resource, model, options))
+    .map(({ service, node, reason, since }) =>
+      item(1, styled(`${service} on ${node}: ${reason}`, "bad"), `, since ${formatDate(since)}`),
+    );
+  return section("Failed Address Probes:", items);
 }
 
 /** The "Readiness Problems" section of the text status. */

@@ -138,6 +138,7 @@ export const probeFailures = list(
     resource: text,
     address: optional(text),
     port: optional(count),
+    backendName: optional(text),
     reason: publicText,
     since: number,
   }),

@@ -15,10 +15,16 @@ const HAPROXY = `defaults
   timeout client 5m
   timeout server 5m
   timeout connect 1s
+listen app
+  bind 127.0.0.1:8080
+  http-request return status 500
+listen private
+  bind 127.0.0.1:9000
+  maxconn 1
 listen web
   bind :::80 v4v6
   maxconn 3
-  http-request return status 200
+  server app 127.0.0.1:8080
 `;
 
 /** Neither is managed. MariaDB counts aborted handshakes, and sshd logs them. */
@@ -59,6 +65,8 @@ await inLab(import.meta.url, () => {
         `setup load-balancer --yes --proxy haproxy --config /run/haproxy.cfg --prefer lb1 --vip ${VIP},${VIP6}`,
       );
       await crm("setup address --yes --name db --prefer lb1 --vip 198.18.0.101 --port 22,3306");
+      // This frontend stays full, which concerns no client of the address.
+      holder.startLogged("private", ["bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/9000 tail -f /dev/null"]);
       await expectRecovery();
     });
 
@@ -100,6 +108,20 @@ await inLab(import.meta.url, () => {
       await client.runOrFail(["bash", "-c", "head -n 1 </dev/tcp/198.18.0.101/22"]);
       const log = readFileSync(holder.pathInside("/run/sshd.log"), "utf8");
       assert.deepEqual(log.match(/(?<=Connection from )\S+/g), [client.address]);
+    });
+
+    test("a node that still drains the address probes its new holder, whose errors count too", async () => {
+      client.startLogged("drained", ["bash", "-c", `exec 3<>/dev/tcp/${VIP}/80 tail -f /dev/null`]);
+      await eventually("the client is connected", async () =>
+        assert.match(await sh(holder, `ss -tn src ${VIP}:80`), /ESTAB/),
+      );
+      await crm("configure set lb-prefer.node lb2");
+      await eventually("lb1 probes", async () => assert.match(await crm("why lb"), /lb1 reaches port 80 of 198/));
+      assert.match(await sh(holder, `ip address show dev lo to ${VIP}`), /inet/);
+      await eventually("the errors are reported", async () => {
+        await client.run(["curl", "-s", `http://${VIP}/[1-5]`]);
+        assert.match(await cluster.status(), /backend web answers every request with a 5xx status/);
+      });
     });
   });
 });

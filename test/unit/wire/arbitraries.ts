@@ -409,7 +409,7 @@ const probedPorts = fc.array(fc.record(probedPort), { maxLength: 2 });
 const probeFailures = fc.array(
   withOptional(
     { cause: fc.constantFrom(...PROBE_CAUSES), resource: text, reason: text.map(assumePublic), since: number },
-    { address: text, port: count },
+    { address: text, port: count, backendName: text },
   ),
   { maxLength: 2 },
 );

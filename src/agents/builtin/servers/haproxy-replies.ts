@@ -35,6 +35,7 @@ const MAX_LINES = 100_000;
 const MAX_COLUMNS = 200;
 const MAX_ROW_LENGTH = 2048;
 const CSV_FIELD = /(?:"((?:[^"]|"")*)"|([^,]*)),/gy;
+const SECTION_NAME = /^[\w.:-]{1,100}$/;
 const TYPE_FRONTEND = "0";
 const TYPE_SERVER = "2";
 /** Bits of srv_admin_state. The bit 0x40 only says that the host name was set at run time, as from an SRV record. */
@@ -83,11 +84,27 @@ export function parseReachedLimits(info: string, statistics: string): { section:
   const frontends = statistics
     .split("\n", MAX_LINES)
     .map((line) => line.split(",", 7))
-    .filter(([name = "", server]) => server === "FRONTEND" && /^[\w.:-]{1,100}$/.test(name))
+    .filter(([name = "", server]) => server === "FRONTEND" && SECTION_NAME.test(name))
     .map(([name, , , , current, , limit]) => ({ section: `frontend ${name}`, current, limit }));
   return [{ section: "global", current: infoValue("CurrConns"), limit: infoValue("Maxconn") }, ...frontends]
     .filter(({ current, limit }) => /^[1-9]\d{0,9}$/.test(limit ?? "") && Number(current) >= Number(limit))
     .map(({ section, limit }) => ({ section, limit: Number(limit) }));
+}
+
+/**
+ * Returns the counts of HTTP replies for each backend that has an active server (`act`) and has had an error. The 503 for a
+ * failed connection (`econ`) is HAProxy's own, and its checks report that.
+ */
+export function parseReplyCounts(statistics: string): { backend: string; errors: number; others: number }[] {
+  return statistics.split("\n", MAX_LINES).flatMap((line) => {
+    const fields = line.split(",", 44);
+    const count = (column: number) => Number(fields[column]) || 0;
+    const [backend = "", server] = fields;
+    if (server !== "BACKEND" || !SECTION_NAME.test(backend) || count(19) === 0) return [];
+    // The columns 39 to 43 are hrsp_1xx to hrsp_5xx.
+    const errors = count(43) - count(13);
+    return errors > 0 ? { backend, errors, others: count(39) + count(40) + count(41) + count(42) } : [];
+  });
 }
 
 /** Sums `req_tot` and `scur` over the frontends. A TCP frontend has no requests, so its connections (`stot`) count. */

@@ -52,7 +52,7 @@ async function observe(session: Session, model: StatusModel, service: ServiceAss
   const { plan, holder, expected, passed, failures, doubts } = round;
   const problems = [
     ...failures.map((failure) => `${failure.reason}; ${adviseOnProbe(configuration, failure, holder)}`),
-    ...(passed.length === 0 ? doubts.map((doubt) => describeDoubt(round, doubt)) : []),
+    ...(passed.length === 0 ? doubts.map((doubt) => describeDoubt(configuration, round, doubt)) : []),
   ];
   const added = expected.length > 0 ? passed.filter((port) => !expected.some((each) => isSamePort(each, port))) : [];
   const command = portCommand(
@@ -62,7 +62,9 @@ async function observe(session: Session, model: StatusModel, service: ServiceAss
   );
   const notes = [
     ...describeRound(configuration, round),
-    ...(passed.length > 0 ? doubts.slice(0, 1).map((doubt) => `But ${describeDoubt(round, doubt)}.`) : []),
+    ...(passed.length > 0
+      ? doubts.slice(0, 1).map((doubt) => `But ${describeDoubt(configuration, round, doubt)}.`)
+      : []),
     ...(added.length > 0 ? [`To have ${describePorts(added)} probed too: ${command}`] : []),
   ];
   return [

@@ -29,7 +29,7 @@ export async function probeSetup(
   for (const round of rounds.filter((each) => each !== undefined)) {
     for (const failure of round.failures)
       session.warn(`${failure.reason}; ${adviseOnProbe(configuration, failure, round.holder)}`);
-    for (const doubt of round.doubts) session.warn(describeDoubt(round, doubt));
+    for (const doubt of round.doubts) session.warn(describeDoubt(configuration, round, doubt));
     if (round.expected.length === 0 && round.passed.length > 0)
       await waitUntilQuiet(session, (each) => describeLearning(each, round), LEARN_TIMEOUT_MS).catch(ignoring());
     lines.push(...describeRound(configuration, round));

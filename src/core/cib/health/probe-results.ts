@@ -12,21 +12,32 @@ export interface ProbedPort {
 }
 
 /**
- * A cause can explain those after it. The holder finds the first three itself.
+ * A cause can explain those after it. The holder finds the first four itself.
  * - `duplicate`: another host has the address.
  * - `limit`: HAProxy has reached a `maxconn`.
  * - `not-accepting`: connections wait in the queue of the listener.
+ * - `server-errors`: the servers of a backend pass their checks, but answer every request with a 5xx status.
  * - `no-listener`, `blocked`: the handshake fails, and nothing or something listens on the holder.
  * - `check`: the check fails through the address.
  */
-export const PROBE_CAUSES = ["duplicate", "limit", "not-accepting", "no-listener", "blocked", "check"] as const;
+export const PROBE_CAUSES = [
+  "duplicate",
+  "limit",
+  "not-accepting",
+  "server-errors",
+  "no-listener",
+  "blocked",
+  "check",
+] as const;
 
 export interface ProbeFailure {
   readonly cause: (typeof PROBE_CAUSES)[number];
-  /** The primitive of the address, or for `limit` that of the proxy. */
+  /** The primitive of the address, or for `limit` and `server-errors` that of the proxy. */
   readonly resource: ResourceId;
   readonly address?: Name;
   readonly port?: number;
+  /** Only for `server-errors`. */
+  readonly backendName?: Name;
   /** A clause, such as `nothing listens on port 80 of 192.0.2.10`. */
   readonly reason: PublicText;
   /** When it was first seen, in milliseconds since 1970. */

@@ -3,7 +3,7 @@
  *
  * - Node and fencing events: every member, when it receives the DC's journal entry.
  * - Resource operations: the node that ran them. Probes and first monitors with the expected result are skipped.
- * - Checks, address probes and transient attributes: the node that they belong to.
+ * - Checks, backends, address probes and transient attributes: the node that they belong to.
  *
  * Events that a node missed while offline are not replayed, since it would begin with a flood of alerts.
  *
@@ -77,7 +77,7 @@ export function ownAlertFailures(state: NodeState, stored: readonly AlertFailure
   return currentAlertFailures(newestRevision(state).configuration.alerts ?? [], state.journal.alertHealth, stored);
 }
 
-function sendAlerts(
+export function sendAlerts(
   context: StepContext,
   event: AlertEvent,
   delivery: { readonly time: number; readonly once: boolean },
@@ -112,6 +112,8 @@ function alertFields(event: AlertEvent): TraceFields {
       return { kind, action: `${event.record.operation}:${event.record.resource}@${event.node}`, rc: event.record.rc };
     case "check":
       return { kind, check: event.check, node: event.node, passing: event.isPassing };
+    case "backends":
+      return { kind, resource: event.resource, node: event.node, failures: event.failures.length };
     case "address-probe":
       return { kind, service: event.service, node: event.node, failures: event.failures.length };
     case "attribute":

@@ -5,7 +5,7 @@
 
 import type { ProbePlan } from "../../address-probe/plan.js";
 import { resultOf, type Tracker } from "../../address-probe/tracker.js";
-import type { ProbedPort, ProbeFailure } from "../../cib/health/probe-results.js";
+import type { ProbeFailure } from "../../cib/health/probe-results.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
 import type { EventOf } from "../../journal/event.js";
 import { describeProbeEvent } from "../../journal/serving-text.js";
@@ -14,8 +14,12 @@ import type { ResourceId } from "../../model/names.js";
 import { recordLocalEvent } from "../journal/replication.js";
 import type { StepContext } from "./state.js";
 
-/** Returns the ports that have answered since the service was defined as it is now. */
-export function recordedPorts({ state }: StepContext, plan: ProbePlan, maxAge = KEPT_ENTRIES): readonly ProbedPort[] {
+/** Returns the last record of the ports that have answered, unless the service has been deleted since. */
+export function recordedPorts(
+  { state }: StepContext,
+  plan: ProbePlan,
+  maxAge = KEPT_ENTRIES,
+): EventOf<"probed-ports"> | undefined {
   const { entries, notes } = state.journal;
   const last = [...entries.slice(-maxAge), ...notes].findLast(({ event }) => {
     if (event.kind === "probed-ports") return event.service === plan.service;
@@ -25,7 +29,7 @@ export function recordedPorts({ state }: StepContext, plan: ProbePlan, maxAge = 
       plan.addresses.some(({ resource }) => event.deleted?.includes(resource))
     );
   })?.event;
-  return last?.kind === "probed-ports" && last.digest === plan.digest ? last.ports : [];
+  return last?.kind === "probed-ports" ? last : undefined;
 }
 
 /** Returns the failures that this node has recorded, unless they have ended. */
@@ -38,7 +42,9 @@ export function recordedFailures(context: StepContext, service: ResourceId): rea
 export function recordRound(context: StepContext, tracker: Tracker): void {
   const { plan, learned: ports } = tracker;
   const { service, digest } = plan;
-  if (ports.length > recordedPorts(context, plan, KEPT_ENTRIES / 2).length)
+  const recorded = recordedPorts(context, plan, KEPT_ENTRIES / 2);
+  const recordedCount = recorded?.digest === digest ? recorded.ports.length : 0;
+  if (tracker.search.kind !== "redefined" && ports.length > recordedCount)
     recordLocalEvent(context, { kind: "probed-ports", service, digest, ports });
   const { failures, isProbed } = resultOf(tracker);
   if (!deepEqual(failures, lastEvent(context, service)?.failures ?? []))

@@ -1,10 +1,10 @@
 /** A round of the address probe: the holder inspects itself, and then another member tries the ports. */
 
 import { possibleProbers } from "../../address-probe/judge.js";
-import { expectedPorts, inspectionRequest, portRequest } from "../../address-probe/plan.js";
+import { portRequest } from "../../address-probe/plan.js";
 import { ATTEMPT_TIMEOUT_MS, type Inspection, PROBE_INTERVAL_MS, type ServicePort } from "../../address-probe/tasks.js";
 import {
-  isSearching,
+  nextInspection,
   portsToTry,
   type Tracker,
   withAttempts,
@@ -42,10 +42,7 @@ export function startDueRounds(context: StepContext): void {
     };
   });
   setHeld(context, held);
-  const requests = started.map((tracker) => {
-    const discovers = isSearching(tracker) && chooseProber(context, tracker) !== undefined;
-    return inspectionRequest(tracker.plan, expectedPorts(tracker.plan, tracker.learned), discovers);
-  });
+  const requests = started.map((tracker) => nextInspection(tracker, chooseProber(context, tracker) !== undefined));
   context.emit({ kind: "inspect-services", round, requests });
 }
 

@@ -24,6 +24,7 @@ import { resourcesNamed } from "../../scheduler/compile/context.js";
 import { primitivesIn } from "../../scheduler/resolve/settings.js";
 import { findServices, type Service, type ServicePart } from "../../scheduler/services.js";
 import { newestRevision } from "../context/queries.js";
+import { alertOnBackends } from "./backend-alerts.js";
 import { scheduleReport } from "./report.js";
 import type { StepContext } from "./state.js";
 import { setServingState } from "./writer.js";
@@ -56,6 +57,7 @@ export function updatePeriods(context: StepContext): void {
   setServingState(context, { revision, ownStatus, answering, services });
   for (const { id } of before.services) if (!services.some((service) => service.id === id)) retire(context, id);
   if (!ownStatus) return;
+  alertOnBackends(context, ownStatus);
   const records = latestRecords(ownStatus);
   const earlierStatus = before.ownStatus ?? ownStatus;
   const running: ResourceId[] = [];

@@ -24,6 +24,8 @@ export interface ServingSlice {
   readonly revision: Revision | undefined;
   readonly ownStatus: NodeStatus | undefined;
   readonly answering: readonly ResourceId[];
+  /** By proxy, the failures of backends in its last alert. */
+  readonly alertedBackends: Readonly<Record<ResourceId, readonly string[]>>;
   /** When the host last signalled a fault of a resource, in milliseconds since 1970. */
   readonly signalledAt: number;
   /** Monotonic time at which the periods are due to be reported, or Infinity. */
@@ -39,6 +41,7 @@ export const INITIAL_SERVING_STATE: ServingSlice = {
   revision: undefined,
   ownStatus: undefined,
   answering: [],
+  alertedBackends: {},
   signalledAt: 0,
   reportAt: Number.POSITIVE_INFINITY,
   comparedEntries: [],

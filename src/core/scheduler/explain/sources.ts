@@ -518,7 +518,7 @@ function describeUnsoundness(
     case "empty-backend": {
       const isEmpty = faultsOfKind(model.input.configuration, at(model.settings.nodes, node), problem, id).length > 0;
       const servers = isEmpty ? publicText`no server` : publicText`only backup servers`;
-      return { text: publicText`${id} has a backend with ${servers} up on ${name}`, command: "crm backend list" };
+      return { text: publicText`${id} has a backend with ${servers} up on ${name}` };
     }
     case "unconfirmed":
       return { text: publicText`${id} has yet to confirm that ${name} would serve clients` };
