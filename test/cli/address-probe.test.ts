@@ -76,7 +76,7 @@ test("a change keeps the alarm of a port that the service still has, and forgets
   const { cluster, crm, healthAfter } = await open(context, WEB);
   healthAfter("listen 80");
   healthAfter("ports blocked lb1");
-  await crm("--force resource meta proxy set check http://127.0.0.1/health");
+  assert.doesNotMatch(await crm("resource meta proxy set check http://127.0.0.1/health"), /will serve no client|ERROR/);
   assert.match(healthAfter("listen 80"), /CRIT.*port 80/);
   cluster.step("ports open lb1");
   assert.match(healthAfter("listen 81"), /CRIT: service down.*nothing listens on port 80/);

@@ -63,9 +63,9 @@ export function lostService(
   });
 }
 
-/** The service runs, but only on nodes where a check fails or no server is up. */
-function isUnsound({ state, faults }: ServiceAssessment): boolean {
-  return state === "down" && !faults.some(isAbsence);
+/** The service runs, but only on nodes where a check fails or no server is up. A failing address probe predicts nothing. */
+function isUnsound({ state, nodes, faults }: ServiceAssessment): boolean {
+  return state === "down" && nodes.length === 0 && !faults.some(isAbsence);
 }
 
 /** The loss of the node that provides the service, if the service would not survive it. */
