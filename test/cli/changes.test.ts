@@ -201,7 +201,7 @@ test("a stop that costs the others their quorum is refused", async () => {
   await expect("crm cluster stop --all --dry-run", 0, /will stop on lb1/);
 });
 
-test("every command is a query, or changes nothing in a dry run", { skip: !isRoot && "needs root" }, async (t) => {
+test("every command is a query, or changes nothing in a dry run", { skip: !isRoot && "needs root" }, async () => {
   const examples = Object.entries(EXAMPLES).flatMap(([level, lines]) =>
     lines.split(/;\s+/).map((line) => `${level} ${line}`),
   );
@@ -213,8 +213,6 @@ test("every command is a query, or changes nothing in a dry run", { skip: !isRoo
       assert.notEqual(isQuery(level, name), hasExample, `${command} must be either in QUERIES or in EXAMPLES`);
     }
   }
-  const clock = setInterval(() => cluster.runFor(400), 10);
-  t.after(() => clearInterval(clock));
   for (const line of [
     "file add /srv/a --from one",
     "file push /srv/a --from more.crm",
@@ -224,7 +222,6 @@ test("every command is a query, or changes nothing in a dry run", { skip: !isRoo
     "-c shadow resource stop app",
   ])
     await expect(`crm ${line}`, 0, /^/);
-  clearInterval(clock);
   const editor = join(runner.folder, "bin", "rewrite");
   writeFileSync(editor, '#!/bin/sh\nsed -i s/Stopped/Started/ "$1"\n', { mode: 0o755 });
   const initial = snapshot();

@@ -72,6 +72,14 @@ test("an interruption of the watch leaves the change, and says how to undo it", 
   assert.match(await cluster.crm(SERVICE, ExitCode.error), /interrupted; the change stands.*rollback 1\.4\n/);
 });
 
+for (const line of ["node standby lb2 --wait", "setup remove address", `${PROXY} --no-undo`]) {
+  test(`an interruption of crm ${line} says that the change stands`, async (context) => {
+    const { cluster } = await openCluster(context, ADDRESS);
+    cluster.duringWait.push(() => process.emit("SIGINT"));
+    assert.match(await cluster.crm(line, ExitCode.error), /interrupted; the change stands/);
+  });
+}
+
 test("a hangup does not prevent the undo", async (context) => {
   const { cluster } = await openCluster(context);
   cluster.duringWait.push(() => assert.ok(process.emit("SIGHUP"), "the signal has no handler"));

@@ -31,6 +31,13 @@ export class CommandEnded extends CommandError {
   }
 }
 
+/** Ctrl-C or SIGTERM has ended a wait. `Session.runCommand` adds whether the change stands. */
+export class Interrupted extends CommandError {
+  constructor() {
+    super(ExitCode.error, "interrupted");
+  }
+}
+
 /** An invalid command line. No request has been sent to the cluster. */
 export function usageError(message: string): CommandError {
   return new CommandError(ExitCode.usage, message);
@@ -72,9 +79,10 @@ export function failingAs<T>(exitCode: number, subject: string, action: () => T)
   }
 }
 
-/** A handler for `catch` that turns a CommandError with this exit code, by default with any, into undefined. */
+/** A handler for `catch` that turns a CommandError with this exit code, by default with any, into undefined. It rethrows Interrupted. */
 export function ignoring(exitCode?: number): (error: unknown) => undefined {
   return (error) => {
+    if (error instanceof Interrupted) throw error;
     if (error instanceof CommandError && error.exitCode === (exitCode ?? error.exitCode)) return undefined;
     throw error;
   };

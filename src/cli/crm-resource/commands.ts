@@ -70,7 +70,7 @@ export const COMMANDS = {
   restart: (invocation) =>
     invocation.runCrm("restart", [invocation.resource], { timeoutMs: waitTimeoutMs(invocation) }),
   wait: async (invocation) => {
-    await (await import("../operations/wait-idle.js")).waitUntilIdle(invocation.session, waitTimeoutMs(invocation));
+    await (await import("../operations/changes/wait.js")).waitUntilIdle(invocation.session, waitTimeoutMs(invocation));
     return ExitCode.ok;
   },
   fail: async ({ session, options, resource }) => {

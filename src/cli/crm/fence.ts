@@ -11,7 +11,8 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { formatDate } from "../../status/text/date.js";
 import { CommandError, commandFailed, unsafe, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { fenceNode, waitForState } from "../operations/fence.js";
+import { waitForState } from "../operations/changes/wait.js";
+import { fenceNode } from "../operations/fence.js";
 import { requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import type { Commands, Invocation } from "./command.js";
@@ -160,7 +161,7 @@ async function verifyFenced(
   };
   const staysOff = record.action === "off";
   const outcome = await waitForState(
-    session.states(),
+    session,
     staysOff ? OFF_VERIFICATION_MS : timeoutMs,
     `${node} has not rejoined`,
     (state) => {

@@ -1,5 +1,6 @@
 /** The entry point of `crm`: runs the command given as arguments, or opens the shell if there is none. */
 
+import { type Clock, SYSTEM_CLOCK } from "../common/clock.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
 import { Session } from "../operations/session.js";
@@ -10,7 +11,7 @@ import { type CommonFlags, effectiveOptions, parseTopLevelArguments } from "./co
 import type { ShellOptions } from "./shell/shell.js";
 
 /** Returns the exit code of the process. */
-export async function crm(argv: readonly string[]): Promise<number> {
+export async function crm(argv: readonly string[], clock = SYSTEM_CLOCK): Promise<number> {
   const terminal = processTerminal();
   try {
     if (argv[0] === "--complete")
@@ -21,8 +22,8 @@ export async function crm(argv: readonly string[]): Promise<number> {
       return ExitCode.ok;
     }
     const commandWords = show === "help" ? ["help", ...words] : words;
-    if (file === undefined) return await runOnce(commandWords, options, terminal);
-    return await openShell({ options, file });
+    if (file === undefined) return await runOnce(commandWords, options, terminal, clock);
+    return await openShell({ options, file, clock });
   } catch (error) {
     return reportError(error, "crm", terminal);
   }
@@ -42,13 +43,18 @@ export async function runCrmLine(words: readonly string[], session: Session): Pr
   return outcome.kind === "done" ? outcome.exitCode : ExitCode.ok;
 }
 
-async function runOnce(words: readonly string[], options: CommonFlags, terminal: Terminal): Promise<number> {
-  const session = new Session(terminal, effectiveOptions(options));
+async function runOnce(
+  words: readonly string[],
+  options: CommonFlags,
+  terminal: Terminal,
+  clock: Clock,
+): Promise<number> {
+  const session = new Session(terminal, effectiveOptions(options), process.env, clock);
   try {
     const outcome = await runLine(words, { options }, session);
     if (outcome.kind === "done") return outcome.exitCode;
     if (outcome.kind === "leave") return ExitCode.ok;
-    return await openShell({ options, level: outcome.level });
+    return await openShell({ options, level: outcome.level, clock });
   } finally {
     session.close();
   }

@@ -2,11 +2,8 @@
 import type { FencingAction, FencingRecord } from "../../core/cib/status.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { ClusterState } from "../../core/protocol/client-api.js";
-import { CommandError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
+import { waitForState } from "./changes/wait.js";
 import type { Session } from "./session.js";
-import { withTimeout } from "./wait-idle.js";
 
 export interface FenceOptions {
   readonly node: NodeName;
@@ -25,10 +22,9 @@ export async function fenceNode(
   const finishedIds = (await session.state()).status.fencing
     .filter(({ state }) => state !== "pending")
     .map(({ id }) => id);
-  const states = session.states();
   await session.request({ kind: "fence", node, ...(action && { action }), ...(tag && { tag }) });
   let lastProgress = "";
-  return waitForState(states, timeoutMs, `${node} is not fenced yet`, ({ status, dc }) => {
+  return waitForState(session, timeoutMs, `${node} is not fenced yet`, ({ status, dc }) => {
     const latest = status.fencing.findLast(({ id, target }) => target === node && !finishedIds.includes(id));
     if (latest?.progress && latest.progress !== lastProgress && latest.state === "pending")
       session.info(`${node}: ${latest.progress}`);
@@ -41,27 +37,4 @@ export async function fenceNode(
 function isInProgress({ state, origin }: FencingRecord, dc: NodeName | undefined): boolean {
   const isFromFormerDc = origin.startsWith("quorated@") && origin !== `quorated@${dc}`;
   return state === "pending" || (state === "failed" && isFromFormerDc);
-}
-
-/** Returns the first result of `check` that is not undefined. A timeout error ends with `timeoutReason`. */
-export async function waitForState<T>(
-  states: AsyncIterable<ClusterState>,
-  timeoutMs: Millis,
-  timeoutReason: string,
-  check: (state: ClusterState) => T | undefined,
-): Promise<T> {
-  const deadline = performance.now() + timeoutMs;
-  const iterator = states[Symbol.asyncIterator]();
-  for (;;) {
-    const next = await withTimeout(iterator.next(), deadline - performance.now());
-    if (next === "timed-out")
-      throw new CommandError(ExitCode.timeout, `timed out after ${timeoutMs / 1000}s: ${timeoutReason}`);
-    if (next.done)
-      throw new CommandError(
-        ExitCode.disconnected,
-        "lost the connection to the daemon while waiting; check the result with `crm status`",
-      );
-    const result = check(next.value);
-    if (result !== undefined) return result;
-  }
 }

@@ -1,7 +1,9 @@
 /** The part of a `Session` that the code below it uses: the review of changes, and waiting. `Session` documents it. */
 import type { ClusterState, Request, RequestOf, Response } from "../../core/protocol/client-api.js";
 import type { NodeFile } from "../../core/protocol/file-tasks.js";
+import type { Clock } from "../common/clock.js";
 import { ExitCode } from "../common/exit-codes.js";
+import type { Interruption } from "../common/interruption.js";
 import type { Output } from "../common/output.js";
 import type { Terminal } from "../common/terminal.js";
 import type { FileContents } from "./file-contents.js";
@@ -37,6 +39,10 @@ export interface SessionServices {
   readonly terminal: Terminal;
   readonly options: CommonOptions;
   readonly contents: FileContents;
+  readonly clock: Clock;
+  readonly interruption: Interruption;
+  readonly hasChanged: boolean;
+  refuseFile(): void;
   print(lines: readonly Output[]): void;
   info(text: string): void;
   warn(text: string): void;

@@ -28,8 +28,17 @@ import type { NodeFile } from "../../core/protocol/file-tasks.js";
 import { problemText } from "../../formats/common/problem.js";
 import type { XmlElement } from "../../formats/xml/element.js";
 import { type Environment, refuseUnsupportedEnvironment } from "../common/cib-environment.js";
-import { asCommandError, CommandError, commandFailed, RequestError, unsafe } from "../common/command-error.js";
+import { SYSTEM_CLOCK } from "../common/clock.js";
+import {
+  asCommandError,
+  CommandError,
+  commandFailed,
+  Interrupted,
+  RequestError,
+  unsafe,
+} from "../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../common/exit-codes.js";
+import { Interruption } from "../common/interruption.js";
 import type { Output } from "../common/output.js";
 import type { Terminal } from "../common/terminal.js";
 import { type CibBackend, type CibXml, needsLiveCluster } from "./backends/backend.js";
@@ -88,6 +97,8 @@ export class Session implements SessionServices {
     private commandOptions: CommonOptions,
     /** The caller's environment. In the tool server it differs from `process.env`. */
     readonly environment: Environment = process.env,
+    readonly clock = SYSTEM_CLOCK,
+    readonly interruption = new Interruption(),
   ) {
     this.shadow = commandOptions.cib ?? (environment.CIB_shadow || undefined);
     this.file = environment.CIB_file;
@@ -239,7 +250,7 @@ export class Session implements SessionServices {
   }
 
   private refuseIfInterrupted(): void {
-    if (this.isInterrupted) throw commandFailed("interrupted");
+    if (this.isInterrupted) throw new Interrupted();
   }
 
   /** Agents and monitoring scripts update attributes many times a minute, and nobody reads their warnings. */
@@ -287,12 +298,25 @@ export class Session implements SessionServices {
     try {
       return await command();
     } catch (error) {
+      if (error instanceof Interrupted) throw commandFailed(`interrupted; ${this.describeOutcome()}`);
       const { exitCode, message } = asCommandError(error);
       const isActionFailure =
         !(error instanceof RequestError) && (exitCode === ExitCode.error || exitCode === ExitCode.timeout);
       if (!this.changed || isActionFailure || exitCode === ExitCode.outcomeUnknown) throw error;
       throw new RequestError("outcome-unknown", `the command failed after it had committed a change: ${message}`);
     }
+  }
+
+  /** Returns a clause that says what remains of a command that ends now. */
+  private describeOutcome(): string {
+    const includes = (wanted: Change["kind"]) => this.changes.some(({ kind }) => kind === wanted);
+    if (!this.changed)
+      return includes("local") || includes("stop-nodes")
+        ? "the steps so far stand: check `crm status`"
+        : "nothing was changed";
+    if (includes("roll-out-files"))
+      return "the cluster continues the rollout, and rolls it back if it fails; for its outcome, run: crm file history";
+    return "the change stands, and the cluster carries it out: check `crm status`";
   }
 
   /** Runs an agent operation or a readiness test, bypassing the scheduler, and returns its result. */

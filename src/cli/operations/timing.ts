@@ -5,8 +5,8 @@ import { formatDuration, type Millis } from "../../core/model/duration.js";
 import { parseTiming, steadyTiming, TIMING_PROFILES, TIMING_SYNTAX, type Timing } from "../../core/model/timing.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { usageError } from "../common/command-error.js";
+import { waitUntilQuiet } from "./changes/wait.js";
 import type { CommandContext, Session } from "./session.js";
-import { waitUntilQuiet } from "./wait-idle.js";
 
 /** The token for a profile name or a duration. Throws a usage error if `setting` is neither. */
 export function requireTiming(setting: string): Millis {

@@ -6,9 +6,9 @@ import { CommandError, noSuchObject, usageError } from "../common/command-error.
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { CommandOutput } from "../common/output.js";
+import { describeActivity } from "../operations/activity.js";
 import { requireNode } from "../operations/object-names.js";
 import { defineTool } from "../operations/tool.js";
-import { describeActivity } from "../operations/wait-idle.js";
 
 export const crmadmin = defineTool({
   name: "crmadmin",

@@ -17,7 +17,6 @@ export const OTHER_UNIT = FILE.replace("unit: one", "unit: two");
 
 export let cluster: SimulatedCluster;
 export let runner: CommandRunner;
-let clock: NodeJS.Timeout;
 export let other: CommandRunner;
 
 /** Nothing listens on the wrong port, and the unit `missing` is not installed. */
@@ -37,14 +36,12 @@ export async function open(): Promise<void> {
   cluster = await SimulatedCluster.open("property cluster-name=sim", { mapInput: answerTrial });
   // A watch reads the state all the time, which would keep the fast clock running.
   cluster.stopClock();
-  clock = setInterval(() => cluster.runFor(200), 100);
   runner = await CommandRunner.start(cluster.socket);
   other = await CommandRunner.start(cluster.socket);
   await crm("configure apply q.yaml --detailed-exit-code", 2);
 }
 
 export async function close(): Promise<void> {
-  clearInterval(clock);
   await runner.close();
   await other.close();
   await cluster.close();

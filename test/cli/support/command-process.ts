@@ -3,14 +3,18 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import type { Readable } from "node:stream";
+import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import type { CommandRequest } from "./command-runner-process.js";
+import type { CommandRequest, SleepRequest } from "./command-runner-process.js";
 import { END_OF_OUTPUT } from "./commands.js";
 
 const CHILD_SCRIPT = fileURLToPath(new URL("./command-runner-process.js", import.meta.url));
 /** Only detects hangs: on an overloaded machine, a command may wait a minute for the CPU. */
 const TIMEOUT_MS = 300_000;
 const STOP_DELAY_MS = 2000;
+
+/** By socket, what replaces a sleep of `crm`. Each returns the milliseconds that have passed. */
+export const simulatedSleeps = new Map<string, (ms: number) => Promise<number>>();
 
 export interface ToolResult {
   readonly stdout: string;
@@ -27,7 +31,9 @@ export class CommandProcess {
     this.child = fork(CHILD_SCRIPT, [], { cwd, env, stdio: ["ignore", "pipe", "pipe", "ipc"], execArgv: [] });
     this.streams = [this.child.stdout as Socket, this.child.stderr as Socket];
     for (const stream of this.streams) stream.setEncoding("utf8");
-    this.child.on("message", (exitCode: number) => this.onExit(exitCode));
+    this.child.on("message", (message: number | SleepRequest) =>
+      typeof message === "number" ? this.onExit(message) : this.sleep(message),
+    );
     this.child.once("exit", () => this.onExit(null));
     // An idle process does not keep the test running. During a command, its timeout does.
     for (const handle of [this.child, this.child.channel, ...this.streams]) handle?.unref();
@@ -58,6 +64,12 @@ export class CommandProcess {
     clearTimeout(stopTimer);
     for (const stream of this.streams) stream.off("data", onOutput);
     return { stdout, stderr, exitCode };
+  }
+
+  private async sleep({ socket, ms }: SleepRequest): Promise<void> {
+    const elapsedMs = await (simulatedSleeps.get(socket)?.(ms) ?? delay(ms, ms));
+    // The command may have been killed meanwhile.
+    this.child.send(elapsedMs, () => undefined);
   }
 
   /** Like Ctrl-C. */

@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { compileFunction } from "node:vm";
+import type { Clock } from "../../../src/cli/common/clock.js";
 import { COMMANDS, currentBundle, END_OF_OUTPUT, ROOT } from "./commands.js";
 
 /** The shell's exit code for an unknown command. */
@@ -24,11 +25,33 @@ export interface CommandRequest {
   readonly context?: { readonly cwd: string; readonly env: NodeJS.ProcessEnv } | undefined;
 }
 
-type Module = Record<string, (argv: readonly string[]) => Promise<number>>;
+type Module = Record<string, (argv: readonly string[], clock?: Clock) => Promise<number>>;
 
 const loaders = new Map<string, () => Module | Promise<Module>>();
 
-process.on("message", async ({ tool, argv, input = "", context }: CommandRequest) => {
+/** Asks the test to let time pass in the cluster behind `socket`. It answers with the milliseconds that have passed. */
+export interface SleepRequest {
+  readonly socket: string;
+  readonly ms: number;
+}
+
+let elapsedMs = 0;
+const sleepers: (() => void)[] = [];
+const clock: Clock = {
+  now: () => elapsedMs,
+  sleep: (ms) =>
+    new Promise((resolve) => {
+      sleepers.push(resolve);
+      process.send?.({ socket: process.env.QUORATE_SOCKET ?? "", ms } satisfies SleepRequest);
+    }),
+};
+
+process.on("message", async (message: CommandRequest | number) => {
+  if (typeof message === "number") {
+    elapsedMs += message;
+    return sleepers.shift()?.();
+  }
+  const { tool, argv, input = "", context } = message;
   if (context) {
     process.chdir(context.cwd);
     for (const name of Object.keys(process.env)) delete process.env[name];
@@ -60,7 +83,7 @@ async function run(tool: string, argv: readonly string[]): Promise<number> {
   if (!entryPoint) return NOT_FOUND;
   const load = loaders.get(tool) ?? createLoader(tool, entryPoint.module);
   loaders.set(tool, load);
-  return (await load())[entryPoint.name]?.(argv) ?? NOT_FOUND;
+  return (await load())[entryPoint.name]?.(argv, tool === "crm" ? clock : undefined) ?? NOT_FOUND;
 }
 
 /** After a compilation without a build there is no current bundle. The commands then share their modules. */

@@ -18,12 +18,10 @@ import type { OperationRecord } from "../../../src/core/cib/status.js";
 import { initialConfiguration } from "../../../src/core/joining/initial-configuration.js";
 import { OcfRc } from "../../../src/core/model/ocf.js";
 import { mapValues, pick } from "../../../src/core/model/records.js";
-import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";
+import type { Request, Response } from "../../../src/core/protocol/client-api.js";
 import { clusterState, member, record, stopped } from "../../unit/status/cluster-states.js";
-import { useVirtualTime, type VirtualClock } from "../../virtual-time.js";
+import { useVirtualTime } from "../../virtual-time.js";
 
-/** The longest time for which a command waits for another state. */
-const LONGEST_WAIT_MS = 300_000;
 const DONE: Response = { kind: "done", message: "" };
 
 export class IdealCluster {
@@ -39,16 +37,14 @@ export class IdealCluster {
   /** Each runs once, when the next configuration arrives. */
   readonly beforeWrite: (() => unknown)[] = [];
   private readonly failedResources = new Set<string>();
-  private readonly clock: VirtualClock;
 
   constructor(context: TestContext) {
-    this.clock = useVirtualTime(context, async () => {
+    useVirtualTime(context, async () => {
       await this.duringWait.shift()?.();
       this.converge();
     });
     context.mock.method(ClusterClient, "open", async () => ({
       request: async (request: Request) => this.respond(request),
-      watch: () => this.watch(),
       close: () => undefined,
     }));
     this.converge();
@@ -95,14 +91,6 @@ export class IdealCluster {
       default:
         return DONE;
     }
-  }
-
-  /** Yields one state. The clock then jumps, so that the command sets its real timer to zero. */
-  private async *watch(): AsyncIterable<ClusterState> {
-    this.converge();
-    yield this.state;
-    this.clock.elapsedMs += LONGEST_WAIT_MS;
-    await new Promise(() => undefined);
   }
 
   private converge(): void {

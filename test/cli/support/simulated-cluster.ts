@@ -1,8 +1,9 @@
 /**
  * A simulated three-node cluster behind a real IPC socket, so that commands talk to the production core.
  *
- * Virtual time runs up to 40 times as fast as real time, but only while a client or the test reads the state. Call
- * `settle` to complete the effects of a command.
+ * `crm` waits in virtual time: each of its sleeps advances the cluster. For other clients, such as `crm_mon`, virtual
+ * time runs up to 40 times as fast as real time while they read the state. Call `settle`
+ * to complete the effects of a command.
  */
 
 import { mkdtemp, rm } from "node:fs/promises";
@@ -26,9 +27,12 @@ import { IpcServer } from "../../../src/daemon/ipc/ipc-server.js";
 import { socketPath } from "../../../src/daemon/ipc/ipc-sockets.js";
 import { newToken } from "../../../src/daemon/links/join-server.js";
 import { SchedulerInputArchive } from "../../../src/daemon/scheduler/scheduler-input-archive.js";
+import { simulatedSleeps } from "./command-process.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 const LOCAL_NODE = "lb1";
+/** Saves most of the polls of a command. */
+const MIN_SLEEP_MS = 500;
 const TICK_MS = 10;
 const VIRTUAL_MS_PER_TICK = 400;
 /** At full speed, the heartbeats of an idle cluster would take a whole core while a command watches it. */
@@ -54,6 +58,8 @@ interface ClusterOptions {
 export class SimulatedCluster {
   /** The requests that have reached the core, oldest first. */
   readonly requests: Request[] = [];
+  /** Each runs once, when `crm` next sleeps. */
+  readonly duringWait: (() => unknown)[] = [];
   private readonly clients = new Map<Request, Client>();
   private readonly schedulerInputs: SchedulerInputArchive;
   private readonly scenario: Scenario<NodeState>;
@@ -100,6 +106,7 @@ export class SimulatedCluster {
       state: () => cluster.state,
       invite: () => newToken({ cluster: "sim", self: LOCAL_NODE, port: 5405 }, cluster.state.membership),
     });
+    simulatedSleeps.set(cluster.socket, (ms) => cluster.sleep(ms));
     return cluster;
   }
 
@@ -134,7 +141,7 @@ export class SimulatedCluster {
     runVerb(this.scenario, verb, words, [], readConfiguration);
   }
 
-  /** From now on, virtual time passes only in `runFor`, `settle` and requests. */
+  /** From now on, virtual time passes only in `runFor`, `settle`, requests and the sleeps of `crm`. */
   stopClock(): void {
     clearInterval(this.clock);
   }
@@ -151,10 +158,18 @@ export class SimulatedCluster {
 
   async close(): Promise<void> {
     clearInterval(this.clock);
+    simulatedSleeps.delete(this.socket);
     this.ipc?.close();
     // A pending write would race with removing the directory.
     await this.flushSchedulerInputs();
     await rm(this.directory, { recursive: true, force: true });
+  }
+
+  private async sleep(ms: number): Promise<number> {
+    await this.duringWait.shift()?.();
+    const elapsedMs = Math.max(ms, MIN_SLEEP_MS);
+    this.runFor(elapsedMs);
+    return elapsedMs;
   }
 
   private tick(): void {

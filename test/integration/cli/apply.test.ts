@@ -1,7 +1,6 @@
 /** The watch of `crm configure apply`, with interruptions and concurrent changes. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { setTimeout as delay } from "node:timers/promises";
 import { formatVersion } from "../../../src/core/cib/revisions/revision.js";
 import {
   close,
@@ -20,11 +19,10 @@ import type { CommandRunner } from "../../cli/support/command-runner.js";
 before(open);
 after(close);
 
-/** Applies a check that takes a minute to fail, and returns when the watch has begun. */
-async function startLongWatch() {
-  const result = run("configure apply q.yaml", FILE.replace(':80"', ':8080 fall=60"'));
-  while (!isConfigured(":8080")) await delay(10);
-  return { result };
+/** Applies a check that takes a minute to fail, and calls `disturb` when the watch has begun. */
+function runLongWatch(disturb: () => unknown) {
+  cluster.duringWait.push(disturb);
+  return run("configure apply q.yaml", FILE.replace(':80"', ':8080 fall=60"'));
 }
 
 test("a check is added and removed without stopping its address", async () => {
@@ -62,8 +60,7 @@ test("a predicted stop is not undone", async () => {
 });
 
 test("Ctrl-C during the watch says that the change stands", async () => {
-  const { result } = await startLongWatch();
-  runner.interrupt();
+  const result = runLongWatch(() => runner.interrupt());
   const [, rollback] = /interrupted; the change stands.*run: crm (.*)/.exec((await result).stderr) ?? [];
   assert.ok(rollback && isConfigured(":8080"));
   await crm(rollback);
@@ -87,12 +84,12 @@ test("of two files that are applied at once, one takes effect as a whole", async
 });
 
 test("an undo does not discard a later change", async () => {
-  const { result } = await startLongWatch();
-  await run("configure alert later /bin/true", FILE, other);
-  cluster.step("op-fail app-unit start rc=1 times=1000");
-  cluster.step("health app-unit fails lb1 lb2 lb3");
-  cluster.runFor(65_000);
-  const { exitCode, stderr } = await result;
+  const { exitCode, stderr } = await runLongWatch(async () => {
+    await run("configure alert later /bin/true", FILE, other);
+    cluster.step("op-fail app-unit start rc=1 times=1000");
+    cluster.step("health app-unit fails lb1 lb2 lb3");
+    cluster.runFor(65_000);
+  });
   assert.match(stderr, /app is down.*the change stands.*changed meanwhile/s);
   assert.equal(exitCode, 1);
   assert.ok(isConfigured("later"));

@@ -13,10 +13,11 @@ import { type BackendServer, backendServers, serverName } from "../../../status/
 import { buildStatusModel } from "../../../status/model.js";
 import { CommandError, commandFailed, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { describeActivity } from "../../operations/activity.js";
+import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import { PendingChanges } from "../../operations/pending-changes.js";
 import { findActiveNodes } from "../../operations/resource-location.js";
 import type { Session } from "../../operations/session.js";
-import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
 import type { Invocation } from "../command.js";
 import { findServers, NO_QUORUM_HINT, readProxies } from "./selection.js";
 

@@ -37,8 +37,8 @@ import {
   unsafe,
 } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { waitForState } from "../../operations/changes/wait.js";
 import { findAgentIssues, formatIssue } from "../../operations/configuration-issues.js";
-import { waitForState } from "../../operations/fence.js";
 import { reportDeclined, type Session } from "../../operations/session.js";
 import { FIRST_NODE_OPTIONS, newConfig } from "../cluster/init.js";
 import {
@@ -235,7 +235,7 @@ async function gatherNodes(
     return undefined;
   }
   session.info("waiting for them to join; if you interrupt this command, repeat it later");
-  return waitForState(session.states(), DEFAULT_TOKEN_TTL_MS, "not all machines have joined", (current) => {
+  return waitForState(session, DEFAULT_TOKEN_TTL_MS, "not all machines have joined", (current) => {
     const { membership, status, revision, quorate } = current;
     const areMembers = nodesById(membership).every((node) => status.nodes[node]?.state === "member");
     // A join continues after the node has become a member: it gets its vote, and the second node enables two_node.
@@ -293,19 +293,14 @@ async function applyPlan({ session, line }: Invocation, backup: Backup, plan: Re
 /** Throws CommandError (exit code 1) with the reason if a member cannot install the managed files. */
 async function waitForFiles(session: Session, { revision: { files } }: Backup): Promise<void> {
   if (!files?.current.length) return;
-  const errors = await waitForState(
-    session.states(),
-    INSTALL_TIMEOUT_MS,
-    "the files are not installed yet",
-    (state) => {
-      const outdated = nodesById(state.membership).flatMap((node) => {
-        const states = files.current.map((file) => fileState(files, file, state.status, node));
-        const detail = states.find((each) => each.state === "outdated")?.detail;
-        return detail === undefined ? [] : [{ node, detail }];
-      });
-      return outdated.every(({ detail }) => detail !== "") ? outdated : undefined;
-    },
-  );
+  const errors = await waitForState(session, INSTALL_TIMEOUT_MS, "the files are not installed yet", (state) => {
+    const outdated = nodesById(state.membership).flatMap((node) => {
+      const states = files.current.map((file) => fileState(files, file, state.status, node));
+      const detail = states.find((each) => each.state === "outdated")?.detail;
+      return detail === undefined ? [] : [{ node, detail }];
+    });
+    return outdated.every(({ detail }) => detail !== "") ? outdated : undefined;
+  });
   if (errors.length === 0) return;
   const summary = "the backup was restored, but some nodes cannot install its files; they retry until you repair this:";
   throw commandFailed([summary, ...errors.map(({ node, detail }) => `${node}: ${detail}`)].join("\n"));

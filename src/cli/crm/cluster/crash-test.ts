@@ -12,7 +12,7 @@ import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, commandFailed, ignoring, unsafe, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { waitForState } from "../../operations/fence.js";
+import { waitForState } from "../../operations/changes/wait.js";
 import type { Session } from "../../operations/session.js";
 import type { Command, Invocation } from "../command.js";
 import { testFencing } from "../fence.js";
@@ -108,7 +108,7 @@ async function testSplitBrain({ session }: Invocation, state: ClusterState): Pro
   session.info(`blocked traffic between ${self} and ${peers.join(" ")}`);
   try {
     const fencing = await waitForState(
-      session.states(),
+      session,
       TIMEOUT_MS,
       "neither side has been fenced",
       ({ status: currentStatus }) =>

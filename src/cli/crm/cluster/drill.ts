@@ -1,22 +1,16 @@
-/**
- * `crm cluster drill`: rehearses a failover by putting a node in standby and back, and reports each service's downtime.
- *
- * The standby attribute is transient, so it ends with the node's daemon, and it is also removed after an error or
- * Ctrl-C. The downtime comes from the journal, like that of any incident.
- */
-import { setTimeout as sleep } from "node:timers/promises";
 import type { JournalEntry } from "../../../core/journal/entry.js";
 import { type NodeName, sortedKeys, sortedNames } from "../../../core/model/names.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import { type ClusterView, instanceViews } from "../../../core/scheduler/current.js";
 import { findOutages, type Outage } from "../../../status/incidents/availability.js";
 import { buildStatusModel } from "../../../status/model.js";
-import { CommandError, commandFailed, unsafe } from "../../common/command-error.js";
+import { CommandError, commandFailed, Interrupted, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { describeActivity } from "../../operations/activity.js";
+import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import { standbyRequest } from "../../operations/node-attributes.js";
 import { requireNode } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
-import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
 import type { Command, Invocation } from "../command.js";
 
 /** Nodes report the end of an outage a moment after it. A service that stays down is never reported. */
@@ -62,11 +56,11 @@ async function runPhases(
 ): Promise<boolean> {
   const [enterStandby, leaveStandby] = phases;
   try {
-    await runPhase(session, services, enterStandby);
+    await session.interruption.catching(() => runPhase(session, services, enterStandby));
   } catch (error) {
     session.info(leaveStandby.description);
     await session.request(leaveStandby.request);
-    throw error;
+    throw error instanceof Interrupted ? commandFailed("the drill was interrupted") : error;
   }
   return runPhase(session, services, leaveStandby);
 }
@@ -80,9 +74,9 @@ async function runPhase(
   const earlier = findOutages(await session.journal()).outages;
   session.info(description);
   await session.request(request);
-  await interruptible(waitUntilQuiet(session, describeActivity));
+  await waitUntilQuiet(session, describeActivity);
   const view = clusterView(await session.state());
-  const outages = await interruptible(waitForOutages(session, view, earlier));
+  const outages = await waitForOutages(session, view, earlier);
   for (const { service, start, end } of outages)
     if (end !== undefined) session.print([`${service}: down for ${((end - start) / 1000).toFixed(2)} s`]);
   const running = view.nodes.flatMap(({ name }) => servicesOn(view, name));
@@ -95,15 +89,15 @@ async function runPhase(
 
 /** Returns the outages that are not among `earlier`, once the journal has caught up with `view`. */
 async function waitForOutages(session: Session, view: ClusterView, earlier: readonly Outage[]): Promise<Outage[]> {
-  const deadline = performance.now() + REPORT_TIMEOUT_MS;
+  const deadline = session.clock.now() + REPORT_TIMEOUT_MS;
   for (;;) {
     const entries = await session.journal();
     const outages = findOutages(entries).outages.filter(
       ({ service, start }) => !earlier.some((each) => each.service === service && each.start === start),
     );
     const isComplete = !namesStoppedService(entries, view) && outages.every(({ end }) => end !== undefined);
-    if (isComplete || performance.now() > deadline) return outages;
-    await sleep(POLL_INTERVAL_MS);
+    if (isComplete || session.clock.now() > deadline) return outages;
+    await session.interruption.race(() => session.clock.sleep(POLL_INTERVAL_MS));
   }
 }
 
@@ -125,16 +119,6 @@ function servicesOn({ resources }: ClusterView, node: NodeName): readonly string
     .flatMap(instanceViews)
     .filter(({ agent, on }) => agent.class !== "stonith" && on.some((location) => location.node === node));
   return sortedNames(new Set(onNode.map(({ historyId }) => historyId)));
-}
-
-/** Makes Ctrl-C reject the wait instead of killing the process, so that the standby can still be removed. */
-async function interruptible<T>(waiting: Promise<T>): Promise<T> {
-  let interrupt = () => {};
-  const interrupted = new Promise<never>((_resolve, reject) => {
-    interrupt = () => reject(commandFailed("the drill was interrupted"));
-  });
-  process.once("SIGINT", interrupt);
-  return Promise.race([waiting, interrupted]).finally(() => process.off("SIGINT", interrupt));
 }
 
 function busiestNode(state: ClusterState): NodeName {

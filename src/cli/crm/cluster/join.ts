@@ -33,8 +33,8 @@ import {
   usageError,
 } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { waitForState } from "../../operations/changes/wait.js";
 import { readText } from "../../operations/configuration-text.js";
-import { waitForState } from "../../operations/fence.js";
 import { pairWarning } from "../../operations/pair-quorum.js";
 import type { Session } from "../../operations/session.js";
 import type { Command, Invocation } from "../command.js";
@@ -156,7 +156,7 @@ function belongsToOtherCluster(cluster: string): CommandError {
 /** The test can be skipped, and omits offline nodes, so a timeout names those that do not answer. */
 async function waitUntilJoined(session: Session, { cluster, port }: JoinToken): Promise<ClusterState> {
   try {
-    return await waitForState(session.states(), JOIN_TIMEOUT_MS, `this node has not joined ${cluster}`, (state) =>
+    return await waitForState(session, JOIN_TIMEOUT_MS, `this node has not joined ${cluster}`, (state) =>
       hasJoined(state) ? state : undefined,
     );
   } catch (error) {

@@ -7,7 +7,7 @@ import type { Millis } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { strandedMembers } from "../../../core/quorum/stranded-members.js";
 import { commandFailed } from "../../common/command-error.js";
-import { waitForState } from "../../operations/fence.js";
+import { waitForState } from "../../operations/changes/wait.js";
 import type { Session } from "../../operations/session.js";
 
 /** Long enough for another node to finish its own restart. */
@@ -24,7 +24,7 @@ export async function requireSafeRestart(session: Session, before: ClusterState)
   const refusal =
     `not restarted: ${obstacle}. Start the offline nodes first, ` +
     "or run `crm cluster stop` and `crm cluster start`, which stops all resources";
-  await waitForState(session.states(), WAIT_MS, refusal, (state) =>
+  await waitForState(session, WAIT_MS, refusal, (state) =>
     state.view && findRestartObstacle(state) === undefined ? state : undefined,
   );
 }
@@ -39,7 +39,7 @@ export function findKeyProblem(state: ClusterState): string | undefined {
 export async function waitUntilRejoined(session: Session, before: ClusterState): Promise<void> {
   if (!hasPeers(before)) return;
   const failure = `${before.self} has restarted but cannot reach the other nodes, which may fence it; see \`crm status\``;
-  await waitForState(session.states(), REJOIN_TIMEOUT_MS, failure, (state) =>
+  await waitForState(session, REJOIN_TIMEOUT_MS, failure, (state) =>
     state.quorate || hasPeers(state) ? state : undefined,
   );
 }

@@ -1,7 +1,7 @@
 /** The last step of `init` and `join`: enables and starts the daemon. */
 import type { Millis } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { waitForState } from "../../operations/fence.js";
+import { waitForState } from "../../operations/changes/wait.js";
 import type { Session } from "../../operations/session.js";
 import { isDaemonReachable, localService } from "./service.js";
 import type { SetupStep } from "./steps.js";
@@ -19,7 +19,7 @@ export function startStep(): SetupStep {
 
 /** Waits until this node is a member and the cluster has a DC. */
 export function waitUntilMember(session: Session, timeoutMs: Millis = JOIN_TIMEOUT_MS): Promise<ClusterState> {
-  return waitForState(session.states(), timeoutMs, "this node has not joined yet", (state) => {
+  return waitForState(session, timeoutMs, "this node has not joined yet", (state) => {
     const joined = state.dc !== undefined && state.status.nodes[state.self]?.state === "member";
     return joined ? state : undefined;
   });

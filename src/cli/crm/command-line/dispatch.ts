@@ -115,7 +115,7 @@ async function runCommand(
 
 export async function waitIfRequested(session: Session): Promise<void> {
   if (!session.options.wait || !session.hasChanged) return;
-  await (await import("../../operations/wait-idle.js")).waitUntilIdle(session);
+  await (await import("../../operations/changes/wait.js")).waitUntilIdle(session);
   await (await import("../../operations/changes/result.js")).requireResult(session);
 }
 

@@ -5,8 +5,8 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { describeRolloutStep, fileProblems, fileRows } from "../../../status/resources/files.js";
 import { RequestError } from "../../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../../common/exit-codes.js";
+import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import type { Session } from "../../operations/session.js";
-import { waitUntilQuiet } from "../../operations/wait-idle.js";
 import type { Invocation } from "../command.js";
 import { clusterState } from "./paths.js";
 

@@ -4,10 +4,11 @@ import type { OperationRecord } from "../../../core/cib/status.js";
 import { type NodeName, primitiveId, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { commandFailed } from "../../common/command-error.js";
+import { describeActivity } from "../../operations/activity.js";
+import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import { primitivesIn } from "../../operations/object-names.js";
 import { findActiveNodes } from "../../operations/resource-location.js";
 import type { Session } from "../../operations/session.js";
-import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
 
 /** Throws CommandError if the resource is not running in `before`, or does not start again. */
 export async function restartResource(

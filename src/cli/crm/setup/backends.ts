@@ -17,8 +17,8 @@ import { buildStatusModel } from "../../../status/model.js";
 import { backendRows } from "../../../status/overview/backend-rows.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import type { CommandContext, Session } from "../../operations/session.js";
-import { waitUntilQuiet } from "../../operations/wait-idle.js";
 import { storeExpectation, warnOfUnknownBackends } from "../backend/expect.js";
 import { section } from "./steps.js";
 

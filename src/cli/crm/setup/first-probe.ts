@@ -9,8 +9,8 @@ import { adviseOnProbe } from "../../../status/health/address-probe.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { ignoring } from "../../common/command-error.js";
 import { describeDoubt, describeRound, type ProbeRound, probeNow } from "../../operations/address-probe.js";
+import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import type { Session } from "../../operations/session.js";
-import { waitUntilQuiet } from "../../operations/wait-idle.js";
 
 const LEARN_TIMEOUT_MS: Millis = 5000;
 

@@ -12,13 +12,14 @@ import { applySetup, removeSetup, SetupConflict, type SetupPlan } from "../../..
 import type { Setup } from "../../../formats/setups/options.js";
 import { CommandError, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { describeActivity } from "../../operations/activity.js";
 import { formatChanges } from "../../operations/change-lines.js";
+import { waitUntilIdle, waitUntilQuiet } from "../../operations/changes/wait.js";
 import { commitAndWatch } from "../../operations/changes/watched-commit.js";
 import { requireValid } from "../../operations/configuration-issues.js";
 import { requirePermissionToPlan } from "../../operations/hidden-values.js";
 import { requireNode, requireSetup } from "../../operations/object-names.js";
 import { describeTimingChange } from "../../operations/timing.js";
-import { describeActivity, waitUntilIdle, waitUntilQuiet } from "../../operations/wait-idle.js";
 import type { Invocation } from "../command.js";
 import { formatImpact } from "../configure/plan.js";
 import { reviewBackends } from "./backends.js";

@@ -21,8 +21,9 @@ import { activeNodeNames, currentView, instanceViews } from "../../../core/sched
 import { describeDrain, listDrains } from "../../../status/resources/drains.js";
 import { CommandError, commandFailed } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { describeActivity } from "../../operations/activity.js";
+import { type DescribeWork, TimedOut, waitFor } from "../../operations/changes/wait.js";
 import type { Session } from "../../operations/session.js";
-import { describeActivity } from "../../operations/wait-idle.js";
 import { THIS_MACHINE } from "./surroundings.js";
 
 /** The ids of the constraints that exist only between two steps begin with this. */
@@ -33,8 +34,6 @@ const TEMPORARY = "takeover-step-";
  */
 const PREFERENCE = 0.9 * INFINITY;
 const STEP_TIMEOUT_MS: Millis = 60_000;
-const INTERRUPTIONS = ["SIGINT", "SIGTERM"] as const;
-const POLL_MS: Millis = 100;
 /** A node's view lags behind the DC's, so an idle cluster counts only if it stays idle for this long. */
 const QUIET_MS: Millis = 500;
 
@@ -44,9 +43,6 @@ export interface Restriction {
   readonly resources: readonly ResourceId[];
   readonly nodes: readonly NodeName[];
 }
-
-/** Returns what is still missing, or undefined when the step is complete. Throws CommandError if it has failed. */
-type Check = (state: ClusterState) => string | undefined | Promise<string | undefined>;
 
 /** A change from one manager of the resources to another. */
 interface Transfer {
@@ -63,8 +59,6 @@ interface Transfer {
 }
 
 export class Steps {
-  private isInterrupted = false;
-
   /** `send` comes from `Session.approveSteps`. */
   constructor(
     readonly session: Session,
@@ -75,13 +69,10 @@ export class Steps {
 
   /**
    * Throws CommandError unless the transfer is complete. A hangup is ignored, because the administrator's connection may
-   * use one of the addresses. An interruption of the rollback ends the process.
+   * use one of the addresses. An interruption of the rollback ends the command.
    */
   async transfer({ forward, backward, finish, unfinished, repair }: Transfer): Promise<void> {
-    const ignore = () => undefined;
-    const interrupt = () => {
-      this.isInterrupted = true;
-    };
+    const { interruption } = this.session;
     const rollBack = async (error: unknown) => {
       const reason = errorMessage(error);
       this.session.warn(`${reason.split("\n")[0]}; rolling back`);
@@ -91,24 +82,12 @@ export class Steps {
       });
       throw commandFailed(`${reason}; ${outcome}`);
     };
-    await this.withHandler(["SIGHUP"], ignore, async () => {
-      await this.withHandler(INTERRUPTIONS, interrupt, forward).catch(rollBack);
-      await this.withHandler(INTERRUPTIONS, ignore, finish).catch((error: unknown) => {
+    await interruption.ignoringHangup(async () => {
+      await interruption.catching(forward).catch(rollBack);
+      await interruption.deferring(finish).catch((error: unknown) => {
         throw commandFailed(`${errorMessage(error)}; ${unfinished}`);
       });
     });
-  }
-
-  /** An interruption applies only to the phase in which it arrives. */
-  private async withHandler(names: readonly NodeJS.Signals[], handler: () => void, phase: () => Promise<void>) {
-    const { signals } = this.surroundings;
-    for (const name of names) signals.on(name, handler);
-    try {
-      await phase();
-    } finally {
-      for (const name of names) signals.off(name, handler);
-      this.isInterrupted = false;
-    }
   }
 
   /** Commits a change of the current configuration. `restrictions` replace those of the previous step. */
@@ -133,23 +112,17 @@ export class Steps {
   }
 
   /** Waits until the check passes. Throws CommandError after a minute, or if the user has interrupted the command. */
-  async waitFor(check: Check, { holdMs = 0, isInterruptible = true } = {}): Promise<ClusterState> {
-    const { now, sleep } = this.surroundings;
-    let deadline = now() + STEP_TIMEOUT_MS;
-    for (let passingSince = Number.POSITIVE_INFINITY; ; await sleep(POLL_MS)) {
-      if (this.isInterrupted && isInterruptible) throw new CommandError(ExitCode.error, "interrupted");
-      const state = await this.session.state();
-      const missing = await check(state);
-      passingSince = missing ? Number.POSITIVE_INFINITY : Math.min(passingSince, now());
-      if (now() >= passingSince + holdMs) return state;
-      // A drain has a deadline of its own.
-      if (listDrains(state).some((drain) => drain.deadline > Date.now())) deadline = now() + STEP_TIMEOUT_MS;
-      if (missing && now() > deadline) throw new CommandError(ExitCode.error, missing);
+  async waitFor(check: DescribeWork, { holdMs = 0, isInterruptible = true } = {}): Promise<ClusterState> {
+    const wait = () => waitFor(this.session, check, { holdMs, softTimeoutMs: STEP_TIMEOUT_MS });
+    try {
+      return await (isInterruptible ? wait() : this.session.interruption.deferring(wait));
+    } catch (error) {
+      throw error instanceof TimedOut ? commandFailed(error.work) : error;
     }
   }
 
   /** Like `waitFor`, but the cluster must also be idle. */
-  settle(check: Check = () => undefined): Promise<ClusterState> {
+  settle(check: DescribeWork = () => undefined): Promise<ClusterState> {
     return this.waitFor(
       async (state) => {
         const activity = describeActivity(state);

@@ -5,6 +5,7 @@
  * level. A script commits them at that point. It stops at the first error (unless forced) and discards them.
  */
 
+import type { Clock } from "../../common/clock.js";
 import { CommandEnded } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { processTerminal } from "../../common/terminal.js";
@@ -18,6 +19,7 @@ export interface ShellOptions {
   readonly level?: string | undefined;
   /** The script to run. `-` is standard input, which is also the default when that is not a terminal. */
   readonly file?: string;
+  readonly clock?: Clock;
 }
 
 /** The behaviour that differs between interactive use and scripts. */
@@ -32,14 +34,14 @@ export interface ShellMode {
 
 /** Runs the commands of a file or a pipe. Returns the exit code of the process. */
 export async function runScript(shellOptions: ShellOptions): Promise<number> {
-  const { options, file } = shellOptions;
+  const { options, file, clock } = shellOptions;
   const mode: ShellMode = {
     stopsAtErrors: !options.force,
     isScript: true,
     prompt: async () => "",
     uncommitted: async () => (options.no ? "drop" : "commit"),
   };
-  const session = new Session(processTerminal(), effectiveOptions(options));
+  const session = new Session(processTerminal(), effectiveOptions(options), process.env, clock);
   return new Shell(fileInput(file ?? "-"), mode, session, shellOptions).run();
 }
 
@@ -69,6 +71,7 @@ export class Shell {
           if (exitCode === ExitCode.ok || outcome.exitCode === ExitCode.outcomeUnknown) exitCode = outcome.exitCode;
           if (this.mode.stopsAtErrors) return exitCode;
         }
+        if (this.mode.isScript && this.session.interruption.hasOccurred) return exitCode || ExitCode.error;
       }
     } finally {
       if (this.session.pendingChanges.hasChanges) this.session.warn("discarded the uncommitted changes");

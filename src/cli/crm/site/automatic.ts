@@ -6,7 +6,8 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { constraintWarnings, watchdogWarnings } from "../../../status/cluster/ticket-warnings.js";
 import { commandFailed, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
+import { describeActivity } from "../../operations/activity.js";
+import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import type { Command, CommandOption, Invocation } from "../command.js";
 import type { TicketCommand } from "./ticket.js";
 

@@ -25,10 +25,11 @@ import { type BackendServer, backendServers } from "../../../status/health/backe
 import { buildStatusModel } from "../../../status/model.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { describeActivity } from "../activity.js";
 import { stateWithFreshReadiness } from "../readiness.js";
 import type { SessionServices } from "../session-services.js";
-import { describeActivity, waitUntilQuiet } from "../wait-idle.js";
 import { type CheckNote, printCheckNotes } from "./check-notes.js";
+import { waitUntilQuiet } from "./wait.js";
 
 const SETTLE_TIMEOUT_MS: Millis = 10_000;
 

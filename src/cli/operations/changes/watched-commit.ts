@@ -30,7 +30,8 @@ import { asCommandError, CommandError, commandFailed, ignoring } from "../../com
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Confirmation } from "../pending-changes.js";
 import type { CommandContext, Session } from "../session.js";
-import { Watcher } from "./watcher.js";
+import { readState, waitFor } from "./wait.js";
+import { findOutage } from "./watch.js";
 
 /** Limits the retries after revisions that the cluster writes by itself, such as the steps of a change of timing. */
 const MAX_ATTEMPTS = 10;
@@ -75,25 +76,19 @@ export async function commitAndWatch({ session, line }: CommandContext, candidat
   // If the scheduler cannot read the old configuration, the review has said so, and the change may be the repair.
   const watch = unlessThrown(() => planWatch(before, after, session.impact, required, Date.now()));
 
-  const interruption = new AbortController();
-  const interrupt = () => interruption.abort();
-  // The administrator's connection may use the very address that goes down.
-  const ignore = () => undefined;
-  process.on("SIGINT", interrupt).on("SIGTERM", interrupt).on("SIGHUP", ignore);
-  try {
-    const commit = new WatchedCommit(session, send, new Watcher(session, interruption.signal), candidate, line);
-    await commit.write();
-    if (watch?.services.length && candidate.mayUndo && !session.options.force) await commit.confirmOrUndo(watch);
-  } finally {
-    process.off("SIGINT", interrupt).off("SIGTERM", interrupt).off("SIGHUP", ignore);
-  }
+  const commit = new WatchedCommit(session, send, candidate, line);
+  await session.interruption.ignoringHangup(() =>
+    session.interruption.catching(async () => {
+      await commit.write();
+      if (watch?.services.length && candidate.mayUndo && !session.options.force) await commit.confirmOrUndo(watch);
+    }),
+  );
 }
 
 class WatchedCommit {
   constructor(
     private readonly session: Session,
     private readonly send: (request: Request) => Promise<string>,
-    private readonly watcher: Watcher,
     private readonly candidate: Candidate,
     private readonly comment: string,
   ) {}
@@ -112,12 +107,12 @@ class WatchedCommit {
       return replacing(latest, original, { configuration: prepared, comment: this.comment });
     });
     try {
-      await this.watcher.waitFor((state) => describeCheckStart(state, checks));
+      await waitFor(this.session, (state) => describeCheckStart(state, checks), { announces: true });
       await this.replace(prepared, content);
     } catch (error) {
       const { exitCode, message } = asCommandError(error);
       if (exitCode === ExitCode.outcomeUnknown) throw error;
-      await this.removeUnusedChecks(checks);
+      await this.session.interruption.deferring(() => this.removeUnusedChecks(checks));
       this.session.noteUndone();
       throw new CommandError(exitCode, `${message}; nothing was changed`);
     }
@@ -136,7 +131,7 @@ class WatchedCommit {
 
   async confirmOrUndo(watch: Watch): Promise<void> {
     const rollback = `crm configure rollback ${formatVersion(watch.before.revision.version)}`;
-    const outage = await this.watcher.findOutage(watch).catch((error: unknown) => {
+    const outage = await findOutage(this.session, watch).catch((error: unknown) => {
       const { exitCode, message } = asCommandError(error);
       throw new CommandError(
         exitCode === ExitCode.timeout ? exitCode : ExitCode.error,
@@ -144,12 +139,14 @@ class WatchedCommit {
       );
     });
     if (outage === undefined) return this.requireNotUndone();
-    await this.undo().catch((error: unknown) => {
-      const { exitCode, message } = asCommandError(error);
-      if (exitCode === ExitCode.outcomeUnknown) throw new CommandError(exitCode, `${outage}\nundo: ${message}`);
-      const advice = `correct it, or discard it and all later changes with: ${rollback}`;
-      throw commandFailed(`${outage}\nthe change stands, because it cannot be undone: ${message}\n${advice}`);
-    });
+    await this.session.interruption
+      .deferring(() => this.undo())
+      .catch((error: unknown) => {
+        const { exitCode, message } = asCommandError(error);
+        if (exitCode === ExitCode.outcomeUnknown) throw new CommandError(exitCode, `${outage}\nundo: ${message}`);
+        const advice = `correct it, or discard it and all later changes with: ${rollback}`;
+        throw commandFailed(`${outage}\nthe change stands, because it cannot be undone: ${message}\n${advice}`);
+      });
     const problem = await this.recover(watch).catch((error: unknown) => asCommandError(error).message);
     this.session.noteUndone();
     const remark = problem === undefined ? "" : `\nthe services are not back yet (${problem}): check \`crm status\``;
@@ -192,11 +189,11 @@ class WatchedCommit {
       );
     // A start with the bad definition may still be running, and fail after the first round.
     for (let round = 1; ; round++) {
-      const state = await this.watcher.readState();
+      const state = await readState(this.session);
       for (const { resource, node } of findFailures(state))
         await this.send({ kind: "cleanup", resource, node }).catch(ignoring());
-      const outage = await this.watcher.findOutage({ ...restored, before: state });
-      if (round === RECOVERY_ROUNDS || findFailures(await this.watcher.readState()).length === 0) return outage;
+      const outage = await findOutage(this.session, { ...restored, before: state });
+      if (round === RECOVERY_ROUNDS || findFailures(await readState(this.session)).length === 0) return outage;
     }
   }
 
@@ -207,7 +204,7 @@ class WatchedCommit {
   /** Writes what `build` derives from the newest revision, unless that changes meanwhile. Undefined writes nothing. */
   private async commit(build: (latest: Revision) => Content | undefined): Promise<void> {
     for (let attempt = 1; ; attempt++) {
-      const state = await this.watcher.readState();
+      const state = await readState(this.session);
       const content = build(state.revision);
       const base = state.revision.version;
       try {

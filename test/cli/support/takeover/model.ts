@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { EventEmitter } from "node:events";
 import { CommandError, commandFailed } from "../../../../src/cli/common/command-error.js";
+import { Interruption } from "../../../../src/cli/common/interruption.js";
 import type { Invocation } from "../../../../src/cli/crm/command.js";
 import { type Surroundings, THIS_MACHINE } from "../../../../src/cli/crm/setup/surroundings.js";
 import { Session } from "../../../../src/cli/operations/session.js";
@@ -127,11 +128,7 @@ export abstract class Model {
       this.inject = inject;
       approvedAt = lines.length;
     });
-    const sleep = async () => {
-      this.nowMs += SLEEP_MS;
-      this.passTime();
-    };
-    const surroundings = { pacemaker: this.tools, signals: this.signals, now: () => this.nowMs, sleep };
+    const surroundings = { pacemaker: this.tools };
     let error: string | undefined;
     this.settle();
     try {
@@ -168,8 +165,20 @@ export abstract class Model {
   private openSession(lines: string[], force: boolean, onApproval: () => void): Session {
     const print = (line: unknown) => void lines.push(String(line));
     const terminal = { isTty: false, print, printError: print, prompt: async () => undefined };
-    const session = new Session(terminal, { force, yes: true, no: false, wait: false, colour: false }, {});
+    const sleep = async () => {
+      this.nowMs += SLEEP_MS;
+      this.passTime();
+    };
+    const clock = { now: () => this.nowMs, sleep };
+    const session = new Session(
+      terminal,
+      { force, yes: true, no: false, wait: false, colour: false },
+      {},
+      clock,
+      new Interruption(this.signals),
+    );
     session.state = async () => this.call("get-state", () => this.quorate.state);
+    session.liveState = session.state;
     session.request = async (request) => {
       const name = "task" in request ? `${request.task} ${request.subject} on ${request.node}` : request.kind;
       return JSON.stringify(this.call(name, () => this.execute(request)) ?? null);

@@ -85,9 +85,9 @@ export async function takeOver(call: Invocation, surroundings = THIS_MACHINE): P
       await distributeImportedFiles(call, files, { conf: TAKEOVER_LVS_FILE, unit: "none" });
       await takeOverAddresses(steps, takeover);
       await registerImportedFiles(call, files);
-      const earliestEnd = surroundings.now() + ELECTION_MS;
+      const earliestEnd = session.clock.now() + ELECTION_MS;
       if (takeover.proxy) await takeOverProxy(steps, takeover, takeover.proxy);
-      await surroundings.sleep(Math.max(0, earliestEnd - surroundings.now()));
+      await session.clock.sleep(Math.max(0, earliestEnd - session.clock.now()));
       await requireComplete(steps, takeover);
     },
     backward: async () => {

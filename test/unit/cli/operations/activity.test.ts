@@ -1,19 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { setTimeout as delay } from "node:timers/promises";
-import type { SessionServices } from "../../../../src/cli/operations/session-services.js";
-import {
-  describeActivity,
-  describeDueStart,
-  waitUntilIdle,
-  withTimeout,
-} from "../../../../src/cli/operations/wait-idle.js";
-import { useVirtualTime } from "../../../virtual-time.js";
-import { clusterState, member, NOW, primitive, record, running, VIP } from "../../status/cluster-states.js";
-
-test("a timeout of a month does not expire at once", async () => {
-  assert.equal(await withTimeout(delay(20, "done"), 30 * 86_400_000), "done");
-});
+import { describeActivity, describeDueStart } from "../../../../src/cli/operations/activity.js";
+import { clusterState, member, NOW, record, running, VIP } from "../../status/cluster-states.js";
 
 test("work in flight is described", () => {
   assert.equal(describeActivity(clusterState()), undefined);
@@ -56,17 +44,4 @@ test("a start is due from the last probe until the resource runs", () => {
   assert.match(describeDueStart(state, ["vip"]) ?? "", /^start of vip on lb\d$/);
   assert.equal(describeDueStart(state, ["other"]), undefined);
   assert.equal(describeDueStart(clusterState(), ["vip"]), undefined);
-});
-
-test("the default timeout starts again while a unit is starting", async (context) => {
-  const clock = useVirtualTime(context);
-  const start = record(primitive("app", "systemd:shop"), "start", { outcome: "pending" });
-  async function* states() {
-    yield clusterState({ nodes: { lb1: member([start]) } });
-    clock.elapsedMs += 200_000;
-    yield clusterState({ state: { activity: "transition 7" } });
-    clock.elapsedMs += 300_000;
-    await new Promise(() => undefined);
-  }
-  await assert.rejects(waitUntilIdle({ states } as unknown as SessionServices), /timed out after 500s/);
 });

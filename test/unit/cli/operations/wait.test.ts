@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { RequestError } from "../../../../src/cli/common/command-error.js";
+import { ignoring, RequestError } from "../../../../src/cli/common/command-error.js";
 import { ExitCode } from "../../../../src/cli/common/exit-codes.js";
-import { Watcher } from "../../../../src/cli/operations/changes/watcher.js";
+import { readState, waitFor } from "../../../../src/cli/operations/changes/wait.js";
+import { findOutage } from "../../../../src/cli/operations/changes/watch.js";
+import { Session } from "../../../../src/cli/operations/session.js";
+import { NO_OPTIONS } from "../../../../src/cli/operations/session-services.js";
 import { planWatch } from "../../../../src/core/change/watch.js";
 import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../../../../src/core/handover/settings.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
@@ -10,37 +13,24 @@ import { useVirtualTime } from "../../../virtual-time.js";
 import { ban, stateOf } from "../../core/change/watch-states.js";
 import { clusterState, member, NOW, primitive, record, VIP } from "../../status/cluster-states.js";
 
-test("a watch outlasts a restart of the daemon, and judges nothing until that has rejoined", async (context) => {
-  useVirtualTime(context);
-  const rejoined = { quorate: true, dc: "lb2" };
-  const replies = [undefined, { quorate: false, dc: "lb1" }, { quorate: true }, rejoined];
-  const liveState = async () => {
-    const reply = replies.shift();
-    if (!reply) throw new RequestError("not-connected", "connection refused");
-    return reply as ClusterState;
-  };
-  const judged: ClusterState[] = [];
-  const watcher = new Watcher({ liveState, info: () => undefined }, new AbortController().signal);
-  await watcher.waitFor((state) => void judged.push(state));
-  assert.deepEqual(judged, [rejoined]);
-});
-
 const TEXT = "primitive app systemd:shop op monitor interval=10s";
 const APP = primitive("app", "systemd:shop");
 const UP = stateOf(TEXT, { lb1: { runs: ["app"] } });
 const DOWN = stateOf(TEXT + ban("app"));
 const FAILED = stateOf(TEXT, { lb1: { records: [record(APP, "start", { rc: 1 })] } });
 const PENDING = { ...UP, dc: undefined };
-/** Ends a test whose watcher would never give up. */
+/** Ends a test whose wait would never give up. */
 const LONGEST_WATCH_MS = 3_600_000;
 
 /** `stateAt` returns the state at a number of seconds after the start. */
-function watcherOf(context: TestContext, stateAt: (seconds: number) => ClusterState) {
+function sessionOf(context: TestContext, stateAt: (seconds: number) => ClusterState) {
   const clock = useVirtualTime(context, () => assert.ok(clock.elapsedMs < LONGEST_WATCH_MS));
   const seconds = () => Math.floor(clock.elapsedMs / 1000);
   const notices: string[] = [];
-  const session = { liveState: async () => stateAt(seconds()), info: (text: string) => void notices.push(text) };
-  return { watcher: new Watcher(session, new AbortController().signal), seconds, notices };
+  const print = (text: unknown) => void notices.push(String(text));
+  const session = new Session({ isTty: false, print, printError: print, prompt: async () => undefined }, NO_OPTIONS);
+  session.liveState = async () => stateAt(seconds());
+  return { session, seconds, notices };
 }
 
 /** The hold is 2 s. Each state lasts for a second, and the last one stays. */
@@ -54,20 +44,20 @@ const OUTAGES: readonly (readonly [title: string, readonly ClusterState[], isOut
 
 for (const [title, states, isOutage, expectedSeconds] of OUTAGES) {
   test(title, async (context) => {
-    const { watcher, seconds } = watcherOf(context, (second) => states[second] ?? states.at(-1) ?? UP);
-    const outage = await watcher.findOutage({ ...planWatch(UP, UP, [], [], NOW), holdMs: 2000 });
+    const { session, seconds } = sessionOf(context, (second) => states[second] ?? states.at(-1) ?? UP);
+    const outage = await findOutage(session, { ...planWatch(UP, UP, [], [], NOW), holdMs: 2000 });
     assert.deepEqual([outage !== undefined, seconds()], [isOutage, expectedSeconds]);
   });
 }
 
 /** Returns after how many seconds a wait for endless work times out. */
 async function secondsUntilTimeout(context: TestContext, stateAt: (seconds: number) => ClusterState) {
-  const { watcher, seconds, notices } = watcherOf(context, stateAt);
+  const { session, seconds, notices } = sessionOf(context, stateAt);
   await assert.rejects(
-    watcher.waitFor(() => "busy"),
-    { exitCode: ExitCode.timeout, message: "timed out: busy" },
+    waitFor(session, () => "busy", { announces: true }),
+    { exitCode: ExitCode.timeout, message: /^timed out after .*s: busy$/ },
   );
-  assert.deepEqual(notices, ["waiting: busy"]);
+  assert.deepEqual(notices, ["INFO: waiting: busy"]);
   return seconds();
 }
 
@@ -78,7 +68,7 @@ test("a wait for an agent times out after five minutes", async (context) => {
 
 test("the time that a unit takes does not count", async (context) => {
   const starting = stateOf(TEXT, { lb1: { records: [record(APP, "start", { outcome: "pending" })] } });
-  assert.equal(await secondsUntilTimeout(context, (seconds) => (seconds < 400 ? starting : UP)), 700);
+  assert.equal(await secondsUntilTimeout(context, (seconds) => (seconds < 400 ? starting : UP)), 699);
 });
 
 test("the time until the deadline of a drain does not count", async (context) => {
@@ -90,7 +80,7 @@ test("the time until the deadline of a drain does not count", async (context) =>
     };
     return clusterState({ nodes: { lb1: member([record(VIP, "stop", { outcome: "pending" })], { attributes }) } });
   };
-  assert.equal(await secondsUntilTimeout(context, drainingAt), 400);
+  assert.equal(await secondsUntilTimeout(context, drainingAt), 399);
 });
 
 for (const [code, expectedSeconds] of [
@@ -98,10 +88,39 @@ for (const [code, expectedSeconds] of [
   ["unsafe", 0],
 ] as const) {
   test(`a read that fails with ${code} is retried for ${expectedSeconds} s`, async (context) => {
-    const { watcher, seconds } = watcherOf(context, () => {
+    const { session, seconds } = sessionOf(context, () => {
       throw new RequestError(code, "refused");
     });
-    await assert.rejects(watcher.readState(), /refused/);
+    await assert.rejects(readState(session), /refused/);
     assert.equal(seconds(), expectedSeconds);
   });
+}
+
+test("a wait outlasts a restart of the daemon, and judges nothing until that has rejoined", async (context) => {
+  const rejoined = { ...UP, dc: "lb2" };
+  const replies = [UP, undefined, { ...UP, quorate: false }, PENDING, rejoined];
+  const { session } = sessionOf(context, () => replies.shift() ?? refuseConnection());
+  const judged: ClusterState[] = [];
+  await waitFor(session, (state) => (judged.push(state) === 1 ? "busy" : undefined));
+  assert.deepEqual(judged, [UP, rejoined]);
+});
+
+test("a wait fails at once if the daemon has never answered", async (context) => {
+  const { session, seconds } = sessionOf(context, refuseConnection);
+  await assert.rejects(
+    waitFor(session, () => "busy"),
+    /refused/,
+  );
+  assert.equal(seconds(), 0);
+});
+
+test("Ctrl-C ends a wait for a daemon that hangs, even if the caller ignores errors", async (context) => {
+  const { session } = sessionOf(context, () => UP);
+  session.liveState = () => new Promise(() => process.emit("SIGINT"));
+  const command = () => waitFor(session, () => "busy").catch(ignoring());
+  await assert.rejects(session.runCommand(command), /interrupted; nothing was changed/);
+});
+
+function refuseConnection(): never {
+  throw new RequestError("not-connected", "connection refused");
 }

@@ -1,0 +1,60 @@
+/** Describes what the cluster is working on. */
+
+import { mayBeUnit } from "../../core/cib/agent-traits.js";
+import { isProbe } from "../../core/cib/operations/operation-result.js";
+import { describeSchedulerError } from "../../core/cib/status.js";
+import { inputWithoutSecrets } from "../../core/client/scheduler-input.js";
+import { unlessThrown } from "../../core/model/invariant.js";
+import { sortedKeys } from "../../core/model/names.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { tryView } from "../../core/scheduler/checked-view.js";
+import { runScheduler } from "../../core/scheduler/pipeline.js";
+import { describeRequest } from "../../status/text/request-lines.js";
+
+/** Describes the work in flight as far as this node knows. Returns undefined if the cluster is idle. */
+export function describeActivity(state: ClusterState): string | undefined {
+  if (state.dc === undefined) return "the cluster has no DC";
+  if (state.status.schedulerError !== undefined) return describeSchedulerError(state.status.schedulerError);
+  const [request] = state.status.oneShotRequests;
+  if (request) return describeRequest(request);
+  const fencing = state.status.fencing.find((record) => record.state === "pending");
+  if (fencing) return `${fencing.action} of ${fencing.target}`;
+  return state.activity || pendingOperation(state) || (state.dc === state.self ? undefined : dueProbe(state));
+}
+
+/** A probe has no pending record, so only the DC knows that it runs. The other nodes ask the scheduler. */
+function dueProbe(state: ClusterState): string | undefined {
+  const input = inputWithoutSecrets(state, Date.now());
+  if (!state.quorate || !tryView(input)?.observation.instances.some(({ unprobed }) => unprobed.length > 0))
+    return undefined;
+  const probe = dueActions(state).find(isProbe);
+  return probe && `probe of ${probe.resource} on ${probe.node}`;
+}
+
+/** Describes a start of one of these resources that a slow DC has yet to dispatch. */
+export function describeDueStart(state: ClusterState, resources: readonly string[]): string | undefined {
+  const start = dueActions(state).find((each) => each.operation === "start" && resources.includes(each.resource));
+  return start && `start of ${start.resource} on ${start.node}`;
+}
+
+function dueActions(state: ClusterState) {
+  const actions = unlessThrown(() => runScheduler(inputWithoutSecrets(state, Date.now())).graph.actions) ?? [];
+  return actions.filter((action) => action.kind === "resource");
+}
+
+function pendingOperation(state: ClusterState): string | undefined {
+  for (const node of sortedKeys(state.status.nodes)) {
+    const { state: nodeState, operations } = state.status.nodes[node] ?? { operations: {} };
+    if (nodeState !== "member") continue;
+    const pending = Object.values(operations).find((record) => record.outcome === "pending");
+    if (pending) return `${pending.operation} of ${pending.resource} on ${node}`;
+  }
+  return undefined;
+}
+
+/** Whether a member is starting or stopping a systemd unit, whose time limit only that member knows. */
+export function awaitsUnit({ status }: ClusterState): boolean {
+  return Object.values(status.nodes)
+    .flatMap(({ state, operations }) => (state === "member" ? Object.values(operations) : []))
+    .some(({ outcome, agent }) => outcome === "pending" && mayBeUnit(agent));
+}

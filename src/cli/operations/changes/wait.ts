@@ -1,0 +1,138 @@
+/** The loop in which commands wait for a state of the cluster. See docs/internals/changes.md. */
+import type { Millis } from "../../../core/model/duration.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { listDrains } from "../../../status/resources/drains.js";
+import { asCommandError, CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { awaitsUnit, describeActivity } from "../activity.js";
+import { drainReporter } from "../drain-progress.js";
+import type { SessionServices } from "../session-services.js";
+
+const POLL_MS: Millis = 100;
+const SOFT_TIMEOUT_MS: Millis = 300_000;
+/** A node's view lags behind the DC's, so a single idle state proves little. */
+const QUIET_MS: Millis = 1000;
+/** Long enough for the local daemon to restart and rejoin. */
+const RECONNECT_MS: Millis = 30_000;
+const ANNOUNCE_MS: Millis = 10_000;
+
+/** Returns what is still missing, or undefined if nothing is. It is called once for each state, in order. */
+export type DescribeWork = (state: ClusterState) => string | undefined | Promise<string | undefined>;
+
+interface WaitOptions {
+  /** For how long nothing must be missing. */
+  readonly holdMs?: Millis;
+  /** A limit that starts again during a drain or a job of a unit, which have limits of their own. Five minutes by default. */
+  readonly softTimeoutMs?: Millis;
+  /** A fixed limit, which replaces the soft one. */
+  readonly timeoutMs?: Millis | undefined;
+  /** Whether to tell the user what is missing after ten seconds. */
+  readonly announces?: boolean;
+}
+
+export class TimedOut extends CommandError {
+  constructor(
+    elapsedMs: Millis,
+    readonly work: string,
+  ) {
+    super(ExitCode.timeout, `timed out after ${elapsedMs / 1000}s: ${work}`);
+  }
+}
+
+/** Returns the state with which the work is done. Throws TimedOut, Interrupted, or the error of `readState`. */
+export function waitFor(
+  session: SessionServices,
+  describeWork: DescribeWork,
+  options: WaitOptions = {},
+): Promise<ClusterState> {
+  const wait = () => poll(session, describeWork, options);
+  // A tool may run in the tool server, whose signals are not meant for it.
+  return session.options.isTool ? wait() : session.interruption.catching(wait);
+}
+
+async function poll(session: SessionServices, describeWork: DescribeWork, options: WaitOptions): Promise<ClusterState> {
+  const { holdMs = 0, softTimeoutMs = SOFT_TIMEOUT_MS, timeoutMs } = options;
+  const { now, sleep } = session.clock;
+  const startedAt = now();
+  let limitMs = timeoutMs ?? softTimeoutMs;
+  let mustAnnounce = options.announces;
+  let doneSince: Millis | undefined;
+  session.refuseFile();
+  // A daemon that has never answered is not restarting.
+  for (let hasAnswered = session.hasChanged; ; hasAnswered = true) {
+    const readAt = now();
+    const state = await readState(session, hasAnswered ? Math.min(RECONNECT_MS, startedAt + limitMs - readAt) : 0);
+    const work = await describeWork(state);
+    const elapsedMs = now() - startedAt;
+    if (timeoutMs === undefined && hasOwnLimit(state)) limitMs = Math.ceil(elapsedMs) + softTimeoutMs;
+    doneSince = work ? undefined : (doneSince ?? elapsedMs);
+    if (doneSince !== undefined && elapsedMs - doneSince >= holdMs) return state;
+    if (work && elapsedMs >= limitMs) throw new TimedOut(limitMs, work);
+    if (work && mustAnnounce && elapsedMs > ANNOUNCE_MS) {
+      session.info(`waiting: ${work}`);
+      mustAnnounce = false;
+    }
+    // A large cluster is read less often, which leaves the CPU to the work that is awaited.
+    await sleep(Math.min(QUIET_MS, Math.max(POLL_MS, 3 * (now() - readAt))));
+  }
+}
+
+function hasOwnLimit(state: ClusterState): boolean {
+  return awaitsUnit(state) || listDrains(state).some(({ deadline }) => deadline > Date.now());
+}
+
+/**
+ * Returns the live state. If the local daemon restarts, this waits until it has rejoined, because it knows nothing of the
+ * services before that. Throws Interrupted, or CommandError if the daemon refuses or stays away.
+ */
+export async function readState(session: SessionServices, reconnectMs = RECONNECT_MS): Promise<ClusterState> {
+  const { now, sleep } = session.clock;
+  const deadline = now() + reconnectMs;
+  let isRejoining = false;
+  for (;;) {
+    const mayRetry = now() < deadline;
+    try {
+      const state = await session.interruption.race(() => session.liveState());
+      if (!isRejoining || !mayRetry || (state.quorate && state.dc !== undefined)) return state;
+    } catch (error) {
+      if (!mayRetry || asCommandError(error).exitCode !== ExitCode.disconnected) throw error;
+      isRejoining = true;
+    }
+    await sleep(POLL_MS);
+  }
+}
+
+/** Like `waitFor`, but the work must stay done for a second, and the user is told of the drains that delay it. */
+export function waitUntilQuiet(
+  session: SessionServices,
+  describeWork: DescribeWork,
+  timeoutMs?: Millis,
+): Promise<ClusterState> {
+  const reportDrains = drainReporter(session);
+  const describeAndReport = async (state: ClusterState) => {
+    const work = await describeWork(state);
+    if (work) reportDrains(state);
+    return work;
+  };
+  return waitFor(session, describeAndReport, { holdMs: QUIET_MS, timeoutMs });
+}
+
+export async function waitUntilIdle(session: SessionServices, timeoutMs?: Millis): Promise<void> {
+  await waitUntilQuiet(session, describeActivity, timeoutMs);
+}
+
+/** Returns the first result of `find` that is not undefined. Throws like `waitFor`; a timeout ends with `timeoutReason`. */
+export async function waitForState<T>(
+  session: SessionServices,
+  timeoutMs: Millis,
+  timeoutReason: string,
+  find: (state: ClusterState) => T | undefined,
+): Promise<T> {
+  let result: T | undefined;
+  const describeWork = (state: ClusterState) => {
+    result = find(state);
+    return result === undefined ? timeoutReason : undefined;
+  };
+  await waitFor(session, describeWork, { timeoutMs });
+  return result as T;
+}
