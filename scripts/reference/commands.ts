@@ -6,7 +6,7 @@ import { type Command, commandName, describeSuperseded } from "../../src/cli/crm
 import { LEVELS, TOP_COMMANDS } from "../../src/cli/crm/command-line/command-table.js";
 import { EXAMPLES } from "../../src/cli/crm/command-line/examples.js";
 import { loadLevel, SUPPORTED_LEVELS } from "../../src/cli/crm/command-line/levels.js";
-import { DRY_RUN_OPTION, effectiveOption, globalHelp } from "../../src/cli/crm/command-line/parser.js";
+import { CHANGE_OPTIONS, effectiveOption, globalHelp } from "../../src/cli/crm/command-line/parser.js";
 import { unsupportedCommandError } from "../../src/cli/crm/command-line/unsupported.js";
 import { isOwnName, summarizeHelp } from "../package/man-pages.js";
 import { code, codeBlock, headingLink, prose, table } from "./markdown.js";
@@ -18,7 +18,7 @@ export async function crmPage(): Promise<string[]> {
     "`crm` configures and controls the cluster. Its other name, `quorate`, also works [beside crmsh](../how-to/install.md#beside-pacemaker).",
     "`crm help LEVEL COMMAND` shows the same information as this page.",
     "See also [exit codes](exit-codes.md) and [the shell](../how-to/change-configuration.md#use-the-shell).",
-    "Every command that changes something also accepts `--dry-run` after its name.",
+    "Every command that changes something also accepts `--dry-run`, `--run-checks` and `--show-resources` after its name.",
     codeBlock("text", globalHelp()),
     "## Levels",
     table(
@@ -57,7 +57,7 @@ function commandBlocks(
   const usage = syntax ?? command.arguments ?? "";
   const aliases = (level === undefined ? TOP_COMMANDS : LEVELS[level])?.[name] ?? [];
   const options = (command.options ?? [])
-    .filter((option) => option !== DRY_RUN_OPTION)
+    .filter((option) => !CHANGE_OPTIONS.includes(option))
     .map((option) => effectiveOption(option, Boolean(command.arguments)));
   const repeated = options.filter(({ flags, summary }) => described.get(flags) === summary);
   const rows = options

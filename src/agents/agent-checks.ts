@@ -5,6 +5,7 @@
  * An agent without readable metadata may still work, so its parameters are accepted with a warning. Call `lookUpAgents`
  * once, which runs the agents, and pass the result to `checkAgainstAgents`.
  */
+
 import {
   type AgentName,
   allResources,
@@ -15,10 +16,12 @@ import {
 import { definedNames, possibleValues } from "../core/cib/options/attribute-sets.js";
 import { FENCE_DEVICE_PARAMS } from "../core/cib/options/registry.js";
 import type { Path } from "../core/cib/path.js";
+import { setupOf } from "../core/cib/setups/setups.js";
 import { type Issue, Issues, reportUnknownName } from "../core/cib/validation/issue.js";
 import { resourcesWithPaths } from "../core/cib/validation/resource-paths.js";
 import { parseIpAddress } from "../core/model/ip-address.js";
-import { installedAgents } from "./agent-files.js";
+import { installedAgents, isInstalled } from "./agent-files.js";
+import { isGluePlugin } from "./glue-plugins.js";
 import type { AgentMetadata, MetadataLookup } from "./metadata.js";
 import { readAgentMetadata } from "./metadata-run.js";
 
@@ -42,11 +45,21 @@ export async function lookUpAgents(
   const queue = [...agents];
   const byAgent = new Map<string, MetadataLookup>();
   const processQueue = async () => {
-    for (let next = queue.shift(); next; next = queue.shift()) byAgent.set(next[0], await read(next[1]));
+    for (let next = queue.shift(); next; next = queue.shift())
+      byAgent.set(next[0], isUnknownProgram(next[1]) ? UNKNOWN_PROGRAM : await read(next[1]));
   };
   await Promise.all(Array.from({ length: MAX_CONCURRENT }, processQueue));
   const isAnyMissing = [...byAgent.values()].some(({ kind }) => kind === "not-installed");
   return { byAgent, installed: isAnyMissing ? installedAgents().map(formatAgent) : [] };
+}
+
+const UNKNOWN_PROGRAM: MetadataLookup = { kind: "unreadable", reason: "its name does not begin with fence_" };
+
+/** Fence agents share their directories with all other programs, and reading the metadata would run the program. */
+function isUnknownProgram(agent: AgentName): boolean {
+  return (
+    agent.class === "stonith" && !agent.type.startsWith("fence_") && !isGluePlugin(agent.type) && isInstalled(agent)
+  );
 }
 
 /** If `configuration` is a fragment, `fullConfiguration` is the configuration that contains it. */
@@ -63,7 +76,10 @@ export function checkAgainstAgents(
     const result = lookup.byAgent.get(name) ?? { kind: "not-installed" };
     switch (result.kind) {
       case "not-installed":
-        reportMissingAgent(issues, [...path, "agent"], resource.agent, lookup.installed);
+        // The trials of a set-up refuse a missing unit, and name all the nodes that lack it.
+        if (resource.agent.class === "systemd" && setupOf(resource))
+          issues.warning([...path, "agent"], `the unit ${resource.agent.type} is not installed on this node`);
+        else reportMissingAgent(issues, [...path, "agent"], resource.agent, lookup.installed);
         break;
       case "unreadable":
         // Warn once per agent, not per resource.

@@ -4,12 +4,8 @@ import { ALERT_USER } from "../core/cib/alert-users.js";
 import { CHECK_USER } from "../core/cib/health/check-users.js";
 import type { PrivilegedPath } from "../core/cib/privileged-paths.js";
 import type { Millis } from "../core/model/duration.js";
-import { OcfRc } from "../core/model/ocf.js";
 import { PACKAGE_ROOT, SEARCH_PATH } from "./agent-files.js";
 import { describeUntrusted, examinePath } from "./trusted-path.js";
-
-/** The exit code with which a built-in agent refuses to try a proposed resource that has such a file. */
-export const EXPOSED_PATH_RC = OcfRc.invalidParameter;
 
 /** The default accounts, each with the gain for a user who can act as it. */
 const SHARED_ACCOUNTS = new Map([

@@ -33,5 +33,7 @@ export function findChanges(entries: readonly JournalEntry[], findEntry: FindEnt
 /** A revision repeats its command, or is the DC's own bookkeeping. */
 function isChange({ event }: JournalEntry): boolean {
   if (event.kind === "revision") return event.orphaned;
-  return event.kind === "command" && (event.refused !== undefined || !isBookkeeping(event.command));
+  if (event.kind !== "command") return false;
+  const isTrial = event.command.request === "check-resource";
+  return event.refused !== undefined || !(isTrial || isBookkeeping(event.command));
 }

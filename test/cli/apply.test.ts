@@ -27,7 +27,10 @@ test("what commands have added or tuned stays until --prune", async () => {
   await crm("configure rsc_defaults resource-stickiness=7");
   assert.match(await crm("configure apply q.yaml --detailed-exit-code"), /keeping .*pager.*nothing was changed/s);
   await crm("configure plan q.yaml --prune --detailed-exit-code", 2);
-  assert.match(await crm("configure apply q.yaml --prune"), /stickiness: 7 -> 1.*rise: 4 -> 2.*- alert pager/s);
+  assert.match(
+    await crm("configure apply q.yaml --prune --show-resources"),
+    /stickiness: 7 -> 1.*rise: 4 -> 2.*- alert pager/s,
+  );
   assert.match(await crm("configure show"), /cluster-name=sim/);
   await crm("configure plan q.yaml --prune --detailed-exit-code");
 });
@@ -74,6 +77,14 @@ test("the list of changes hides the password of a check", async () => {
   const output = await crm("configure plan q.yaml", 0, FILE.replaceAll("tcp://", "http://probe:hunter2@"));
   assert.match(output, /probe:\*{6}@127/);
   assert.doesNotMatch(output, /hunter2/);
+});
+
+test("the cluster journals the trials that run a command, without passwords", async () => {
+  const file = FILE.replace("tcp://127.0.0.1:53 interval=100ms", "command:echo http://me:hunter2@host/ user=app");
+  await crm("configure plan q.yaml", 0, file);
+  assert.doesNotMatch(await crm("history log --detail"), /trial on/);
+  await crm("configure plan q.yaml --run-checks", 0, file);
+  assert.match(await crm("history log"), /trial on lb2 of dns-check as app: echo http:..me:\*{6}@host/);
 });
 
 test("a mistake is refused in maintenance too", async () => {

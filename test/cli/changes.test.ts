@@ -148,7 +148,11 @@ test("a parameter that fails its check is refused, but Pacemaker's tools only wa
   cluster.setPrecondition("lb1", "db", "misjudged");
   const earlier = writes().length;
   for (const option of ["--no", "--yes", "--dry-run"])
-    await expect(`crm resource param db set port 2 ${option}`, option === "--no" ? 1 : 107, /db cannot start on lb1/);
+    await expect(
+      `crm resource param db set port 2 --run-checks ${option}`,
+      option === "--no" ? 1 : 107,
+      /db cannot start on lb1/,
+    );
   assert.equal(writes().length, earlier);
   await expect("crm_resource -r db -p port -v 3", 0, /WARNING: db cannot start on lb1/);
   await expect("crm resource param db set port 1 --force", 0, /WARNING: .*db/);

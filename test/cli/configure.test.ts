@@ -215,8 +215,10 @@ property stonith-enabled=true
 test("a dry run shows the differences, actions and downtime, and apply checks the base version", async () => {
   await expectTranscript(
     `
-$ crm -F configure apply - --prune --dry-run
-Changes to the configuration (1.4):
+$ crm -F configure apply - --prune --dry-run --show-resources
+Compared with version 1.4 of the configuration.
+
+Changes to the configuration:
   - primitive d (ocf:quorate:Dummy)
   + cl-api: meta clone-max: 2
   ~ constraint l-web: location g-web 100 on lb1 -> location g-web INFINITY on lb2
@@ -229,6 +231,10 @@ Planned actions:
 
 Expected downtime:
   g-web: about 0.0 s
+
+Impact:
+  vip, haproxy will move from lb1 to lb2; sessions will end
+
 This was a dry run; nothing was changed.
 $ crm -F configure apply - --base 1.3
 ! ERROR: configure.apply: the configuration changed from version 1.3 to 1.4; to preview the change again, run: crm configure apply - --dry-run
@@ -238,6 +244,7 @@ Changes to the configuration:
   - primitive d (ocf:quorate:Dummy)
   + cl-api: meta clone-max: 2
   ~ constraint l-web: location g-web 100 on lb1 -> location g-web INFINITY on lb2
+
 ! WARNING: vip, haproxy will move from lb1 to lb2; sessions will end
 > crm configure apply - --base 1.4 --prune
 > - primitive d (ocf:quorate:Dummy)

@@ -134,7 +134,7 @@ test("the nodes look for conflicts only with the addresses and the unit that are
   assert.equal(firstTrialOf("web-unit")?.CRM_meta_proposed, "true");
   cluster.requests.length = 0;
   await cluster.crm(`${SERVICE} --vip 198.18.0.31 --dry-run`);
-  assert.equal(firstTrialOf("web-unit")?.CRM_meta_proposed, "false");
+  assert.equal(firstTrialOf("web-unit"), undefined);
   assert.equal(firstTrialOf("web-vip")?.CRM_meta_new_addresses, "198.18.0.31");
 });
 

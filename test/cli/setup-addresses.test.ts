@@ -50,7 +50,7 @@ test("addresses of both families come and go without a restart, and dropping one
 
   const preview = await crm("setup service --vip 198.18.0.101 2001:2::1 --dry-run --show-resources");
   assert.match(preview.stdout, /198.18.0.100 will be removed/);
-  assert.doesNotMatch(preview.stdout, /No service would be interrupted/);
+  assert.doesNotMatch(preview.stdout, /no service/);
 
   const dropped = await crm("setup service --vip 198.18.0.101 --yes");
   assert.match(dropped.stderr, /198.18.0.100 will be removed.*2001:2::1 will be removed/s);
@@ -111,11 +111,10 @@ test("the preview names the set-up that takes over the address of a deleted one"
   assert.match(preview("198.18.0.102"), /no node will take over/);
 });
 
-test("while a node is offline, a set-up can be changed but not created", async () => {
+test("while a node is offline, a set-up can be changed, with a warning", async () => {
   cluster.step("crash lb3");
   cluster.runFor(10_000);
-  const changed = await crm("setup service --prefer lb2 --dry-run");
+  const changed = await crm("setup service --vip 198.18.0.101 198.18.0.109 --dry-run");
   assert.match(changed.stdout, /lb3: warning: the node is offline/);
   assert.equal(changed.exitCode, 0, changed.stderr);
-  assert.equal((await crm("setup address --vip 198.18.0.53 --dry-run")).exitCode, 107);
 });

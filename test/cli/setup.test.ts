@@ -111,7 +111,10 @@ test("an address follows its checks beside the load balancer, and is removed wit
   await expectNoChange(`${address} --name lb`, 78, /lb was created by crm setup load-balancer/);
   const { stdout } = await crm(`${address} --vip fd00::53 --check tcp://127.0.0.1:53 --prefer lb3 --yes`);
   assert.match(stdout, /\+ return to lb3 .*\+ check tcp:.*lb3 serves 198.18.0.53, fd00::53\./s);
-  assert.match((await crm(`${address} --prefer lb2 --yes`)).stdout, /moves to lb2.*lb2 serves 198.18.0.53\./s);
+  assert.match(
+    (await crm(`${address} --prefer lb2 --yes`)).stdout,
+    /will move from lb3 to lb2.*lb2 serves 198.18.0.53\./s,
+  );
   await expectNoChange("setup address --prefer lb2", 0, /already up to date/);
   await expectNoChange(
     "setup list",

@@ -18,6 +18,7 @@ import {
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Values } from "../../core/cib/configuration.js";
+import { type Proposal, readProposal } from "../../core/cib/operations/proposal.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
@@ -101,6 +102,10 @@ export class AgentCall {
   /** A parameter, or a meta-attribute such as `CRM_meta_interval`. Empty if it is not set. */
   parameter(name: string): string {
     return this.environment[`OCF_RESKEY_${name}`] ?? "";
+  }
+
+  get proposal(): Proposal {
+    return readProposal((name) => this.parameter(name));
   }
 
   /** False if the agent is run by hand. */

@@ -1,5 +1,6 @@
+import { EXPOSED_PATH_RC } from "../../core/cib/operations/proposal.js";
 import type { PrivilegedPath } from "../../core/cib/privileged-paths.js";
-import { EXPOSED_PATH_RC, PathAudit } from "../path-audit.js";
+import { PathAudit } from "../path-audit.js";
 import { AgentFailure } from "./agent.js";
 
 /** Throws an AgentFailure if another user can change one of the files. Even the trial of a change would run them as root. */

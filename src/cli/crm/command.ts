@@ -27,6 +27,11 @@ export const NO_UNDO: CommandOption = {
   summary: "Keep the change even if a service goes down. --force implies this.",
 };
 
+export const PREVIEW_OPTIONS: readonly CommandOption[] = [
+  { flags: "--run-checks", summary: "Let a preview run the commands and agents that the change names." },
+  { flags: "--show-resources", summary: "Show the plan as resources, constraints and actions." },
+];
+
 export interface Invocation {
   readonly args: readonly string[];
   /** `args` with their quotes, if they were read by the crm shell. A quoted word is not a keyword of crm syntax. */

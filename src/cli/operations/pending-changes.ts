@@ -24,6 +24,8 @@ export interface Confirmation {
   readonly notice?: readonly string[];
   /** The command has described the changes to the configuration, so a dry run does not list them. */
   readonly hasShownChanges?: boolean;
+  /** The plan promises a working service, whereas a file may declare an address before its service is installed. */
+  readonly requiresPassingChecks?: boolean;
 }
 
 /** The part of a session that pending changes need. */

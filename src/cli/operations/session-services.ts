@@ -27,6 +27,10 @@ export interface CommonOptions {
   readonly debug?: boolean;
   /** Show the first change and its impact, and end the command instead of making it. */
   readonly dryRun?: boolean;
+  /** Run the trials that are not inert even in a preview, and before a question. */
+  readonly runChecks?: boolean;
+  /** Show set-ups as resources and constraints, and list the planned actions. */
+  readonly showResources?: boolean;
   /** The command only reads, so a change is a bug. */
   readonly isQuery?: boolean;
   /** The program is one of Pacemaker's tools, which warn of an impact, but neither ask nor refuse. */

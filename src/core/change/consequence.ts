@@ -59,6 +59,8 @@ export type Consequence =
       readonly nodes: readonly NodeName[];
       readonly reason: string;
     }
+  /** The set-up would not work as it is declared. `reason` includes the cure. */
+  | { readonly kind: "broken-setup"; readonly setup: string; readonly reason: string }
   /** The service runs, but serves no client there. `resource` is the service. */
   | { readonly kind: "unsound"; readonly resource: ResourceId; readonly reason: string }
   /** `protection` is what remains. */
@@ -138,6 +140,8 @@ function describe(consequence: Consequence, subject: string): string {
       return `the check ${subject} will fail on ${nodes}: ${consequence.reason}`;
     case "no-failover":
       return `${subject} will no longer fail over if ${consequence.node} is lost: ${consequence.reason}`;
+    case "broken-setup":
+      return `${consequence.setup}: ${consequence.reason}`;
     case "unsound":
       return `${subject} will serve no client: ${consequence.reason}`;
     case "unprotected":

@@ -17,15 +17,16 @@ import type { Settings } from "../scheduler/resolve/settings.js";
 import { repairableFailures, resumedFailures } from "../scheduler/suspended-failures.js";
 import { type Forecast, forecast, type TrialFailure } from "../services/forecast.js";
 import { applyChange, type Change, isPartOf } from "./change.js";
+import { withCheckResults } from "./check-results.js";
 import type { Consequence, Impact, Severity } from "./consequence.js";
 import { droppedAddresses, reassignedAddresses, withSuccessors } from "./dropped-addresses.js";
-import { failingChecks, redefinedChecks, withCheckResults } from "./health-checks.js";
+import { failingChecks } from "./health-checks.js";
 import { lostProtection, lostService } from "./resilience.js";
 import { deferredStops, serviceChanges, withReasons } from "./services.js";
-import { isActiveInSetup, isNewInSetup, redefinedPrimitives } from "./trials.js";
+import { isActiveInSetup, redefinedChecks, redefinedPrimitives } from "./trials.js";
 
 /**
- * `failures` are those of the `readinessTrials` and `checkTrials`, and `now` is in milliseconds since 1970. Throws
+ * `failures` are those of the trials (trials.ts), and `now` is in milliseconds since 1970. Throws
  * if the scheduler cannot read the configuration before or after the changes.
  */
 export function predictImpact(
@@ -44,10 +45,13 @@ export function predictImpact(
   const redefined = redefinedPrimitives(current.settings, settings);
   const checks = failures.filter(({ kind }) => kind === "readiness");
   const unhealthy = failures.filter(({ kind }) => kind === "check");
-  // A check that only the last change adds has no result at first, and the scheduler acts on that.
+  // A check that only the last change adds has no result at first, which stops the resources that run already.
   const { configuration: prepared } = applyChanges(state, changes.slice(0, -1), now).revision;
   const running = redefinedChecks(current.input.configuration, input.configuration).filter(
-    ({ id, owner }) => owner === "resource" || findCheck(prepared, id),
+    ({ id, owner, dependents }) =>
+      owner === "resource" ||
+      findCheck(prepared, id) ||
+      dependents.every(({ resource }) => !current.settings.resourcesById.has(resource)),
   );
   const checked = withCheckResults(changed, running, unhealthy);
   const future = forecast(withoutProblems(applyChanges(checked, cleanups(current, next), now), redefined), checks, now);
@@ -68,14 +72,10 @@ export function predictImpact(
     const isToBlame = (id: ResourceId) => isNew || serviceOf(id, settings) === serviceOf(check.resource, settings);
     const causesOutage = future.failures.includes(check) && interrupted.some(isToBlame);
     if (!causesOutage && !checks.includes(check)) return [];
-    // A backup may be restored before the nodes have their software.
-    const breaksSetup =
-      changes.some(({ kind }) => kind === "replace-configuration") &&
-      isNewInSetup(check.resource, current.input.configuration, input.configuration);
     // In maintenance, the outage would come only when that ends.
     const failsOn = (node: string) => checks.some((each) => each.resource === check.resource && each.node === node);
     const leavesNoNode = isActiveInSetup(check.resource, current) && remaining.every(failsOn);
-    const isDangerous = causesOutage || breaksSetup || leavesNoNode;
+    const isDangerous = causesOutage || leavesNoNode;
     return { ...check, kind: "cannot-start", severity: isDangerous ? "dangerous" : "harmful" } as const;
   });
   return [

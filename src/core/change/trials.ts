@@ -1,27 +1,122 @@
-/** Chooses the readiness tests for resources that a change adds or redefines. See docs/internals/readiness.md. */
+/** Chooses the trials of a change, and judges their results. See docs/internals/changes.md. */
 
-import { isAddressAgent, traitsOf } from "../cib/agent-traits.js";
-import { allResources, type Configuration, isSameAgent, primitivesOf, type Values } from "../cib/configuration.js";
+import { isAddressAgent, isHelperAgent, traitsOf } from "../cib/agent-traits.js";
+import { type Configuration, isSameAgent, type Values } from "../cib/configuration.js";
+import { checkAgentType, parseCheck } from "../cib/health/check-settings.js";
+import { type ConfiguredCheck, findCheck, listChecks } from "../cib/health/checks.js";
 import { mayProvideFor } from "../cib/health/readiness.js";
 import { SERVER_STATES } from "../cib/health/server-states.js";
 import type { OperationSpec } from "../cib/operations/operation-spec.js";
+import { EXPOSED_PATH_RC, type Proposal, proposalParameters } from "../cib/operations/proposal.js";
 import { jobTimeoutVariables } from "../cib/operations/unit-timeouts.js";
 import { SETUP_META } from "../cib/setups/setup-owner.js";
-import { addressesIn, addressesOf, listSetups, setupOf } from "../cib/setups/setups.js";
+import { addressesIn, addressesOf, findSetup, listSetups, setupContaining } from "../cib/setups/setups.js";
 import { inputWithSecrets } from "../client/scheduler-input.js";
 import { deepEqual } from "../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import type { ClusterState } from "../protocol/client-api.js";
+import { describeExitCode, OcfRc } from "../model/ocf.js";
+import { getOwn } from "../model/records.js";
+import type { ClusterState, Response } from "../protocol/client-api.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
 import { planReadiness, type ReadinessPlan } from "../scheduler/readiness-plan.js";
 import type { PrimitiveSettings, Settings } from "../scheduler/resolve/settings.js";
+import { findServices, type Service } from "../scheduler/services.js";
+import { checksOf } from "../services/faults.js";
 import { locations, type TrialFailure } from "../services/forecast.js";
+import { withCheckResults } from "./check-results.js";
 
 export interface Trial {
-  readonly node: NodeName;
-  readonly operation: OperationSpec;
-  /** `check`: the operation makes one attempt of a health check, and exits with `degraded` if that fails. */
+  /** `readiness` tests whether the resource could start. `check` makes one attempt of a health check. */
   readonly kind: TrialFailure["kind"];
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  /** The `ready` operation, without the parameters of the proposal. */
+  readonly operation: OperationSpec;
+  readonly proposal: Partial<Proposal>;
+}
+
+export interface TrialPlan {
+  readonly trials: readonly Trial[];
+  /** The new and changed health checks that can be judged only after the commit. */
+  readonly deferred: readonly ConfiguredCheck[];
+}
+
+/**
+ * - `passed`: `reason` is empty, or a note on how the resource will run.
+ * - `warning`: the resource could start, but something needs attention.
+ * - `failed`: the resource could not start, or the attempt of the health check has failed.
+ * - `exposed`: the agent has not tried it, because another user can change a file that root would run.
+ * - `inconclusive`: the trial did not run, or did not finish.
+ */
+export interface Verdict {
+  readonly outcome: "passed" | "warning" | "failed" | "exposed" | "inconclusive";
+  readonly reason: string;
+}
+
+export type TrialResult = Trial & Verdict;
+
+const CHECK_AGENT = { class: "ocf", provider: "quorate", type: "check" } as const;
+
+/** Returns the trials of what differs between the states, for the online nodes. `now` is in milliseconds since 1970. */
+export function planTrials(before: ClusterState, after: ClusterState, now: number): TrialPlan {
+  const current = currentView(inputWithSecrets(before, now));
+  // An address must be tried even where it is banned until its check passes.
+  const { configuration } = after.revision;
+  const ofSetups = listChecks(configuration).filter(({ id }) => setupContaining(configuration, id));
+  const next = currentView(inputWithSecrets(withCheckResults(after, ofSetups, []), now));
+  const checks = redefinedChecks(current.input.configuration, next.input.configuration);
+  const attempts = checkTrials(checks, current, next);
+  const secrets = Object.values(after.revision.secrets ?? {});
+  const trials = [...readinessTrials(current, next), ...attempts].map((trial) => {
+    const { params } = trial.operation;
+    const secretNames = Object.keys(params).filter((name) =>
+      secrets.some((each) => getOwn(each, name) === params[name]),
+    );
+    return { ...trial, proposal: { ...trial.proposal, secretNames } };
+  });
+  return { trials, deferred: checks.filter(({ id }) => !attempts.some(({ resource }) => resource === id)) };
+}
+
+/** Returns the operation that a node runs for the trial. */
+export function operationOf({ operation, proposal }: Trial): OperationSpec {
+  const params = {
+    ...operation.params,
+    ...proposalParameters(proposal),
+    CRM_meta_timeout: String(operation.timeoutMs),
+  };
+  return { ...operation, params };
+}
+
+/** Returns what the agent's result means for the trial. */
+export function judgeTrial(
+  { kind, resource, operation: { agent } }: Trial,
+  result: Pick<Extract<Response, { kind: "operation" }>, "rc" | "reason" | "timedOut">,
+): Verdict {
+  const { rc } = result;
+  if (result.timedOut) return { outcome: "inconclusive", reason: `the trial of ${resource} timed out` };
+  if (rc === OcfRc.ok) {
+    const hasNotes = agent.class === "systemd" || traitsOf(agent).role === "proxy";
+    return { outcome: "passed", reason: hasNotes ? result.reason : "" };
+  }
+  // Some agents have no validation, and some report the state of the resource instead.
+  if (rc === OcfRc.unimplemented || rc === OcfRc.notRunning) return { outcome: "passed", reason: "" };
+  const reason = result.reason || describeExitCode(rc);
+  if (agent.provider === "quorate" && rc === EXPOSED_PATH_RC) return { outcome: "exposed", reason };
+  return { outcome: rc === OcfRc.degraded && kind === "readiness" ? "warning" : "failed", reason };
+}
+
+/** Returns the failed trials, in the form that a prediction takes. */
+export function failuresOf(results: readonly TrialResult[]): TrialFailure[] {
+  return results
+    .filter(({ outcome }) => outcome === "failed")
+    .map(({ kind, resource, node, reason }) => ({ kind, resource, node, reason }));
+}
+
+/** The checks of `after` that are new, or have other settings. */
+export function redefinedChecks(before: Configuration, after: Configuration): ConfiguredCheck[] {
+  return listChecks(after).filter(
+    ({ id, params, isTimer }) => !isTimer && !deepEqual(params, findCheck(before, id)?.params),
+  );
 }
 
 /** The primitives that are new, or have another agent or other parameters. Overrides of backend servers do not count. */
@@ -50,37 +145,45 @@ function unitsWithNewTimeouts(before: Settings, after: Settings): ResourceId[] {
   });
 }
 
-/** The checks of the redefined OCF resources and units, on each member that may run them and where a check is conclusive. */
-export function readinessTrials(before: ClusterState, after: ClusterState, now: number): Trial[] {
-  const current = currentView(inputWithSecrets(before, now));
-  const input = inputWithSecrets(after, now);
-  const { settings, nodes } = currentView(input);
+/** Returns the proxies of the set-ups that gain an address. They have to listen there. */
+function proxiesWithNewAddresses(before: Configuration, after: Configuration): ResourceId[] {
+  return listSetups(after).flatMap(({ name, server, vips }) => {
+    const known = findSetup(before, name)?.vips.flatMap(addressesOf) ?? [];
+    const hasNewAddress = vips.flatMap(addressesOf).some((address) => !known.includes(address));
+    return server?.agent.class === "ocf" && hasNewAddress ? server.id : [];
+  });
+}
+
+/** Returns the trials of the redefined OCF resources and units, on each member where the result is conclusive. */
+function readinessTrials(current: ClusterView, next: ClusterView): Trial[] {
+  const { input, settings, nodes } = next;
   const redefined = [
     ...new Set([
       ...redefinedPrimitives(current.settings, settings),
       ...unitsWithNewTimeouts(current.settings, settings),
+      ...proxiesWithNewAddresses(current.input.configuration, input.configuration),
     ]),
   ];
   if (redefined.length === 0) return [];
   const placed = locations(current);
   // A mistake that is made in maintenance would take effect when that ends.
-  const serving = redefined.filter((id) => isActiveInSetup(id, current));
+  const setupParts = redefined.filter((id) => setupContaining(input.configuration, id));
   return nodes
     .filter(({ online }) => online)
     .flatMap(({ name: node }) => {
       const planNow = planReadiness(input, node);
-      const planLater = serving.length > 0 ? planReadiness(input, node, "eventually") : planNow;
+      const planLater = setupParts.length > 0 ? planReadiness(input, node, "eventually") : planNow;
       const isActive = (id: ResourceId) => placed.get(id)?.active.includes(node) === true;
-      return redefined.flatMap((id) => {
-        const plan = serving.includes(id) ? planLater : planNow;
-        const spec = plan.targets[id]?.spec;
-        if (!spec || !["ocf", "systemd"].includes(spec.agent.class) || !isConclusive(plan, id, isActive)) return [];
-        const params = {
-          ...spec.params,
-          ...proposalParameters(id, spec, current, settings),
-          ...setupParameters(id, before.revision.configuration, after.revision.configuration),
-        };
-        return { kind: "readiness", node, operation: { ...spec, params } } as const;
+      return redefined.flatMap((resource): Trial[] => {
+        const plan = setupParts.includes(resource) ? planLater : planNow;
+        const operation = getOwn(plan.targets, resource)?.spec;
+        if (!operation || !isConclusive(plan, resource, isActive)) return [];
+        const { agent } = operation;
+        if (!["ocf", "systemd"].includes(agent.class) || checkAgentType(agent)) return [];
+        const propose = isAddressAgent(agent) ? proposeAddress : proposeServer;
+        return [
+          { kind: "readiness", resource, node, operation, proposal: propose(resource, operation, current, next) },
+        ];
       });
     });
 }
@@ -98,60 +201,110 @@ function isConclusive({ targets }: ReadinessPlan, id: ResourceId, isActive: (id:
   });
 }
 
-/** Tells the agent what is new, so that it takes neither a foreign address for its own, nor its predecessor for a rival. */
-function proposalParameters(
+/** Returns which addresses are new, so that the agent does not take a foreign address for its own. */
+function proposeAddress(
+  id: ResourceId,
+  { params }: OperationSpec,
+  { settings: before }: ClusterView,
+  { settings: after }: ClusterView,
+): Partial<Proposal> {
+  // An address that another resource keeps on another interface is a different address.
+  const isElsewhere = (each: ResourceId, { nic }: Values) =>
+    each !== id && after.resourcesById.has(each) && nic && params.nic && nic !== params.nic;
+  const known = before.primitives.flatMap((each) =>
+    before.nodes
+      .map((node) => each.parametersOn(node))
+      .flatMap((values) => (isElsewhere(each.id, values) ? [] : addressesIn(values))),
+  );
+  const newAddresses = addressesIn(params).filter((address) => !known.includes(address));
+  return { isStrict: newAddresses.length > 0, newAddresses };
+}
+
+/** Returns what is new about a server, so that the agent does not take its predecessor for a rival. */
+function proposeServer(
   id: ResourceId,
   { agent, params }: OperationSpec,
   current: ClusterView,
-  after: Settings,
-): Values {
-  const before = current.settings;
-  if (isAddressAgent(agent)) {
-    // An address that another resource keeps on another interface is a different address.
-    const isElsewhere = (each: ResourceId, { nic }: Values) =>
-      each !== id && after.resourcesById.has(each) && nic && params.nic && nic !== params.nic;
-    const known = before.primitives.flatMap((each) =>
-      before.nodes
-        .map((node) => each.parametersOn(node))
-        .flatMap((values) => (isElsewhere(each.id, values) ? [] : addressesIn(values))),
-    );
-    const added = addressesIn(params).filter((address) => !known.includes(address));
-    return added.length > 0 ? { CRM_meta_proposed: "true", CRM_meta_new_addresses: added.join(" ") } : {};
-  }
-  const replaced = before.primitives.find((each) =>
-    each.id === id ? each.agent.type !== agent.type : !after.resourcesById.has(each.id) && !isAddressAgent(each.agent),
-  );
+  next: ClusterView,
+): Partial<Proposal> {
+  const { primitives, nodes } = current.settings;
+  const old = primitives.find((each) => each.id === id);
+  const replaced = primitives.find((each) => {
+    if (each === old) return each.agent.type !== agent.type;
+    return !next.settings.resourcesById.has(each.id) && !isAddressAgent(each.agent) && !isHelperAgent(each.agent);
+  });
   // A server would start with its last good configuration, which would hide a mistake in the path of a new one.
-  const old = before.resourcesById.get(id);
-  const hasNewFile =
-    old?.kind === "primitive" && !before.nodes.some((node) => old.parametersOn(node).conf === params.conf);
+  const hasNewFile = old !== undefined && !nodes.some((node) => old.parametersOn(node).conf === params.conf);
+  const setup = listSetups(next.input.configuration).find(({ server }) => server?.id === id);
+  // A server that the cluster has already is expected to run, even if it gets another name.
+  const isNewProgram = !primitives.some((each) => isSameAgent(each.agent, agent));
+  const hasNewAddress = proxiesWithNewAddresses(current.input.configuration, next.input.configuration).includes(id);
+  const isStrict = setup !== undefined && (isNewProgram || hasNewFile || (hasNewAddress && !replaced));
   return {
-    ...(replaced && { CRM_meta_replaces: replaced.agent.type }),
-    ...((!old || hasNewFile) && traitsOf(agent).role === "proxy" && { CRM_meta_added: "true" }),
-    ...(hasNewFile && { CRM_meta_candidate: "true" }),
+    isStrict,
+    isAdded: (!old || hasNewFile) && traitsOf(agent).role === "proxy",
+    isCandidate: hasNewFile && !isStrict,
+    replaces: replaced?.agent.type,
+    servedAddresses: setup?.vips.flatMap(addressesOf) ?? [],
   };
 }
 
-/** The new server of a set-up gets the strict check of `crm setup`, whichever command adds it. */
-function setupParameters(id: ResourceId, before: Configuration, after: Configuration): Values {
-  const { server, vips = [] } = listSetups(after).find((setup) => setup.server?.id === id) ?? {};
-  // A server that the cluster has already is expected to run.
-  if (!server || before.resources.flatMap(primitivesOf).some(({ agent }) => isSameAgent(agent, server.agent)))
-    return {};
-  return { CRM_meta_proposed: "true", CRM_meta_addresses: vips.flatMap(addressesOf).join(" ") };
+/** Returns one attempt of each redefined check, on the members that will run it. */
+function checkTrials(redefined: readonly ConfiguredCheck[], current: ClusterView, next: ClusterView): Trial[] {
+  const checks = redefined.filter((check) => !mayDependOnChange(check, current, next));
+  if (checks.length === 0) return [];
+  const placed = locations(current);
+  return next.nodes
+    .filter(({ online }) => online)
+    .flatMap(({ name: node }) => {
+      // A mistake that is made in maintenance would take effect when that ends.
+      const { targets } = planReadiness(next.input, node, "eventually");
+      return checks.flatMap((check): Trial[] => {
+        const spec = getOwn(targets, check.id)?.spec;
+        const isCheckOfResource = check.owner === "resource";
+        const hasSubject = !isCheckOfResource || placed.get(check.id)?.active.includes(node);
+        const operation = spec && hasSubject && attemptOf(check, spec);
+        if (!operation) return [];
+        return [
+          { kind: "check", resource: check.id, node, operation, proposal: { isStrict: true, isCheckOfResource } },
+        ];
+      });
+    });
+}
+
+/** A failure proves nothing if the same change redefines what the check may test: a server, or an address that it names. */
+function mayDependOnChange(check: ConfiguredCheck, current: ClusterView, next: ClusterView): boolean {
+  const redefined = redefinedPrimitives(current.settings, next.settings);
+  const isNamed = (address: string) => Object.values(check.params).some((value) => value.includes(address));
+  return findServices(next)
+    .filter((service) => needsCheck(next, service, check))
+    .flatMap(({ parts }) => parts.filter(({ id }) => redefined.includes(id)))
+    .some(({ id }) => {
+      const addresses = managedAddresses(next.settings, id);
+      return addresses.length === 0 || addresses.some(isNamed);
+    });
+}
+
+/** Whether the service depends on the check. */
+export function needsCheck(view: ClusterView, { parts }: Service, check: ConfiguredCheck): boolean {
+  return checksOf(view, parts).some(({ id }) => id === check.id);
+}
+
+/** Returns the operation that tries the check, if it can be tried by itself. `spec` is the `ready` of its resource. */
+function attemptOf(check: ConfiguredCheck, spec: OperationSpec): OperationSpec | undefined {
+  if (check.owner !== "resource") return spec;
+  // A command of root may read the parameters of its resource, which the check agent does not have.
+  const parsed = parseCheck(check.owner, check.id, check.params);
+  if (!parsed.ok) return undefined;
+  const { target } = parsed.settings;
+  if (target.kind === "command" && target.user === "root" && spec.agent.class === "ocf") return undefined;
+  return { ...spec, agent: CHECK_AGENT, params: check.params };
 }
 
 /** Whether this primitive is a part of a set-up, and runs on some node. */
 export function isActiveInSetup(id: ResourceId, view: ClusterView): boolean {
   const isInSetup = view.settings.resourcesById.get(id)?.meta[SETUP_META] !== undefined;
   return isInSetup && (locations(view).get(id)?.active.length ?? 0) > 0;
-}
-
-/** Whether a change adds this resource as a part of a set-up. */
-export function isNewInSetup(id: ResourceId, before: Configuration, after: Configuration): boolean {
-  const find = (configuration: Configuration) => allResources(configuration).find((each) => each.id === id);
-  const added = find(before) ? undefined : find(after);
-  return added !== undefined && setupOf(added) !== undefined;
 }
 
 /** The addresses that a primitive manages on any node, in canonical form. */

@@ -1,4 +1,5 @@
 /** Judges a committed change by the services that were up before it. See docs/internals/changes.md. */
+
 import { parseCheck } from "../cib/health/check-settings.js";
 import { userAdvice } from "../cib/health/check-users.js";
 import { type ConfiguredCheck, findCheck } from "../cib/health/checks.js";
@@ -17,9 +18,8 @@ import { assessServices, type ServiceAssessment } from "../services/assessment.j
 import { checksOf } from "../services/faults.js";
 import { locations } from "../services/forecast.js";
 import type { Consequence } from "./consequence.js";
-import { redefinedChecks } from "./health-checks.js";
 import { servicesThatWereUp } from "./service-identity.js";
-import { managedAddresses, redefinedPrimitives } from "./trials.js";
+import { managedAddresses, redefinedChecks, redefinedPrimitives } from "./trials.js";
 
 /** A proxy tests its servers within about 2 s, and its next monitor reports them. A misconfigured unit exits as soon. */
 const SERVER_HOLD_MS: Millis = 5000;

@@ -10,6 +10,7 @@
  * D-Bus and systemd can both be restarted, so an operation is retried for a while if the connection fails. Every step
  * must therefore be idempotent.
  */
+
 import { setTimeout as delay } from "node:timers/promises";
 import { type AgentResult, syntheticResult } from "../../agents/agent-process.js";
 import { findBusActivation } from "../../agents/systemd/bus-activation.js";
@@ -30,6 +31,7 @@ import { startEnabledTriggers, type Unit, UnitGraph, type UnitParts } from "../.
 import { isDown, type JobOutcome, SystemdUnits, type UnitState } from "../../agents/systemd/units.js";
 import type { Values } from "../../core/cib/configuration.js";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
+import { readProposal } from "../../core/cib/operations/proposal.js";
 import { describeTimeouts, longestTimeouts } from "../../core/cib/operations/unit-timeouts.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { OcfRc } from "../../core/model/ocf.js";
@@ -86,7 +88,7 @@ export class SystemdExecutor {
 
   /** A unit that runs or is enabled outside the cluster causes a warning on a standby, and an error if it is proposed. */
   private async ready(unit: string, deadline: number, params: Values): Promise<UnitResult> {
-    const isProposed = params.CRM_meta_proposed === "true";
+    const isProposed = readProposal((name) => params[name]).isStrict;
     const objection = isProposed ? OcfRc.error : OcfRc.degraded;
     const graph = this.graph(params, deadline);
     const service = await graph.findParts(unit);

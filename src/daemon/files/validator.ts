@@ -1,7 +1,9 @@
 /** Chooses the operation that validates candidate files for a resource. */
+
 import type { AgentMetadata } from "../../agents/metadata.js";
 import { traitsOf } from "../../core/cib/agent-traits.js";
 import type { OperationSpec } from "../../core/cib/operations/operation-spec.js";
+import { proposalParameters } from "../../core/cib/operations/proposal.js";
 import { checkMethod } from "../executor/readiness.js";
 
 /** `metadata` is that of an OCF agent. Undefined if the resource has no way to validate. */
@@ -14,7 +16,7 @@ export function validationOperation(
     const operation = metadata ? checkMethod(metadata) : "validate-all";
     return operation === "none"
       ? undefined
-      : { ...spec, operation, params: { ...spec.params, CRM_meta_candidate: "true" } };
+      : { ...spec, operation, params: { ...spec.params, ...proposalParameters({ isCandidate: true }) } };
   }
   const type = traitsOf(spec.agent).validatedBy;
   if (type === undefined) return undefined;

@@ -3,14 +3,18 @@
  * simulated cluster. Whenever a command waits, lb1 starts every resource, and the other nodes start the clones.
  * Requests that it does not model, such as moves, succeed without an effect.
  */
+
 import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { ExitCode } from "../../../src/cli/common/exit-codes.js";
 import { formatOutput, type Output } from "../../../src/cli/common/output.js";
 import { runCrmLine } from "../../../src/cli/crm/main.js";
 import { Session } from "../../../src/cli/operations/session.js";
 import { ClusterClient } from "../../../src/client/cluster-client.js";
-import { withCheckResults } from "../../../src/core/change/health-checks.js";
+import { withCheckResults } from "../../../src/core/change/check-results.js";
 import { type Primitive, primitivesOf } from "../../../src/core/cib/configuration.js";
 import { listChecks } from "../../../src/core/cib/health/checks.js";
 import type { Revision } from "../../../src/core/cib/revisions/revision.js";
@@ -18,11 +22,13 @@ import type { OperationRecord } from "../../../src/core/cib/status.js";
 import { initialConfiguration } from "../../../src/core/joining/initial-configuration.js";
 import { OcfRc } from "../../../src/core/model/ocf.js";
 import { mapValues, pick } from "../../../src/core/model/records.js";
-import type { Request, Response } from "../../../src/core/protocol/client-api.js";
+import type { Request, RequestOf, Response } from "../../../src/core/protocol/client-api.js";
 import { clusterState, member, record, stopped } from "../../unit/status/cluster-states.js";
 import { useVirtualTime } from "../../virtual-time.js";
 
 const DONE: Response = { kind: "done", message: "" };
+
+type TrialAnswer = Partial<Extract<Response, { kind: "operation" }>>;
 
 export class IdealCluster {
   state = clusterState({ configuration: initialConfiguration(undefined) });
@@ -30,15 +36,19 @@ export class IdealCluster {
   readonly requests: Request[] = [];
   /** The types of the agents that cannot start. A failure lasts until its cleanup. */
   readonly brokenAgents = new Set<string>();
-  /** Whether the health checks fail once they run. Their trials always pass. */
+  /** Whether the health checks fail once they run. */
   checksFail = false;
+  /** Returns how the result of a trial differs from a success. */
+  answerTrial: (trial: RequestOf<"check-resource">) => TrialAnswer | undefined = () => undefined;
+  /** If set, commands run on a terminal and without `--yes`. Returns the user's answer to a question. */
+  answerQuestion: (() => string) | undefined;
   /** Each runs once, when a command next waits for the cluster. */
   readonly duringWait: (() => unknown)[] = [];
   /** Each runs once, when the next configuration arrives. */
   readonly beforeWrite: (() => unknown)[] = [];
   private readonly failedResources = new Set<string>();
 
-  constructor(context: TestContext) {
+  constructor(private readonly context: TestContext) {
     useVirtualTime(context, async () => {
       await this.duringWait.shift()?.();
       this.converge();
@@ -56,11 +66,27 @@ export class IdealCluster {
     const print = (text: Output) => {
       output += formatOutput(text);
     };
-    const terminal = { isTty: false, print, printError: print, prompt: async () => undefined };
-    const session = new Session(terminal, { yes: true, force: false, no: false, wait: false, colour: false });
+    const isTty = this.answerQuestion !== undefined;
+    const terminal = { isTty, print, printError: print, prompt: async () => this.answerQuestion?.() };
+    const session = new Session(terminal, { yes: !isTty, force: false, no: false, wait: false, colour: false });
     const exitCode = await runCrmLine(line.split(" "), session);
     assert.equal(exitCode, expectedCode, output);
     return output;
+  }
+
+  /** Returns the path of a new file, which is removed after the test. */
+  writeFile(text: string): string {
+    const folder = mkdtempSync(join(tmpdir(), "quorate-test-"));
+    this.context.after(() => rmSync(folder, { recursive: true }));
+    writeFileSync(join(folder, "input"), text);
+    return join(folder, "input");
+  }
+
+  /** The trials that the nodes have run, as `RESOURCE@NODE`. */
+  get trials(): string[] {
+    return this.requests.flatMap((each) =>
+      each.kind === "check-resource" ? `${each.operation.resource}@${each.node}` : [],
+    );
   }
 
   /** Adds a revision that differs from the newest by `changes`. */
@@ -77,7 +103,7 @@ export class IdealCluster {
       case "get-state":
         return { kind: "state", state: this.state };
       case "check-resource":
-        return { kind: "operation", timedOut: false, rc: OcfRc.ok, reason: "" };
+        return { kind: "operation", timedOut: false, rc: OcfRc.ok, reason: "", ...this.answerTrial(request) };
       case "cleanup":
         this.failedResources.delete(request.resource ?? "");
         this.converge();

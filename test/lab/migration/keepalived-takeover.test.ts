@@ -144,7 +144,7 @@ await inSystemdLab(import.meta.url, () => {
       await expectCrm(
         "setup from-keepalived --dry-run",
         0,
-        /Adopt 198.18.0.100 on lb1.*\+ primitive lb-vip.*no service is affected.*dry run/s,
+        /Adopt 198.18.0.100 on lb1.*\+ serve 198.18.0.100.*Impact:\n {2}(no other service is affected|the prediction finds no interruption).*dry run/s,
       );
       await expectCrm("setup from-keepalived", 107, /confirmation required/);
       await expectCrm("setup to-keepalived --yes", 107, /has not taken over/);

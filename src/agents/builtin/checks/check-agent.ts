@@ -69,8 +69,7 @@ export const CHECK_AGENT: BuiltInAgent = {
     if (call.action === "stop") return stop(call);
     if (call.action === "monitor" && call.loadState("started") === undefined) throw new AgentFailure(OcfRc.notRunning);
     const settings = readSettings(call);
-    if (call.action === "validate-all")
-      return call.parameter("CRM_meta_proposed") === "true" ? tryProposal(call, settings) : undefined;
+    if (call.action === "validate-all") return call.proposal.isStrict ? tryProposal(call, settings) : undefined;
     if (call.action === "start") {
       call.makeStateDirectory();
       call.saveState("started", settings.attribute?.name ?? "");
@@ -101,7 +100,7 @@ async function stop(call: AgentCall): Promise<void> {
 /** A failed attempt is only a warning, because the check may pass on other nodes. */
 async function tryProposal(call: AgentCall, settings: CheckSettings): Promise<void> {
   const { target } = settings;
-  const owner = call.parameter("CRM_meta_check_owner") === "resource" ? "resource" : "check";
+  const owner = call.proposal.isCheckOfResource ? "resource" : "check";
   const params: Values = target.kind === "command" ? { command: target.command, user: target.user ?? "" } : {};
   await refuseExposedPaths(pathsOfCheck({ id: primitiveId(call.instance), owner, params }));
   const { hasPassed, reason, output } = await probeOnce(call, settings);

@@ -39,7 +39,7 @@ export function findPortConflict(server: Server, text: string, main?: ServerProc
 
 async function describeConflict(server: Server, text: string, main?: ServerProcess): Promise<string | undefined> {
   const listeners = server.kind.listeners(text);
-  const replaced = server.call.parameter("CRM_meta_replaces");
+  const replaced = server.call.proposal.replaces;
   const [socket] = withoutOwn(() => listOverlapping(listeners), main);
   if (!socket) return undefined;
   const owner = findOwner(socket);

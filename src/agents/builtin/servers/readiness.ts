@@ -29,11 +29,11 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
   const { call, settings, unit, warnings } = server;
   if (call.parameter("CRM_meta_only_certificates") === "true")
     return warnAboutCertificates(server, await readConfiguration(server), await runner.findMain(server));
-  const [isProposed, isCandidate] = ["proposed", "candidate"].map((is) => call.parameter(`CRM_meta_${is}`) === "true");
+  const { isStrict, isAdded, isCandidate, replaces, servedAddresses } = call.proposal;
   // A new service must not depend on the last good configuration, or compete with a systemd unit after the next boot.
   const unitWarning = checkStartAtBoot(server);
-  const isNew = isProposed || call.parameter("CRM_meta_added") === "true";
-  if (unit && isNew && call.parameter("CRM_meta_replaces") !== call.type) refuseSharedUnit(call, unit.name);
+  const isNew = isStrict || isAdded;
+  if (unit && isNew && replaces !== call.type) refuseSharedUnit(call, unit.name);
   // A unit loads its files as root without the cluster too, so that gives nobody a new right.
   const needsTrust = isNew && !unit;
   if (needsTrust) await refuseExposedPaths(privilegedPaths(call, [settings.binary, settings.conf, settings.pidfile]));
@@ -42,9 +42,9 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
   if (needsTrust) await refuseExposedPaths(privilegedPaths(call, reader.paths()));
   const obstacle = await findObstacle(server, runner, usable);
   const objection = [...warnings, unitWarning ?? obstacle].filter(Boolean).join("; ");
-  if (isProposed && objection) throw failure(objection);
-  const addresses = call.parameter("CRM_meta_addresses").split(" ").filter(Boolean).map(canonicalAddress);
-  if (isProposed) (server.kind.checkAddresses ?? checkListeners)(server, usable, addresses);
+  if (isStrict && objection) throw failure(objection);
+  const addresses = servedAddresses.map(canonicalAddress);
+  if (isStrict) (server.kind.checkAddresses ?? checkListeners)(server, usable, addresses);
   if (isCandidate && obstacle) throw failure(obstacle);
   if (isCandidate) return void warnings.splice(0);
 
@@ -62,7 +62,7 @@ export async function checkReadiness(server: Server, runner: ServerRunner): Prom
     warnings.push(`${problem}; ${fallback ? "only the last good configuration works" : "the next start would fail"}`);
   const exposure = await advisory(call, "check the included files", checkExposure(server, reader, usable, isNew));
   warnings.push(...[unitWarning, exposure].filter((warning) => warning !== undefined));
-  if (isNew || call.parameter("CRM_meta_replaces")) await explainStart(server, runner);
+  if (isNew || replaces) await explainStart(server, runner);
 }
 
 /** Adds to the plan of a change how the server will run, and which unit it replaces. */
@@ -106,7 +106,7 @@ function privilegedPaths({ instance }: AgentCall, paths: readonly string[]) {
 export function checkStartAtBoot({ call, kind, settings, name, unit }: Server): string | undefined {
   if (!kind.units) return checkUnit(settings.unit || name);
   // Only set-ups are proposed, and they clone their proxy.
-  const runsEverywhere = isClone(call) || call.parameter("CRM_meta_proposed") === "true";
+  const runsEverywhere = isClone(call) || call.proposal.isStrict;
   if (!unit || runsEverywhere || !call.isInCluster) return undefined;
   const enabled = [unit.name, unit.name.replace(/\.service$/, ".socket")].find(isWantedUnit);
   if (!enabled) return undefined;

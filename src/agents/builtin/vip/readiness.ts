@@ -19,7 +19,7 @@ export async function checkReadiness(call: AgentCall, settings: VipSettings): Pr
   for (const each of assign(network, settings)) checkInterface(each);
   if (!hasCapability("CAP_NET_ADMIN"))
     throw new AgentFailure(OcfRc.insufficientPrivileges, `addresses cannot be added ${without("CAP_NET_ADMIN")}`);
-  if (call.parameter("CRM_meta_proposed") === "true") await checkProposal(call, settings, network);
+  if (call.proposal.isStrict) await checkProposal(call, settings, network);
   if (!hasCapability("CAP_NET_RAW"))
     throw new AgentFailure(OcfRc.degraded, `addresses cannot be announced ${without("CAP_NET_RAW")}`);
 }
@@ -30,7 +30,7 @@ function without(capability: string): string {
 
 /** The addresses that are about to be configured must be unused (docs/internals/readiness.md). */
 async function checkProposal(call: AgentCall, settings: VipSettings, network: Network): Promise<void> {
-  const proposed = parseAddresses(call.parameter("CRM_meta_new_addresses"));
+  const proposed = parseAddresses(call.proposal.newAddresses.join(" "));
   const advice = "choose an unused address, or stop the program that added it, such as keepalived";
   const present = network.ownCopies(proposed, settings);
   failOnFirst(present.map(({ address, link }) => `${address} is already on ${link.name}: ${advice}`));

@@ -68,7 +68,7 @@ export class VipAgent implements BuiltInAgent {
         return this.announce(call, settings, new Network().ownCopies(settings.addresses, settings));
       case "ready":
         // No monitor runs on the old holder, so only this action can replace a drain process that has died there.
-        if (call.parameter("CRM_meta_proposed") !== "true") this.drain.resume(call);
+        if (!call.proposal.isStrict) this.drain.resume(call);
         return checkReadiness(call, settings);
       // The other reloadable parameters are read each time they are used.
       case "reload":

@@ -2,7 +2,7 @@
 import { mapValues } from "../../../core/model/records.js";
 import type { Command, Commands } from "../command.js";
 import { isQuery } from "./command-table.js";
-import { DRY_RUN_OPTION } from "./parser.js";
+import { CHANGE_OPTIONS } from "./parser.js";
 
 interface Level {
   /** The description in the overview of `crm help`. */
@@ -80,7 +80,7 @@ export const SUPPORTED_LEVELS: Readonly<Record<string, Level>> = {
 export async function loadLevel(level: string | undefined): Promise<Commands> {
   if (level === undefined) return (await import("../top-level.js")).TOP_LEVEL;
   return mapValues((await SUPPORTED_LEVELS[level]?.load()) ?? {}, (command, name) =>
-    isQuery(level, name) ? command : { ...command, options: [...(command.options ?? []), DRY_RUN_OPTION] },
+    isQuery(level, name) ? command : { ...command, options: [...(command.options ?? []), ...CHANGE_OPTIONS] },
   );
 }
 

@@ -13,7 +13,7 @@ import { refuseUnsupportedEnvironment } from "../../common/cib-environment.js";
 import { notSupported, usageError } from "../../common/command-error.js";
 import { createParser, runParser } from "../../common/command-line.js";
 import type { CommonOptions } from "../../operations/session.js";
-import type { Command, CommandOption } from "../command.js";
+import { type Command, type CommandOption, PREVIEW_OPTIONS } from "../command.js";
 import { DISPLAY_STYLES, overridePreferences, preference } from "../preferences.js";
 import { matchWord } from "./abbreviations.js";
 import { type AliasTable, LEVELS, SHELL_COMMANDS, SUBLEVELS, spellings, TOP_COMMANDS } from "./command-table.js";
@@ -57,15 +57,15 @@ const COMMON_OPTIONS: readonly CommandOption[] = [
   { flags: "-h, --help", summary: "Show help." },
 ];
 
-/** Every command that changes something has this option. Before the level, it applies to all commands of a script. */
-export const DRY_RUN_OPTION: CommandOption = {
-  flags: "--dry-run",
-  summary: "Check the change and show its impact, but change nothing.",
-};
+/** Every command that changes something has these options. Before the level, they apply to all commands of a script. */
+export const CHANGE_OPTIONS: readonly CommandOption[] = [
+  { flags: "--dry-run", summary: "Check the change and show its impact, but change nothing." },
+  ...PREVIEW_OPTIONS,
+];
 
 /** Options that are accepted only before the level. */
 const GLOBAL_OPTIONS: readonly CommandOption[] = [
-  DRY_RUN_OPTION,
+  ...CHANGE_OPTIONS,
   { flags: "-f, --file <file>", summary: "Read commands from a file (- for standard input)." },
   { flags: "-c, --cib <shadow>", summary: "Use a shadow CIB (see `crm cib new`) instead of the live configuration." },
   {
@@ -308,6 +308,8 @@ function readCommonOptions(parsed: Readonly<Record<string, unknown>>): CommonFla
     no: parsed.no === true,
     wait: parsed.wait === true,
     ...(parsed.dryRun === true ? { dryRun: true } : {}),
+    ...(parsed.runChecks === true ? { runChecks: true } : {}),
+    ...(parsed.showResources === true ? { showResources: true } : {}),
     ...(parsed.debug === true ? { debug: true } : {}),
     ...(typeof parsed.comment === "string" ? { comment: parsed.comment } : {}),
     ...(parsed.display === undefined ? {} : { display: parseDisplay(String(parsed.display)) }),

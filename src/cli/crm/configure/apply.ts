@@ -1,4 +1,5 @@
 /** `crm configure apply`: merges a file into the configuration, and undoes that if a service goes down. */
+
 import { ageOfFile, recordFile } from "../../../core/cib/applied-file/record.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { differingObjects } from "../../../core/cib/objects.js";
@@ -10,7 +11,7 @@ import { restoreSecrets } from "../../../core/cib/secrets/passwords.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { formatChanges } from "../../operations/change-lines.js";
+import { describeChanges, listChanges } from "../../operations/changes/plan-text.js";
 import { commitAndWatch } from "../../operations/changes/watched-commit.js";
 import { readInput } from "../../operations/configuration-text.js";
 import { requirePermissionToPlan } from "../../operations/hidden-values.js";
@@ -31,7 +32,7 @@ export async function apply(call: Invocation): Promise<number> {
   const current = before.revision.configuration;
   const applied = recordFile(before.revision.applied, parsed.declared, Date.now());
   const changes = listChanges(current, configuration);
-  if (changes.length > 0) session.print(["Changes to the configuration:", ...changes.map((line) => `  ${line}`)]);
+  if (changes.length > 0) session.print(describeChanges(current, configuration, session.options));
   describeOwnership(call, before, parsed);
   await confirmRemovalOfAll(session, before, configuration);
 
@@ -58,12 +59,6 @@ export function applyOptions({ options, session }: Invocation, file: string): Re
     checkAgents: !session.options.force,
     resetsState: options.resetState === true,
   };
-}
-
-/** One line for each difference. Spellings and the order of constraints are none. */
-export function listChanges(before: Configuration, after: Configuration): readonly string[] {
-  const lines = formatChanges(before, after);
-  return lines.length > 0 ? lines : differingObjects(before, after).map((path) => `~ ${formatPath(path)}`);
 }
 
 /** Names what stays although the file lacks it, and warns of a file that a later one has replaced. */

@@ -9,7 +9,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { runToCompletion } from "../../common/terminal.js";
 import type { OptionKeyword } from "../../operations/cluster-options.js";
 import { reportIssues } from "../../operations/configuration-issues.js";
-import { type Command, type Commands, type Invocation, NO_UNDO } from "../command.js";
+import { type Command, type Commands, type Invocation, NO_UNDO, PREVIEW_OPTIONS } from "../command.js";
 import { edit } from "./edit.js";
 import { modifyGroup } from "./group-members.js";
 import { history } from "./history.js";
@@ -203,8 +203,8 @@ export const CONFIGURE: Commands = {
   plan: {
     supersededBy: "apply --dry-run",
     arguments: "[file]",
-    summary: "Preview FILE or the pending changes: the differences, the resulting actions and the expected downtime.",
-    options: FILE_OPTIONS,
+    summary: "Preview FILE or the pending changes: the differences, and their impact on the services.",
+    options: [...FILE_OPTIONS, ...PREVIEW_OPTIONS],
     run: async (call) => (await import("./plan.js")).plan(call),
   },
   apply: {

@@ -103,6 +103,9 @@ async function commitWithFiles(call: Invocation, files: readonly ImportedFile[])
   if (!session.isLive || session.options.dryRun) return session.print(files.flatMap(fileComment));
   const { distributeImportedFiles, registerImportedFiles } = await import("./imported-files.js");
   try {
+    // The nodes load the files in order to test them, so the question cannot wait for the commit.
+    const question = `Do you want to install ${files.map(({ path }) => path).join(", ")} on the nodes`;
+    if (session.options.no || session.terminal.isTty) await session.approve([], { question });
     await distributeImportedFiles(call, files);
     await session.pendingChanges.commit();
   } finally {

@@ -2,13 +2,14 @@
  * Installs the managed files of an import. A resource needs its file before it starts, but a file can only be registered
  * for a resource that exists. So one step precedes the commit of the configuration, and the other follows it.
  */
+
 import type { Values } from "../../../core/cib/configuration.js";
 import { type FileUpdate, findFile } from "../../../core/cib/files/managed-files.js";
 import { sortedKeys } from "../../../core/model/names.js";
-import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
 import type { ImportedFile } from "../../../formats/keepalived/lvs.js";
 import { CommandError, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { isProven, runTrials } from "../../operations/changes/trials.js";
 import type { Invocation } from "../command.js";
 import { clusterState, managedFiles } from "../file/paths.js";
 import { rollOut } from "../file/rollout.js";
@@ -26,10 +27,20 @@ export async function distributeImportedFiles(call: Invocation, files: readonly 
   const updates = unused.map((file) => toUpdate(call, file, []));
   await install(call, updates, "the configuration was not changed");
   if (call.session.options.force) return;
-  for (const file of unused) {
-    const nodes = file.nodes ?? sortedKeys(state.membership.nodes);
-    const online = nodes.filter((node) => state.status.nodes[node]?.state === "member");
-    await Promise.all(online.map((node) => checkFile(call, file, node, params)));
+  const trials = unused.flatMap(({ resource, agent, nodes = sortedKeys(state.membership.nodes) }) => {
+    const operation = { resource, agent, operation: "ready", interval: 0, timeoutMs: CHECK_TIMEOUT_MS, params };
+    return nodes
+      .filter((node) => state.status.nodes[node]?.state === "member")
+      .map((node) => ({ kind: "readiness", resource, node, operation, proposal: {} }) as const);
+  });
+  for (const result of await runTrials(call.session, trials)) {
+    const { resource, node, outcome, reason } = result;
+    if (outcome === "warning") call.session.warn(`${node}: ${reason}`);
+    if (!isProven(result))
+      throw unsafe(
+        `${resource} could not start on ${node}: ${reason}; the configuration was not changed. ` +
+          "Repair that, and run the command again",
+      );
   }
 }
 
@@ -52,15 +63,4 @@ async function install(call: Invocation, updates: readonly FileUpdate[], consequ
   const exitCode = updates.length > 0 ? await rollOut(call, updates) : ExitCode.ok;
   if (exitCode !== ExitCode.ok)
     throw new CommandError(exitCode, `cannot install ${updates.map(({ path }) => path).join(" ")}; ${consequence}`);
-}
-
-async function checkFile({ session }: Invocation, { resource, agent }: ImportedFile, node: string, params: Values) {
-  const operation = { resource, agent, operation: "ready", interval: 0, timeoutMs: CHECK_TIMEOUT_MS, params };
-  const { rc, reason } = await session.runForcedOperation({ kind: "check-resource", node, operation });
-  if (rc === OcfRc.degraded) session.warn(`${node}: ${reason}`);
-  else if (rc !== OcfRc.ok)
-    throw unsafe(
-      `${resource} could not start on ${node}: ${reason || describeExitCode(rc)}; the configuration was not changed. ` +
-        "Repair that, and run the command again",
-    );
 }

@@ -1,32 +1,28 @@
 /** `crm configure simulate` and `plan`: preview the effect of a change by running the scheduler on the current status. */
 
-import { describeImpact } from "../../../core/change/consequence.js";
-import { droppedAddresses } from "../../../core/change/dropped-addresses.js";
-import { redefinedChecks, withCheckResults } from "../../../core/change/health-checks.js";
-import { isInterruption } from "../../../core/change/predict.js";
-import { deferredStops } from "../../../core/change/services.js";
+import { withConfiguration } from "../../../core/change/change.js";
+import { predictImpact } from "../../../core/change/predict.js";
+import { planTrials } from "../../../core/change/trials.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { formatVersion } from "../../../core/cib/revisions/revision.js";
+import { listSetups } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { observedView } from "../../../core/scheduler/current.js";
-import { outageLines } from "../../../core/scheduler/explain/outages.js";
-import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
-import { runScheduler } from "../../../core/scheduler/pipeline.js";
-import { CommandEnded, invalidConfiguration, unsafe, usageError } from "../../common/command-error.js";
+import { CommandEnded, invalidConfiguration, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { assess } from "../../operations/changes/assessment.js";
-import { DRY_RUN_NOTE } from "../../operations/changes/review.js";
+import { describeChanges, listChanges } from "../../operations/changes/plan-text.js";
+import { describeActions, describePrediction } from "../../operations/changes/preview.js";
+import { DRY_RUN_NOTE, preview } from "../../operations/changes/review.js";
 import { stepsTo } from "../../operations/changes/watched-commit.js";
 import { findIssues, formatIssue } from "../../operations/configuration-issues.js";
-import { readText } from "../../operations/configuration-text.js";
+import { readInput } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
 import { readSimulateOptions } from "../../operations/simulation/options.js";
 import { simulateCluster } from "../../operations/simulation/simulation.js";
 import { readSource } from "../../operations/simulation/source.js";
 import type { Invocation } from "../command.js";
-import { applyOptions, describeOwnership, listChanges, requireBase } from "./apply.js";
+import { applyOptions, describeOwnership, requireBase } from "./apply.js";
 import { readForPreview } from "./offline.js";
 
 const SIMULATE_FLAGS: Readonly<Record<string, readonly string[]>> = {
@@ -73,28 +69,20 @@ export async function plan(call: Invocation): Promise<number> {
   const changes = listChanges(before, after);
   const version = formatVersion(state.revision.version);
   if (changes.length > 0)
-    session.print([`Changes to the configuration (${version}):`, ...changes.map((line) => `  ${line}`), ""]);
+    session.print([
+      `Compared with version ${version} of the configuration.`,
+      "",
+      ...describeChanges(before, after, session.options),
+    ]);
   else if (!state.status.imported) {
     session.print([`The configuration (${version}) is already up to date; nothing would change.`]);
     return ExitCode.ok;
   }
-  const steps = stepsTo(state, after);
-  const impact = isLive ? await assess(session, steps) : [];
-  const proposed = { ...state, revision: { ...state.revision, configuration: after } };
-  const failures = impact.flatMap((each) =>
-    each.kind === "check-will-fail" ? each.nodes.map((node) => ({ resource: each.resource, node })) : [],
-  );
-  const harms = impact.filter(({ severity }) => severity !== "harmless");
-  if (harms.some(({ severity }) => severity === "dangerous") && !session.options.force)
-    throw unsafe([...describeImpact(harms), "this change would be refused, unless you add --force"].join("\n"));
-  // Another cluster manager may have produced a file's status, so Quorate may act even without a change.
-  session.print(formatImpact(withCheckResults(proposed, redefinedChecks(before, after), failures), before));
-  // The planned actions show the others.
-  for (const line of describeImpact(harms.filter((each) => each.kind !== "deferred-stop" && !isInterruption(each))))
-    session.warn(line);
+  if (isLive) await preview(session, { changes: stepsTo(state, after), explained: [], confirmation: undefined });
+  else session.print(describeSimulation(session, state, before, after));
   const flags = `--base ${version}${options.prune ? " --prune" : ""}${options.resetState ? " --reset-state" : ""}`;
   if (file !== undefined && file !== "-" && !state.status.imported)
-    session.print(["", `To apply these changes, run: crm configure apply ${file} ${flags}`]);
+    session.print([`To apply these changes, run: crm configure apply ${file} ${flags}`]);
   return changes.length > 0 && options.detailedExitCode ? ExitCode.changed : ExitCode.ok;
 }
 
@@ -112,9 +100,9 @@ async function readPlan(call: Invocation, file: string | undefined) {
     const before = await session.pendingChanges.before();
     return { state, isLive: session.isLive, before, after: state.revision.configuration };
   }
-  const preview = await readForPreview(session, await readText(file), applyOptions(call, file));
-  const { state, isLive, configuration } = preview;
-  describeOwnership(call, state, preview);
+  const parsed = await readForPreview(session, await readInput(session, file), applyOptions(call, file));
+  const { state, isLive, configuration } = parsed;
+  describeOwnership(call, state, parsed);
   return { state, isLive, before: state.revision.configuration, after: configuration };
 }
 
@@ -124,16 +112,25 @@ function requireLoadable(configuration: Configuration, state: ClusterState): voi
   if (errors.length > 0) throw invalidConfiguration(errors.map(formatIssue).join("\n"));
 }
 
-/** The actions that the cluster would take after the change from `before`, and the services that they would interrupt. */
-export function formatImpact(state: ClusterState, before: Configuration): readonly string[] {
-  const run = runScheduler(inputWithSecrets(state, Date.now()));
-  const summary = transitionSummary(run, { why: true });
-  const deferred = describeImpact(deferredStops(observedView(run)));
-  const later = deferred.length > 0 ? ["", "Later:", ...deferred.map((line) => `  * ${line}`)] : [];
-  if (summary.length === 0) return ["The cluster would take no action.", ...later];
-  const downtime = outageLines(run, before);
-  // The caller warns of a dropped address, which the scheduler sees only as a reload.
-  const dropped = droppedAddresses(observedView(run), before, state.revision.configuration);
-  const impact = downtime.length > 0 || dropped.length > 0 ? downtime : ["", "No service would be interrupted."];
-  return ["Planned actions:", ...summary, ...impact, ...later];
+/** Returns the preview for a file or a shadow CIB, whose nodes can try nothing. */
+function describeSimulation(
+  { options }: Session,
+  state: ClusterState,
+  original: Configuration,
+  configuration: Configuration,
+): string[] {
+  const before = withConfiguration(state, original);
+  const after = withConfiguration(state, configuration);
+  // Another cluster manager may have produced a file's status, so Quorate may act even without a change.
+  if (listSetups(configuration).length === 0) {
+    const actions = describeActions({ before, after, results: [] }, true);
+    return actions.length > 0 ? actions : ["The cluster would take no action."];
+  }
+  const impact = predictImpact(before, stepsTo(before, configuration), [], Date.now());
+  const { trials: withheld, deferred } = planTrials(before, after, Date.now());
+  return [
+    "Nothing was tried, because this is not a running cluster.",
+    "",
+    ...describePrediction({ impact, trials: { before, after, results: [], withheld, deferred } }, [], false, options),
+  ];
 }

@@ -4,11 +4,6 @@ import type { SetupKind } from "../../../core/cib/setups/setup-owner.js";
 import { runToCompletion } from "../../common/terminal.js";
 import { type Command, type CommandOption, type Commands, NO_UNDO } from "../command.js";
 
-const SHOW_RESOURCES: CommandOption = {
-  flags: "--show-resources",
-  summary: "Show the plan as resources, constraints and actions.",
-};
-
 function setupCommand(kind: SetupKind, summary: string, defaultName: string, options: CommandOption[]): Command {
   return {
     arguments: "",
@@ -25,7 +20,6 @@ function setupCommand(kind: SetupKind, summary: string, defaultName: string, opt
       { flags: "--name <name>", summary: `The name of the set-up (default: ${defaultName}).` },
       { flags: "--unset <option...>", summary: "Remove an option from the set-up, such as prefer." },
       { flags: "--timing <profile>", summary: "Failure detection: fast, default, relaxed, or a duration." },
-      SHOW_RESOURCES,
       NO_UNDO,
     ],
     run: (call) => runToCompletion(async () => (await import("./set-up.js")).setUp(kind, call)),
@@ -73,7 +67,6 @@ export const SETUP: Commands = {
   remove: {
     arguments: "<setup>",
     summary: "Stop a set-up, and delete its resources and constraints.",
-    options: [SHOW_RESOURCES],
     run: (call) => runToCompletion(async () => (await import("./set-up.js")).remove(call)),
   },
   "from-keepalived": {

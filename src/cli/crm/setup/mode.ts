@@ -4,13 +4,7 @@ import type { Configuration, Primitive } from "../../../core/cib/configuration.j
 import { inputWithoutSecrets } from "../../../core/client/scheduler-input.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import {
-  allowsFailover,
-  describeGap,
-  describeProtection,
-  type ProtectionScope,
-  protectionOf,
-} from "../../../core/scheduler/protection.js";
+import { describeProtection, type ProtectionScope, protectionOf } from "../../../core/scheduler/protection.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import type { SetupPlan } from "../../../formats/setups/configuration.js";
 import { describePauseRisk } from "../../../status/cluster/fencing-readiness.js";
@@ -29,10 +23,9 @@ export interface Mode {
 const ADD_WITNESS = "crm cluster init qdevice --qnetd-hostname HOST";
 
 /**
- * Like `describeMode`, and also says what keeps a unit on one node. Throws CommandError if nothing protects the address,
- * or, unless `isForced`, if the unit needs fencing that the cluster lacks.
+ * Like `describeMode`, and also says what keeps a unit on one node. Throws CommandError if nothing protects the address.
  */
-export function describeSetupMode(state: ClusterState, plan: SetupPlan, isForced: boolean): Mode {
+export function describeSetupMode(state: ClusterState, plan: SetupPlan): Mode {
   const { configuration, vips, server } = plan;
   const mode = describeMode(state, plan);
   if (protectionsOf(state, configuration, vips[0]).some(({ kind }) => kind === "not-needed"))
@@ -42,16 +35,6 @@ export function describeSetupMode(state: ClusterState, plan: SetupPlan, isForced
   if (server?.agent.class !== "systemd") return mode;
   const unit = server.agent.type;
   const protections = protectionsOf(state, configuration, server);
-  const blocked = protections.find((each) => !allowsFailover(each));
-  if (blocked?.kind === "nothing" && !isForced)
-    throw new CommandError(
-      ExitCode.unsafe,
-      [
-        `${unit} needs fencing, because a node that seems lost may still run it, but ${describeGap(blocked.cause)}; nothing was changed`,
-        "If two instances at once do no harm, for example because each has its own data, add --may-run-twice",
-        "Otherwise configure a fence device or a watchdog first: see docs/concepts/fencing.md",
-      ].join("\n"),
-    );
   if (protections.every(({ kind }) => kind === "not-needed")) {
     const risk = `${unit} is started elsewhere without fencing, so it may run twice while a node is cut off or hangs.`;
     return { ...mode, explanation: [...mode.explanation, risk] };

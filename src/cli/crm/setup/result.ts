@@ -11,9 +11,9 @@ import type { Setup } from "../../../formats/setups/options.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivity, describeDueStart } from "../../operations/activity.js";
+import { proxyFile } from "../../operations/changes/proxy-files.js";
 import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import type { Session } from "../../operations/session.js";
-import { proxyFile } from "./host-checks.js";
 import type { Mode } from "./mode.js";
 import { section } from "./steps.js";
 

@@ -1,8 +1,10 @@
 /** The commands that create, change and remove a set-up: they check the nodes, show a plan, and commit it. */
+
 import { isDeepStrictEqual } from "node:util";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { changeOptions } from "../../../core/cib/options/changes.js";
 import type { SetupKind } from "../../../core/cib/setups/setup-owner.js";
+import { setupContaining } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -13,7 +15,7 @@ import type { Setup } from "../../../formats/setups/options.js";
 import { CommandError, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivity } from "../../operations/activity.js";
-import { formatChanges } from "../../operations/change-lines.js";
+import { describeChanges } from "../../operations/changes/plan-text.js";
 import { waitUntilIdle, waitUntilQuiet } from "../../operations/changes/wait.js";
 import { commitAndWatch } from "../../operations/changes/watched-commit.js";
 import { requireValid } from "../../operations/configuration-issues.js";
@@ -21,19 +23,16 @@ import { requirePermissionToPlan } from "../../operations/hidden-values.js";
 import { requireNode, requireSetup } from "../../operations/object-names.js";
 import { describeTimingChange } from "../../operations/timing.js";
 import type { Invocation } from "../command.js";
-import { formatImpact } from "../configure/plan.js";
 import { reviewBackends } from "./backends.js";
 import { probeSetup } from "./first-probe.js";
-import { addsProxy, checkHosts } from "./host-checks.js";
 import { refuseMaintenance, requireLiveCluster } from "./hosts.js";
 import { recordUnitListener, withListenerUsers } from "./listener-users.js";
 import { describeSetupMode } from "./mode.js";
 import { readOptions } from "./options.js";
-import { describeEffects, describeSetupChange } from "./plan-text.js";
 import { reportResult, waitForStart } from "./result.js";
 import { Steps, section } from "./steps.js";
 
-const CONFIRMATION = { question: "Do you want to apply this plan", hasShownChanges: true };
+const CONFIRMATION = { question: "Do you want to apply this plan", hasShownChanges: true, requiresPassingChecks: true };
 
 export async function setUp(kind: SetupKind, call: Invocation): Promise<number> {
   const { session } = call;
@@ -48,13 +47,12 @@ export async function setUp(kind: SetupKind, call: Invocation): Promise<number> 
   const hasChanges = !isDeepStrictEqual(plan.configuration, before);
   // The host checks report a missing unit for each node.
   const issues = await requireValid(state, plan.configuration, !force && kind !== "service");
-  const expected = hasChanges || dryRun ? await checkHosts(session, state, plan) : state;
-  const mode = describeSetupMode(state, plan, force);
+  const mode = describeSetupMode(state, plan);
   session.print(section(`Mode: ${mode.name}`, mode.explanation));
   for (const issue of issues) session.warn(problemText(issue));
   session.print(
     hasChanges
-      ? formatPlan(call, setup.name, expected, plan.configuration)
+      ? describeChanges(before, plan.configuration, session.options)
       : ["The configuration is already up to date.", ""],
   );
   if (dryRun) session.print(mode.advice);
@@ -72,7 +70,9 @@ function commit(call: Invocation, before: ClusterState, plan: SetupPlan): Promis
   const { configuration, server, checks } = plan;
   // A unit cannot be tested before it runs, so even a new set-up is undone if its unit fails. The same
   // holds for the checks of a new proxy.
-  const isUntested = server?.agent.class === "systemd" || (checks.length > 0 && addsProxy(before, plan));
+  const isUntested =
+    server?.agent.class === "systemd" ||
+    (checks.length > 0 && server !== undefined && !setupContaining(before.revision.configuration, server.id));
   const required = server && isUntested ? [server.id] : [];
   const mayUndo = call.options.undo !== false;
   return commitAndWatch(call, { before, configuration, required, mayUndo, confirmation: CONFIRMATION });
@@ -91,7 +91,7 @@ export async function remove(call: Invocation): Promise<number> {
   refuseUnmanaged(state, ids);
   const configuration = reportingConflicts(() => removeSetup(current, name));
   await requireValid(state, configuration, false);
-  session.print(formatPlan(call, name, state, configuration));
+  session.print(describeChanges(current, configuration, session.options));
   const paths = (state.revision.files?.current ?? [])
     .filter(({ resources }) => resources.length > 0 && resources.every((id) => ids.includes(id)))
     .map(({ path }) => path);
@@ -129,20 +129,6 @@ function reportingConflicts<T>(plan: () => T): T {
     if (!(error instanceof SetupConflict)) throw error;
     throw new CommandError(ExitCode.invalidConfiguration, `${error.message}; nothing was changed`);
   }
-}
-
-function formatPlan(
-  { options }: Invocation,
-  name: string,
-  state: ClusterState,
-  configuration: Configuration,
-): string[] {
-  const before = state.revision.configuration;
-  const proposed = { ...state, revision: { ...state.revision, configuration } };
-  if (!options.showResources)
-    return [...describeSetupChange(name, before, configuration), ...describeEffects(proposed)];
-  const changes = section("Changes to the configuration:", formatChanges(before, configuration));
-  return [...changes, ...formatImpact(proposed, before), ""];
 }
 
 /** For the resources `explained`, the printed plan replaces the usual warnings. */

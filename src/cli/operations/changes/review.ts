@@ -1,20 +1,34 @@
 /**
  * The step that every change passes before it is made: validate it, predict its impact, and report that or ask.
- * `Session.approve` is the only caller. See docs/internals/changes.md.
+ * See docs/internals/changes.md.
+ *
+ * Never: a trial that is not inert runs in a preview or before a question, unless `--run-checks` asks for it.
  */
+
 import type { Change } from "../../../core/change/change.js";
 import { type Consequence, describeImpact, type Impact, type Severity } from "../../../core/change/consequence.js";
 import { applyChanges } from "../../../core/change/predict.js";
+import type { Trial } from "../../../core/change/trials.js";
 import type { Request } from "../../../core/protocol/client-api.js";
 import { CommandEnded, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Confirmation } from "../pending-changes.js";
 import { reportDeclined, type SessionServices } from "../session-services.js";
-import { assess } from "./assessment.js";
+import { changedSetups, describeChanges } from "./plan-text.js";
+import { type Prediction, predictChange } from "./prediction.js";
+import { describePrediction, describeUntried, printTrials } from "./preview.js";
 
 export const DRY_RUN_NOTE = "This was a dry run; nothing was changed.";
 
-export interface Proposal {
+/** A preview reports these as warnings or errors, as the change itself does. */
+const TRIAL_FINDINGS: readonly Consequence["kind"][] = [
+  "cannot-start",
+  "check-will-fail",
+  "exposed-path",
+  "broken-setup",
+];
+
+interface Review {
   readonly changes: readonly Change[];
   /** False for a shadow CIB or a file, whose changes affect no service. */
   readonly isLive: boolean;
@@ -26,44 +40,133 @@ export interface Proposal {
 }
 
 /** Returns the impact if the changes may be made. Otherwise throws CommandError, or CommandEnded after a dry run. */
-export async function review(session: SessionServices, proposal: Proposal): Promise<Impact> {
-  const { changes, isLive, confirmation } = proposal;
-  const { dryRun, force, yes, no, isTool } = session.options;
-  // A prediction is wasted if the question cannot be answered with yes.
-  const mayAgree = !no && (session.terminal.isTty || yes || force);
-  if (confirmation && !dryRun && !mayAgree) await ask(session, confirmation);
-  const predicted = isLive ? await assess(session, changes) : [];
-  const impact = predicted.filter((each) => !("resource" in each && proposal.explained.includes(each.resource)));
-  const known = new Set(proposal.reported.map((each) => JSON.stringify(each)));
+export async function review(session: SessionServices, subject: Review): Promise<Impact> {
+  const { changes, isLive, confirmation } = subject;
+  const { dryRun, force, yes, no, runChecks } = session.options;
+  if (dryRun) return endDryRun(session, subject);
+  const isDeclined = confirmation !== undefined && (no || !(session.terminal.isTty || yes || force));
+  // A prediction is wasted if the question cannot be answered with yes, unless it completes a plan.
+  if (isDeclined && !confirmation.hasShownChanges) await ask(session, confirmation);
+
+  const isPreview = no || isDeclined;
+  const mayRunCommands = runChecks === true || !(isPreview || isInteractive(session));
+  const policy = { ...policyOf(subject), isPreview, mayRunCommands };
+  const prediction = isLive ? await predictChange(session, changes, policy) : { impact: [] };
+  const { results = [], withheld = [] } = prediction.trials ?? {};
+  const awaitsConsent = withheld.length > 0 && !mayRunCommands && !force;
+  const impact = await decide(session, subject, prediction, awaitsConsent);
+  if (!awaitsConsent) return impact;
+
+  const complete = await predictChange(session, changes, { ...policy, mayRunCommands: true }, results);
+  const trials = complete.trials && { ...complete.trials, results: complete.trials.results.slice(results.length) };
+  const confirmed = { ...subject, confirmation: undefined, reported: [...subject.reported, ...impact] };
+  return decide(session, confirmed, { ...complete, ...(trials && { trials }) }, false);
+}
+
+/** Prints what the changes would do to the running cluster. Throws CommandError if they would be refused. */
+export async function preview(
+  session: SessionServices,
+  subject: Pick<Review, "changes" | "explained" | "confirmation">,
+): Promise<void> {
+  const { force, isTool, runChecks } = session.options;
+  const policy = { ...policyOf(subject), isPreview: true, mayRunCommands: runChecks === true };
+  const prediction = await predictChange(session, subject.changes, policy);
+  const impact = withoutExplained(prediction.impact, subject);
+  const isRefused = impact.some(({ severity }) => severity === "dangerous") && !force && !isTool;
+  const findings = impact.filter(({ kind, severity }) => TRIAL_FINDINGS.includes(kind) && severity !== "harmless");
+  await printPrediction(session, subject, prediction, findings, true);
+  if (isRefused) {
+    const refusal = "this change would be refused because of its impact, unless you add --force";
+    throw unsafe([...describeImpact(findings), refusal].join("\n"));
+  }
+  for (const line of describeImpact(findings)) session.warn(line);
+}
+
+function policyOf({ explained, confirmation }: Pick<Review, "explained" | "confirmation">) {
+  return { explained, requiresPassingChecks: confirmation?.requiresPassingChecks === true };
+}
+
+function isInteractive({ options: { no, yes, force }, terminal }: SessionServices): boolean {
+  return no || (terminal.isTty && !yes && !force);
+}
+
+function withoutExplained<T extends Consequence | Trial>(
+  items: readonly T[],
+  { explained }: Pick<Review, "explained">,
+): T[] {
+  return items.filter((each) => !("resource" in each && explained.includes(each.resource)));
+}
+
+/** Reports the prediction, and then refuses, asks or warns. `awaitsConsent` means that trials wait for an answer. */
+async function decide(
+  session: SessionServices,
+  subject: Review,
+  prediction: Prediction,
+  awaitsConsent: boolean,
+): Promise<Impact> {
+  const { changes, isLive, confirmation } = subject;
+  const { force, yes, no, isTool } = session.options;
+  const impact = withoutExplained(prediction.impact, subject);
+  const known = new Set(subject.reported.map((each) => JSON.stringify(each)));
   const news = impact.filter((each) => !known.has(JSON.stringify(each)));
   const lines = (...severities: readonly Severity[]) =>
     describeImpact(news.filter(({ severity }) => severities.includes(severity)));
   const harms = lines("dangerous", "harmful", "requested");
-  const isInteractive = no || (session.terminal.isTty && !yes && !force);
-  const isRefused = lines("dangerous").length > 0 && !force && !isTool && !isInteractive;
   // An invalid change must get its error, not a warning or a question about an impact that it cannot have.
-  if (isLive && (dryRun || harms.length > 0)) await validate(session, changes);
+  if (isLive && harms.length > 0) await validate(session, changes);
 
-  if (dryRun) await printDryRun(session, proposal, impact);
-  if (isRefused) {
-    const advice = "nothing was changed; to make the change anyway, run the command again with --force";
-    const refusal = "this change would be refused because of its impact, unless you add --force";
-    throw unsafe(dryRun ? refusal : [...harms, advice].join("\n"));
-  }
-  if (dryRun) throw new CommandEnded(ExitCode.ok);
+  const isDetailed = awaitsConsent || confirmation?.hasShownChanges === true || changesSetup(changes, prediction);
+  const warnings = impact.filter(({ severity }) => severity !== "harmless");
+  if (!isTool) await printPrediction(session, subject, prediction, warnings, isDetailed);
+
+  const canAsk = isInteractive(session);
+  // The plan of a set-up always ends with a question, so a yes does not show that the user wants a broken one.
+  const needsForce = news.some(
+    ({ kind, severity }) => severity === "dangerous" && (!canAsk || kind === "broken-setup"),
+  );
+  if (needsForce && !force && !isTool)
+    throw unsafe(
+      [...harms, "nothing was changed; to make the change anyway, run the command again with --force"].join("\n"),
+    );
 
   const unconfirmed = describeImpact(news.filter(needsConsent));
-  if (unconfirmed.length > 0 && !isInteractive && !yes && !force && !isTool)
+  if (unconfirmed.length > 0 && !canAsk && !yes && !force && !isTool)
     throw unsafe([...unconfirmed, "nothing was changed; to accept this, run the command again with --yes"].join("\n"));
 
-  const asksAboutImpact = isInteractive && harms.length > 0;
-  if (confirmation || asksAboutImpact) {
+  const asksAboutImpact = canAsk && harms.length > 0;
+  if (confirmation || asksAboutImpact || awaitsConsent) {
     const notice = [...(confirmation?.notice ?? []), ...harms.map((line) => `WARNING: ${line}`)];
     if (no) for (const line of harms) session.warn(line);
     await ask(session, { question: confirmation?.question ?? "Do you want to make this change", notice });
   }
   if (!asksAboutImpact) for (const line of lines("dangerous", "harmful")) session.warn(line);
   return impact;
+}
+
+function changesSetup(changes: readonly Change[], { trials }: Prediction): boolean {
+  if (!trials || !changes.some(({ kind }) => kind === "replace-configuration")) return false;
+  return changedSetups(trials.before.revision.configuration, trials.after.revision.configuration).length > 0;
+}
+
+/** Prints the prediction except for the `warnings`. Unless `isDetailed`, prints only the remarks of the trials. */
+async function printPrediction(
+  session: SessionServices,
+  subject: Pick<Review, "explained" | "confirmation">,
+  prediction: Prediction,
+  warnings: Impact,
+  isDetailed: boolean,
+): Promise<void> {
+  const { options } = session;
+  const { trials } = prediction;
+  if (trials) await printTrials(session, { ...trials, results: withoutExplained(trials.results, subject) }, isDetailed);
+  if (!isDetailed && !options.showResources) return;
+  // A takeover adopts running resources, which the simulation would start or stop.
+  const isPartial = subject.explained.length > 0 && !subject.confirmation?.hasShownChanges;
+  const impact = isPartial ? withoutExplained(prediction.impact, subject) : prediction.impact;
+  session.print([
+    ...(trials ? describeUntried(trials, options) : []),
+    ...describePrediction({ ...prediction, impact }, warnings, isPartial, options),
+  ]);
 }
 
 /** A script must accept these with `--yes`, because they are easy to cause by an omission. */
@@ -83,31 +186,21 @@ async function validate(session: SessionServices, changes: readonly Change[]): P
   for (const request of changes.filter(isForDc)) await session.validate(request);
 }
 
-async function printDryRun(
-  session: SessionServices,
-  { changes, isLive, confirmation }: Proposal,
-  impact: Impact,
-): Promise<void> {
-  const section = (title: string, lines: readonly string[]) =>
-    lines.length > 0 ? [title, ...lines.map((line) => `  ${line}`), ""] : [];
-  const steps = changes.flatMap((change) => (change.kind === "local" ? change.description : []));
-  const isLocal = steps.length === changes.length;
-  const differences = confirmation?.hasShownChanges ? [] : await configurationChanges(session, changes, isLive);
-  session.print([
-    ...steps.map((step) => `Would ${step}.`),
-    ...section("Changes to the configuration:", differences),
-    ...(isLive && !isLocal
-      ? section("Impact:", impact.length > 0 ? describeImpact(impact) : ["no service is affected"])
-      : []),
-    DRY_RUN_NOTE,
-  ]);
+async function endDryRun(session: SessionServices, subject: Review): Promise<never> {
+  const { changes, isLive, confirmation } = subject;
+  if (isLive) await validate(session, changes);
+  const steps = changes.flatMap((change) => (change.kind === "local" ? `Would ${change.description}.` : []));
+  session.print([...steps, ...(confirmation?.hasShownChanges ? [] : await configurationChanges(session, subject))]);
+  if (isLive) await preview(session, subject);
+  session.print([DRY_RUN_NOTE]);
+  throw new CommandEnded(ExitCode.ok);
 }
 
-async function configurationChanges(session: SessionServices, changes: readonly Change[], isLive: boolean) {
+async function configurationChanges(session: SessionServices, { changes, isLive }: Review): Promise<string[]> {
   // The differences of a secret would show its value.
   const edits = changes.filter(({ kind }) => kind === "edit" || kind === "replace-configuration");
   if (edits.length === 0) return [];
-  const { formatChanges } = await import("../change-lines.js");
   const state = await (isLive ? session.liveState() : session.state());
-  return formatChanges(state.revision.configuration, applyChanges(state, edits, Date.now()).revision.configuration);
+  const { configuration } = applyChanges(state, edits, Date.now()).revision;
+  return describeChanges(state.revision.configuration, configuration, session.options);
 }

@@ -68,6 +68,11 @@ export function findSetup(configuration: Configuration, name: string): StoredSet
   return listSetups(configuration).find((setup) => setup.name === name);
 }
 
+/** Returns the set-up that the resource is a part of. */
+export function setupContaining(configuration: Configuration, id: string): StoredSetup | undefined {
+  return listSetups(configuration).find(({ resources }) => resources.some((each) => each.id === id));
+}
+
 export function preferenceId(name: string): string {
   return `${name}-prefer`;
 }

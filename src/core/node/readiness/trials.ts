@@ -1,13 +1,17 @@
 /**
  * Tests of resources that are not configured yet (`check-resource`). The DC relays the request to one member, and its
- * result back to the client. The result never enters the status.
+ * result back to the client. The result never enters the status. The DC journals every trial that is not inert.
  */
+import { describeTrial, isInertTrial } from "../../access/trial-effects.js";
+import { PERMITTED_LIMITS, truncateCommand } from "../../journal/truncation.js";
 import { memberNames } from "../../membership/view.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { RequestOf, RequestOrigin } from "../../protocol/client-api.js";
 import type { ReadinessResult } from "../../protocol/host-io.js";
 import type { MessageOf } from "../../protocol/peer-messages.js";
+import { newestRevision } from "../context/queries.js";
 import { withOtherUnits } from "../executor/other-units.js";
+import { appendEntry } from "../journal/replication.js";
 import type { StepContext } from "./state.js";
 import { setReadinessState } from "./writer.js";
 
@@ -18,6 +22,7 @@ const SAFE_NAME = /^\w[\w.:@-]*$/;
 export function relayTrial(
   context: StepContext,
   client: RequestOrigin,
+  author: string,
   { node, operation }: RequestOf<"check-resource">,
 ): Refusal | undefined {
   const { view } = context.dc;
@@ -26,6 +31,12 @@ export function relayTrial(
   const names = [resource, agent.type, ...(agent.class === "systemd" ? [] : [agent.provider ?? ""])];
   if (!["ocf", "systemd"].includes(agent.class) || !names.every((name) => SAFE_NAME.test(name)))
     return { code: "invalid", message: "only a resource with a valid id and an OCF agent or a unit can be checked" };
+  const revision = newestRevision(context.state);
+  if (!isInertTrial(operation, revision)) {
+    const comment = `trial on ${node} of ${describeTrial(operation, revision)}`;
+    const command = { request: "check-resource", resource, node, names: [], comment };
+    appendEntry(context, { kind: "command", author, command: truncateCommand(command, PERMITTED_LIMITS) });
+  }
   context.send([node], { kind: "check-resource", view: view.id, ...client, operation });
   return undefined;
 }

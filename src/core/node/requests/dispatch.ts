@@ -61,7 +61,8 @@ function beginRequest(context: StepContext, queued: QueuedRequest): void {
   else if (request.kind === "set-status-attributes" && !request.validateOnly && absorbAttributeUpdate(context, request))
     confirmAttributes(context, client, request.node);
   else if (request.kind === "check-readiness") checkReadiness(context, client);
-  else if (request.kind === "check-resource") refuse(context, client, relayTrial(context, client, request));
+  else if (request.kind === "check-resource")
+    refuse(context, client, relayTrial(context, client, queued.author, request));
   else if (request.kind === "read-node-file" || request.kind === "get-traffic" || request.kind === "inspect-host")
     refuse(context, client, relayToMember(context, client, request));
   else if (request.kind === "move") moveResource(context, queued, request);

@@ -16,7 +16,7 @@ import { HOST_PROGRAMS, HOST_PROXIES } from "../../../../core/protocol/host-task
 import { TAKEOVER_LVS_FILE } from "../../../../formats/keepalived/lvs.js";
 import { commandFailed } from "../../../common/command-error.js";
 import { ExitCode } from "../../../common/exit-codes.js";
-import { formatChanges } from "../../../operations/change-lines.js";
+import { describeChanges } from "../../../operations/changes/plan-text.js";
 import type { Invocation } from "../../command.js";
 import {
   describeRestores,
@@ -69,7 +69,7 @@ export async function returnToKeepalived(
     ),
   );
   session.print([
-    ...(session.options.dryRun ? [] : section("Changes to the configuration:", formatChanges(current, configuration))),
+    ...(session.options.dryRun ? [] : describeChanges(current, configuration, session.options)),
     ...section("Steps:", [
       ...(receivers.length > 0
         ? [

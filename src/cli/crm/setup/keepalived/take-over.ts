@@ -1,11 +1,13 @@
 /** `crm setup from-keepalived`. See docs/internals/takeover.md for the order of the steps. */
 
 import { DEFAULT_CONFIGURATIONS } from "../../../../agents/host-programs.js";
-import { readinessTrials } from "../../../../core/change/trials.js";
+import { withConfiguration } from "../../../../core/change/change.js";
+import { planTrials, type Trial } from "../../../../core/change/trials.js";
+import { isAddressAgent } from "../../../../core/cib/agent-traits.js";
 import { primitivesOf, type Resource } from "../../../../core/cib/configuration.js";
-import { effectiveValues, optionsOf } from "../../../../core/cib/options/attribute-sets.js";
+import { effectiveValues } from "../../../../core/cib/options/attribute-sets.js";
 import type { Millis } from "../../../../core/model/duration.js";
-import { primitiveId } from "../../../../core/model/names.js";
+import { sortedKeys } from "../../../../core/model/names.js";
 import { OcfRc } from "../../../../core/model/ocf.js";
 import type { ClusterState } from "../../../../core/protocol/client-api.js";
 import type { HostProgram } from "../../../../core/protocol/host-tasks.js";
@@ -14,14 +16,15 @@ import { formatImportNotes } from "../../../../formats/common/import-notes.js";
 import { problemText } from "../../../../formats/common/problem.js";
 import { TAKEOVER_LVS_FILE } from "../../../../formats/keepalived/lvs.js";
 import { describeCommands } from "../../../../formats/keepalived/planned-commands.js";
-import { CommandError } from "../../../common/command-error.js";
+import { CommandError, unsafe } from "../../../common/command-error.js";
 import { ExitCode } from "../../../common/exit-codes.js";
-import { formatChanges } from "../../../operations/change-lines.js";
+import { describeChanges } from "../../../operations/changes/plan-text.js";
+import { printTrials } from "../../../operations/changes/preview.js";
+import { isProven, runTrials } from "../../../operations/changes/trials.js";
 import { requireValid } from "../../../operations/configuration-issues.js";
 import type { Session } from "../../../operations/session.js";
 import type { Invocation } from "../../command.js";
 import { distributeImportedFiles, registerImportedFiles } from "../../configure/imported-files.js";
-import { runHostChecks } from "../host-checks.js";
 import {
   describeRestores,
   type Host,
@@ -63,7 +66,7 @@ export async function takeOver(call: Invocation, surroundings = THIS_MACHINE): P
   for (const issue of issues) session.warn(problemText(issue));
   session.print([
     ...section(`Mode: ${mode.name}`, mode.explanation),
-    ...(session.options.dryRun ? [] : section("Changes to the configuration:", formatChanges(current, configuration))),
+    ...(session.options.dryRun ? [] : describeChanges(current, configuration, session.options)),
     ...section("Steps:", describeSteps(takeover)),
     ...section("Commands that the nodes will run:", [
       ...describeCommands(takeover.additions, takeover.imported.files),
@@ -133,21 +136,28 @@ function programsToRetire({ proxy }: Takeover, { node }: Host): HostProgram[] {
 async function checkHosts(session: Session, state: ClusterState, takeover: Takeover): Promise<void> {
   const { proxy, units } = takeover;
   const configuration = withTakeover(state.revision.configuration, takeover);
-  const checked = [...units, ...(proxy ? [proxy.clone] : [])].flatMap(primitivesOf);
-  const proxyParams = (node: string) => ({
-    CRM_meta_proposed: "true",
-    CRM_meta_replaces: proxy?.restarted.includes(node) ? proxy.program : "",
-    CRM_meta_addresses: addressesIn(units.filter(({ id }) => proxy?.served.includes(id))).join(" "),
+  const after = withConfiguration(state, configuration);
+  const addresses = units
+    .flatMap(primitivesOf)
+    .filter(({ agent }) => agent.provider === "quorate" && isAddressAgent(agent));
+  const trials = planTrials(state, after, Date.now()).trials.flatMap((trial): Trial[] => {
+    if (addresses.some(({ id }) => id === trial.resource)) return [{ ...trial, proposal: { isStrict: true } }];
+    if (trial.resource !== proxy?.clone.child.id) return [];
+    // Even a preview tries the proxy, because root already runs this program with this file.
+    const replaces = proxy.restarted.includes(trial.node) ? proxy.program : undefined;
+    const servedAddresses = addressesIn(units.filter(({ id }) => proxy.served.includes(id)));
+    return [{ ...trial, proposal: { isStrict: true, replaces, servedAddresses } }];
   });
-  const checks = readinessTrials(state, { ...state, revision: { ...state.revision, configuration } }, Date.now());
-  await runHostChecks(session, state, (node) =>
-    checks.flatMap(({ node: target, operation }) => {
-      const primitive = checked.find(({ id }) => id === primitiveId(operation.resource));
-      if (target !== node || primitive?.agent.provider !== "quorate") return [];
-      const params = primitive === proxy?.clone.child ? proxyParams(node) : { CRM_meta_new_addresses: "" };
-      return { ...primitive, params: optionsOf({ ...operation.params, ...params }) };
-    }),
+  const results = await runTrials(session, trials);
+  await printTrials(session, { before: state, after, results }, true);
+  const failed = sortedKeys(state.membership.nodes).filter(
+    (node) =>
+      state.status.nodes[node]?.state !== "member" || results.some((each) => each.node === node && !isProven(each)),
   );
+  if (failed.length > 0 && !session.options.force)
+    throw unsafe(
+      `the checks failed on ${failed.join(", ")}; nothing was changed. Repair that, and run the command again`,
+    );
 }
 
 async function takeOverAddresses(steps: Steps, takeover: Takeover): Promise<void> {

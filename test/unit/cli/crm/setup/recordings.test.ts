@@ -5,8 +5,8 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { describeSetupChange } from "../../../../../src/cli/crm/setup/plan-text.js";
 import { show } from "../../../../../src/cli/crm/setup/queries.js";
+import { describeChanges } from "../../../../../src/cli/operations/changes/plan-text.js";
 import type { Session } from "../../../../../src/cli/operations/session.js";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
@@ -61,7 +61,7 @@ async function recordSetup(kind: SetupKind, values: SetupValues): Promise<string
   const { configuration } = applySetup(INITIAL, setup);
   return [
     `# ${JSON.stringify(values)}`,
-    ...describeSetupChange(setup.name, INITIAL, configuration),
+    ...describeChanges(INITIAL, configuration, {}),
     "$ crm configure show",
     printCrmText(configuration).trimEnd(),
     "$ crm setup show",

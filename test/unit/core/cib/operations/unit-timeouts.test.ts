@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readinessTrials } from "../../../../../src/core/change/trials.js";
+import { planTrials } from "../../../../../src/core/change/trials.js";
 import { configuredOptions, withTimeoutFrom } from "../../../../../src/core/cib/operations/configured-operations.js";
 import { describeTimeouts, hasConfiguredTimeout } from "../../../../../src/core/cib/operations/unit-timeouts.js";
 import { inputWithSecrets } from "../../../../../src/core/client/scheduler-input.js";
@@ -30,7 +30,7 @@ for (const [title, text, ...expected] of STARTS) {
 }
 
 test("the plan of a new timeout shows both limits, and warns if the unit's own is longer", () => {
-  const [check] = readinessTrials(stateOf(UNIT), stateOf(`${UNIT} op stop timeout=15s`), NOW);
+  const [check] = planTrials(stateOf(UNIT), stateOf(`${UNIT} op stop timeout=15s`), NOW).trials;
   assert.ok(check);
   const plan = (stopMs: number) => describeTimeouts("shop", { startMs: Infinity, stopMs }, check.operation.params);
   assert.match(plan(10_000), /600s to start \(the default .* 15s to stop \(as configured/);

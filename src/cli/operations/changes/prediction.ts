@@ -3,24 +3,30 @@
  * asked for more only if a running service is affected, or if a health check, a unit or a proxy is redefined.
  */
 
-import { EXPOSED_PATH_RC, PathAudit } from "../../../agents/path-audit.js";
+import { PathAudit } from "../../../agents/path-audit.js";
 import { isSystemdRunning } from "../../../agents/systemd/unit-name.js";
+import { isInertTrial } from "../../../core/access/trial-effects.js";
 import type { Change } from "../../../core/change/change.js";
 import type { Impact } from "../../../core/change/consequence.js";
-import { checkTrials } from "../../../core/change/health-checks.js";
 import { applyChanges, isInterruption, predictImpact } from "../../../core/change/predict.js";
-import { readinessTrials, type Trial } from "../../../core/change/trials.js";
+import { brokenSetups, unfencedSetups } from "../../../core/change/setup-trials.js";
+import {
+  failuresOf,
+  operationOf,
+  planTrials,
+  type Trial,
+  type TrialPlan,
+  type TrialResult,
+} from "../../../core/change/trials.js";
 import { traitsOf } from "../../../core/cib/agent-traits.js";
 import { haproxyResources, serverStatesOf } from "../../../core/cib/health/server-states.js";
 import { listPrivilegedPaths, type PrivilegedPath } from "../../../core/cib/privileged-paths.js";
-import { listSetups } from "../../../core/cib/setups/setups.js";
+import { setupContaining } from "../../../core/cib/setups/setups.js";
 import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
-import { type NodeName, primitiveId, sortedNames } from "../../../core/model/names.js";
-import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
+import { type NodeName, sortedNames } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import type { TrialFailure } from "../../../core/services/forecast.js";
 import { type BackendServer, backendServers } from "../../../status/health/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { CommandError, ignoring } from "../../common/command-error.js";
@@ -28,37 +34,77 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivity } from "../activity.js";
 import { stateWithFreshReadiness } from "../readiness.js";
 import type { SessionServices } from "../session-services.js";
-import { type CheckNote, printCheckNotes } from "./check-notes.js";
+import { runTrials } from "./trials.js";
 import { waitUntilQuiet } from "./wait.js";
 
 const SETTLE_TIMEOUT_MS: Millis = 10_000;
 
-/** A prediction that fails is reported, but never stands in the way: the change may be the repair. */
-export async function assess(session: SessionServices, changes: readonly Change[]): Promise<Impact> {
-  if (changes.every(({ kind }) => kind === "local")) return [];
+export interface Prediction {
+  readonly impact: Impact;
+  /** Undefined if the change could not be simulated. */
+  readonly trials?: TrialReport;
+}
+
+export interface TrialReport {
+  readonly before: ClusterState;
+  readonly after: ClusterState;
+  readonly results: readonly TrialResult[];
+  /** The trials that were not run: those that are not inert, or all with `--force`. */
+  readonly withheld: readonly Trial[];
+  readonly deferred: TrialPlan["deferred"];
+}
+
+export interface TrialPolicy {
+  /** The change will not be made, so even the resources that affect no running service are tried. */
+  readonly isPreview: boolean;
+  /** Whether the trials that are not inert run too. */
+  readonly mayRunCommands: boolean;
+  /** The primitives whose readiness the command has tested itself. */
+  readonly explained: readonly string[];
+  readonly requiresPassingChecks: boolean;
+}
+
+/**
+ * Returns the impact of the changes. Trials that have an `earlier` result are not repeated. A prediction that fails is
+ * reported, but never stands in the way: the change may be the repair.
+ */
+export async function predictChange(
+  session: SessionServices,
+  changes: readonly Change[],
+  policy: TrialPolicy,
+  earlier: readonly TrialResult[] = [],
+): Promise<Prediction> {
+  if (changes.every(({ kind }) => kind === "local")) return { impact: [] };
   const state = await session.recentState().catch((error: unknown) => {
     // A daemon that does not answer can still be stopped, and a user who may not read the status may still write.
     const isStop = changes.some(({ kind }) => kind === "stop-nodes");
     if (error instanceof CommandError && (error.exitCode !== ExitCode.disconnected || isStop)) return undefined;
     throw error;
   });
-  if (!state) return [];
+  if (!state) return { impact: [] };
   const files: Impact[] = [];
   for (const update of changes.flatMap((change) => (change.kind === "roll-out-files" ? change.files : [])))
     files.push(await (await import("./files.js")).overwrittenFiles(session, state, update));
   for (const file of changes.flatMap((change) => (change.kind === "restore-backup" && change.files?.current) || []))
     files.push(await (await import("./files.js")).restoredFile(session, state, file));
   try {
-    return [...files.flat(), ...(await predict(session, state, changes))];
+    const prediction = await predict(session, state, changes, policy, earlier);
+    return { ...prediction, impact: [...files.flat(), ...prediction.impact] };
   } catch (error) {
     if (error instanceof CommandError) throw error;
     session.warn(`cannot predict the impact of this change: ${errorSummary(error)}`);
-    return files.flat();
+    return { impact: files.flat() };
   }
 }
 
-async function predict(session: SessionServices, initial: ClusterState, changes: readonly Change[]): Promise<Impact> {
-  const { force, dryRun, isTool } = session.options;
+async function predict(
+  session: SessionServices,
+  initial: ClusterState,
+  changes: readonly Change[],
+  policy: TrialPolicy,
+  earlier: readonly TrialResult[],
+): Promise<Prediction> {
+  const { force, isTool } = session.options;
   let state = initial;
   let impact = predictImpact(state, changes, [], Date.now());
   const isUnplannedStop = impact.some(({ kind, severity }) => kind === "stop" && severity === "harmful");
@@ -73,21 +119,42 @@ async function predict(session: SessionServices, initial: ClusterState, changes:
     impact = predictImpact(state, changes, [], Date.now());
   }
   const changed = applyChanges(state, changes, Date.now());
-  let exposures = await findExposedPaths(state, changed);
+  const exposures = await findExposedPaths(state, changed);
+  const { trials, deferred } = planTrials(state, changed, Date.now());
+  const triesAll = policy.isPreview || impact.some((each) => each.kind === "reload" || isInterruption(each));
+  const wanted = trials
+    .filter((trial) => !earlier.some((result) => isSameTrial(result, trial)))
+    .filter((trial) => {
+      if (trial.kind === "check") return true;
+      return !policy.explained.includes(trial.resource) && (triesAll || (!isTool && isAlwaysTried(trial, changed)));
+    });
   // A trial could run the very file that is refused.
-  if (!force && exposures.length === 0) {
-    const checksAll = dryRun || impact.some((each) => each.kind === "reload" || isInterruption(each));
-    const setupParts = listSetups(changed.revision.configuration).flatMap(({ resources }) => resources);
-    const isAlwaysTried = ({ operation: { agent, resource } }: Trial) =>
-      agent.class === "systemd" || traitsOf(agent).role === "proxy" || setupParts.some(({ id }) => id === resource);
-    const trials = await runTrials(session, [
-      ...readinessTrials(state, changed, Date.now()).filter((check) => checksAll || (!isTool && isAlwaysTried(check))),
-      ...checkTrials(state, changed, Date.now()),
-    ]);
-    exposures = trials.exposures;
-    if (trials.failures.length > 0) impact = predictImpact(state, changes, trials.failures, Date.now());
-  }
-  return [...exposures, ...emptiedBackends(state, changed), ...impact];
+  const mayRunCommands = policy.mayRunCommands && exposures.length === 0;
+  const mayRun = (trial: Trial) => !force && (mayRunCommands || isInertTrial(operationOf(trial), state.revision));
+  const results = [...earlier, ...(await runTrials(session, wanted.filter(mayRun)))];
+  if (failuresOf(results).length > 0) impact = predictImpact(state, changes, failuresOf(results), Date.now());
+  // A backup may be restored before the nodes have their software.
+  const isRestore = changes.some(({ kind }) => kind === "restore-backup");
+  return {
+    impact: [
+      ...exposures,
+      ...results.flatMap(({ outcome, node, reason }) => (outcome === "exposed" ? exposedPath(node, reason) : [])),
+      ...emptiedBackends(state, changed),
+      ...impact,
+      ...(isRestore ? [] : unfencedSetups(state, changed, Date.now())),
+      ...(isRestore ? [] : brokenSetups(state, changed, results, policy.requiresPassingChecks, Date.now())),
+    ],
+    trials: { before: state, after: changed, results, withheld: wanted.filter((trial) => !mayRun(trial)), deferred },
+  };
+}
+
+function isSameTrial(one: Trial, other: Trial): boolean {
+  return one.kind === other.kind && one.resource === other.resource && one.node === other.node;
+}
+
+function isAlwaysTried({ resource, operation: { agent } }: Trial, { revision }: ClusterState): boolean {
+  const isInSetup = setupContaining(revision.configuration, resource) !== undefined;
+  return isInSetup || agent.class === "systemd" || traitsOf(agent).role === "proxy";
 }
 
 /** Examines the new paths on this node. The agents of checks and proxies examine them on the other nodes. */
@@ -106,44 +173,6 @@ async function findExposedPaths(before: ClusterState, after: ClusterState): Prom
 function exposedPath(node: NodeName, reason: string): Impact[number] {
   return { kind: "exposed-path", node, reason, severity: "dangerous" };
 }
-
-interface TrialResults {
-  readonly failures: readonly TrialFailure[];
-  readonly exposures: Impact;
-}
-
-/** Each node runs its checks one after the other. A check that cannot run or does not finish proves nothing. */
-async function runTrials(session: SessionServices, checks: readonly Trial[]): Promise<TrialResults> {
-  const exposures: Impact[number][] = [];
-  const notes: CheckNote[] = [];
-  const checkNode = async (name: string) => {
-    const failures: TrialFailure[] = [];
-    for (const { node, operation, kind } of checks.filter((check) => check.node === name)) {
-      const result = await session.runForcedOperation({ kind: "check-resource", node, operation }).catch(ignoring());
-      if (!result || result.timedOut) continue;
-      if (operation.agent.provider === "quorate" && result.rc === EXPOSED_PATH_RC) {
-        exposures.push(exposedPath(node, result.reason));
-        continue;
-      }
-      const hasNotes = operation.agent.class === "systemd" || traitsOf(operation.agent).role === "proxy";
-      if (hasNotes && result.rc === OcfRc.ok && result.reason) notes.push({ node, text: result.reason });
-      const hasFailed = kind === "check" ? result.rc === OcfRc.degraded : !PASSING_CODES.includes(result.rc);
-      if (!hasFailed) continue;
-      failures.push({
-        kind,
-        resource: primitiveId(operation.resource),
-        node,
-        reason: result.reason || describeExitCode(result.rc),
-      });
-    }
-    return failures;
-  };
-  const failures = await Promise.all([...new Set(checks.map(({ node }) => node))].map(checkNode));
-  if (!session.options.isTool) printCheckNotes(session, notes);
-  return { failures: failures.flat(), exposures };
-}
-
-const PASSING_CODES: readonly number[] = [OcfRc.ok, OcfRc.degraded, OcfRc.unimplemented, OcfRc.notRunning];
 
 /** Finds the backends of HAProxy whose last usable server a change takes out of service. */
 function emptiedBackends(before: ClusterState, after: ClusterState): Impact {

@@ -1,0 +1,132 @@
+/** Describes a change to the configuration. Set-ups appear in the words of their options, not as resources. */
+
+import { isDeepStrictEqual } from "node:util";
+import type { Configuration, Resource } from "../../../core/cib/configuration.js";
+import { constraintReferences } from "../../../core/cib/editing/references.js";
+import { CHECK_USER } from "../../../core/cib/health/check-users.js";
+import { differingObjects } from "../../../core/cib/objects.js";
+import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
+import { formatPath } from "../../../core/cib/path.js";
+import { obscureUrlPasswords } from "../../../core/cib/secrets/url-secrets.js";
+import { findSetup, listSetups } from "../../../core/cib/setups/setups.js";
+import { unlessThrown } from "../../../core/model/invariant.js";
+import { splitCommandOption } from "../../../formats/setups/command-option.js";
+import { applySetup, removeSetup } from "../../../formats/setups/configuration.js";
+import { parseSetup, type SetupOption } from "../../../formats/setups/options.js";
+import { readSetup } from "../../../formats/setups/stored.js";
+import { formatChanges } from "../change-lines.js";
+import type { CommonOptions } from "../session-services.js";
+
+/** An option without a phrase is shown as it was typed. */
+const PHRASES: Partial<Record<SetupOption, (value: string) => string>> = {
+  vip: (address) => `serve ${address} from one node`,
+  nic: (name) => `use the interface ${name}`,
+  prefer: (node) => `return to ${node} whenever it can serve`,
+  proxy: (program) => `run ${program} on every node, and keep the address where it works`,
+  config: (path) => `configure the proxy from ${path}`,
+  expect: (entry) => `judge a backend by the expectation ${entry}`,
+  unit: (unit) => `run the unit ${unit} on the node that has the address`,
+  "may-run-twice": () => "accept that the unit may run twice when a node is lost",
+  check: (target) => `check ${withDefaultUser(target)}`,
+  "primary-check": (target) => `follow the one node that passes ${withDefaultUser(target)}`,
+};
+
+function withDefaultUser(option: string): string {
+  if (!option.startsWith("command:")) return option;
+  const hasUser = splitCommandOption(option).words.some((word) => word.startsWith("user="));
+  return hasUser ? option : `${option} (as ${CHECK_USER})`;
+}
+
+/** Returns a title, its indented lines and a blank line, or nothing if there are no lines. */
+export function optionalSection(title: string, lines: readonly string[]): string[] {
+  return lines.length > 0 ? [title, ...lines.map((line) => `  ${obscureUrlPasswords(line)}`), ""] : [];
+}
+
+/** Returns one line for each difference. Spellings and the order of constraints are none. */
+export function listChanges(before: Configuration, after: Configuration): readonly string[] {
+  const lines = formatChanges(before, after);
+  return lines.length > 0 ? lines : differingObjects(before, after).map((path) => `~ ${formatPath(path)}`);
+}
+
+/** Returns a section for each set-up whose options change, and one for all that those options do not explain. */
+export function describeChanges(
+  before: Configuration,
+  after: Configuration,
+  { showResources }: Pick<CommonOptions, "showResources">,
+): string[] {
+  const title = "Changes to the configuration:";
+  const names = showResources ? [] : changedSetups(before, after);
+  if (names.length === 0) return optionalSection(title, listChanges(before, after));
+  return [
+    ...names.flatMap((name) => describeSetupChange(name, before, after)),
+    ...optionalSection(title, formatChanges(withOptionsOf(after, names, before), after)),
+  ];
+}
+
+/** Returns the names of the set-ups that are created, removed or given other options. The removed ones come first. */
+export function changedSetups(before: Configuration, after: Configuration): string[] {
+  const removed = listSetups(before).filter(({ name }) => !findSetup(after, name));
+  return [...removed, ...listSetups(after)]
+    .map(({ name }) => name)
+    .filter((name) => !isDeepStrictEqual(describeSetup(name, before), describeSetup(name, after)));
+}
+
+/**
+ * Returns `base` as `crm setup` would leave it, given the options that the named set-ups have in `wanted`. What still
+ * differs from `wanted` was written by hand, so a file cannot hide an object by calling it a part of a set-up.
+ */
+function withOptionsOf(wanted: Configuration, names: readonly string[], base: Configuration): Configuration {
+  const update = (configuration: Configuration, name: string) => {
+    const setup = findSetup(wanted, name);
+    if (!setup) return removeSetup(configuration, name);
+    return applySetup(configuration, parseSetup(setup.kind, readSetup(setup).values)).configuration;
+  };
+  const updated = names.reduce((each, name) => unlessThrown(() => update(each, name)) ?? each, base);
+  const position = ({ id }: Resource) => wanted.resources.findIndex((each) => each.id === id);
+  const hasDefaultMode = effectiveValues(wanted.properties)["two-node-mode"] === "auto";
+  return {
+    ...updated,
+    properties: hasDefaultMode ? updated.properties : base.properties,
+    resources: [...updated.resources].sort((a, b) => position(a) - position(b)),
+  };
+}
+
+/** `+` marks what the cluster will do from now on, and `-` what it will no longer do. */
+function describeSetupChange(name: string, before: Configuration, after: Configuration): string[] {
+  const earlier = describeSetup(name, before);
+  const later = describeSetup(name, after);
+  const changes = [
+    ...earlier.filter((phrase) => !later.includes(phrase)).map((phrase) => `- ${phrase}`),
+    ...later.filter((phrase) => !earlier.includes(phrase)).map((phrase) => `+ ${phrase}`),
+    ...releasedResources(name, before, after).map((id) => `- tie ${id} to ${name}`),
+    ...describeReleasedProxy(name, before, after),
+  ];
+  const verb = findSetup(before, name) ? "change" : "create";
+  return optionalSection(
+    `Plan: ${findSetup(after, name) ? verb : "remove"} ${name} (for details, add --show-resources)`,
+    changes.length > 0 ? changes : ["change the order of its options"],
+  );
+}
+
+function describeSetup(name: string, configuration: Configuration): string[] {
+  const setup = findSetup(configuration, name);
+  if (!setup) return [];
+  const { name: _, ...options } = readSetup(setup).values;
+  return Object.entries(options).flatMap(([option, values]) =>
+    values.map((value) => PHRASES[option as SetupOption]?.(value) ?? `--${option} ${value}`),
+  );
+}
+
+function describeReleasedProxy(name: string, before: Configuration, after: Configuration): string[] {
+  const agent = findSetup(before, name)?.server?.agent;
+  if (findSetup(after, name) || agent?.class !== "ocf" || agent.type === "lvs") return [];
+  return [`${agent.type} keeps running where the cluster found its systemd unit running, and stops elsewhere`];
+}
+
+/** The resources outside the set-up that lose a constraint along with one of its parts. */
+function releasedResources(name: string, before: Configuration, after: Configuration): string[] {
+  const own = findSetup(before, name)?.resources.map(({ id }) => id) ?? [];
+  const removed = before.constraints.filter(({ id }) => !after.constraints.some((each) => each.id === id));
+  const ties = removed.map(constraintReferences).filter((ids) => ids.some((id) => own.includes(id)));
+  return [...new Set(ties.flat())].filter((id) => !own.includes(id));
+}
