@@ -150,7 +150,7 @@ async function change(cluster: Cluster, round: number): Promise<unknown> {
       return crm(`file push ${MANAGED_FILE} --from /run/soak.map`);
     case 2:
       await crm(`configure primitive passing-${round} ocf:quorate:Dummy meta requires=quorum op monitor interval=1s`);
-      return crm(`configure delete passing-${round}`);
+      return crm(`--yes configure delete passing-${round}`);
     default:
       return crm(`backend weight servers/web1 ${round % 100}`);
   }

@@ -95,7 +95,7 @@ export class Cluster extends RunningCluster<LabNode> {
     const file = join(this.lab.settings.directory, name);
     writeFileSync(file, document);
     await this.waitFor("a DC in a quorate partition", () => true);
-    await this.crm("configure", "load", "replace", file);
+    await this.crm("--yes", "configure", "load", "replace", file);
   }
 
   get unexpectedExits(): readonly DaemonExit[] {

@@ -107,6 +107,38 @@ test("a change that takes a service down is undone, with its record and its fail
   assert.match(await crm("resource status app-unit"), /is running/);
 });
 
+test("a second file leaves the first alone, and a running service is deleted only with --yes", async () => {
+  const original = configuration();
+  const second = (entry: string) => `cluster: sim\nsetup: [${entry}]\n`;
+  const apply = "configure apply q.yaml --as /srv/mail.yaml";
+  const clash = second("address: { name: dns, vip: 198.18.0.25 }");
+  assert.match(await crm(`--yes ${apply}`, 107, clash), /would remove 198.18.0.53 .*add --as \S+q.yaml/s);
+  assert.match(await crm(`${apply} --prune`, 0, clash.replace("dns", "mail")), /keeping what \S+q.yaml declares/);
+  await crm("configure apply q.yaml --detailed-exit-code");
+  for (const line of [apply, "configure delete mail-vip"])
+    assert.match(await crm(line, 107, second("")), /mail.* will stop.*--yes/s);
+  await crm("configure load replace q.yaml", 107);
+  await crm(`--yes ${apply} --no-delete`, 107, second(""));
+  await crm("maintenance on");
+  await crm(apply, 107, second(""));
+  await crm("maintenance off");
+  await crm(`--yes ${apply}`, 0, second(""));
+  assert.deepEqual(configuration().resources, original.resources);
+});
+
+test("the preview of a standby says that only the sessions of a unit end", async () => {
+  for (const [name, fate] of [
+    ["dns", "survive"],
+    ["app", "end"],
+  ]) {
+    const [holder] = /lb\d/.exec(await crm(`resource locate ${name}-vip`)) ?? [];
+    assert.match(
+      await crm(`node standby ${holder} --dry-run`),
+      new RegExp(`${name}.* will move .*sessions will ${fate}`),
+    );
+  }
+});
+
 test("plans and the history contain no recipient and no password of a URL", async () => {
   const outputOf = async (line: string) => {
     const { exitCode, stdout, stderr } = await runner.run("crm", line.split(" "));

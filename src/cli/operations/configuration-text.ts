@@ -24,6 +24,7 @@ export function detectFormat(text: string): TextFormat {
 export async function readText(file: string): Promise<string> {
   try {
     if (file === "-") return decode(await readStandardInput());
+    // The daemon refuses its quorate.yaml if another user can change it, so a command must not load it either.
     if (await isNodeFile(file)) await requireTrustedPath(file);
     const { size } = await stat(file);
     if (size > MAX_BYTES)
@@ -64,8 +65,8 @@ export function isDescriptor(file: string): boolean {
   return /^(-|\/dev\/stdin|\/dev\/fd\/\d+)$/.test(file);
 }
 
-/** The daemon refuses its quorate.yaml if another user can change it, so a command must not load it either. */
-async function isNodeFile(file: string): Promise<boolean> {
+/** Whether the path leads to this node's quorate.yaml. */
+export async function isNodeFile(file: string): Promise<boolean> {
   const nodeFile = (process.env.QUORATE_NODE_ROOT ?? "") + DEFAULT_PATHS.configFile;
   return (
     resolve(file) === nodeFile ||

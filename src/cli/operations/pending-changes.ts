@@ -88,7 +88,7 @@ export class PendingChanges {
   get hasChanges(): boolean {
     if (!this.base || !this.configuration) return false;
     const { configuration, applied } = this.base.revision;
-    const isOtherFile = this.applied !== undefined && this.applied.digests[0] !== applied?.digests[0];
+    const isOtherFile = this.applied !== undefined && !isDeepStrictEqual(this.applied, applied);
     return isOtherFile || !isDeepStrictEqual(this.configuration, configuration);
   }
 

@@ -18,6 +18,8 @@ export type Consequence =
       readonly successor?: string;
       /** An unmanaged address stops because nothing renews its lease. */
       readonly endsLease?: boolean;
+      /** The resource stops because the change deletes it, and it is not a helper such as a check. */
+      readonly deletesService?: boolean;
     }
   | {
       readonly kind: "move";
@@ -41,7 +43,12 @@ export type Consequence =
       readonly to: ResourceId;
     }
   /** A resource is deleted in maintenance. */
-  | { readonly kind: "deferred-stop"; readonly resource: ResourceId; readonly nodes: readonly NodeName[] }
+  | {
+      readonly kind: "deferred-stop";
+      readonly resource: ResourceId;
+      readonly nodes: readonly NodeName[];
+      readonly deletesService: boolean;
+    }
   /** An unmanaged resource keeps running on a node that leaves. */
   | { readonly kind: "abandon"; readonly resource: ResourceId; readonly node: NodeName }
   | {

@@ -1,6 +1,6 @@
 /** Reads from a forecast which services start, stop, restart or move. */
 
-import { isAddressAgent, isRoutedAddress, waitsForDrain } from "../cib/agent-traits.js";
+import { isAddressAgent, isHelperAgent, isRoutedAddress, waitsForDrain } from "../cib/agent-traits.js";
 import { at, groupBy } from "../model/collections.js";
 import { parseDuration } from "../model/duration.js";
 import { type NodeName, primitiveId, type ResourceId, sortedNames } from "../model/names.js";
@@ -60,7 +60,12 @@ export function deferredStops({ settings, observation: { instances, nodes } }: C
     const hosts = active.map(({ node }) => at(nodes, node)).filter((node) => resource.maintenance || node.maintenance);
     const names = hosts.map(({ name }) => name);
     return names.length > 0
-      ? ({ kind: "deferred-stop", resource: primitiveId(resource.id), nodes: names } as const)
+      ? ({
+          kind: "deferred-stop",
+          resource: primitiveId(resource.id),
+          nodes: names,
+          deletesService: !isHelper(resource),
+        } as const)
       : [];
   });
 }
@@ -95,7 +100,7 @@ function primitiveChanges(
 
 /**
  * Sessions survive a live migration. For an address, the source must also drain them (docs/internals/handover.md), which
- * a server prevents if it stops there at once.
+ * a server prevents if it stops there at once. A helper, such as a check, has no sessions.
  */
 function keepsSessions(
   id: ResourceId,
@@ -115,7 +120,7 @@ function keepsSessions(
   return related
     .flatMap((other) => operations.get(other) ?? [])
     .filter(({ operation, node }) => operation === "stop" && sources.includes(node))
-    .every(({ agent }) => isAddressAgent(agent) || waitsForDrain(agent));
+    .every(({ agent }) => isAddressAgent(agent) || isHelperAgent(agent) || waitsForDrain(agent));
 }
 
 /** Adds the scheduler's first reason to each stop and demotion. */
@@ -125,14 +130,19 @@ export function withReasons(consequences: readonly Consequence[], { runs, view, 
   const reasons = new Map(
     lines.map(({ change, subject, because }) => [`${change} ${primitiveId(subject)}`, because[0]]),
   );
+  const isDeleted = (id: ResourceId) => !view.settings.resourcesById.has(id);
   const reasonFor = (change: string, id: ResourceId) => {
-    if (!view.settings.resourcesById.has(id)) return "deleted from the configuration";
+    if (isDeleted(id)) return "deleted from the configuration";
     // The scheduler would quote a failed start that is only simulated.
     return failures.some(({ resource }) => resource === id) ? "its check fails" : reasons.get(`${change} ${id}`);
   };
   return consequences.map((each) =>
     each.kind === "stop" || each.kind === "demote"
-      ? { ...each, reason: each.reason ?? reasonFor(each.kind, each.resource) }
+      ? {
+          ...each,
+          reason: each.reason ?? reasonFor(each.kind, each.resource),
+          ...(isDeleted(each.resource) && { deletesService: true }),
+        }
       : each,
   );
 }

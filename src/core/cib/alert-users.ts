@@ -1,6 +1,5 @@
 /** The accounts that alerts run as. An alert names its own with the meta-attribute `user`. */
 import type { Alert, Configuration } from "./configuration.js";
-import type { AppliedFile } from "./revisions/revision.js";
 
 /** The default account. The package creates it, and it has no rights in the cluster. */
 export const ALERT_USER = "quorate-alert";
@@ -27,14 +26,13 @@ export function fillAlertUsers(
 
 /**
  * Returns `loaded` with the users that its alerts have in `current`, where it names none. An alert that lost its user
- * would fail only at the next event. A user that the `previous` file declared is not kept, because its removal is deliberate.
+ * would fail only at the next event. A user whose key the file has `declared` is not kept, because its removal is deliberate.
  */
 export function keepAlertUsers(
   current: Configuration,
   loaded: Configuration,
-  previous: AppliedFile | undefined,
+  declared: ReadonlySet<string>,
 ): Configuration {
-  const declared = new Set(previous?.declared);
   const users = new Map(current.alerts?.map(({ id, meta }) => [id, meta.user]));
   return fillAlertUsers(loaded, (alert) => (declared.has(alertUserKey(alert)) ? undefined : users.get(alert.id)));
 }

@@ -12,7 +12,6 @@ import { isHaproxy, SERVER_STATES } from "./health/server-states.js";
 import { definedNames, effectiveValues, possibleValues } from "./options/attribute-sets.js";
 import { changeUnconditionalSets } from "./options/changes.js";
 import { TRACE, TRACE_DIRECTORY } from "./options/tracing.js";
-import type { AppliedFile } from "./revisions/revision.js";
 
 const STATE_OPTIONS = {
   property: ["maintenance-mode", "stop-all-resources", "unmerged-revisions"],
@@ -37,10 +36,13 @@ export interface KeptState {
 /**
  * Adds the operating state of `current` to `wanted`, except where `wanted` names it or lacks its resource.
  *
- * State that the `applied` file declared with the same value belongs to the file, and ends when `wanted` lacks it.
+ * State whose key is in `declared` belongs to the file, and ends when `wanted` lacks it.
  */
-export function keepOperatingState(current: Configuration, wanted: Configuration, applied?: AppliedFile): KeptState {
-  const declared = new Set(applied?.declared);
+export function keepOperatingState(
+  current: Configuration,
+  wanted: Configuration,
+  declared: ReadonlySet<string> = new Set(),
+): KeptState {
   const candidates = settingsOf(current).filter((each) => !declared.has(keyOf(each)));
   const kept: Setting[] = [];
   const keep = (kind: Setting["kind"], owner: string, options: Options): Options => {
@@ -91,7 +93,7 @@ export function describeOperatingState(configuration: Configuration): string[] {
     .map(describe);
 }
 
-/** The keys of the operating state in `AppliedFile.declared`. They include the values. */
+/** The keys of the operating state in `FileRecord.declared`. They include the values. */
 export function operatingStateKeys(configuration: Configuration): string[] {
   return settingsOf(configuration).map(keyOf);
 }

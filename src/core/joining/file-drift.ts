@@ -2,7 +2,7 @@
 
 import type { DeclaredFile } from "../cib/applied-file/declarations.js";
 import { mergeFile } from "../cib/applied-file/merge.js";
-import { ageOfFile, type FileAge } from "../cib/applied-file/record.js";
+import { ageOfFile, exclusiveKeys, type FileAge, identifyFile, NODE_FILE } from "../cib/applied-file/record.js";
 import type { Configuration } from "../cib/configuration.js";
 import { diffConfigurations } from "../cib/editing/diff.js";
 import { restoreIds } from "../cib/editing/restore-ids.js";
@@ -52,10 +52,11 @@ export function describeFileDrift(
   }
   if (!file.content || isEmptyVersion(revision.version)) return undefined;
   const { configuration: current, applied } = revision;
-  const merged = restoreIds(mergeFile(current, applied, file.content), current);
-  const wanted = keepOperatingState(current, merged, applied).configuration;
+  const identity = identifyFile(applied, { name: NODE_FILE }, file.content);
+  const merged = restoreIds(mergeFile(current, identity, file.content), current);
+  const wanted = keepOperatingState(current, merged, exclusiveKeys(identity)).configuration;
   if (diffConfigurations(current, wanted).length === 0) return undefined;
-  const advice = adviceFor(ageOfFile(applied, file.content, file.modifiedAt), file.path);
+  const advice = adviceFor(ageOfFile(identity.own, file.content, file.modifiedAt), file.path);
   return publicText`differs from the cluster in ${nameDifferences(current, wanted)}, ${advice}`;
 }
 

@@ -1,6 +1,6 @@
 /** Codecs for revisions, on the wire and on disk (proto/revision.proto). */
 
-import type { AppliedFile, PendingChange, Revision } from "../../core/cib/revisions/revision.js";
+import type { AppliedFile, FileRecord, PendingChange, Revision } from "../../core/cib/revisions/revision.js";
 import { count, dictionary, flag, list, number, optional, optionalItems, record, strict, text } from "../codec.js";
 import { revisionVersion, stringMap, timing } from "./common.js";
 import { configuration } from "./configuration.js";
@@ -8,7 +8,12 @@ import { credentials } from "./credentials.js";
 import { managedFiles } from "./managed-files.js";
 import { membershipConfig } from "./membership-config.js";
 
-export const appliedFile = record<AppliedFile>({ declared: list(text), digests: list(text), time: number });
+const fileRecord = { name: optional(text), declared: list(text), digests: list(text), time: number };
+
+export const appliedFile = record<AppliedFile>({
+  ...fileRecord,
+  others: optionalItems(list(record<FileRecord>(fileRecord))),
+});
 
 const pendingChange = record<PendingChange>({
   comment: text,

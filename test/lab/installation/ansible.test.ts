@@ -82,6 +82,9 @@ await inLab(import.meta.url, () => {
     for (const [index, daemon] of (await daemonPids()).entries()) assert.notEqual(daemon, initialPids[index]);
     assert.match(await ns1.runOrFail(["quorate", "status"]), serving);
 
+    const replaced = { ...slower, quorate_setup: [{ address: { name: "other", vip: "198.18.0.102" } }] };
+    assert.match((await play(replaced, QUICK)).output, /would delete a running service.*quorate_allow_deletion=true/s);
+
     await ns1.cutPower();
     const quorate_setup = [{ address: { vip: "198.18.0.101" } }];
     const { output } = await play({ ...slower, quorate_setup }, QUICK);

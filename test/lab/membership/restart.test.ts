@@ -99,7 +99,7 @@ await inLab(import.meta.url, () => {
     );
     await cluster.waitUntilSettled(TIMEOUT_MS);
     await crm("maintenance on");
-    await crm("configure delete db");
+    await crm("--yes configure delete db");
     await cluster.node("solo1").stopDaemon();
     cluster.node("solo1").startDaemon();
     await cluster.waitUntilSettled(TIMEOUT_MS);

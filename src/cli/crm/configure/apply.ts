@@ -1,20 +1,28 @@
 /** `crm configure apply`: merges a file into the configuration, and undoes that if a service goes down. */
 
-import { ageOfFile, recordFile } from "../../../core/cib/applied-file/record.js";
+import { deletedServices } from "../../../core/change/deleted-services.js";
+import { pruneToFile } from "../../../core/cib/applied-file/merge.js";
+import { findOverlaps, type Overlap } from "../../../core/cib/applied-file/overlap.js";
+import { ageOfFile, listRecords, NO_APPLIED_FILE, recordFile } from "../../../core/cib/applied-file/record.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
+import { listPaths } from "../../../core/cib/files/managed-files.js";
 import { differingObjects } from "../../../core/cib/objects.js";
 import { withoutOperatingState } from "../../../core/cib/operating-state.js";
 import { changeUnconditionalSets } from "../../../core/cib/options/changes.js";
 import { formatPath } from "../../../core/cib/path.js";
 import { formatVersion } from "../../../core/cib/revisions/revision.js";
 import { restoreSecrets } from "../../../core/cib/secrets/passwords.js";
+import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { CommandError } from "../../common/command-error.js";
+import { currentView } from "../../../core/scheduler/current.js";
+import { CommandError, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { describeChanges, listChanges } from "../../operations/changes/plan-text.js";
 import { commitAndWatch } from "../../operations/changes/watched-commit.js";
 import { readInput } from "../../operations/configuration-text.js";
 import { requirePermissionToPlan } from "../../operations/hidden-values.js";
+import type { Session } from "../../operations/session.js";
 import { stageChange, warnOfChange } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 import { confirmRemovalOfAll } from "./load.js";
@@ -30,7 +38,7 @@ export async function apply(call: Invocation): Promise<number> {
   const parsed = await readConfiguration(text, before, applyOptions(call, file));
   const { configuration, warnings } = parsed;
   const current = before.revision.configuration;
-  const applied = recordFile(before.revision.applied, parsed.declared, Date.now());
+  const applied = recordFile(before.revision, parsed.identity, parsed.declared, Date.now());
   const changes = listChanges(current, configuration);
   if (changes.length > 0) session.print(describeChanges(current, configuration, session.options));
   describeOwnership(call, before, parsed);
@@ -43,7 +51,7 @@ export async function apply(call: Invocation): Promise<number> {
     const staged = changes.length > 0 ? configuration : current;
     await stageChange(call, before, staged, warnings, true);
     // A file that changes nothing still becomes the owner of what it declares.
-    if (session.isLive && applied !== before.revision.applied) {
+    if (session.isLive && applied !== (before.revision.applied ?? NO_APPLIED_FILE)) {
       if (changes.length === 0) session.pendingChanges.stage(before, staged, call.line, true);
       session.pendingChanges.stageAppliedFile(applied);
     }
@@ -55,23 +63,56 @@ export async function apply(call: Invocation): Promise<number> {
 export function applyOptions({ options, session }: Invocation, file: string): ReadOptions {
   return {
     file,
+    alias: options.as === undefined ? undefined : String(options.as),
     method: options.prune ? "prune" : "apply",
     checkAgents: !session.options.force,
     resetsState: options.resetState === true,
   };
 }
 
-/** Names what stays although the file lacks it, and warns of a file that a later one has replaced. */
-export function describeOwnership({ session }: Invocation, { revision }: ClusterState, parsed: ParsedConfiguration) {
-  const { configuration, declared } = parsed;
-  const pruned = restoreSecrets(declared.configuration, configuration);
+/**
+ * Names what stays although the file lacks it, and warns of a file that a later version has replaced. Throws CommandError
+ * (exit code 107) if the file would take an address away from another file's service, or defy `--no-delete`.
+ */
+export function describeOwnership({ session, options }: Invocation, state: ClusterState, parsed: ParsedConfiguration) {
+  const { revision } = state;
+  const { configuration, declared, identity } = parsed;
+  if (options.delete === false) refuseDeletion(state, configuration);
+  for (const overlap of findOverlaps(revision.configuration, configuration, identity, declared))
+    reportOverlap(session, overlap);
+  const pruned = restoreSecrets(pruneToFile(configuration, identity, declared), configuration);
   const kept = differingObjects(declarablePart(pruned), declarablePart(configuration));
-  if (kept.length > 0)
+  if (kept.length > 0) {
     session.info(
       `keeping what the file has never declared in ${kept.map(formatPath).join(", ")}; --prune deletes that`,
     );
-  if (ageOfFile(revision.applied, declared, Number.POSITIVE_INFINITY) === "older")
+    if (identity.name === undefined)
+      session.info("the cluster does not remember what a pipe declares, unless you name it with --as PATH");
+  }
+  const candidates = identity.own ? [identity.own] : listRecords(revision.applied);
+  if (candidates.some((record) => ageOfFile(record, declared, Number.POSITIVE_INFINITY) === "older"))
     session.warn("this file is older than the one that was applied last, and takes back that file's changes");
+}
+
+function refuseDeletion(state: ClusterState, after: Configuration): void {
+  const deleted = deletedServices(currentView(inputWithSecrets(state, Date.now())), after);
+  if (deleted.length > 0)
+    throw unsafe(
+      `this file would delete a running service (${deleted.join(", ")}); nothing was changed, because of --no-delete`,
+    );
+}
+
+function reportOverlap(session: Session, { name, kept, mayBeSameFile, changed, lostAddresses }: Overlap): void {
+  const ifSameFile = `if this is a new version of that file, add --as ${shellQuote(name)}`;
+  if (lostAddresses.length > 0 && !session.options.force)
+    throw unsafe(
+      `this file would remove ${lostAddresses.join(", ")} from a service that ${name} declares under the same name\n` +
+        `nothing was changed; give the new service a name of its own, or, ${ifSameFile}`,
+    );
+  if (changed.length > 0) session.warn(`this changes ${listPaths(changed)}, which ${name} declares`);
+  if (kept.length === 0) return;
+  const objects = listPaths(kept.map((key) => formatPath(key.split("/"))));
+  session.info(`keeping what ${name} declares: ${objects}${mayBeSameFile ? `; ${ifSameFile}` : ""}`);
 }
 
 /** `crm cluster init` sets `cluster-name`, which would otherwise be mentioned at every apply. */

@@ -33,7 +33,9 @@ const SIMULATE: Command = {
 };
 
 const FILE_OPTIONS = [
-  { flags: "--prune", summary: "Also delete what commands have added and FILE lacks." },
+  { flags: "--as <path>", summary: "Treat FILE as a new version of the file that was applied from this path." },
+  { flags: "--prune", summary: "Also delete what commands have added and no file declares." },
+  { flags: "--no-delete", summary: "Refuse to delete a running service, even with --yes." },
   { flags: "--reset-state", summary: "End the standby, maintenance, stops, bans and drains that FILE does not name." },
   { flags: "--detailed-exit-code", summary: "Exit with 2 instead of 0 if there are changes." },
 ];
@@ -210,7 +212,7 @@ export const CONFIGURE: Commands = {
   apply: {
     arguments: "<file>",
     summary:
-      "Apply FILE (idempotent), and undo that if a service goes down. Deletes what only the previous file had, and keeps what commands have added.",
+      "Apply FILE (idempotent), and undo that if a service goes down. Deletes what only its previous version had, and keeps what commands and other files have added.",
     options: [
       { flags: "--base <version>", summary: "Fail unless the current configuration has this version." },
       ...FILE_OPTIONS,

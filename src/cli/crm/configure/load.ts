@@ -37,12 +37,15 @@ async function loadFile(call: Invocation, readOptions: ReadOptions & { readonly 
 export async function loadText(call: Invocation, text: string, readOptions: ReadOptions): Promise<number> {
   const { session } = call;
   const state = await session.pendingChanges.state();
-  const { configuration, declared, warnings } = await readConfiguration(text, state, readOptions);
+  const { configuration, declared, identity, warnings } = await readConfiguration(text, state, readOptions);
   await confirmRemovalOfAll(session, state, configuration);
   const isWhole = readOptions.method !== "update";
   const exitCode = await stageChange(call, state, configuration, warnings, isWhole);
+  // The file replaces the whole configuration, so no other file owns anything afterwards.
   if (isWhole && session.pendingChanges.hasChanges)
-    session.pendingChanges.stageAppliedFile(recordFile(state.revision.applied, declared, Date.now()));
+    session.pendingChanges.stageAppliedFile(
+      recordFile(state.revision, { ...identity, others: [] }, declared, Date.now()),
+    );
   return exitCode;
 }
 

@@ -2,7 +2,14 @@
 
 import { ALERT_USER, fillAlertUsers, keepAlertUsers, PACEMAKER_ALERT_USER } from "../../../core/cib/alert-users.js";
 import type { DeclaredFile } from "../../../core/cib/applied-file/declarations.js";
-import { mergeFile } from "../../../core/cib/applied-file/merge.js";
+import { mergeFile, pruneToFile } from "../../../core/cib/applied-file/merge.js";
+import {
+  exclusiveKeys,
+  type FileIdentity,
+  identifyFile,
+  keysOf,
+  listRecords,
+} from "../../../core/cib/applied-file/record.js";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { findUserChanges } from "../../../core/cib/health/check-users.js";
 import { nodeIdsByName } from "../../../core/cib/membership/membership-config.js";
@@ -10,6 +17,7 @@ import { describeOperatingState, keepOperatingState } from "../../../core/cib/op
 import { definedNames, effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { changeUnconditionalSets } from "../../../core/cib/options/changes.js";
 import type { Path } from "../../../core/cib/path.js";
+import type { AppliedFile } from "../../../core/cib/revisions/revision.js";
 import { pick } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { formatProblem, type Problem, problemText, sortedProblems } from "../../../formats/common/problem.js";
@@ -17,6 +25,7 @@ import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { changedResources, findAgentIssues } from "../../operations/configuration-issues.js";
 import { detectFormat, type TextFormat } from "../../operations/configuration-text.js";
+import { describeSource } from "./file-source.js";
 import type { ImportPolicy } from "./import-review.js";
 import { mergeConfiguration } from "./merge.js";
 
@@ -31,9 +40,11 @@ export type LoadMethod = (typeof LOAD_METHODS)[number];
 export interface ReadOptions {
   /** The file name for messages (`-` is standard input). Omitted for a command line, whose errors have no position. */
   readonly file?: string;
+  /** The path of the file of which the text is a new version, if that is not `file`. */
+  readonly alias?: string | undefined;
   /**
-   * `apply` keeps what neither this text nor the previous file has declared (core/cib/applied-file). `prune` keeps only
-   * the cluster's name.
+   * `apply` keeps what neither this text nor its previous version has declared (core/cib/applied-file). `prune` keeps only
+   * the cluster's name and what other files declare.
    */
   readonly method: LoadMethod | "apply" | "prune";
   /** Whether to check parameters against the metadata of the locally installed agents. */
@@ -53,6 +64,7 @@ export interface ReadOptions {
 export interface ParsedConfiguration {
   readonly configuration: Configuration;
   readonly declared: DeclaredFile;
+  readonly identity: FileIdentity;
   readonly warnings: readonly string[];
   /** Finds the source position of a part of the configuration. */
   readonly locate: (path: Path) => Problem;
@@ -67,13 +79,18 @@ export async function readConfiguration(
   const { file, method, checkAgents, dropInvalid = false, format } = options;
   const base = state.revision.configuration;
   const merge = method === "update" ? { merge: (loaded: Configuration) => mergeConfiguration(base, loaded) } : {};
-  const complete = (declared: DeclaredFile) => mergeFile(base, state.revision.applied, declared);
+  const { applied } = state.revision;
+  const source = await describeSource(text, file ?? "-", options.alias, applied);
+  const identify = (declared: DeclaredFile) => identifyFile(applied, source, declared);
   const context = {
     nodeIds: nodeIdsByName(state.membership),
     base,
     dropInvalid,
     ...merge,
-    ...(method === "apply" && { complete }),
+    ...(method === "apply" && { complete: (declared: DeclaredFile) => mergeFile(base, identify(declared), declared) }),
+    ...(method === "prune" && {
+      complete: (declared: DeclaredFile) => pruneToFile(base, identify(declared), declared),
+    }),
   };
   const formatter = file === undefined ? problemText : formatProblem;
   const parse = await loadParser(text, format ?? detectFormat(text));
@@ -83,9 +100,11 @@ export async function readConfiguration(
   const policy = options.importPolicy ?? (comesFromPacemaker(result.configuration, base) ? "warn" : undefined);
   // A YAML file can have Pacemaker's version from an import, but its alerts are written for Quorate.
   const isImport = policy !== undefined && detectFormat(text) !== "yaml";
-  const withUsers = completeAlertUsers(state, result.configuration, options, isImport);
+  const identity = identify(result.declared);
+  const superseded = supersededKeys(method, identity, applied);
+  const withUsers = completeAlertUsers(state, result.configuration, superseded, options, isImport);
   const loaded = withKeptParts(method, base, withUsers.configuration);
-  const { configuration, warnings: stateWarnings } = mergeOperatingState(state, loaded, options);
+  const { configuration, warnings: stateWarnings } = mergeOperatingState(state, loaded, superseded, options);
   const userWarnings = [...withUsers.warnings, ...reviewCheckUsers(base, configuration, result.declared, options)];
   const issues = checkAgents ? await findAgentIssues(changedResources(configuration, base), configuration) : [];
   const errors = issues.filter(({ severity }) => severity === "error");
@@ -98,22 +117,33 @@ export async function readConfiguration(
   return {
     configuration,
     declared: result.declared,
+    identity,
     warnings: [...sortedProblems(warnings).map(formatter), ...importWarnings, ...stateWarnings, ...userWarnings],
     locate,
   };
+}
+
+/** Returns the keys of the earlier declarations that end unless the text repeats them. */
+function supersededKeys(
+  method: ReadOptions["method"],
+  identity: FileIdentity,
+  applied: AppliedFile | undefined,
+): ReadonlySet<string> {
+  if (method === "update") return new Set();
+  return method === "apply" || method === "prune" ? exclusiveKeys(identity) : keysOf(listRecords(applied));
 }
 
 /** Returns the configuration in which alerts keep the user that they had, here or under Pacemaker, and a warning for each. */
 function completeAlertUsers(
   { revision }: ClusterState,
   loaded: Configuration,
+  superseded: ReadonlySet<string>,
   options: ReadOptions,
   isImport: boolean,
 ) {
   const { method, isEdited, importPolicy } = options;
   const base = revision.configuration;
-  const previous = method === "update" ? undefined : revision.applied;
-  const kept = isEdited || method === "prune" ? loaded : keepAlertUsers(base, loaded, previous);
+  const kept = isEdited || method === "prune" ? loaded : keepAlertUsers(base, loaded, superseded);
   // A plain load can contain the cluster's own alerts, which must not gain rights.
   const ownIds = new Set(importPolicy ? [] : base.alerts?.map(({ id }) => id));
   const configuration = fillAlertUsers(kept, ({ id }) =>
@@ -188,14 +218,17 @@ function problemsError(
 }
 
 /** Keeps a loaded file from silently undoing commands such as `crm node standby`. Reports what it keeps and ends. */
-function mergeOperatingState({ revision }: ClusterState, loaded: Configuration, options: ReadOptions) {
+function mergeOperatingState(
+  { revision }: ClusterState,
+  loaded: Configuration,
+  superseded: ReadonlySet<string>,
+  options: ReadOptions,
+) {
   const base = revision.configuration;
   if (options.isEdited) return { configuration: loaded, warnings: [] };
-  // An update is no successor of the applied file.
-  const applied = options.method === "update" ? undefined : revision.applied;
   const { configuration, kept } = options.resetsState
     ? { configuration: loaded, kept: [] }
-    : keepOperatingState(base, loaded, applied);
+    : keepOperatingState(base, loaded, superseded);
   const remaining = describeOperatingState(configuration);
   const ended = describeOperatingState(base).filter((each) => !remaining.includes(each));
   const advice = "to end that, give another value, or run `crm configure apply FILE --reset-state`";

@@ -171,6 +171,8 @@ async function printPrediction(
 
 /** A script must accept these with `--yes`, because they are easy to cause by an omission. */
 function needsConsent(consequence: Consequence): boolean {
+  if (consequence.kind === "stop") return consequence.deletesService === true && consequence.successor === undefined;
+  if (consequence.kind === "deferred-stop") return consequence.deletesService;
   if (consequence.kind === "drop-address") return consequence.isInSetup;
   return consequence.kind === "unprotected" && consequence.protection.kind === "availability-mode";
 }

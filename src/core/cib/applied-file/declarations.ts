@@ -85,3 +85,8 @@ export function operationKey(resource: string, { name, options }: OperationConfi
 export function levelKey(level: FencingLevel): string {
   return `fencingTopology/${formatLevelTarget(level)}/${level.index}`;
 }
+
+/** Returns the key of the object that a key belongs to, such as `resources/vip` for `resources/vip/params/ip`. */
+export function objectKeyOf(key: string): string {
+  return key.split("/", 2).join("/");
+}

@@ -5,10 +5,12 @@ import { effectiveValues, isPlain } from "../options/attribute-sets.js";
 import { changeUnconditionalSets } from "../options/changes.js";
 import { operationKey, ruleSetKey } from "./declarations.js";
 
-/** Both are sets of keys (declarations.ts). */
+/** All are sets of keys (declarations.ts). */
 export interface Ownership {
-  /** What the previous file declared. */
+  /** What is deleted unless the new file declares it. */
   readonly previous: ReadonlySet<string>;
+  /** What other files declare. */
+  readonly ofOtherFiles: ReadonlySet<string>;
   /** What the new file has only by default. */
   readonly defaults: ReadonlySet<string>;
 }

@@ -17,7 +17,10 @@ export function mergeResources(ownership: Ownership, wanted: Configuration, curr
   const existing = byId(allResources(current));
   const inFile = byId(allResources(wanted));
   const isDropped = (resource: Resource) => !inFile.has(resource.id) && ownership.previous.has(resourceKey(resource));
-  const superseded = listSetups(current).flatMap((setup) => supersededParts(setup, wanted, isDropped));
+  const isInOtherFile = (resource: Resource) => ownership.ofOtherFiles.has(resourceKey(resource));
+  const superseded = listSetups(current)
+    .filter(({ resources }) => !resources.some(isInOtherFile))
+    .flatMap((setup) => supersededParts(setup, wanted, isDropped));
   const isForeign = (resource: Resource) =>
     !inFile.has(resource.id) && !isDropped(resource) && !superseded.includes(resource);
 

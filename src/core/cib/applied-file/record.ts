@@ -1,36 +1,133 @@
-/** Maintains `Revision.applied`, the record of the file that was applied last. */
+/** Maintains `Revision.applied`, which has a record for each applied file. See "Ownership" in docs/internals/changes.md. */
+import { deepEqual } from "../../model/deep-equal.js";
 import { md5 } from "../../model/md5.js";
 import { isRecord } from "../../model/records.js";
-import type { AppliedFile } from "../revisions/revision.js";
-import { type DeclaredFile, declarationKeys } from "./declarations.js";
+import type { AppliedFile, FileRecord, Revision } from "../revisions/revision.js";
+import { type DeclaredFile, declarationKeys, resourceKey } from "./declarations.js";
 
+const MAX_FILES = 100;
 const MAX_DIGESTS = 50;
 const DIGEST_LENGTH = 16;
 
+/** The name of the nodes' own file, whose path may differ between them. */
+export const NODE_FILE = "quorate.yaml";
+
 export const NO_APPLIED_FILE: AppliedFile = { declared: [], digests: [], time: 0 };
 
-/** The record after `file` is applied at the time `now`. Returns `previous` itself if that is about the same file. */
-export function recordFile(previous: AppliedFile | undefined, file: DeclaredFile, now: number): AppliedFile {
+/** Where the text of a file comes from. */
+export interface FileSource {
+  /** An absolute path, or `NODE_FILE`. Undefined for a pipe. */
+  readonly name: string | undefined;
+  /** The text has the list of nodes, and comes from a pipe or from another file that is called quorate.yaml. */
+  readonly resemblesNodeFile?: boolean;
+  /** The names from which the file may have been renamed. */
+  readonly vacatedNames?: readonly string[];
+}
+
+/** The records, as one file sees them. */
+export interface FileIdentity {
+  /** Undefined if the file cannot be recognized again. It then owns nothing. */
+  readonly name: string | undefined;
+  /** The record of its previous version. */
+  readonly own: FileRecord | undefined;
+  readonly others: readonly FileRecord[];
+}
+
+/** Returns the records of all files, newest first. */
+export function listRecords(applied: AppliedFile | undefined): FileRecord[] {
+  if (!applied || applied.digests.length === 0) return [];
+  const { others = [], ...last } = applied;
+  return [last, ...others];
+}
+
+/**
+ * Returns which record is the file's own. A file also replaces a record with exactly its content, if it was renamed from
+ * that file, or if that was a draft of quorate.yaml. A record without a name belongs to nobody otherwise.
+ */
+export function identifyFile(applied: AppliedFile | undefined, source: FileSource, file: DeclaredFile): FileIdentity {
+  const records = listRecords(applied);
+  const named = records.filter((record) => record.name !== undefined);
+  const name = isCopyOfNodeFile(named, source, file) ? NODE_FILE : source.name;
+  if (name === undefined) return { name, own: undefined, others: named };
   const digest = digestOf(file);
-  if (previous?.digests[0] === digest) return previous;
+  const replaced = records
+    .filter(({ digests }) => digests[0] === digest)
+    .filter((record) => name === NODE_FILE || record.name === undefined || source.vacatedNames?.includes(record.name));
+  const own = named.find((record) => record.name === name) ?? replaced[0];
+  return { name, own, others: named.filter((record) => record !== own && !replaced.includes(record)) };
+}
+
+function isCopyOfNodeFile(records: readonly FileRecord[], source: FileSource, file: DeclaredFile): boolean {
+  const nodeFile = records.find(({ name }) => name === NODE_FILE);
+  if (!nodeFile || records.some(({ name }) => name === source.name)) return false;
+  if (nodeFile.digests[0] === digestOf(file)) return true;
+  const sharesResource = file.configuration.resources.some((each) => nodeFile.declared.includes(resourceKey(each)));
+  return source.resemblesNodeFile === true && sharesResource;
+}
+
+/** Returns the keys that the file's previous version declared, and no other file does. Only these may be deleted. */
+export function exclusiveKeys({ own, others }: FileIdentity): ReadonlySet<string> {
+  const shared = keysOf(others);
+  return new Set(own?.declared.filter((key) => !shared.has(key)));
+}
+
+/** Returns the keys that any of the files declares. */
+export function keysOf(records: readonly FileRecord[]): ReadonlySet<string> {
+  return new Set(records.flatMap(({ declared }) => declared));
+}
+
+/**
+ * Returns the records after `file` is applied to the revision `before` at the time `now`, or `before.applied` itself if
+ * they do not change.
+ */
+export function recordFile(
+  before: Pick<Revision, "applied" | "configuration">,
+  { name, own, others }: FileIdentity,
+  file: DeclaredFile,
+  now: number,
+): AppliedFile {
+  const { applied = NO_APPLIED_FILE } = before;
+  const updated = name === undefined ? [] : [updateRecord(name, own, file, now)];
+  const isSameCount = listRecords(applied).length === updated.length + others.length;
+  if (isSameCount && deepEqual(updated[0], own)) return applied;
+  // A file has no claim to an object that was deleted, and that another file creates again.
+  const existing = new Set(declarationKeys(before.configuration));
+  const remaining = others
+    .map((record) => ({ ...record, declared: record.declared.filter((key) => existing.has(key)) }))
+    .filter(({ declared }) => declared.length > 0);
+  const [last = NO_APPLIED_FILE, ...earlier] = [...updated, ...remaining].slice(0, MAX_FILES);
+  return earlier.length > 0 ? { ...last, others: earlier } : last;
+}
+
+/** Returns the record of one file after `file` is applied as its next version. */
+export function updateRecord(
+  name: string,
+  previous: FileRecord | undefined,
+  file: DeclaredFile,
+  now: number,
+): FileRecord {
+  const digest = digestOf(file);
   const defaults = new Set(file.defaults);
   const earlier = (previous?.digests ?? []).filter((each) => each !== digest);
   return {
-    declared: declarationKeys(file.configuration).filter((key) => !defaults.has(key)),
+    name,
+    declared: declarationKeys(file.configuration)
+      .filter((key) => !defaults.has(key))
+      .sort(),
     digests: [digest, ...earlier].slice(0, MAX_DIGESTS),
-    time: now,
+    time: previous?.digests[0] === digest ? previous.time : now,
   };
 }
 
-/** How a file relates to the one that was applied last. `unknown`: there is no record of any. */
+/** How a file relates to its version that was applied last. `unknown`: there is no record of any. */
 export type FileAge = "same" | "older" | "newer" | "unknown";
 
 /**
  * A file is older if a later one has replaced it, or if it has not been edited since another was applied. `modifiedAt` is
  * in milliseconds since 1970.
  */
-export function ageOfFile(applied: AppliedFile | undefined, file: DeclaredFile, modifiedAt: number): FileAge {
-  if (!applied || applied.digests.length === 0) return "unknown";
+export function ageOfFile(applied: FileRecord | undefined, file: DeclaredFile, modifiedAt: number): FileAge {
+  if (!applied) return "unknown";
   const digest = digestOf(file);
   if (digest === applied.digests[0]) return "same";
   return applied.digests.includes(digest) || modifiedAt < applied.time ? "older" : "newer";

@@ -68,13 +68,21 @@ export interface Revision {
   readonly pending?: PendingChange;
 }
 
-/** The record of the configuration file that was applied last (applied-file/). */
-export interface AppliedFile {
+/** The record of the configuration file that was applied last, and those of the other files (applied-file/). */
+export interface AppliedFile extends FileRecord {
+  /** Newest first. */
+  readonly others?: readonly FileRecord[];
+}
+
+/** What the cluster remembers of one configuration file. */
+export interface FileRecord {
+  /** An absolute path, or `NODE_FILE`. Builds that remembered only one file stored no name. */
+  readonly name?: string;
   /** The keys of what the file declared. */
   readonly declared: readonly string[];
-  /** Of this file and of earlier ones, newest first. They cover passwords, so they are private. */
+  /** Of this version of the file and of earlier ones, newest first. They cover passwords, so they are private. */
   readonly digests: readonly string[];
-  /** When the file was first applied, in milliseconds since 1970. */
+  /** When this version was first applied, in milliseconds since 1970. */
   readonly time: number;
 }
 

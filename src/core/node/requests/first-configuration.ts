@@ -9,7 +9,7 @@
  * Scenarios: test/scenario/first-configuration
  */
 
-import { recordFile } from "../../cib/applied-file/record.js";
+import { NODE_FILE, updateRecord } from "../../cib/applied-file/record.js";
 import type { Millis } from "../../model/duration.js";
 import { publicText } from "../../model/public-text.js";
 import { cause, traceCause } from "../../model/trace.js";
@@ -43,7 +43,7 @@ export function loadFirstConfiguration(context: StepContext): void {
     author: "quorated",
     comment: traceCause(context, cause("first-configuration", [], "load the first configuration from quorate.yaml")),
     configuration: content.configuration,
-    applied: recordFile(undefined, content, now.wall),
+    applied: updateRecord(NODE_FILE, undefined, content, now.wall),
   };
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", revision, message: "" }));
 }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ReadOptions, readConfiguration } from "../../../../src/cli/crm/configure/reader.js";
-import { recordFile } from "../../../../src/core/cib/applied-file/record.js";
+import { updateRecord } from "../../../../src/core/cib/applied-file/record.js";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { exportForPacemaker } from "../../../../src/formats/cib-xml/pacemaker-export.js";
@@ -14,13 +14,14 @@ const IMPORT = { importPolicy: "refuse" } as const;
 
 async function load(before: ClusterState, text: string, options: Partial<ReadOptions> = {}) {
   const { configuration, declared, warnings } = await readConfiguration(text, before, {
+    file: "/alerts.crm",
     method: "replace",
     checkAgents: false,
     ...options,
   });
   const state = {
     ...before,
-    revision: { ...before.revision, configuration, applied: recordFile(undefined, declared, 0) },
+    revision: { ...before.revision, configuration, applied: updateRecord("/alerts.crm", undefined, declared, 0) },
   };
   return { state, warnings, users: configuration.alerts?.map(({ meta }) => meta.user) };
 }

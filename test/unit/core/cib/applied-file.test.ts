@@ -1,8 +1,18 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mergeFile } from "../../../../src/core/cib/applied-file/merge.js";
-import { ageOfFile, recordFile } from "../../../../src/core/cib/applied-file/record.js";
+import { mergeFile, pruneToFile } from "../../../../src/core/cib/applied-file/merge.js";
+import {
+  ageOfFile,
+  type FileSource,
+  identifyFile,
+  NODE_FILE,
+  recordFile,
+  updateRecord,
+} from "../../../../src/core/cib/applied-file/record.js";
+import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { diffConfigurations } from "../../../../src/core/cib/editing/diff.js";
+import { differingObjects } from "../../../../src/core/cib/objects.js";
+import type { Revision } from "../../../../src/core/cib/revisions/revision.js";
 import { parseCrmText } from "../../../../src/formats/crm/parser.js";
 
 /** Statements are separated by semicolons, and `@ID` begins a primitive. */
@@ -57,21 +67,84 @@ const CASES: Record<string, readonly [previous: string, cluster: string, next: s
 
 for (const [name, [previous, cluster, next, expected]] of Object.entries(CASES)) {
   test(`merge: ${name}`, () => {
-    const applied = recordFile(undefined, file(previous), 0);
-    const merged = mergeFile(file(cluster).configuration, applied, file(next));
+    const after = (text: string) => ({ name: "/a", own: updateRecord("/a", undefined, file(text), 0), others: [] });
+    const merged = mergeFile(file(cluster).configuration, after(previous), file(next));
     assert.deepEqual(diffConfigurations(file(expected).configuration, merged), []);
-    assert.deepEqual(mergeFile(merged, recordFile(applied, file(next), 0), file(next)), merged);
+    assert.deepEqual(mergeFile(merged, after(next), file(next)), merged);
   });
 }
 
 test("the record tells older files from newer ones, and holds no value", () => {
   const first = file("@a params password=hunter1");
   const second = file("@a params password=hunter2");
-  const applied = recordFile(recordFile(undefined, first, 10), second, 20);
+  const applied = updateRecord("/a", updateRecord("/a", undefined, first, 10), second, 20);
   assert.equal(ageOfFile(applied, second, 30), "same");
   assert.equal(ageOfFile(applied, first, 30), "older");
   assert.equal(ageOfFile(applied, file("@b"), 15), "older");
   assert.equal(ageOfFile(applied, file("@b"), 30), "newer");
   assert.equal(ageOfFile(undefined, first, 30), "unknown");
   assert.doesNotMatch(JSON.stringify(applied), /hunter/);
+});
+
+type Content = Pick<Revision, "applied" | "configuration">;
+type Step = readonly [source: FileSource, text: string, merge?: typeof mergeFile];
+
+function applyStep(before: Content, [source, text, merge = mergeFile]: Step): Content {
+  const identity = identifyFile(before.applied, source, file(text));
+  return {
+    configuration: merge(before.configuration, identity, file(text)),
+    applied: recordFile(before, identity, file(text), 0),
+  };
+}
+
+const ONE = { name: "/one/web.crm" };
+const TWO = { name: "/two/web.crm" };
+const NODE = { name: NODE_FILE };
+const PIPE = { name: undefined };
+const RENAMED = { ...TWO, vacatedNames: [ONE.name] };
+const PIPED_NODE_FILE = { ...PIPE, resemblesNodeFile: true };
+
+/** The expected configuration, and the files that are applied in turn. */
+const SEQUENCES: Record<string, readonly [string, ...Step[]]> = {
+  "each file deletes only its own": ["@a; @c", [ONE, "@a; @b"], [TWO, "@c"], [ONE, "@a"]],
+  "the options of another file stay": [
+    "@a params x=1",
+    [ONE, "@a params x=1"],
+    [TWO, "@a params x=1 y=2"],
+    [TWO, "@a"],
+  ],
+  "a moved resource stays": ["@a; @b", [ONE, "@a; @b"], [TWO, "@b"], [ONE, "@a"]],
+  "it goes with its last file": ["@a; @c", [ONE, "@a; @b"], [TWO, "@b"], [ONE, "@a"], [TWO, "@c"]],
+  "two pipes are not one file": ["@a; @b", [PIPE, "@a"], [PIPE, "@b"]],
+  "a copy is another file": ["@a; @b", [ONE, "@a"], [TWO, "@a"], [TWO, "@b"]],
+  "a renamed file is the same": ["@b", [ONE, "@a"], [RENAMED, "@a"], [TWO, "@b"]],
+  "a file that is only on another node is not renamed": ["@a; @b", [ONE, "@a"], [RENAMED, "@b"]],
+  "quorate.yaml replaces its draft": ["@a", [NODE, "@a"], [ONE, "@a; @b"], [NODE, "@a; @b"], [NODE, "@a"]],
+  "quorate.yaml is recognized in a pipe": ["@a", [NODE, "@a; @b"], [PIPED_NODE_FILE, "@a"]],
+  "its list of nodes is not enough": ["@a; @b", [NODE, "@a"], [PIPED_NODE_FILE, "@b"]],
+  "--prune spares other files": [
+    "@a params x=1; @c",
+    [ONE, "@a"],
+    [PIPE, "@a params x=1; @b"],
+    [TWO, "@c", pruneToFile],
+  ],
+};
+
+for (const [name, [expected, ...steps]] of Object.entries(SEQUENCES)) {
+  test(`ownership: ${name}`, () => {
+    const { configuration } = steps.reduce(applyStep, { configuration: EMPTY_CONFIGURATION });
+    assert.deepEqual(differingObjects(file(expected).configuration, configuration), []);
+  });
+}
+
+test("unchanged files that are applied in turn need no revision", () => {
+  const both = applyStep(applyStep({ configuration: EMPTY_CONFIGURATION }, [ONE, "@a"]), [TWO, "@b"]);
+  assert.equal(applyStep(both, [ONE, "@a"]).applied, both.applied);
+});
+
+test("a record without a name neither deletes nor protects", () => {
+  const { name: _name, ...applied } = updateRecord("", undefined, file("@a; @b"), 0);
+  const first = applyStep({ ...file("@a; @b"), applied }, [ONE, "@a"]);
+  const { configuration } = applyStep(first, [ONE, "@c"]);
+  assert.deepEqual(differingObjects(file("@b; @c").configuration, configuration), []);
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { recordFile } from "../../../../src/core/cib/applied-file/record.js";
+import { NODE_FILE, updateRecord } from "../../../../src/core/cib/applied-file/record.js";
 import { effectiveValues } from "../../../../src/core/cib/options/attribute-sets.js";
 import { NO_REVISION } from "../../../../src/core/cib/revisions/history.js";
 import { describeFileDrift } from "../../../../src/core/joining/file-drift.js";
@@ -56,7 +56,7 @@ test("a pair has two_node unless the file rules it out, and printing preserves e
 });
 
 test("what the parser fills in is not declared", () => {
-  const { declared } = recordFile(undefined, read(PAIR + SETUP).content, 0);
+  const { declared } = updateRecord(NODE_FILE, undefined, read(PAIR + SETUP).content, 0);
   assert.ok(declared.includes("resources/address-check/params/target"));
   assert.doesNotMatch(declared.join(), /properties|rscDefaults|fall|stickiness/);
 });
@@ -79,8 +79,8 @@ test("each problem has its position", () => {
 
 test("each difference from the cluster names its command", () => {
   const { membership, configuration, content } = read(PAIR + SETUP);
-  const earlier = recordFile(undefined, read(PAIR + SETUP.replace("0.2.53", "0.2.52")).content, 0);
-  const applied = recordFile(earlier, content, 0);
+  const earlier = updateRecord(NODE_FILE, undefined, read(PAIR + SETUP.replace("0.2.53", "0.2.52")).content, 0);
+  const applied = updateRecord(NODE_FILE, earlier, content, 0);
   const revision = { ...NO_REVISION, version: { epoch: 1, number: 1 }, configuration, applied };
   const drift = (from: string | RegExp, to: string) =>
     describeFileDrift(read((PAIR + SETUP).replace(from, to)), { name: "dns", membership, revisions: [revision] }) ?? "";

@@ -12,6 +12,9 @@ quorate_group: cluster
 quorate_setup: []
 quorate_configuration: {}
 
+# Whether the play may delete a running service. Pass it for one run, with -e quorate_allow_deletion=true.
+quorate_allow_deletion: false
+
 # Further quorate.yaml settings, such as { quorum: { witness: 192.0.2.13 } }.
 quorate_options: {}
 

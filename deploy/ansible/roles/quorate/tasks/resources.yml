@@ -21,7 +21,9 @@
     # --force would skip the trial and the undo. Without no_log, Ansible would send the file's passwords to syslog.
     - name: Apply the resources
       ansible.builtin.command:
-        cmd: quorate {{ 'configure plan' if ansible_check_mode else '--yes --wait configure apply' }} - --detailed-exit-code
+        cmd: >-
+          quorate {{ 'configure plan' if ansible_check_mode else '--yes --wait configure apply' }} - --detailed-exit-code
+          --as quorate.yaml {{ '' if quorate_allow_deletion | bool else '--no-delete' }}
         stdin: "{{ quorate_text }}"
       delegate_to: "{{ quorate_candidates | first | default(inventory_hostname) }}"
       register: quorate_apply
@@ -34,6 +36,8 @@
     # Exit code 0 means unchanged, and 2 changed. The output has no passwords.
     - name: Report the result
       ansible.builtin.debug:
-        msg: "{{ quorate_apply.stdout_lines + quorate_apply.stderr_lines }}"
+        msg: "{{ quorate_apply.stdout_lines + quorate_apply.stderr_lines + (quorate_hint if '--no-delete' in quorate_apply.stderr else []) }}"
+      vars:
+        quorate_hint: ["To delete the service, run the play once with -e quorate_allow_deletion=true."]
       when: quorate_apply is not skipped and quorate_apply.rc != 0
       failed_when: quorate_apply.rc != 2
