@@ -27,8 +27,8 @@ export function changedResources(configuration: Configuration, base: Configurati
 }
 
 /**
- * Checks the resources of `configuration` against their agents' metadata. If `configuration` holds only some of the
- * resources, `fullConfiguration` is the complete one.
+ * Checks the resources of `configuration` against their agents' metadata, and resolves the host names of their checks.
+ * If `configuration` holds only some of the resources, `fullConfiguration` is the complete one.
  */
 export async function findAgentIssues(
   configuration: Configuration,
@@ -37,7 +37,8 @@ export async function findAgentIssues(
   if (configuration.resources.length === 0) return [];
   const { checkAgainstAgents, lookUpAgents } = await import("../../agents/agent-checks.js");
   const { cachedAgentMetadata } = await import("../../agents/metadata-cache.js");
-  return checkAgainstAgents(configuration, await lookUpAgents(configuration, cachedAgentMetadata), fullConfiguration);
+  const { findCheckedNameIssues } = await import("./checked-names.js");
+  return [...checkAgainstAgents(configuration, await lookUpAgents(configuration, cachedAgentMetadata), fullConfiguration), ...(await findCheckedNameIssues(configuration, fullConfiguration))];
 }
 
 /** Prints and returns all issues of the state's configuration. `--force` skips the agents. */

@@ -64,6 +64,10 @@ await inLab(import.meta.url, () => {
     const [formed, served] = [formedMs, performance.now() - began].map((ms) => (ms / 1000).toFixed(1));
     context.diagnostic(`${steps} commands and a file; a cluster after ${formed} s, a page after ${served} s`);
 
+    // The manual's check must pass with the example's haproxy.cfg.
+    const checks = await Promise.all(nodes.map((node) => node.run(["curl", "-sfm5", "http://127.0.0.1/health"])));
+    assert.ok(checks.some(({ code }) => code === 0));
+
     const status = await crm(lb3, "status");
     assert.match(status, /Online: \[ lb1 lb2 lb3 \]/);
     const quorum = await crm(lb1, "cluster", "quorum");

@@ -6,6 +6,7 @@
  * validated in src/agents, which has the agents' metadata.
  */
 
+import { checkGuardedAddresses } from "./guarded-addresses.js";
 import type { NodeName } from "../../model/names.js";
 import { type Permission, parsePermission } from "../acl/permission.js";
 import type { Alert, AlertRecipient, Configuration } from "../configuration.js";
@@ -67,6 +68,7 @@ export function validateConfiguration(configuration: Configuration, context: Val
     checkTemplate(issues, ["templates", template.id], template, nodes);
   for (const resource of configuration.resources) checkResource(issues, ["resources", resource.id], resource, known);
   checkHealthChecks(issues, configuration);
+  checkGuardedAddresses(issues, configuration);
   checkClientPorts(issues, configuration);
   checkTags(issues, configuration, known);
   for (const constraint of configuration.constraints) checkConstraint(issues, constraint, known);
