@@ -12,6 +12,8 @@
  * Never: a revision number is used twice.
  */
 
+import { parseBoolean } from "../../model/boolean.js";
+import { effectiveValues } from "../../cib/options/attribute-sets.js";
 import { findAddressConflicts } from "../../cib/addresses/address-conflicts.js";
 import { type Configuration, primitivesOf } from "../../cib/configuration.js";
 import type { ManagedFiles } from "../../cib/files/managed-files.js";
@@ -389,9 +391,18 @@ export function rollBackRevision(
     kind: "rollback-written",
     ...(client ? { to: client } : {}),
     revision,
-    error,
+    error: `${error}${adviseOnStandby(current.configuration, failed.configuration)}`,
   };
   replicate(context, members, { kind: "write-revision", revision }, buildContinuation);
+}
+
+/** Returns the end of the error for a standby that could not be stored, or else "". A transient standby needs no disk. */
+function adviseOnStandby(current: Configuration, failed: Configuration): string {
+  const isInStandby = ({ nodes }: Configuration, node: NodeName) =>
+    parseBoolean(effectiveValues(nodes[node]?.attributes).standby ?? "") === true;
+  const nodes = sortedKeys(failed.nodes).filter((node) => isInStandby(failed, node) && !isInStandby(current, node));
+  if (nodes.length === 0) return "";
+  return `; for a standby that needs no disk space and lasts until the node restarts, run: crm node standby ${nodes.join(" ")} reboot`;
 }
 
 /** Replies once every member has stored the rollback revision, or has failed to. `error` caused the rollback. */
@@ -404,7 +415,7 @@ export function onRollbackWritten(
   activateRevision(context, revision);
   const refusal: Refusal = isRevertFinal(context, revision)
     ? { code: "failed", message: `the configuration was not changed: ${error}` }
-    : { code: "outcome-unknown", message: `${error}; the change was reverted, but not on every disk` };
+    : { code: "outcome-unknown", message: `the change was reverted, but not on every disk: ${error}` };
   replyToClient(context, client, { kind: "refused", ...refusal });
 }
 
