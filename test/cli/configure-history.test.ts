@@ -84,7 +84,7 @@ test("diff compares revisions, and rollback restores one", async () => {
   assert.match((await crm("diff", "3")).stderr, /ambiguous version 3: it could be 7.3, 8.3/);
   assert.match((await crm("rollback", "9.9")).stderr, /revision 9.9 not found; see `crm configure history`/);
   const requestCount = daemon.requests.length;
-  assert.equal((await crm("rollback", "4")).exitCode, 0);
+  assert.equal((await crm("rollback", "4", "--yes")).exitCode, 0);
   const request = daemon.requests.slice(requestCount).find(({ kind }) => kind === "replace-configuration");
   assert.ok(request?.kind === "replace-configuration");
   assert.deepEqual([request.comment, request.configuration], ["crm configure rollback 4", olderConfiguration]);

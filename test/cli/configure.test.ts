@@ -106,7 +106,7 @@ $ crm configure delete g-web -F
 > - group g-web (vip haproxy)
 > - constraint l-web: location g-web 100 on lb1
 > - constraint c-web: colocation g-web with cl-api INFINITY
-$ crm configure delete haproxy web
+$ crm --yes configure delete haproxy web
 ! WARNING: haproxy will stop on lb1, and no node will take over: deleted from the configuration
 > crm configure delete haproxy web
 > - tag web: vip haproxy

@@ -38,7 +38,10 @@ export async function findAgentIssues(
   const { checkAgainstAgents, lookUpAgents } = await import("../../agents/agent-checks.js");
   const { cachedAgentMetadata } = await import("../../agents/metadata-cache.js");
   const { findCheckedNameIssues } = await import("./checked-names.js");
-  return [...checkAgainstAgents(configuration, await lookUpAgents(configuration, cachedAgentMetadata), fullConfiguration), ...(await findCheckedNameIssues(configuration, fullConfiguration))];
+  return [
+    ...checkAgainstAgents(configuration, await lookUpAgents(configuration, cachedAgentMetadata), fullConfiguration),
+    ...(await findCheckedNameIssues(configuration, fullConfiguration)),
+  ];
 }
 
 /** Prints and returns all issues of the state's configuration. `--force` skips the agents. */

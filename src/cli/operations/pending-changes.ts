@@ -9,7 +9,12 @@ import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../core/cib/configuration.js";
 import { threeWayMerge } from "../../core/cib/editing/three-way-merge.js";
 import { formatPath } from "../../core/cib/path.js";
-import { type AppliedFile, compareVersions, formatVersion } from "../../core/cib/revisions/revision.js";
+import {
+  type AppliedFile,
+  compareVersions,
+  formatVersion,
+  type RevisionVersion,
+} from "../../core/cib/revisions/revision.js";
 import { type ClusterState, confirmationRequest, type Request } from "../../core/protocol/client-api.js";
 import { CommandEnded, CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -39,6 +44,7 @@ export class PendingChanges {
   private base: ClusterState | undefined;
   private configuration: Configuration | undefined;
   private applied: AppliedFile | undefined;
+  private restores: RevisionVersion | undefined;
   private readonly comments: string[] = [];
   /** Whether the changes replace the whole configuration, which rules out merging. */
   private whole = false;
@@ -69,7 +75,13 @@ export class PendingChanges {
     this.base ??= baseState;
     this.whole ||= replaceAll;
     this.configuration = configuration;
+    this.restores = undefined;
     this.comments.push(comment);
+  }
+
+  /** Marks the staged configuration as a return to `version`, until another change is staged. */
+  markAsRollback(version: RevisionVersion): void {
+    this.restores = version;
   }
 
   /** Adds the record of a file to the staged configuration. */
@@ -114,12 +126,12 @@ export class PendingChanges {
 
   private async write(confirmation: Confirmation | undefined): Promise<void> {
     for (let attempt = 1; this.base && this.configuration && this.hasChanges; attempt++) {
-      const { configuration, base, applied } = this;
+      const { configuration, base, applied, restores } = this;
       const comment = this.comments.join("; ");
       try {
         const request = { kind: "replace-configuration", configuration, base: base.revision.version, comment } as const;
         await this.cluster.request(
-          { ...request, ...(applied && { applied }) },
+          { ...request, ...(applied && { applied }), ...(restores && { restores }) },
           attempt === 1 ? confirmation : undefined,
         );
         return;
@@ -161,6 +173,7 @@ export class PendingChanges {
     this.base = undefined;
     this.configuration = undefined;
     this.applied = undefined;
+    this.restores = undefined;
     this.comments.length = 0;
     this.whole = false;
     this.unchanged = undefined;

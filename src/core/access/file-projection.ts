@@ -13,7 +13,7 @@ type OutputFilter = (text: string) => PublicText;
 export function projectFiles(files: ManagedFiles, visible: Configuration, output: OutputFilter): Public<ManagedFiles> {
   const ids = new Set(allResources(visible).map(({ id }) => id));
   const results = files.results.map((result) => ({
-    ...pick(result, "id", "paths", "outcome", "time"),
+    ...pick(result, "id", "paths", "summary", "outcome", "time"),
     reason: output(result.reason),
   }));
   const projectFile = (file: ManagedFile): Public<ManagedFile> => ({

@@ -136,7 +136,19 @@ function projectMembership(membership: MembershipConfig, { value }: Projection):
 function projectRevision(revision: Revision, projection: Projection): Public<Revision> {
   const configuration = projection.configuration(revision.configuration);
   return {
-    ...pick(revision, "version", "parent", "forkedFrom", "merged", "author", "time", "featureLevel", "timing"),
+    ...pick(
+      revision,
+      "version",
+      "parent",
+      "forkedFrom",
+      "merged",
+      "restores",
+      "revertsParent",
+      "author",
+      "time",
+      "featureLevel",
+      "timing",
+    ),
     comment: projection.comment(revision.comment),
     configuration,
     ...(revision.files && { files: projectFiles(revision.files, configuration, projection.output) }),
@@ -317,7 +329,7 @@ function projectEvent(event: JournalEvent, projection: Projection): Public<Journ
     case "retry":
       return pick(event, "kind", "resource", "node", "attempt", "delayMs");
     case "rollout":
-      return { ...pick(event, "kind", "id", "step", "paths", "node"), reason: output(event.reason) };
+      return { ...pick(event, "kind", "id", "step", "paths", "summary", "node"), reason: output(event.reason) };
     case "awaited":
       return pick(event, "kind", "peer", "forMs", "announced");
     case "scheduler":

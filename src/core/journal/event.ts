@@ -7,6 +7,7 @@
  * The kinds and field names are stored on disk and appear in the JSON output of `crm history`.
  */
 
+import type { RolloutSummary } from "../cib/files/managed-files.js";
 import type { ProbedPort, ProbeFailure } from "../cib/health/probe-results.js";
 import type { RevisionVersion } from "../cib/revisions/revision.js";
 import type { FencingRecord, OperationOutcome } from "../cib/status.js";
@@ -165,6 +166,8 @@ export type JournalEvent =
       readonly id: Name;
       readonly step: "started" | "installing" | "committed" | "rejected" | "rolled-back";
       readonly paths: readonly Name[];
+      /** Only the last step has it. */
+      readonly summary?: RolloutSummary;
       readonly node?: NodeName;
       readonly reason: string;
     }

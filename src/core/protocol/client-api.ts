@@ -115,6 +115,8 @@ export type RequestBody =
       /** These two replace the current ones. Only a user who may write the whole configuration can set them. */
       readonly applied?: AppliedFile;
       readonly secrets?: SecretValues;
+      /** See `Revision.restores`. It needs the same permission. */
+      readonly restores?: RevisionVersion;
       readonly comment: string;
     }
   /**

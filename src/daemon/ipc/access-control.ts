@@ -314,7 +314,7 @@ export class AccessControl {
     const { configuration } = merged;
     const denial = this.checkChange(user, configuration);
     // The record of the applied file decides what root's next `apply` deletes.
-    const { applied: _applied, secrets: _secrets, ...permitted } = request;
+    const { applied: _applied, restores: _restores, secrets: _secrets, ...permitted } = request;
     return denial ?? { kind: "allowed", request: { ...permitted, configuration, base: version } };
   }
 

@@ -64,6 +64,7 @@ const requestBody = union<RequestBody>({
     configuration,
     base: optional(revisionVersion),
     applied: optional(appliedFile),
+    restores: optional(revisionVersion),
     secrets: optionalItems(dictionary(stringMap)),
     comment: text,
   },

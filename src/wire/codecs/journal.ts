@@ -27,6 +27,7 @@ import {
   union,
 } from "../codec.js";
 import { refusalCode, revisionVersion, viewId } from "./common.js";
+import { rolloutSummary } from "./managed-files.js";
 import { fencingRecord, operationOutcome, probedPorts, probeFailures } from "./status.js";
 
 const summaryLine = record<SummaryLine>({
@@ -133,6 +134,7 @@ const event = union<JournalEvent>({
     id: text,
     step: enumeration(enums.RolloutStep, ["started", "installing", "committed", "rejected", "rolled-back"]),
     paths: list(text),
+    summary: optional(rolloutSummary),
     node: optional(text),
     reason: text,
   },

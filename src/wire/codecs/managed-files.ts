@@ -10,6 +10,7 @@ import type {
   ManagedFiles,
   Rollout,
   RolloutResult,
+  RolloutSummary,
 } from "../../core/cib/files/managed-files.js";
 import type { Chunk, ChunkRef } from "../../core/protocol/content-chunks.js";
 import type { NodeFile } from "../../core/protocol/file-tasks.js";
@@ -33,6 +34,7 @@ const managedFile = record<ManagedFile>({
   ...settings,
   ...data,
   version: count,
+  restores: optional(count),
   rollout: text,
   author: text,
   time: number,
@@ -46,8 +48,14 @@ export const fileUpdate = record<FileUpdate>({
   keepPrevious: optional(flag),
 });
 
+export const rolloutSummary = record<RolloutSummary>({
+  author: text,
+  versions: list(record<RolloutSummary["versions"][number]>({ version: count, restores: optional(count) })),
+});
+
 const rolloutResult = record<RolloutResult>({
   id: text,
+  summary: optional(rolloutSummary),
   paths: list(text),
   outcome: enumeration(enums.RolloutStep, ["committed", "rejected", "rolled-back"]),
   reason: text,

@@ -21,6 +21,7 @@ const pendingChange = record<PendingChange>({
   secrets: optionalItems(dictionary(stringMap)),
   files: optional(managedFiles),
   applied: optional(appliedFile),
+  restores: optional(revisionVersion),
 });
 
 export const revision = strict(
@@ -36,6 +37,7 @@ export const revision = strict(
     merged: optional(revisionVersion),
     requestId: optional(text),
     revertsParent: optional(flag),
+    restores: optional(revisionVersion),
     membership: optional(membershipConfig),
     timing: optional(timing),
     previousMembership: optional(membershipConfig),

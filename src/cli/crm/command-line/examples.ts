@@ -60,7 +60,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "crm configure import cib.xml > web.yaml",
   ],
   "configure apply": ["crm configure apply web.yaml --dry-run", "crm configure apply web.yaml --base 7.3"],
-  "configure rollback": ["crm configure rollback 7.3"],
+  "configure rollback": ["crm configure rollback", "crm configure rollback 7.3"],
   "configure modgroup": ["crm configure modgroup g-web add mail after vip", "crm configure modgroup g-web remove mail"],
   "configure monitor": ["crm configure monitor vip 10s:20s"],
   "cib new": ["crm cib new test", "crm cib new test empty"],

@@ -226,7 +226,11 @@ export const CONFIGURE: Commands = {
   simulate: SIMULATE,
   ptest: SIMULATE,
   diff: { arguments: "[from] [to]", summary: "Compare two revisions (default: the last two).", run: diff },
-  rollback: { arguments: "<version>", summary: "Restore an earlier revision.", run: rollback },
+  rollback: {
+    arguments: "[version]",
+    summary: "Restore an earlier revision. Without VERSION, offer to undo the last change of an administrator.",
+    run: rollback,
+  },
   history: {
     summary: "List the revisions with time, author and comment, including those orphaned by a network partition.",
     options: [{ flags: "--output-as <format>", summary: "Output format: text or json." }],

@@ -59,7 +59,11 @@ export const FILE: Commands = {
     options: [{ flags: "--previous", summary: "Show what the last rollout has changed instead." }],
     run: diffFiles,
   },
-  history: { arguments: "[path]", summary: "List the rollouts and their outcomes.", run: showHistory },
+  history: {
+    arguments: "[path]",
+    summary: "List the rollouts and rollbacks, with their versions, authors and results.",
+    run: showHistory,
+  },
   rollback: {
     arguments: "<path...>",
     summary: "Roll out the previous version of files.",

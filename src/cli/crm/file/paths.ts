@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import { findFile, type ManagedFile } from "../../../core/cib/files/managed-files.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
@@ -26,4 +27,9 @@ export function requireFile(state: ClusterState, name: string): ManagedFile {
 /** The named files, or all of them. */
 export function selectFiles(state: ClusterState, names: readonly string[]): readonly ManagedFile[] {
   return names.length > 0 ? names.map((name) => requireFile(state, name)) : managedFiles(state);
+}
+
+/** Returns the command that brings back the previous versions of the files. */
+export function rollbackCommand(files: readonly ManagedFile[]): string {
+  return `crm file rollback ${files.map(({ path }) => shellQuote(path)).join(" ")}`;
 }

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { noPreviousVersion } from "../../../core/cib/files/file-changes.js";
 import { findFile, type ManagedFile, valuesOn } from "../../../core/cib/files/managed-files.js";
-import { describeRolloutEvent } from "../../../core/journal/rollout-text.js";
+import type { RolloutEvent } from "../../../core/journal/rollout-text.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { renderTemplate } from "../../../formats/managed-files/template.js";
 import { type FileRow, fileProblems, fileRows, formatExpiry } from "../../../status/resources/files.js";
@@ -75,14 +75,24 @@ export async function diffFiles({ args, options, session }: Invocation): Promise
 export async function showHistory({ args, session }: Invocation): Promise<void> {
   await clusterState(session);
   const [path] = args.map((name) => resolve(name));
-  const lines = (await session.journal()).flatMap(({ time, event }) => {
+  const rows = (await session.journal()).flatMap(({ time, event }) => {
     if (event.kind !== "rollout" || event.step === "started" || event.step === "installing") return [];
-    return path === undefined || event.paths.includes(path)
-      ? `${formatDate(time)}  ${describeRolloutEvent(event)}`
-      : [];
+    return event.paths.flatMap((each, index) =>
+      path === undefined || each === path ? [[formatDate(time), each, ...historyCells(event, index)]] : [],
+    );
   });
-  if (lines.length === 0) session.info(`the journal has no rollouts${path === undefined ? "" : ` of ${path}`}`);
-  session.print(lines);
+  if (rows.length === 0) session.info(`the journal has no rollouts${path === undefined ? "" : ` of ${path}`}`);
+  else session.print(formatTable([["TIME", "PATH", "VERSION", "AUTHOR", "RESULT"], ...rows]));
+}
+
+/** Returns the version, author and result for the path at `index`. Only a committed rollout uses up its version. */
+function historyCells({ step, reason, summary }: RolloutEvent, index: number): string[] {
+  const author = summary?.author ?? "-";
+  if (step === "rejected") return ["-", author, `rejected: ${reason}`];
+  if (step === "rolled-back") return ["-", author, `rolled back automatically: ${reason}`];
+  const { version = "-", restores } = summary?.versions[index] ?? {};
+  if (restores === undefined) return [String(version), author, "committed"];
+  return [String(version), author, restores === version ? "installed again" : `rollback to version ${restores}`];
 }
 
 async function lastChange(session: Session, state: ClusterState, file: ManagedFile): Promise<string[]> {

@@ -37,6 +37,7 @@ import { excerptLines, readExcerpts } from "./excerpts.js";
 import { type Observation, observeFromNetwork } from "./reachability.js";
 import { incidentLines, readRecentIncidents } from "./recent-incidents.js";
 import { adviseOnStartPeriod } from "./start-period-advice.js";
+import { suspectLines } from "./suspect.js";
 import { type Answer, type Detail, FULL_DETAIL } from "./why-detail.js";
 
 /** Bounds the time of `crm why` without a name, which asks the nodes about one service after another. */
@@ -168,6 +169,8 @@ async function explainSubject(
   ];
   const problems = observed("problem").map((text) => `  * ${text}`);
   const excerpts = await readExcerpts(session, model, [...findings, ...suspects]);
+  const isBroken = services.some(isImpaired) || problems.length > 0 || findings.some(({ kind }) => kind === "failure");
+  const recentChange = isBroken ? await suspectLines(session, model, ids, findings) : [];
   const paragraphs = run && placement(run, subject);
   return (detail) => [
     [
@@ -180,6 +183,7 @@ async function explainSubject(
     problems.length > 0 ? ["Seen from the network:", ...problems] : [],
     excerptLines(excerpts, detail),
     paragraphs ? explanationLines(paragraphs[detail.placement]) : [],
+    recentChange,
     adviceLines(model, findings),
   ];
 }

@@ -125,7 +125,14 @@ class WatchedCommit {
         primitivesOf(resource).every(({ id }) => findCheck(configuration, id)?.dependents.length === 0);
       if (!configuration.resources.some(isUnused)) return undefined;
       const resources = configuration.resources.filter((each) => !isUnused(each));
-      return { configuration: { ...configuration, resources }, comment: `undo: ${this.comment}` };
+      const restored = { ...configuration, resources };
+      const original = this.candidate.before.revision;
+      const isOriginal = isDeepStrictEqual(restored, original.configuration);
+      return {
+        configuration: restored,
+        comment: `undo: ${this.comment}`,
+        ...(isOriginal && { restores: original.version }),
+      };
     });
   }
 
@@ -169,6 +176,7 @@ class WatchedCommit {
       replacing(latest, this.candidate.configuration, {
         configuration,
         comment: `undo: ${this.comment}`,
+        restores: this.candidate.before.revision.version,
         ...(this.candidate.applied && { applied }),
         // The secrets of a deleted resource were deleted with it.
         ...(secrets && { secrets: mapValues(secrets, (values, id) => ({ ...values, ...latest.secrets?.[id] })) }),

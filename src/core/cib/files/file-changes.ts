@@ -89,8 +89,23 @@ function buildCandidate(
   if (templateError) return invalid(`${path}: ${templateError}`);
   const { owner, group, mode, secret, resources } = settings;
   const version = (current?.version ?? 0) + (current && isSameData(current, data) ? 0 : 1);
-  const optional = { ...(expires !== undefined && { expires }), ...(template && { template }) };
+  const restored = findRestoredVersion(files, update, data);
+  const optional = {
+    ...(restored && { restores: restored.version }),
+    ...(expires !== undefined && { expires }),
+    ...(template && { template }),
+  };
   return { path, owner, group, mode, secret, resources, hash, size, ...optional, version, ...origin };
+}
+
+/** Returns the stored version that the update installs again. A push counts as new even if it repeats the previous content. */
+function findRestoredVersion(
+  files: ManagedFiles,
+  { path, previous }: FileUpdate,
+  data: FileData,
+): ManagedFile | undefined {
+  const stored = findFile(previous ? files.previous : files.current, path);
+  return stored && isSameData(stored, data) ? stored : undefined;
 }
 
 /** The content that an update installs. Undefined if there is none. */

@@ -4,7 +4,7 @@
  */
 
 import type { Name, NodeName, ResourceId } from "../../model/names.js";
-import { memoize } from "../../model/records.js";
+import { memoize, pick } from "../../model/records.js";
 import type { Values } from "../configuration.js";
 import { quoteInput } from "../validation/issue.js";
 
@@ -58,6 +58,8 @@ export interface ManagedFile extends FileSettings, FileData {
   readonly path: Name;
   /** Counts the contents that the path has had, from 1. */
   readonly version: number;
+  /** The version whose content the rollout brought back: an earlier one in a rollback, or `version` if nothing changed. */
+  readonly restores?: number;
   /** The id of the rollout that installed it, and its author and start (milliseconds since 1970). */
   readonly rollout: Name;
   readonly author: Name;
@@ -85,9 +87,22 @@ export interface Rollout {
   readonly keepPrevious?: readonly Name[];
 }
 
+/** What `crm file history` shows of a rollout. */
+export interface RolloutSummary {
+  readonly author: Name;
+  /** One for each path of the rollout, in the same order. */
+  readonly versions: readonly Pick<ManagedFile, "version" | "restores">[];
+}
+
+export function summarizeRollout({ files }: Rollout): RolloutSummary {
+  return { author: files[0]?.author ?? "", versions: files.map((file) => pick(file, "version", "restores")) };
+}
+
 export interface RolloutResult {
   readonly id: Name;
   readonly paths: readonly Name[];
+  /** Absent in the results of earlier builds. */
+  readonly summary?: RolloutSummary;
   /** `rejected`: validation failed and nothing was installed. `rolled-back`: a later step failed. */
   readonly outcome: "committed" | "rejected" | "rolled-back";
   /** Names the node and the step that failed. Empty if committed. */

@@ -9,8 +9,16 @@
  * The newest HISTORY_LIMIT revisions are kept, including orphans. The current one is therefore never dropped, and two
  * nodes that have seen the same revisions keep the same ones.
  */
+
 import { EMPTY_CONFIGURATION } from "../configuration.js";
-import { compareVersions, includesVersion, isSameVersion, type Revision, type RevisionVersion } from "./revision.js";
+import {
+  CLUSTER_AUTHOR,
+  compareVersions,
+  includesVersion,
+  isSameVersion,
+  type Revision,
+  type RevisionVersion,
+} from "./revision.js";
 
 /**
  * Enough for months of manual changes. A configuration of 1,000 resources takes about 300 KB, so a full history takes
@@ -23,7 +31,7 @@ export const HISTORY_LIMIT = 100;
  */
 export const NO_REVISION: Revision = {
   version: { epoch: 0, number: 0 },
-  author: "quorated",
+  author: CLUSTER_AUTHOR,
   time: 0,
   comment: "empty",
   configuration: EMPTY_CONFIGURATION,

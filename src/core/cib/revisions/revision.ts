@@ -14,6 +14,9 @@ import type { ManagedFiles } from "../files/managed-files.js";
 import { type Credentials, NO_CREDENTIALS } from "../membership/credentials.js";
 import type { MembershipConfig } from "../membership/membership-config.js";
 
+/** The author of the revisions that the cluster writes by itself. */
+export const CLUSTER_AUTHOR = "quorated";
+
 export interface RevisionVersion {
   /** Absent until quorum is forced. Then usually the time of that command, in milliseconds since 1970. */
   readonly generation?: number;
@@ -52,6 +55,8 @@ export interface Revision {
   readonly requestId?: string;
   /** Set if this revision undoes its parent, which some member could not store. */
   readonly revertsParent?: boolean;
+  /** Set by a rollback or an undo: the version to which it returns (core/change/standing-changes.ts). */
+  readonly restores?: RevisionVersion;
   /** The membership configuration. If absent, the one in quorate.yaml applies. */
   readonly membership?: MembershipConfig;
   /**
@@ -87,7 +92,7 @@ export interface FileRecord {
 }
 
 /** The content of the next revision. `files` and `applied` are absent if they do not change. */
-export type PendingChange = Pick<Revision, "comment" | "configuration" | "secrets" | "files" | "applied">;
+export type PendingChange = Pick<Revision, "comment" | "configuration" | "secrets" | "files" | "applied" | "restores">;
 
 /** `alone`: written by one node of a pair. `merge`: combines such revisions. `cluster`: any other. */
 export type RevisionOrigin = "cluster" | "alone" | "merge";

@@ -4,13 +4,13 @@
  */
 import { canonicalAddress, parseIpAddress } from "../../model/ip-address.js";
 import type { ResourceId } from "../../model/names.js";
+import { isAddressAgent } from "../agent-traits.js";
 import { type Configuration, type Primitive, primitivesOf } from "../configuration.js";
 import { type CheckTarget, checkedPort, parseCheck } from "../health/check-settings.js";
 import { type ConfiguredCheck, findCheck, subjectsOf } from "../health/checks.js";
 import { primitiveValues } from "../options/attribute-sets.js";
 import type { Path } from "../path.js";
 import { addressesIn, addressesOf } from "../setups/setups.js";
-import { isAddressAgent } from "../agent-traits.js";
 import type { Issues } from "./issue.js";
 import { resourcesWithPaths } from "./resource-paths.js";
 
@@ -46,7 +46,12 @@ export function listCheckedHosts(configuration: Configuration): CheckedHost[] {
       const parsed = parseCheck(check.owner, check.id, params);
       if (!parsed.ok) return [];
       const { target } = parsed.settings;
-      return [...new Set(hostsOf(target).map(canonicalHost))].map((host) => ({ check, path: [...path, ...optionOf(check)], target, host }));
+      return [...new Set(hostsOf(target).map(canonicalHost))].map((host) => ({
+        check,
+        path: [...path, ...optionOf(check)],
+        target,
+        host,
+      }));
     });
   });
 }
@@ -89,7 +94,10 @@ export function guardedAddresses(configuration: Configuration, check: Configured
   for (const id of guarded)
     for (const tie of ties.filter(({ primaries }) => primaries.includes(id)))
       for (const follower of tie.followers) guarded.add(follower);
-  return addressesOfAll(configuration, configuration.resources.flatMap(primitivesOf).filter(({ id }) => guarded.has(id)));
+  return addressesOfAll(
+    configuration,
+    configuration.resources.flatMap(primitivesOf).filter(({ id }) => guarded.has(id)),
+  );
 }
 
 /** Primitives that go where other primitives are. */
@@ -100,12 +108,16 @@ interface Tie {
 
 function listTies(configuration: Configuration): Tie[] {
   const expand = (name: ResourceId) =>
-    subjectsOf(configuration, { kind: "resource", id: name }).flatMap(primitivesOf).map(({ id }) => id);
+    subjectsOf(configuration, { kind: "resource", id: name })
+      .flatMap(primitivesOf)
+      .map(({ id }) => id);
   const together = (ids: readonly ResourceId[]) => ({ primaries: ids, followers: ids });
   const groups = configuration.resources.map((top) => together(primitivesOf(top).map(({ id }) => id)));
   const colocations = configuration.constraints.flatMap((each): Tie[] => {
-    if (each.kind === "colocation" && each.score > 0) return [{ primaries: expand(each.with), followers: expand(each.resource) }];
-    if (each.kind === "colocation-set" && each.score > 0) return [together(each.sets.flatMap(({ members }) => members).flatMap(expand))];
+    if (each.kind === "colocation" && each.score > 0)
+      return [{ primaries: expand(each.with), followers: expand(each.resource) }];
+    if (each.kind === "colocation-set" && each.score > 0)
+      return [together(each.sets.flatMap(({ members }) => members).flatMap(expand))];
     return [];
   });
   return [...groups, ...colocations];

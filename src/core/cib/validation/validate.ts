@@ -6,7 +6,6 @@
  * validated in src/agents, which has the agents' metadata.
  */
 
-import { checkGuardedAddresses } from "./guarded-addresses.js";
 import type { NodeName } from "../../model/names.js";
 import { type Permission, parsePermission } from "../acl/permission.js";
 import type { Alert, AlertRecipient, Configuration } from "../configuration.js";
@@ -31,6 +30,7 @@ import { checkClientPorts } from "./client-ports.js";
 import { checkConstraint, checkTags, checkTopology, knownNames } from "./constraints.js";
 import { checkCycles } from "./cycles.js";
 import { checkRequirements } from "./fencing.js";
+import { checkGuardedAddresses } from "./guarded-addresses.js";
 import { type Issue, Issues, quoteInput, reportUnknownName } from "./issue.js";
 import { limitIssues } from "./limits.js";
 import { checkMeta } from "./meta.js";

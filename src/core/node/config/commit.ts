@@ -12,26 +12,28 @@
  * Never: a revision number is used twice.
  */
 
-import { parseBoolean } from "../../model/boolean.js";
-import { effectiveValues } from "../../cib/options/attribute-sets.js";
 import { findAddressConflicts } from "../../cib/addresses/address-conflicts.js";
 import { type Configuration, primitivesOf } from "../../cib/configuration.js";
 import type { ManagedFiles } from "../../cib/files/managed-files.js";
 import type { Credentials } from "../../cib/membership/credentials.js";
 import { confirmedOffNodes, type MembershipConfig } from "../../cib/membership/membership-config.js";
+import { effectiveValues } from "../../cib/options/attribute-sets.js";
 import { newestFeatureUsed } from "../../cib/revisions/feature-level.js";
 import { isEmptyVersion } from "../../cib/revisions/history.js";
 import {
   type AppliedFile,
+  CLUSTER_AUTHOR,
   formatVersion,
   type PendingChange,
   type Revision,
+  type RevisionVersion,
   type SecretValues,
 } from "../../cib/revisions/revision.js";
 import { referencedSecrets } from "../../cib/secrets/secret-values.js";
 import { isError, validateChange } from "../../cib/validation/validate.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { memberNames } from "../../membership/view.js";
+import { parseBoolean } from "../../model/boolean.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import { pick } from "../../model/records.js";
@@ -80,6 +82,7 @@ export interface RevisionDraft {
   readonly files?: ManagedFiles | undefined;
   /** Defaults to the current record. */
   readonly applied?: AppliedFile | undefined;
+  readonly restores?: RevisionVersion;
   /** The new membership configuration, if the revision changes it. */
   readonly membership?: MembershipConfig | undefined;
   /** The previous membership configuration, in the joint revision of a change (see `Revision`). */
@@ -226,6 +229,7 @@ export function proposeChange(
     ...(secrets && { secrets }),
     ...(files && files !== current.files && { files }),
     ...(applied && { applied }),
+    ...pick(draft, "restores"),
   };
   const first = changesProtection(currentSchedulerInput(context), configuration)
     ? { ...unchangedContent(current), requestId, author, comment: PENDING_COMMENT, pending }
@@ -369,12 +373,18 @@ export function rollBackRevision(
   failed: Revision,
   error: string,
 ): void {
-  const { requestId: _, forkedFrom: _forkedFrom, merged: _merged, ...current } = context.dc.replication.revision;
+  const {
+    requestId: _,
+    forkedFrom: _forkedFrom,
+    merged: _merged,
+    restores: _restores,
+    ...current
+  } = context.dc.replication.revision;
   const revision: Revision = {
     ...current,
     revertsParent: true,
     ...nextVersion(context, failed),
-    author: "quorated",
+    author: CLUSTER_AUTHOR,
     time: context.now.wall,
     comment: traceCause(
       context,
@@ -452,7 +462,7 @@ export function confirmCurrentRevision(
     return undefined;
   }
   const draft = {
-    author: "quorated",
+    author: CLUSTER_AUTHOR,
     comment: traceCause(
       context,
       cause("confirm", [formatVersion(version)], `confirm revision ${formatVersion(version)}`),

@@ -11,7 +11,7 @@ import {
   withAdmission,
   withRotationRequested,
 } from "../../cib/membership/credentials.js";
-import { credentialsOf } from "../../cib/revisions/revision.js";
+import { CLUSTER_AUTHOR, credentialsOf } from "../../cib/revisions/revision.js";
 import {
   admitNode,
   MAX_TOKEN_TTL_MS,
@@ -164,7 +164,7 @@ export function maintainCredentials(context: StepContext): void {
   if (!update) return;
   proposeRevision(
     context,
-    buildDraft(context, "quorated", traceCause(context, update.cause), update.credentials),
+    buildDraft(context, CLUSTER_AUTHOR, traceCause(context, update.cause), update.credentials),
     (written) => ({
       kind: "final-written",
       revision: written,

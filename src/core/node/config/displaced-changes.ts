@@ -1,6 +1,6 @@
 /** Reports the acknowledged changes that the configuration of a returning node has displaced. */
 
-import { isSameVersion, type RevisionVersion } from "../../cib/revisions/revision.js";
+import { CLUSTER_AUTHOR, isSameVersion, type RevisionVersion } from "../../cib/revisions/revision.js";
 import { findDisplacedVersions, withUnmergedVersions } from "../../cib/revisions/unmerged-revisions.js";
 import { cause, traceCause } from "../../model/trace.js";
 import { hasCompleteHistory } from "../replication/history-sync.js";
@@ -16,7 +16,7 @@ export function reportDisplacedChanges(context: StepContext): void {
   if (versions.length === 0 || findWriteObstacle(context) || !hasCompleteHistory(context)) return;
   const text = `report the displaced changes of ${versions.join(" and ")}`;
   const draft = {
-    author: "quorated",
+    author: CLUSTER_AUTHOR,
     comment: traceCause(context, cause("displaced", [versions], text)),
     configuration: withUnmergedVersions(current.configuration, versions),
   };

@@ -42,7 +42,13 @@ import {
 } from "../../cib/membership/credentials.js";
 import { type MembershipConfig, nodeIdsByName } from "../../cib/membership/membership-config.js";
 import { findRevision } from "../../cib/revisions/history.js";
-import { compareVersions, credentialsOf, originOf, type Revision } from "../../cib/revisions/revision.js";
+import {
+  CLUSTER_AUTHOR,
+  compareVersions,
+  credentialsOf,
+  originOf,
+  type Revision,
+} from "../../cib/revisions/revision.js";
 import { isDown } from "../../cib/status.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
@@ -394,7 +400,7 @@ function proposeFinalRevision(context: StepContext, client: RequestOrigin | unde
   const attribution = beginsChange(context, context.dc.replication.revision)
     ? { author, comment: comment.replace(JOINT_COMMENT_PREFIX, "") }
     : {
-        author: "quorated",
+        author: CLUSTER_AUTHOR,
         comment: traceCause(context, cause("complete-joint", [], "complete a change of nodes or votes")),
       };
   const draft = {
@@ -433,7 +439,7 @@ function cancelRemoval(
     cause("removal-cancelled", [nodes], `removal of ${nodes.join(" ")} cancelled: restarted during the removal`),
   );
   replyToClient(context, client, { kind: "refused", code: "outcome-unknown", message: comment });
-  beginChange(context, { author: "quorated", comment, configuration, target, message: "", skipJoint: false });
+  beginChange(context, { author: CLUSTER_AUTHOR, comment, configuration, target, message: "", skipJoint: false });
 }
 
 /** Continues after the final revision of a joint change, or a change that needs only one revision, was written. */
@@ -505,7 +511,7 @@ export function maintainMembershipConfig(context: StepContext): void {
   if (!adaptation || !evaluateViewQuorum(context, adaptation.config).quorate) return;
   const { configuration } = revision;
   const change = {
-    author: "quorated",
+    author: CLUSTER_AUTHOR,
     comment: traceCause(context, adaptation.cause),
     configuration,
     target: adaptation.config,
@@ -524,7 +530,7 @@ export function changeMembershipAutomatically(
   if ("code" in plan) return false;
   assumeDown(context, removedNodes(edits));
   const { configuration } = context.dc.replication.revision;
-  const change = { author: "quorated", comment: traceCause(context, reason), configuration, target: plan.target };
+  const change = { author: CLUSTER_AUTHOR, comment: traceCause(context, reason), configuration, target: plan.target };
   beginChange(context, { ...change, credentials, message: "", skipJoint: false });
   return true;
 }
@@ -539,7 +545,7 @@ function commitAddressRepairs(context: StepContext): boolean {
   const nodes = repairs.map(({ node }) => node);
   const comment = traceCause(context, cause("address-repair", [nodes], `repaired addresses of ${nodes.join(" ")}`));
   const { configuration } = context.dc.replication.revision;
-  const change = { author: "quorated", comment, configuration, target, message: "", skipJoint: false };
+  const change = { author: CLUSTER_AUTHOR, comment, configuration, target, message: "", skipJoint: false };
   return startPreflight(context, change, false);
 }
 

@@ -9,7 +9,7 @@
 import type { Configuration } from "../../cib/configuration.js";
 import { isEtcdWitness } from "../../cib/membership/membership-config.js";
 import { clusterProperty } from "../../cib/options/registry.js";
-import { compareVersions } from "../../cib/revisions/revision.js";
+import { CLUSTER_AUTHOR, compareVersions } from "../../cib/revisions/revision.js";
 import { minWatchdogTimeout } from "../../fencing/watchdog.js";
 import { leaseExpiredAt } from "../../lease/timing.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
@@ -135,7 +135,7 @@ function proposeStep(context: StepContext, timing: Timing): void {
     cause("timing", [minMs, tokenMs, maxMs], `use token timeout ${formatTiming(timing)}`),
   );
   setConfigDcState(context, { timingStep: undefined });
-  const draft = { author: "quorated", comment, configuration, membership, timing };
+  const draft = { author: CLUSTER_AUTHOR, comment, configuration, membership, timing };
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", revision, message: "" }));
 }
 

@@ -8,7 +8,14 @@
 
 import { endRollout } from "../../cib/files/file-changes.js";
 import { rolloutMembers, rolloutProgress } from "../../cib/files/file-status.js";
-import { type ManagedFiles, type Rollout, type RolloutResult, resourcesOf } from "../../cib/files/managed-files.js";
+import {
+  type ManagedFiles,
+  type Rollout,
+  type RolloutResult,
+  resourcesOf,
+  summarizeRollout,
+} from "../../cib/files/managed-files.js";
+import { CLUSTER_AUTHOR } from "../../cib/revisions/revision.js";
 import { conditionsChange } from "../../cib/status-changes.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
 import { describeRolloutEvent, type RolloutEvent } from "../../journal/rollout-text.js";
@@ -135,10 +142,16 @@ function proposeEnding(context: StepContext, files: ManagedFiles, rollout: Rollo
   const { revision } = context.dc.replication;
   if (writing || revision.previousMembership || proposalRetryAt > context.now.mono || findChangeObstacle(context))
     return;
-  const result = { id: rollout.id, paths: rollout.files.map(({ path }) => path), ...ending, time: context.now.wall };
+  const result = {
+    id: rollout.id,
+    paths: rollout.files.map(({ path }) => path),
+    summary: summarizeRollout(rollout),
+    ...ending,
+    time: context.now.wall,
+  };
   const text = describeRolloutEvent({ ...result, step: result.outcome });
   const draft = {
-    author: "quorated",
+    author: CLUSTER_AUTHOR,
     comment: traceCause(context, cause(result.outcome, [result.id], text)),
     configuration: revision.configuration,
     membership: revision.membership,
@@ -155,7 +168,7 @@ function journalResults(context: StepContext, results: ManagedFiles["results"]):
   if (!known) setFilesDcState(context, { journaledResults: { since } });
   if (context.now.mono < since + JOURNAL_SYNC_MS && !results.some(({ id }) => id === rolloutWait?.id)) return;
   const entries = [...context.state.journal.entries, ...context.entries];
-  for (const { id, outcome, paths, reason, time } of results) {
+  for (const { id, outcome, paths, reason, summary, time } of results) {
     // The time alone proves nothing, because clocks can be set back.
     const isForgotten = id !== rolloutWait?.id && entries.length >= KEPT_ENTRIES && time < (entries[0]?.time ?? 0);
     if (
@@ -163,7 +176,7 @@ function journalResults(context: StepContext, results: ManagedFiles["results"]):
       entries.some(({ event }) => event.kind === "rollout" && event.id === id && event.step === outcome)
     )
       continue;
-    journalStep(context, { id, step: outcome, paths, reason });
+    journalStep(context, { id, step: outcome, paths, reason, ...(summary && { summary }) });
   }
   setFilesDcState(context, { journaledResults: { results, since } });
 }

@@ -8,6 +8,7 @@
 import { formatPath } from "../../cib/path.js";
 import { findRevision, isEmptyVersion } from "../../cib/revisions/history.js";
 import {
+  CLUSTER_AUTHOR,
   compareVersions,
   formatVersion,
   generationOf,
@@ -160,7 +161,7 @@ function buildMerge(
     },
     parent,
     merged,
-    author: "quorated",
+    author: CLUSTER_AUTHOR,
     time: context.now.wall,
     comment,
   };

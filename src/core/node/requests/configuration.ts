@@ -87,11 +87,11 @@ function filesAfterChange({ files, configuration }: Revision, changed: Configura
 function writeConfiguration(
   context: StepContext,
   queued: QueuedRequest,
-  content: Pick<RevisionDraft, "configuration" | "comment" | "secrets" | "files" | "applied">,
+  content: Pick<RevisionDraft, "configuration" | "comment" | "secrets" | "files" | "applied" | "restores">,
   message = "",
 ): Refusal | undefined {
   const current = context.dc.replication.revision;
-  const { configuration, comment, applied } = content;
+  const { configuration, comment, applied, restores } = content;
   const secrets = content.secrets ?? current.secrets;
   const files = content.files ?? filesAfterChange(current, configuration);
   const obstacle = findChangeObstacle(context, configuration);
@@ -108,6 +108,7 @@ function writeConfiguration(
     ...(secrets ? { secrets } : {}),
     ...(files && { files }),
     applied,
+    ...(restores && { restores }),
     membership,
     previousMembership,
   };

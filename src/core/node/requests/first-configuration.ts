@@ -10,6 +10,7 @@
  */
 
 import { NODE_FILE, updateRecord } from "../../cib/applied-file/record.js";
+import { CLUSTER_AUTHOR } from "../../cib/revisions/revision.js";
 import type { Millis } from "../../model/duration.js";
 import { publicText } from "../../model/public-text.js";
 import { cause, traceCause } from "../../model/trace.js";
@@ -40,7 +41,7 @@ export function loadFirstConfiguration(context: StepContext): void {
   }
   // One revision is enough, even though it changes protection: without a configuration, no node runs anything.
   const draft = {
-    author: "quorated",
+    author: CLUSTER_AUTHOR,
     comment: traceCause(context, cause("first-configuration", [], "load the first configuration from quorate.yaml")),
     configuration: content.configuration,
     applied: updateRecord(NODE_FILE, undefined, content, now.wall),

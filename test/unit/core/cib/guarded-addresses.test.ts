@@ -51,7 +51,8 @@ test("a unit may test its address, unless it runs on every node", () => {
 test("a host name that resolves to the address gets a warning", async () => {
   const result = parse(withCheck("http://www.example.test/"));
   assert.ok(result.kind === "ok");
-  const issuesFor = (address: string) => findCheckedNameIssues(result.configuration, result.configuration, async () => [address]);
+  const issuesFor = (address: string) =>
+    findCheckedNameIssues(result.configuration, result.configuration, async () => [address]);
   assert.match((await issuesFor("198.18.0.100"))[0]?.message ?? "", /www.example.test \(198.18.0.100\)/);
   assert.deepEqual(await issuesFor("198.18.0.10"), []);
 });
