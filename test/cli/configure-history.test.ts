@@ -87,7 +87,7 @@ test("diff compares revisions, and rollback restores one", async () => {
   assert.equal((await crm("rollback", "4", "--yes")).exitCode, 0);
   const request = daemon.requests.slice(requestCount).find(({ kind }) => kind === "replace-configuration");
   assert.ok(request?.kind === "replace-configuration");
-  assert.deepEqual([request.comment, request.configuration], ["crm configure rollback 4", olderConfiguration]);
+  assert.deepEqual([request.comment, request.configuration], ["crm configure rollback 4 --yes", olderConfiguration]);
 });
 
 test("the generation tells apart the revisions of partitions that were forced in turn", async () => {

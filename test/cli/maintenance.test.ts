@@ -53,7 +53,7 @@ test("a deletion in maintenance announces the later stop", async () => {
   writeFileSync(join(runner.folder, "web.crm"), FILE);
   assert.doesNotMatch(await crm("configure plan web.crm"), /multiple-active/);
   await crm("maintenance on");
-  for (const command of ["plan --prune", "apply --prune"])
+  for (const command of ["plan --prune", "apply --prune --yes"])
     assert.match(await crm(`configure ${command} web.crm`), /web will stop on lb1, lb2, lb3 when maintenance ends/);
   await crm("--wait maintenance off");
 });

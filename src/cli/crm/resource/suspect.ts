@@ -6,7 +6,6 @@ import { differingObjects } from "../../../core/cib/objects.js";
 import { type Revision, versionKey } from "../../../core/cib/revisions/revision.js";
 import { formatRoundedDuration } from "../../../core/model/duration.js";
 import type { ResourceId } from "../../../core/model/names.js";
-import type { Finding } from "../../../status/health/findings.js";
 import type { StatusModel } from "../../../status/model.js";
 import { CommandError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
@@ -17,7 +16,7 @@ export async function suspectLines(
   session: Session,
   { state, now }: StatusModel,
   ids: readonly ResourceId[],
-  findings: readonly Finding[],
+  problemTime: number,
 ): Promise<string[]> {
   if (!session.isLive) return [];
   const history = await session.revisions().catch((error: unknown) => {
@@ -25,8 +24,7 @@ export async function suspectLines(
     if (error instanceof CommandError) return [];
     throw error;
   });
-  const times = findings.map(({ time = now }) => time);
-  const suspect = findSuspect(history, ids, times.length > 0 ? Math.max(...times) : now);
+  const suspect = findSuspect(history, ids, problemTime);
   if (!suspect) return [];
   const { author, time } = suspect.kind === "files" ? suspect : suspect.after;
   const names =

@@ -22,6 +22,8 @@ export interface Detail {
   readonly incidents: number;
   readonly incidentLength: number;
   readonly hasBlankLines: boolean;
+  /** Whether the general advice is shown although a suspected change offers a cure. */
+  readonly advisesBesideSuspect: boolean;
 }
 
 /** Returns the lines of each section of an answer. */
@@ -36,6 +38,7 @@ export const FULL_DETAIL: Detail = {
   incidents: 5,
   incidentLength: Number.POSITIVE_INFINITY,
   hasBlankLines: true,
+  advisesBesideSuspect: true,
 };
 
 /** Each step adds to those before it. What helps least with a repair goes first. */
@@ -51,6 +54,7 @@ const REDUCTIONS: readonly Partial<Detail>[] = [
   { quotedLines: 2, similarFindings: 2 },
   { quotedLines: 1, similarFindings: 1 },
   { quoteLength: 230 },
+  { advisesBesideSuspect: false },
 ];
 
 /** Returns the most detailed form that fits, or else the shortest. A shortened one ends by naming `fullCommand`. */

@@ -170,7 +170,7 @@ async function explainSubject(
   const problems = observed("problem").map((text) => `  * ${text}`);
   const excerpts = await readExcerpts(session, model, [...findings, ...suspects]);
   const isBroken = services.some(isImpaired) || problems.length > 0 || findings.some(({ kind }) => kind === "failure");
-  const recentChange = isBroken ? await suspectLines(session, model, ids, findings) : [];
+  const recentChange = isBroken ? await suspectLines(session, model, ids, problemTime(subject, model.now)) : [];
   const paragraphs = run && placement(run, subject);
   return (detail) => [
     [
@@ -184,8 +184,17 @@ async function explainSubject(
     excerptLines(excerpts, detail),
     paragraphs ? explanationLines(paragraphs[detail.placement]) : [],
     recentChange,
-    adviceLines(model, findings),
+    detail.advisesBesideSuspect || recentChange.length === 0 ? adviceLines(model, findings) : [],
   ];
+}
+
+/** Returns when the newest symptom appeared, or `now` if that is unknown. No later change can be the cause. */
+function problemTime({ services, findings }: Subject, now: number): number {
+  // A service that is stopped without a failure has no symptom, and its older findings say nothing about the stop.
+  const isStopped = services.some(({ nodes }) => nodes.length === 0);
+  const kinds: readonly Finding["kind"][] = isStopped ? ["failure"] : ["failure", "check", "address-probe", "server"];
+  const times = findings.filter(({ kind }) => kinds.includes(kind)).map(({ time = now }) => time);
+  return times.length > 0 ? Math.max(...times) : now;
 }
 
 function serviceLines(cluster: ClusterState, { id, state, nodes, cause, losses }: ServiceAssessment): string[] {

@@ -15,7 +15,7 @@ import type { Issues } from "./issue.js";
 import { resourcesWithPaths } from "./resource-paths.js";
 
 /** One host to which a check may send its request. */
-export interface CheckedHost {
+interface CheckedHost {
   readonly check: ConfiguredCheck;
   /** The path of the option that names the host. */
   readonly path: Path;
