@@ -15,6 +15,7 @@ const CHECK = "ocf:quorate:check params";
 /** The definitions of a primitive, and how a preview shows the trial that it does not run. */
 const WITHHELD = {
   [`${CHECK} command=true`]: /x as quorate-check: true/,
+  [`${CHECK} command="PGPASSWORD=hunter2 true"`]: /PGPASSWORD=\*{6} true/,
   [`${CHECK} target=command:true user=root`]: /x as root: true/,
   [`${CHECK} target=http://198.18.0.9/shutdown`]: /x as root: .*shutdown/,
   [`${CHECK} target=http://me:hunter2@127.0.0.1/`]: /x as root: .*me:\*{6}@/,
@@ -54,6 +55,13 @@ test("a preview does not run the check of a running unit", async (context) => {
     /on lb1, shop-unit as quorate-check: true/,
   );
   assert.deepEqual(cluster.trials, []);
+});
+
+test("--no does not commit a command that no trial would run", async (context) => {
+  const cluster = new IdealCluster(context);
+  const { revision } = cluster.state;
+  await cluster.crm(`configure apply --no ${cluster.writeFile("alert pager /bin/true")}`, ExitCode.error);
+  assert.equal(cluster.state.revision, revision);
 });
 
 test("a preview does not send a stored secret to another port", async (context) => {

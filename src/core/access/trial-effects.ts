@@ -75,10 +75,17 @@ export function describeTrial(operation: OperationSpec, revision: Revision): str
   if (target?.kind === "command") {
     const user = isSecret("user") ? OBSCURED : (target.user ?? CHECK_USER);
     const command = isSecret("command") || isSecret("target") ? OBSCURED : target.command;
-    return `${operation.resource} as ${user}: ${mask(command)}`;
+    return `${operation.resource} as ${user}: ${obscureAssignments(mask(command))}`;
   }
   const words = agentParameters(operation).map(([name, value]) => `${name}=${isSecret(name) ? OBSCURED : mask(value)}`);
   return [`${operation.resource} as root:`, formatAgent(operation.agent), ...words].join(" ");
+}
+
+/** Returns the command without the values in words such as `PGPASSWORD=abc`. Shell syntax stays visible. */
+function obscureAssignments(command: string): string {
+  return command.replace(/\b(\w+)=(['"]?)[\w.,:@%+/-]+/g, (word, name: string, quote: string) =>
+    CREDENTIAL_NAME.test(name) ? `${name}=${quote}${OBSCURED}` : word,
+  );
 }
 
 function checkTargetOf({ agent, resource, params }: OperationSpec): CheckTarget | undefined {

@@ -40,7 +40,7 @@ export function brokenSetups(
     const isUp = resources.some(({ id }) => served.includes(id));
 
     const starts = own.filter(({ kind }) => kind === "readiness");
-    const unready = newlyFailingNodes(before, starts);
+    const unready = newlyFailingNodes(before, starts, isUp);
     const isRepair = !isNew && !isUp && passingNodes(starts).length > 0;
     if (unready.length > 0 && !isRepair)
       return refuse(`the checks failed on ${unready.join(", ")}. Repair that, and run the command again`);
@@ -95,9 +95,11 @@ function passingNodes(results: readonly TrialResult[]): NodeName[] {
 }
 
 /** Returns the nodes with a failed trial. A change is not to blame where the resource has a problem already. */
-function newlyFailingNodes({ status }: ClusterState, results: readonly TrialResult[]): NodeName[] {
-  const failures = failuresOf(results).filter(
-    ({ node, resource }) => !preventsStart(readinessProblem(status.nodes[node]?.conditions, resource)),
-  );
+function newlyFailingNodes({ status }: ClusterState, results: readonly TrialResult[], isUp: boolean): NodeName[] {
+  const failures = failuresOf(results).filter(({ node, resource }) => {
+    const problem = readinessProblem(status.nodes[node]?.conditions, resource);
+    // A running server reports as a warning that its next start would fail.
+    return isUp ? !preventsStart(problem) : problem === undefined;
+  });
   return sortedNames(new Set(failures.map(({ node }) => node)));
 }

@@ -72,7 +72,11 @@ function respond(
       return serverFrameCodec.encode({ kind: "response", id: frame.id, response: doneResponse("a-token") });
     case "request": {
       const { attempt: _, ...request } = frame.request;
-      if (["check-readiness", "check-resource", "read-node-file"].includes(request.kind) || request.validateOnly)
+      if (request.kind === "check-resource") {
+        const response = { kind: "operation", timedOut: false, rc: 0, reason: "" } as const;
+        return serverFrameCodec.encode({ kind: "response", id: frame.id, response });
+      }
+      if (["check-readiness", "read-node-file"].includes(request.kind) || request.validateOnly)
         return serverFrameCodec.encode({ kind: "response", id: frame.id, response: doneResponse("") });
       if (request.kind !== "get-state" && request.kind !== "confirm-configuration") requests.push(request);
       const response =

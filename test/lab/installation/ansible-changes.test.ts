@@ -208,7 +208,7 @@ function defineTests(): void {
       const flags = [...QUICK, "--check", "--limit", "lb1"];
       const preview = await play(withOptions({ api: { prefer: "lb3" } }), flags);
       assert.ok(!preview.hasFailed && preview.changed > 0, preview.output);
-      assert.match(preview.output, /api-prefer.*lb3/);
+      assert.match(preview.output, /Plan: change api .*\+ return to lb3/s);
       const mistake = await play(withOptions({ api: { check: "tcp://127.0.0.1:1" } }), flags);
       assert.ok(mistake.hasFailed && mistake.output.includes("would be refused"), mistake.output);
       assert.equal(await snapshot(), original);

@@ -205,7 +205,7 @@ await inSystemdLab(import.meta.url, () => {
     });
 
     test("the way back restores keepalived", async (context) => {
-      await expectCrm("setup to-keepalived --dry-run", 0, /- primitive lb-vip.*dry run/s);
+      await expectCrm("setup to-keepalived --dry-run", 0, /- serve 198.18.0.100.*dry run/s);
       await underLoad(context, WAY_BACK, async () => {
         await expectCrm("setup to-keepalived --yes", 0, /keepalived has 198.18.0.100 on/);
         await expectKeepalived();

@@ -80,10 +80,13 @@ function nodesOf(trials: readonly Trial[]): string {
 }
 
 /** Returns the sections that list what the nodes have not tried, and why. */
-export function describeUntried({ after, withheld, deferred }: TrialReport, { force }: CommonOptions): string[] {
+export function describeUntried(
+  { before, after, withheld, deferred }: TrialReport,
+  { force }: CommonOptions,
+): string[] {
   if (force)
     return withheld.length + deferred.length > 0 ? ["Nothing was tried on the nodes, because of --force.", ""] : [];
-  const commands = groupBy(withheld, (trial) => describeTrial(operationOf(trial), after.revision));
+  const commands = groupBy(withheld, (trial) => describeTrial(operationOf(trial), before.revision));
   // The checks of the plan contain the values of secrets, and those of the configuration do not.
   const checks = deferred.flatMap(({ id }) => findCheck(after.revision.configuration, id) ?? []);
   return [

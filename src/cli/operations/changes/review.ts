@@ -53,7 +53,9 @@ export async function review(session: SessionServices, subject: Review): Promise
   const policy = { ...policyOf(subject), isPreview, mayRunCommands };
   const prediction = isLive ? await predictChange(session, changes, policy) : { impact: [] };
   const { results = [], withheld = [] } = prediction.trials ?? {};
-  const awaitsConsent = withheld.length > 0 && !mayRunCommands && !force;
+  // Even a harmless configuration runs its commands once it is committed, so `--no` always gets a question to decline.
+  const declinesConfiguration = no && isLive && changes.some(({ kind }) => kind === "replace-configuration");
+  const awaitsConsent = declinesConfiguration || (withheld.length > 0 && !mayRunCommands && !force);
   const impact = await decide(session, subject, prediction, awaitsConsent);
   if (!awaitsConsent) return impact;
 
@@ -80,6 +82,7 @@ export async function preview(
     throw unsafe([...describeImpact(findings), refusal].join("\n"));
   }
   for (const line of describeImpact(findings)) session.warn(line);
+  if (impact.some(needsConsent)) session.info("this change needs a confirmation, or --yes in a script");
 }
 
 function policyOf({ explained, confirmation }: Pick<Review, "explained" | "confirmation">) {
@@ -97,7 +100,7 @@ function withoutExplained<T extends Consequence | Trial>(
   return items.filter((each) => !("resource" in each && explained.includes(each.resource)));
 }
 
-/** Reports the prediction, and then refuses, asks or warns. `awaitsConsent` means that trials wait for an answer. */
+/** Reports the prediction, and then refuses, asks or warns. `awaitsConsent` forces a question. */
 async function decide(
   session: SessionServices,
   subject: Review,
