@@ -84,7 +84,7 @@ export function predictImpact(
       : []),
     ...failedChecks,
     ...failingChecks(state, current, future, unhealthy),
-    ...withSuccessors(withReasons(services, future), state.revision.configuration, future.view).map(rate),
+    ...withSuccessors(withReasons(services, current, future), state.revision.configuration, future.view).map(rate),
     ...droppedAddresses(current, state.revision.configuration, changed.revision.configuration).map(rate),
     ...reassignedAddresses(current, state.revision.configuration, changed.revision.configuration).map(rate),
     ...deferredStops(future.view)

@@ -123,8 +123,12 @@ function keepsSessions(
     .every(({ agent }) => isAddressAgent(agent) || isHelperAgent(agent) || waitsForDrain(agent));
 }
 
-/** Adds the scheduler's first reason to each stop and demotion. */
-export function withReasons(consequences: readonly Consequence[], { runs, view, failures }: Forecast): Consequence[] {
+/** Adds the scheduler's first reason to each stop and demotion, and marks those of resources that this change deletes. */
+export function withReasons(
+  consequences: readonly Consequence[],
+  current: ClusterView,
+  { runs, view, failures }: Forecast,
+): Consequence[] {
   const isOutage = ({ kind }: Consequence) => kind === "stop" || kind === "demote";
   const lines = consequences.some(isOutage) ? runs.flatMap(summarize) : [];
   const reasons = new Map(
@@ -141,7 +145,8 @@ export function withReasons(consequences: readonly Consequence[], { runs, view, 
       ? {
           ...each,
           reason: each.reason ?? reasonFor(each.kind, each.resource),
-          ...(isDeleted(each.resource) && { deletesService: true }),
+          ...(isDeleted(each.resource) &&
+            current.settings.resourcesById.has(each.resource) && { deletesService: true }),
         }
       : each,
   );
