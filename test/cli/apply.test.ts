@@ -101,7 +101,10 @@ test("a served address does not pass to another set-up in one change", async () 
 test("a change that takes a service down is undone, with its record and its failures", async () => {
   const original = cluster.state.revision;
   cluster.step("op-fail app-unit start rc=1 times=3");
-  assert.match(await crm("configure apply q.yaml", 69, OTHER_UNIT), /app-unit has failed on .*was undone\n$/);
+  assert.match(
+    await crm("configure apply q.yaml", 69, OTHER_UNIT),
+    /app-unit has failed on .*was undone\n.*--no-undo\n$/,
+  );
   assert.deepEqual(configuration(), original.configuration);
   assert.deepEqual(cluster.state.revision.applied, original.applied);
   assert.match(await crm("resource status app-unit"), /is running/);

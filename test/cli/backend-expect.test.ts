@@ -88,7 +88,7 @@ test("at a terminal, a proposal is stored only if the answer is yes", async () =
     const terminal = { isTty: true, print: () => undefined, printError: () => undefined, prompt: async () => text };
     const options = { force: false, yes: false, no: false, wait: false, colour: false };
     const session = new Session(terminal, options);
-    await reviewBackends({ session, line: "setup" }, cluster.state, "lb-proxy").finally(() => session.close());
+    await reviewBackends({ session, line: "setup" }, cluster.state, ["lb-proxy"]).finally(() => session.close());
     cluster.settle();
     return stored();
   };

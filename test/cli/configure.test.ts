@@ -75,8 +75,9 @@ $ crm configure rsc_defaults night: rule date spec hours=0-6 resource-stickiness
 });
 
 test("modgroup, set, monitor and default-timeouts change existing objects", async () => {
+  // The canned daemon carries nothing out, so a watch of the restart would never end.
   await expectTranscript(`
-$ crm configure modgroup g-web add d before haproxy
+$ crm --no-undo configure modgroup g-web add d before haproxy
 ! WARNING: haproxy will restart on lb1; sessions will end
 > crm configure modgroup g-web add d before haproxy
 > ~ g-web: members: vip haproxy -> vip d haproxy

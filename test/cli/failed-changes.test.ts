@@ -37,7 +37,7 @@ const UNDONE = [
 for (const { title, earlier, line } of UNDONE) {
   test(`${title} is undone`, async (context) => {
     const { cluster, configuration, original } = await openCluster(context, earlier);
-    assert.match(await cluster.crm(line, ExitCode.undone), /is down: .*; the change was undone\n$/);
+    assert.match(await cluster.crm(line, ExitCode.undone), /is down: .*; the change was undone\n.*--no-undo\n$/);
     assert.deepEqual(configuration(), original);
   });
 }
@@ -77,6 +77,21 @@ for (const line of ["node standby lb2 --wait", "setup remove address", `${PROXY}
     const { cluster } = await openCluster(context, ADDRESS);
     cluster.duringWait.push(() => process.emit("SIGINT"));
     assert.match(await cluster.crm(line, ExitCode.error), /interrupted; the change stands/);
+  });
+}
+
+for (const line of [
+  "resource stop address-vip",
+  "node standby lb1",
+  "resource ban address-vip lb1",
+  "configure property maintenance-mode=true",
+  "configure primitive spare ocf:quorate:Dummy",
+  "resource param address-vip set nic eth1 --no-undo",
+]) {
+  test(`crm ${line} returns without waiting`, async (context) => {
+    const { cluster } = await openCluster(context, ADDRESS);
+    cluster.duringWait.push(() => assert.fail("the command waits"));
+    await cluster.crm(line);
   });
 }
 

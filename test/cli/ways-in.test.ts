@@ -27,6 +27,8 @@ interface Row {
   /** The one deliberate difference: only a file may declare an address before its service is installed. */
   readonly exitCodeOfSetup?: number;
   readonly output: RegExp;
+  /** The mistake shows only after the commit, so no preview finds it. */
+  readonly needsCommit?: boolean;
 }
 
 const VIP = "198.18.0.80";
@@ -55,7 +57,11 @@ function takeServiceDown(cluster: IdealCluster): void {
   cluster.state = withCheckResults(cluster.state, listChecks(cluster.state.revision.configuration), failures);
 }
 
-const { ok, unsafe } = ExitCode;
+function failChecks(cluster: IdealCluster): void {
+  cluster.checksFail = true;
+}
+
+const { ok, undone, unsafe } = ExitCode;
 
 const ROWS: Readonly<Record<string, Row>> = {
   "a new address that is in use": {
@@ -165,6 +171,34 @@ const ROWS: Readonly<Record<string, Row>> = {
     exitCode: ok,
     output: /WARNING: shop-vip cannot start on lb3/,
   },
+  "a new proxy whose check fails once it runs": {
+    after: { ...PROXY, check: OTHER_CHECK },
+    prepare: failChecks,
+    needsCommit: true,
+    exitCode: undone,
+    output: /is down: check shop-check fails.*the change was undone/,
+  },
+  "a new unit that does not start": {
+    after: SERVICE,
+    prepare: (cluster) => cluster.brokenAgents.add("shop"),
+    needsCommit: true,
+    exitCode: undone,
+    output: /shop-unit has failed.*the change was undone/,
+  },
+  "a new address whose check fails once it runs": {
+    after: ADDRESS,
+    prepare: failChecks,
+    needsCommit: true,
+    exitCode: ok,
+    output: /WARNING: shop-vip is down: check shop-check fails/,
+  },
+  "a check that passes only its trial": {
+    ...CHANGE_OF_CHECK,
+    prepare: failChecks,
+    needsCommit: true,
+    exitCode: undone,
+    output: /the change was undone.*--no-undo/s,
+  },
 };
 
 function setupLine({ kind, ...options }: Entry): string {
@@ -196,6 +230,7 @@ function waysIn({ after, parameter }: Row): string[] {
 
 for (const [title, row] of Object.entries(ROWS)) {
   for (const line of waysIn(row)) {
+    if (row.needsCommit && /--dry-run|configure plan/.test(line)) continue;
     test(`${title}: crm ${line}`, async (context) => {
       const cluster = new IdealCluster(context);
       if (row.before) await cluster.crm(setupLine(row.before));

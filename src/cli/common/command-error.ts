@@ -38,6 +38,9 @@ export class Interrupted extends CommandError {
   }
 }
 
+/** A failure after a commit that was not undone. The message says so. */
+export class ChangeStands extends CommandError {}
+
 /** An invalid command line. No request has been sent to the cluster. */
 export function usageError(message: string): CommandError {
   return new CommandError(ExitCode.usage, message);

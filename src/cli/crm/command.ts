@@ -22,11 +22,6 @@ export interface CommandOption {
   readonly isInapplicable?: boolean;
 }
 
-export const NO_UNDO: CommandOption = {
-  flags: "--no-undo",
-  summary: "Keep the change even if a service goes down. --force implies this.",
-};
-
 export const PREVIEW_OPTIONS: readonly CommandOption[] = [
   { flags: "--run-checks", summary: "Let a preview run the commands and agents that the change names." },
   { flags: "--show-resources", summary: "Show the plan as resources, constraints and actions." },

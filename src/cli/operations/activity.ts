@@ -31,12 +31,6 @@ function dueProbe(state: ClusterState): string | undefined {
   return probe && `probe of ${probe.resource} on ${probe.node}`;
 }
 
-/** Describes a start of one of these resources that a slow DC has yet to dispatch. */
-export function describeDueStart(state: ClusterState, resources: readonly string[]): string | undefined {
-  const start = dueActions(state).find((each) => each.operation === "start" && resources.includes(each.resource));
-  return start && `start of ${start.resource} on ${start.node}`;
-}
-
 function dueActions(state: ClusterState) {
   const actions = unlessThrown(() => runScheduler(inputWithoutSecrets(state, Date.now())).graph.actions) ?? [];
   return actions.filter((action) => action.kind === "resource");

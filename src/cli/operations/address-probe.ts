@@ -1,4 +1,4 @@
-/** Runs one round of the address probe on request, for `crm why` and `crm setup`. Only root may do that. */
+/** Runs one round of the address probe on request, for `crm why` and for changes. Only root may do that. */
 
 import { setTimeout as delay } from "node:timers/promises";
 import { judgeAttempts, judgeInspection, possibleProbers } from "../../core/address-probe/judge.js";
@@ -24,10 +24,12 @@ import { portCommand, probeResultOf } from "../../status/health/address-probe.js
 import type { StatusModel } from "../../status/model.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import type { Session } from "./session.js";
+import type { SessionServices } from "./session-services.js";
 
 /** The node that is asked may be the one that hangs. */
 const TIMEOUT_MS: Millis = 6000;
+/** Keeps the open requests below the limit of a connection. */
+const MAX_ROUNDS = 16;
 
 export interface ProbeRound {
   readonly plan: ProbePlan;
@@ -44,15 +46,16 @@ export interface ProbeRound {
 
 /** Returns undefined if the service does not run, or has no address to probe. Throws CommandError if a node cannot be asked. */
 export async function probeNow(
-  session: Session,
+  session: SessionServices,
   { view }: StatusModel,
   service: ServiceAssessment,
+  alsoExpected: (plan: ProbePlan) => readonly ProbedPort[] = () => [],
 ): Promise<ProbeRound | undefined> {
   const { configuration, status } = view.input;
   const plan = planAddressProbes(configuration, findServices(view)).find((each) => each.service === service.id);
   const [holder] = service.nodes;
   if (!plan || !holder) return undefined;
-  const expected = expectedPorts(plan, probeResultOf(view, service)?.ports ?? []);
+  const expected = expectedPorts(plan, [...alsoExpected(plan), ...(probeResultOf(view, service)?.ports ?? [])]);
   const inspection = await ask<Inspection>(session, holder, "inspect-service", inspectionRequest(plan, expected, true));
   const requests = mergePorts(expected, candidatePorts(plan, inspection)).map((port) => portRequest(plan, port));
   const { prober, attempts = [] } =
@@ -68,8 +71,22 @@ export async function probeNow(
   return { plan, holder, prober, expected, passed, failures, doubts: judgeAttempts(plan, inspection, others, now) };
 }
 
+/** Returns the results of `probe` that are not undefined. It works on several subjects at a time. Throws Interrupted. */
+export async function probeAll<Subject, Result>(
+  session: SessionServices,
+  subjects: readonly Subject[],
+  probe: (subject: Subject) => Promise<Result | undefined>,
+): Promise<Result[]> {
+  const results: (Result | undefined)[] = [];
+  for (let start = 0; start < subjects.length; start += MAX_ROUNDS) {
+    const batch = subjects.slice(start, start + MAX_ROUNDS);
+    results.push(...(await session.interruption.race(() => Promise.all(batch.map(probe)))));
+  }
+  return results.filter((each) => each !== undefined);
+}
+
 /** Returns the better of two nodes' attempts, because a failure counts only if a second node confirms it. */
-async function tryFromTwo(session: Session, probers: readonly NodeName[], requests: readonly PortRequest[]) {
+async function tryFromTwo(session: SessionServices, probers: readonly NodeName[], requests: readonly PortRequest[]) {
   const answers = await Promise.allSettled(
     probers.slice(0, 2).map(async (prober) => ({ prober, attempts: await tryFrom(session, prober, requests) })),
   );
@@ -82,17 +99,21 @@ async function tryFromTwo(session: Session, probers: readonly NodeName[], reques
 }
 
 /** Returns one attempt for each request. Throws CommandError if the node cannot be asked. */
-export function tryFrom(session: Session, node: NodeName, requests: readonly PortRequest[]): Promise<PortAttempt[]> {
+export function tryFrom(
+  session: SessionServices,
+  node: NodeName,
+  requests: readonly PortRequest[],
+): Promise<PortAttempt[]> {
   return ask(session, node, "try-ports", requests);
 }
 
 async function ask<T>(
-  session: Session,
+  session: SessionServices,
   node: NodeName,
   task: "inspect-service" | "try-ports",
   subject: unknown,
 ): Promise<T> {
-  const request = session.request({ kind: "inspect-host", node, task, subject: JSON.stringify(subject) });
+  const request = session.requestLive({ kind: "inspect-host", node, task, subject: JSON.stringify(subject) });
   const reply = await Promise.race([request, delay(TIMEOUT_MS, undefined, { ref: false })]);
   if (reply === undefined) throw new CommandError(ExitCode.timeout, `${node} does not answer`);
   return JSON.parse(reply);

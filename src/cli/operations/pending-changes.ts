@@ -16,7 +16,7 @@ import {
   type RevisionVersion,
 } from "../../core/cib/revisions/revision.js";
 import { type ClusterState, confirmationRequest, type Request } from "../../core/protocol/client-api.js";
-import { CommandEnded, CommandError, RequestError } from "../common/command-error.js";
+import { ChangeStands, CommandEnded, CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
 /** Limits how often a commit is rebased and retried. */
@@ -110,6 +110,7 @@ export class PendingChanges {
       await this.write(confirmation);
     } catch (error) {
       if (!(error instanceof CommandError) || error instanceof CommandEnded) throw error;
+      if (error instanceof ChangeStands) this.discard();
       if (this.inDoubt && error.exitCode !== ExitCode.outcomeUnknown) {
         throw new RequestError(
           "outcome-unknown",

@@ -1,4 +1,6 @@
-/** The part of a `Session` that the code below it uses: the review of changes, and waiting. `Session` documents it. */
+/** The part of a `Session` that the code below it uses: the path of a change, and waiting. `Session` documents it. */
+
+import type { Impact } from "../../core/change/consequence.js";
 import type { ClusterState, Request, RequestOf, Response } from "../../core/protocol/client-api.js";
 import type { NodeFile } from "../../core/protocol/file-tasks.js";
 import type { Clock } from "../common/clock.js";
@@ -7,6 +9,7 @@ import type { Interruption } from "../common/interruption.js";
 import type { Output } from "../common/output.js";
 import type { Terminal } from "../common/terminal.js";
 import type { FileContents } from "./file-contents.js";
+import type { Confirmation } from "./pending-changes.js";
 
 export interface CommonOptions {
   readonly force: boolean;
@@ -31,6 +34,8 @@ export interface CommonOptions {
   readonly runChecks?: boolean;
   /** Show set-ups as resources and constraints, and list the planned actions. */
   readonly showResources?: boolean;
+  /** Keep a change even if it breaks a service. */
+  readonly noUndo?: boolean;
   /** The command only reads, so a change is a bug. */
   readonly isQuery?: boolean;
   /** The program is one of Pacemaker's tools, which warn of an impact, but neither ask nor refuse. */
@@ -46,6 +51,14 @@ export interface SessionServices {
   readonly clock: Clock;
   readonly interruption: Interruption;
   readonly hasChanged: boolean;
+  readonly impact: Impact;
+  readonly unreviewedSetups: string[];
+  noteUndone(): void;
+  approveSteps(
+    changes: readonly Request[],
+    explained: readonly string[],
+    confirmation?: Confirmation,
+  ): Promise<(request: Request) => Promise<string>>;
   refuseFile(): void;
   print(lines: readonly Output[]): void;
   info(text: string): void;

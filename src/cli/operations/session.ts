@@ -71,6 +71,8 @@ export class Session implements SessionServices {
   impact: Impact = [];
   /** The approved changes of the current command to the live cluster. */
   changes: readonly Change[] = [];
+  /** The set-ups that the current command has added or changed, and has yet to report on. */
+  unreviewedSetups: string[] = [];
   /** Set by Ctrl-C in the interactive shell. The command then neither contacts the daemon nor gets a change approved. */
   isInterrupted = false;
   /** The name of the active shadow CIB; undefined for the live configuration. */
@@ -116,6 +118,7 @@ export class Session implements SessionServices {
     this.changed = false;
     this.impact = [];
     this.changes = [];
+    this.unreviewedSetups = [];
   }
 
   print(lines: readonly Output[]): void {
@@ -220,7 +223,7 @@ export class Session implements SessionServices {
     await this.review(changes, true, confirmation, explained);
     return (request: Request): Promise<string> => {
       this.approved.add(request);
-      return this.request(request);
+      return this.requestLive(request);
     };
   }
 
@@ -275,14 +278,26 @@ export class Session implements SessionServices {
 
   /** Applies a request to the selected CIB and returns its message. */
   async request(request: Request, confirmation?: Confirmation): Promise<string> {
+    if (this.isLive) return this.requestLive(request, confirmation);
     if (this.needsApproval(request)) await this.approve([request], confirmation);
     return (await this.backend()).request(request);
   }
 
   /** Like `request`, but ignores an active shadow CIB. */
-  async requestLive(request: Request): Promise<string> {
-    if (this.needsApproval(request)) await this.review([request], this.file === undefined);
+  async requestLive(request: Request, confirmation?: Confirmation): Promise<string> {
+    if ((request.kind === "edit" || request.kind === "replace-configuration") && this.mayWatch(request)) {
+      const { findBase, makeChange } = await import("./changes/change.js");
+      const before = await findBase(this, request);
+      if (before) return makeChange(this, { before, request, confirmation });
+    }
+    if (this.needsApproval(request)) await this.review([request], this.file === undefined, confirmation);
     return (await this.liveBackend()).request(request);
+  }
+
+  /** Callers of Pacemaker's tools expect no wait, and an agent would wait for its own operation. */
+  private mayWatch(request: Request): boolean {
+    const isAdministrator = !this.options.isTool && this.environment.OCF_RESOURCE_INSTANCE === undefined;
+    return isAdministrator && this.file === undefined && this.needsApproval(request);
   }
 
   private needsApproval(request: Request): boolean {

@@ -30,7 +30,6 @@ import { SchedulerInputArchive } from "../../../src/daemon/scheduler/scheduler-i
 import { simulatedSleeps } from "./command-process.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
-const LOCAL_NODE = "lb1";
 /** Saves most of the polls of a command. */
 const MIN_SLEEP_MS = 500;
 const TICK_MS = 10;
@@ -48,6 +47,8 @@ interface Client {
 }
 
 interface ClusterOptions {
+  /** The node that commands talk to; lb1 by default. */
+  readonly localNode?: string;
   /** Machines that are not members yet, and stay powered off. */
   readonly later?: readonly string[];
   readonly mapConfiguration?: (initial: Configuration) => Configuration;
@@ -104,10 +105,14 @@ export class SimulatedCluster {
         cluster.submit(request, { author, reply: (reply) => cluster.ipc?.reply(id, reply) }),
       refused: () => undefined,
       state: () => cluster.state,
-      invite: () => newToken({ cluster: "sim", self: LOCAL_NODE, port: 5405 }, cluster.state.membership),
+      invite: () => newToken({ cluster: "sim", self: cluster.localNode, port: 5405 }, cluster.state.membership),
     });
     simulatedSleeps.set(cluster.socket, (ms) => cluster.sleep(ms));
     return cluster;
+  }
+
+  private get localNode(): string {
+    return this.options.localNode ?? "lb1";
   }
 
   get socket(): string {
@@ -116,8 +121,8 @@ export class SimulatedCluster {
 
   get state(): ClusterState {
     this.ticksLeft = TICKS_AFTER_READ;
-    const state = this.scenario.world.stateOf(LOCAL_NODE);
-    if (!state) throw new Error(`no daemon runs on ${LOCAL_NODE}`);
+    const state = this.scenario.world.stateOf(this.localNode);
+    if (!state) throw new Error(`no daemon runs on ${this.localNode}`);
     return state;
   }
 
@@ -165,7 +170,8 @@ export class SimulatedCluster {
     await rm(this.directory, { recursive: true, force: true });
   }
 
-  private async sleep(ms: number): Promise<number> {
+  /** Returns the virtual milliseconds that have passed in place of a sleep of `crm`. */
+  async sleep(ms: number): Promise<number> {
     await this.duringWait.shift()?.();
     const elapsedMs = Math.max(ms, MIN_SLEEP_MS);
     this.runFor(elapsedMs);
@@ -186,7 +192,7 @@ export class SimulatedCluster {
     }
     this.setClocks();
     this.clients.set(request, client);
-    this.scenario.world.request(LOCAL_NODE, request.kind, request);
+    this.scenario.world.request(this.localNode, request.kind, request);
     for (let waited = 0; this.clients.has(request) && waited < TIMEOUT_MS; waited += 5) this.scenario.world.runFor(5);
   }
 

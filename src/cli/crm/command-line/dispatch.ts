@@ -9,7 +9,7 @@ import { asCommandError, errorLines, usageError } from "../../common/command-err
 import { ExitCode } from "../../common/exit-codes.js";
 import { multiLine } from "../../common/output.js";
 import type { Terminal } from "../../common/terminal.js";
-import type { Session } from "../../operations/session.js";
+import type { CommandContext, Session } from "../../operations/session.js";
 import { commandName } from "../command.js";
 import { preference } from "../preferences.js";
 import { isQuery } from "./command-table.js";
@@ -108,12 +108,16 @@ async function runCommand(
   return session.runCommand(async () => {
     const run = async () => (await command.run(call)) ?? ExitCode.ok;
     const exitCode = context.level === "configure" ? await run() : await runAndCommit(run, session);
-    await waitIfRequested(session);
+    await reportOutcome(call);
     return exitCode;
   });
 }
 
-export async function waitIfRequested(session: Session): Promise<void> {
+/** Reports on the set-ups that a command has added or changed, and with `--wait` on everything that it has asked for. */
+export async function reportOutcome(call: CommandContext): Promise<void> {
+  const { session } = call;
+  if (session.unreviewedSetups.length > 0)
+    await (await import("../setup/review.js")).reviewSetups(call, session.unreviewedSetups);
   if (!session.options.wait || !session.hasChanged) return;
   await (await import("../../operations/changes/wait.js")).waitUntilIdle(session);
   await (await import("../../operations/changes/result.js")).requireResult(session);

@@ -18,8 +18,8 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { currentView } from "../../../core/scheduler/current.js";
 import { CommandError, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { makeChange } from "../../operations/changes/change.js";
 import { describeChanges, listChanges } from "../../operations/changes/plan-text.js";
-import { commitAndWatch } from "../../operations/changes/watched-commit.js";
 import { readInput } from "../../operations/configuration-text.js";
 import { requirePermissionToPlan } from "../../operations/hidden-values.js";
 import type { Session } from "../../operations/session.js";
@@ -46,7 +46,8 @@ export async function apply(call: Invocation): Promise<number> {
 
   if (changes.length > 0 && session.isLive && !call.isStaged) {
     await warnOfChange(session, before, configuration, warnings);
-    await commitAndWatch(call, { before, configuration, applied, mayUndo: options.undo !== false });
+    const request = { kind: "replace-configuration", configuration, applied, comment: call.line } as const;
+    await makeChange(session, { before, request });
   } else {
     const staged = changes.length > 0 ? configuration : current;
     await stageChange(call, before, staged, warnings, true);

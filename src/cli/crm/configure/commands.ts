@@ -9,7 +9,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { runToCompletion } from "../../common/terminal.js";
 import type { OptionKeyword } from "../../operations/cluster-options.js";
 import { reportIssues } from "../../operations/configuration-issues.js";
-import { type Command, type Commands, type Invocation, NO_UNDO, PREVIEW_OPTIONS } from "../command.js";
+import { type Command, type Commands, type Invocation, PREVIEW_OPTIONS } from "../command.js";
 import { edit } from "./edit.js";
 import { modifyGroup } from "./group-members.js";
 import { history } from "./history.js";
@@ -216,7 +216,6 @@ export const CONFIGURE: Commands = {
     options: [
       { flags: "--base <version>", summary: "Fail unless the current configuration has this version." },
       ...FILE_OPTIONS,
-      NO_UNDO,
     ],
     run: async (call) =>
       call.session.options.dryRun

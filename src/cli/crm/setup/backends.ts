@@ -25,20 +25,30 @@ import { section } from "./steps.js";
 /** Enough for the default interval of HAProxy's checks. */
 const SETTLE_TIMEOUT_MS: Millis = 10_000;
 
-/** Does nothing unless `proxy` reports servers. */
-export async function reviewBackends(call: CommandContext, started: ClusterState, proxy: ResourceId): Promise<void> {
+/** Skips the `candidates` that report no servers. */
+export async function reviewBackends(
+  call: CommandContext,
+  started: ClusterState,
+  candidates: readonly ResourceId[],
+): Promise<void> {
   const { session } = call;
-  const servers = backendServers(buildStatusModel(started, Date.now())).filter(({ resource }) => resource === proxy);
-  if (reportingNodes(started, proxy).length === 0) return;
-  const hasChecks = servers.some(({ health }) => health !== "unchecked");
-  const state = hasChecks ? await waitForChecks(session, started, proxy) : started;
-  const rows = backendRows(buildStatusModel(state, Date.now())).filter(({ resource }) => resource === proxy);
+  const proxies = candidates.filter((proxy) => reportingNodes(started, proxy).length > 0);
+  if (proxies.length === 0) return;
+  const servers = backendServers(buildStatusModel(started, Date.now())).filter(({ resource }) =>
+    proxies.includes(resource),
+  );
+  const checking = proxies.filter((proxy) =>
+    servers.some(({ resource, health }) => resource === proxy && health !== "unchecked"),
+  );
+  const state = await waitForChecks(session, started, checking);
+  const rows = backendRows(buildStatusModel(state, Date.now())).filter(({ resource }) => proxies.includes(resource));
   const lines = rows.map((row) => `${row.name}: ${row.state.text} on ${row.nodes.join(", ")}`);
   session.print(["", ...section("Backends:", lines).slice(0, -1)]);
   warnOfUnknownBackends(session, state, servers);
   noteUncheckedBackends(session, servers);
-  if (hasSettled(state, proxy)) await proposeExpectations(call, state, proxy);
-  else if (hasChecks) session.info("the proxy is still testing its servers: check `crm status` in a minute");
+  for (const proxy of proxies) if (hasSettled(state, proxy)) await proposeExpectations(call, state, proxy);
+  if (checking.some((proxy) => !hasSettled(state, proxy)))
+    session.info("the proxy is still testing its servers: check `crm status` in a minute");
 }
 
 async function proposeExpectations(call: CommandContext, state: ClusterState, proxy: ResourceId): Promise<void> {
@@ -51,7 +61,7 @@ async function proposeExpectations(call: CommandContext, state: ClusterState, pr
     session.warn(
       `on every node, ${finding} in backend ${names}: repair the servers, or ${adviseExpectation(configuration, faults)}`,
     );
-    if (session.options.yes || session.options.force) continue;
+    if (session.options.yes || session.options.force || !session.isLive) continue;
     const { expectation } = EXPLANATIONS[kind];
     for (const fault of faults) {
       const isAccepted = await session.offer(
@@ -75,16 +85,19 @@ function noteUncheckedBackends(session: Session, servers: readonly BackendServer
 }
 
 /** Returns the last state. A proxy that has just started calls its servers up until it has tested them. */
-async function waitForChecks(session: Session, state: ClusterState, proxy: ResourceId): Promise<ClusterState> {
-  if (hasSettled(state, proxy)) return state;
+async function waitForChecks(
+  session: Session,
+  state: ClusterState,
+  proxies: readonly ResourceId[],
+): Promise<ClusterState> {
+  const haveSettled = (each: ClusterState) => proxies.every((proxy) => hasSettled(each, proxy));
+  if (haveSettled(state)) return state;
   const work = "waiting for the proxy to test its servers";
   session.info(work);
-  return waitUntilQuiet(session, (each) => (hasSettled(each, proxy) ? undefined : work), SETTLE_TIMEOUT_MS).catch(
-    (error) => {
-      if (error instanceof CommandError && error.exitCode === ExitCode.timeout) return session.state();
-      throw error;
-    },
-  );
+  return waitUntilQuiet(session, (each) => (haveSettled(each) ? undefined : work), SETTLE_TIMEOUT_MS).catch((error) => {
+    if (error instanceof CommandError && error.exitCode === ExitCode.timeout) return session.liveState();
+    throw error;
+  });
 }
 
 function hasSettled(state: ClusterState, proxy: ResourceId): boolean {

@@ -2,7 +2,7 @@
 
 import type { SetupKind } from "../../../core/cib/setups/setup-owner.js";
 import { runToCompletion } from "../../common/terminal.js";
-import { type Command, type CommandOption, type Commands, NO_UNDO } from "../command.js";
+import type { Command, CommandOption, Commands } from "../command.js";
 
 function setupCommand(kind: SetupKind, summary: string, defaultName: string, options: CommandOption[]): Command {
   return {
@@ -20,7 +20,6 @@ function setupCommand(kind: SetupKind, summary: string, defaultName: string, opt
       { flags: "--name <name>", summary: `The name of the set-up (default: ${defaultName}).` },
       { flags: "--unset <option...>", summary: "Remove an option from the set-up, such as prefer." },
       { flags: "--timing <profile>", summary: "Failure detection: fast, default, relaxed, or a duration." },
-      NO_UNDO,
     ],
     run: (call) => runToCompletion(async () => (await import("./set-up.js")).setUp(kind, call)),
   };

@@ -3,38 +3,34 @@ import { includesPort } from "../../../core/cib/health/probe-results.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { getOwn } from "../../../core/model/records.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { assessServices } from "../../../core/services/assessment.js";
-import type { SetupPlan } from "../../../formats/setups/configuration.js";
+import type { ServiceAssessment } from "../../../core/services/assessment.js";
 import { adviseOnProbe } from "../../../status/health/address-probe.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { ignoring } from "../../common/command-error.js";
-import { describeDoubt, describeRound, type ProbeRound, probeNow } from "../../operations/address-probe.js";
-import { waitUntilQuiet } from "../../operations/changes/wait.js";
+import { describeDoubt, describeRound, type ProbeRound, probeAll, probeNow } from "../../operations/address-probe.js";
+import { waitFor } from "../../operations/changes/wait.js";
 import type { Session } from "../../operations/session.js";
 
 const LEARN_TIMEOUT_MS: Millis = 5000;
 
 /** Returns sentences about the ports that answer, and warns about the others. A node that cannot be asked fails nothing. */
-export async function probeSetup(
+export async function probeServices(
   session: Session,
   state: ClusterState,
-  { vips, configuration }: SetupPlan,
+  services: readonly ServiceAssessment[],
 ): Promise<string[]> {
+  const { configuration } = state.revision;
   const model = buildStatusModel(state, Date.now());
-  const services = assessServices(state, model.view, { maxSize: 0 }).filter(({ parts }) =>
-    parts.some(({ id }) => vips.some((vip) => vip.id === id)),
-  );
-  const rounds = await Promise.all(services.map((service) => probeNow(session, model, service).catch(ignoring())));
-  const lines: string[] = [];
-  for (const round of rounds.filter((each) => each !== undefined)) {
+  const rounds = await probeAll(session, services, (service) => probeNow(session, model, service).catch(ignoring()));
+  for (const round of rounds) {
     for (const failure of round.failures)
       session.warn(`${failure.reason}; ${adviseOnProbe(configuration, failure, round.holder)}`);
     for (const doubt of round.doubts) session.warn(describeDoubt(configuration, round, doubt));
-    if (round.expected.length === 0 && round.passed.length > 0)
-      await waitUntilQuiet(session, (each) => describeLearning(each, round), LEARN_TIMEOUT_MS).catch(ignoring());
-    lines.push(...describeRound(configuration, round));
   }
-  return lines;
+  const learning = rounds.filter(({ expected }) => expected.length === 0);
+  const describeWork = (each: ClusterState) => learning.map((round) => describeLearning(each, round)).find(Boolean);
+  await waitFor(session, describeWork, { timeoutMs: LEARN_TIMEOUT_MS }).catch(ignoring());
+  return rounds.flatMap((round) => describeRound(configuration, round));
 }
 
 /** A port that failed before the holder had seen it answer would not count as an outage. */

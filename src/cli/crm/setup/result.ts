@@ -1,3 +1,4 @@
+import { includesAny } from "../../../core/change/watch.js";
 import type { Primitive } from "../../../core/cib/configuration.js";
 import { isDegraded } from "../../../core/cib/operations/operation-result.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
@@ -8,49 +9,24 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { activeNodeNames, currentView, instanceViews } from "../../../core/scheduler/current.js";
 import type { SetupPlan } from "../../../formats/setups/configuration.js";
 import type { Setup } from "../../../formats/setups/options.js";
-import { CommandError } from "../../common/command-error.js";
-import { ExitCode } from "../../common/exit-codes.js";
-import { describeActivity, describeDueStart } from "../../operations/activity.js";
 import { proxyFile } from "../../operations/changes/proxy-files.js";
-import { waitUntilQuiet } from "../../operations/changes/wait.js";
 import type { Session } from "../../operations/session.js";
 import type { Mode } from "./mode.js";
+import { notRunning, requireRunning, type SetupResult } from "./review.js";
 import { section } from "./steps.js";
-
-const START_TIMEOUT_MS = 30_000;
-
-/**
- * A slow DC looks idle from another node, so this waits while the scheduler would start something that does not run yet.
- * The time is limited, because the DC may know of a reason against the start. Returns the last state.
- */
-export async function waitForStart(session: Session, state: ClusterState, plan: SetupPlan): Promise<ClusterState> {
-  const describeStart = (each: ClusterState) => describeDueStart(each, findStopped(each, plan));
-  if (findStopped(state, plan).length === 0 || !describeStart(state)) return state;
-  return waitUntilQuiet(session, (each) => describeActivity(each) ?? describeStart(each), START_TIMEOUT_MS).catch(
-    (error) => {
-      if (error instanceof CommandError && error.exitCode === ExitCode.timeout) return session.state();
-      throw error;
-    },
-  );
-}
-
-function findStopped(state: ClusterState, { vips, server }: SetupPlan): readonly string[] {
-  return [...(server ? [server] : []), ...vips].flatMap((each) => (nodesOf(state, each).length === 0 ? each.id : []));
-}
 
 /** Throws CommandError unless the addresses and the server are active. */
 export function reportResult(
   session: Session,
-  state: ClusterState,
+  { state, services, probed }: SetupResult,
   setup: Setup,
   plan: SetupPlan,
   mode: Mode,
-  probed: readonly string[],
 ): void {
   const { vips, server } = plan;
-  const [stopped] = findStopped(state, plan);
-  if (stopped)
-    throw new CommandError(ExitCode.error, `${stopped} is configured, but not running: run \`crm why ${stopped}\``);
+  const disabled = vips.find((vip) => !services.some((service) => includesAny(service, [vip.id])));
+  if (disabled) throw notRunning(disabled.id);
+  requireRunning(services);
   const nodes = sortedKeys(state.membership.nodes);
   const proxy = setup.kind === "load-balancer" ? server : undefined;
   const candidates = proxy ? nodesOf(state, proxy) : nodes;

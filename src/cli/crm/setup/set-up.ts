@@ -4,7 +4,6 @@ import { isDeepStrictEqual } from "node:util";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { changeOptions } from "../../../core/cib/options/changes.js";
 import type { SetupKind } from "../../../core/cib/setups/setup-owner.js";
-import { setupContaining } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -14,22 +13,19 @@ import { applySetup, removeSetup, SetupConflict, type SetupPlan } from "../../..
 import type { Setup } from "../../../formats/setups/options.js";
 import { CommandError, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { describeActivity } from "../../operations/activity.js";
+import { makeChange } from "../../operations/changes/change.js";
 import { describeChanges } from "../../operations/changes/plan-text.js";
-import { waitUntilIdle, waitUntilQuiet } from "../../operations/changes/wait.js";
-import { commitAndWatch } from "../../operations/changes/watched-commit.js";
+import { waitUntilIdle } from "../../operations/changes/wait.js";
 import { requireValid } from "../../operations/configuration-issues.js";
 import { requirePermissionToPlan } from "../../operations/hidden-values.js";
 import { requireNode, requireSetup } from "../../operations/object-names.js";
-import { describeTimingChange } from "../../operations/timing.js";
 import type { Invocation } from "../command.js";
-import { reviewBackends } from "./backends.js";
-import { probeSetup } from "./first-probe.js";
 import { refuseMaintenance, requireLiveCluster } from "./hosts.js";
 import { recordUnitListener, withListenerUsers } from "./listener-users.js";
 import { describeSetupMode } from "./mode.js";
 import { readOptions } from "./options.js";
-import { reportResult, waitForStart } from "./result.js";
+import { reportResult } from "./result.js";
+import { reviewSetups } from "./review.js";
 import { Steps, section } from "./steps.js";
 
 const CONFIRMATION = { question: "Do you want to apply this plan", hasShownChanges: true, requiresPassingChecks: true };
@@ -58,24 +54,20 @@ export async function setUp(kind: SetupKind, call: Invocation): Promise<number> 
   if (dryRun) session.print(mode.advice);
   if (hasChanges) await commit(call, state, plan);
   else await confirmUnchanged(call, state);
-  const settled = await waitUntilQuiet(session, (each) => describeActivity(each) ?? describeTimingChange(each));
-  const started = await waitForStart(session, settled, plan);
-  await recordUnitListener(session, setup, call.line);
-  reportResult(session, started, setup, plan, mode, await probeSetup(session, started, plan));
-  if (plan.server) await reviewBackends(call, started, plan.server.id);
+  await reviewSetups(call, [setup.name], async (result) => {
+    await recordUnitListener(session, setup, call.line);
+    reportResult(session, result, setup, plan, mode);
+  });
   return ExitCode.ok;
 }
 
-function commit(call: Invocation, before: ClusterState, plan: SetupPlan): Promise<void> {
-  const { configuration, server, checks } = plan;
-  // A unit cannot be tested before it runs, so even a new set-up is undone if its unit fails. The same
-  // holds for the checks of a new proxy.
-  const isUntested =
-    server?.agent.class === "systemd" ||
-    (checks.length > 0 && server !== undefined && !setupContaining(before.revision.configuration, server.id));
-  const required = server && isUntested ? [server.id] : [];
-  const mayUndo = call.options.undo !== false;
-  return commitAndWatch(call, { before, configuration, required, mayUndo, confirmation: CONFIRMATION });
+async function commit(
+  { session, line }: Invocation,
+  before: ClusterState,
+  { configuration }: SetupPlan,
+): Promise<void> {
+  const request = { kind: "replace-configuration", configuration, comment: line } as const;
+  await makeChange(session, { before, request, confirmation: CONFIRMATION });
 }
 
 export async function remove(call: Invocation): Promise<number> {

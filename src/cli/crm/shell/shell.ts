@@ -10,7 +10,7 @@ import { CommandEnded } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { processTerminal } from "../../common/terminal.js";
 import { Session } from "../../operations/session.js";
-import { type LineOutcome, reportError, runLine, waitIfRequested } from "../command-line/dispatch.js";
+import { type LineOutcome, reportError, reportOutcome, runLine } from "../command-line/dispatch.js";
 import { type CommonFlags, effectiveOptions } from "../command-line/parser.js";
 import { fileInput, type LineSource, readCommand } from "./input.js";
 
@@ -108,7 +108,7 @@ export class Shell {
           pendingChanges.discard();
         })
         .finally(() => this.mode.isScript && pendingChanges.discard());
-      await this.session.runCommand(() => waitIfRequested(this.session));
+      await this.session.runCommand(() => reportOutcome({ session: this.session, line: "crm configure commit" }));
     }
     if (choice === "drop") pendingChanges.discard();
     return choice !== "stay";

@@ -1,26 +1,129 @@
-import { judgeServices, type Verdict, type Watch } from "../../../core/change/watch.js";
+/** Waits for a lasting verdict on the services of a change, and then tries them through their addresses. */
+import type { ProbePlan } from "../../../core/address-probe/plan.js";
+import { judgeServices, lostNodes, type Verdict } from "../../../core/change/verdict.js";
+import type { Watch } from "../../../core/change/watch.js";
+import { portGrace, portsToKeep } from "../../../core/change/watched-ports.js";
+import { includesPort, isSamePort, type ProbedPort } from "../../../core/cib/health/probe-results.js";
 import type { Millis } from "../../../core/model/duration.js";
+import type { ResourceId } from "../../../core/model/names.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { assessServices } from "../../../core/services/assessment.js";
+import { buildStatusModel } from "../../../status/model.js";
+import { commandFailed, ignoring } from "../../common/command-error.js";
+import { probeAll, probeNow } from "../address-probe.js";
 import type { SessionServices } from "../session-services.js";
 import { waitFor } from "./wait.js";
 
 /** A service may be waiting for something that the scheduler does not show, such as the `rise` of a check. */
 const DOWN_GRACE_MS: Millis = 5000;
+const PROBE_PAUSE_MS: Millis = 1000;
 
-/** Returns why a service is down, or undefined once all are certainly up. Throws like `waitFor`. */
-export async function findOutage(session: SessionServices, watch: Watch): Promise<string | undefined> {
-  const certainAfterMs = { up: watch.holdMs, failed: 0, down: DOWN_GRACE_MS, pending: Number.POSITIVE_INFINITY };
-  let streak: { readonly kind: Verdict["kind"]; readonly since: number } | undefined;
-  let reason: string | undefined;
-  await waitFor(
-    session,
-    (state) => {
-      const verdict = judgeServices(watch, state, Date.now());
-      if (streak?.kind !== verdict.kind) streak = { kind: verdict.kind, since: session.clock.now() };
-      reason = verdict.kind === "up" ? undefined : verdict.reason;
-      const isCertain = session.clock.now() - streak.since >= certainAfterMs[verdict.kind];
-      return isCertain ? undefined : (reason ?? "the services are up, but their checks may still fail");
-    },
-    { announces: true },
-  );
-  return reason;
+/** What another node reached through the addresses of a service just before the change. */
+export interface ReachedPorts {
+  /** The id of the service after the change. */
+  readonly service: ResourceId;
+  readonly plan: ProbePlan;
+  readonly ports: readonly ProbedPort[];
+}
+
+/**
+ * Returns the ports that answer now, before the commit. The status would not do, because it reports a failure only after
+ * several seconds. Omits a service whose nodes cannot be asked.
+ */
+export async function findReachedPorts(session: SessionServices, { before, services }: Watch): Promise<ReachedPorts[]> {
+  const model = buildStatusModel(before, Date.now());
+  return probeAll(session, services, async ({ id, previous, disturbed }) => {
+    if (!previous || disturbed.length === 0) return undefined;
+    const round = await probeNow(session, model, previous).catch(ignoring());
+    return round?.passed.length ? { service: id, plan: round.plan, ports: round.passed } : undefined;
+  });
+}
+
+/**
+ * Returns what the change has broken, or undefined once all services certainly work. Throws like `waitFor`, and throws
+ * CommandError if the loss of a node has taken a service down.
+ */
+export async function findOutage(
+  session: SessionServices,
+  watch: Watch,
+  reached: readonly ReachedPorts[] = [],
+): Promise<string | undefined> {
+  const { now, sleep } = session.clock;
+  const certainAfterMs: Record<Verdict["kind"], Millis> = {
+    up: watch.holdMs,
+    failed: 0,
+    down: DOWN_GRACE_MS,
+    inconclusive: DOWN_GRACE_MS,
+    pending: Number.POSITIVE_INFINITY,
+  };
+  let streak: { readonly kind: Verdict["kind"]; readonly since: Millis } | undefined;
+  const failingSince = new Map<ResourceId, Millis>();
+  let outage: string | undefined;
+
+  const describePorts = async (state: ClusterState) => {
+    const problems = await findPortProblems(session, watch, reached, state);
+    for (const problem of problems.filter((each) => each.kind === "lost")) {
+      const since = failingSince.get(problem.service) ?? now();
+      failingSince.set(problem.service, since);
+      if (now() - since >= problem.graceMs) outage ??= problem.reason;
+    }
+    if (outage || problems.length === 0) return undefined;
+    await sleep(PROBE_PAUSE_MS);
+    return problems[0]?.reason;
+  };
+  const describeWork = (state: ClusterState) => {
+    const verdict = judgeServices(watch, state, Date.now());
+    if (streak?.kind !== verdict.kind) {
+      streak = { kind: verdict.kind, since: now() };
+      failingSince.clear();
+    }
+    const isCertain = now() - streak.since >= certainAfterMs[verdict.kind];
+    if (verdict.kind === "up")
+      return isCertain ? describePorts(state) : "the services are up, but their checks may still fail";
+    if (!isCertain) return verdict.reason;
+    if (verdict.kind === "inconclusive") throw commandFailed(verdict.reason);
+    outage = verdict.reason;
+    return undefined;
+  };
+  await waitFor(session, describeWork, { announces: true });
+  return outage;
+}
+
+type PortProblem =
+  | { readonly kind: "lost"; readonly reason: string; readonly service: ResourceId; readonly graceMs: Millis }
+  /** The holder may have failed without the cluster having noticed yet. */
+  | { readonly kind: "unknown"; readonly reason: string };
+
+async function findPortProblems(
+  session: SessionServices,
+  { before }: Watch,
+  reached: readonly ReachedPorts[],
+  state: ClusterState,
+): Promise<PortProblem[]> {
+  if (reached.length === 0) return [];
+  const model = buildStatusModel(state, Date.now());
+  const services = assessServices(state, model.view, { maxSize: 0 });
+  // After the loss of a node, the probe takes another path, whose firewall may always have blocked it.
+  const hasOtherPath = lostNodes(before, state).length > 0;
+  return probeAll(session, reached, async ({ service: id, plan, ports }): Promise<PortProblem | undefined> => {
+    const service = services.find((each) => each.id === id);
+    if (!service) return undefined;
+    const required = (next: ProbePlan) => portsToKeep(plan, next, ports);
+    const answer = await probeNow(session, model, service, required).then((round) => ({ round }), ignoring());
+    if (!answer) return { kind: "unknown", reason: `${id} cannot be probed on ${service.nodes[0]}` };
+    const { round } = answer;
+    if (!round) return undefined;
+    const missing = required(round.plan).filter((port) => !includesPort(round.passed, port));
+    const failure = round.failures.find(
+      (each) => missing.some((port) => isSamePort(port, each)) && !(hasOtherPath && each.cause === "blocked"),
+    );
+    return (
+      failure && {
+        kind: "lost",
+        service: id,
+        graceMs: portGrace(round.plan),
+        reason: `${id} has lost a port: ${failure.reason}`,
+      }
+    );
+  });
 }

@@ -183,6 +183,7 @@ export abstract class Model {
       const name = "task" in request ? `${request.task} ${request.subject} on ${request.node}` : request.kind;
       return JSON.stringify(this.call(name, () => this.execute(request)) ?? null);
     };
+    session.requestLive = session.request;
     session.runForcedOperation = async () => ({ kind: "operation", timedOut: false, rc: OcfRc.ok, reason: "" });
     session.approveSteps = async () => {
       onApproval();

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { describeActivity, describeDueStart } from "../../../../src/cli/operations/activity.js";
+import { describeActivity } from "../../../../src/cli/operations/activity.js";
 import { clusterState, member, NOW, record, running, VIP } from "../../status/cluster-states.js";
 
 test("work in flight is described", () => {
@@ -36,12 +36,4 @@ test("a node that is not the DC knows that a probe is still due", () => {
   const state = clusterState({ nodes, state: { self: "lb2", dc: "lb1" } });
   assert.match(describeActivity(state) ?? "", /^probe of \S+ on lb2$/);
   assert.equal(describeActivity({ ...state, self: "lb1" }), undefined);
-});
-
-test("a start is due from the last probe until the resource runs", () => {
-  const probed = member([record(VIP, "monitor", { rc: 7, expectedRc: 7 })]);
-  const state = clusterState({ nodes: { lb1: probed, lb2: probed, lb3: probed } });
-  assert.match(describeDueStart(state, ["vip"]) ?? "", /^start of vip on lb\d$/);
-  assert.equal(describeDueStart(state, ["other"]), undefined);
-  assert.equal(describeDueStart(clusterState(), ["vip"]), undefined);
 });

@@ -6,12 +6,11 @@ import { readState, waitFor } from "../../../../src/cli/operations/changes/wait.
 import { findOutage } from "../../../../src/cli/operations/changes/watch.js";
 import { Session } from "../../../../src/cli/operations/session.js";
 import { NO_OPTIONS } from "../../../../src/cli/operations/session-services.js";
-import { planWatch } from "../../../../src/core/change/watch.js";
 import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../../../../src/core/handover/settings.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { useVirtualTime } from "../../../virtual-time.js";
-import { ban, stateOf } from "../../core/change/watch-states.js";
-import { clusterState, member, NOW, primitive, record, VIP } from "../../status/cluster-states.js";
+import { ban, stateOf, watchOfAll } from "../../core/change/watch-states.js";
+import { clusterState, member, primitive, record, VIP } from "../../status/cluster-states.js";
 
 const TEXT = "primitive app systemd:shop op monitor interval=10s";
 const APP = primitive("app", "systemd:shop");
@@ -45,7 +44,7 @@ const OUTAGES: readonly (readonly [title: string, readonly ClusterState[], isOut
 for (const [title, states, isOutage, expectedSeconds] of OUTAGES) {
   test(title, async (context) => {
     const { session, seconds } = sessionOf(context, (second) => states[second] ?? states.at(-1) ?? UP);
-    const outage = await findOutage(session, { ...planWatch(UP, UP, [], [], NOW), holdMs: 2000 });
+    const outage = await findOutage(session, { ...watchOfAll(UP), holdMs: 2000 });
     assert.deepEqual([outage !== undefined, seconds()], [isOutage, expectedSeconds]);
   });
 }

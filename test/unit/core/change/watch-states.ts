@@ -1,12 +1,13 @@
 /** Hand-written states for the tests of the watch. */
 import { readConfiguration } from "../../../../sim/scenario/configuration-text.js";
+import { planWatch, type Watch } from "../../../../src/core/change/watch.js";
 import { primitivesOf } from "../../../../src/core/cib/configuration.js";
 import { type CheckResults, checkAttributes } from "../../../../src/core/cib/health/check-results.js";
 import { NO_CONDITIONS } from "../../../../src/core/cib/health/conditions.js";
 import type { NodeStatus, OperationRecord } from "../../../../src/core/cib/status.js";
 import { mapValues } from "../../../../src/core/model/records.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
-import { clusterState, member, running, stopped } from "../../status/cluster-states.js";
+import { clusterState, member, NOW, running, stopped } from "../../status/cluster-states.js";
 
 export interface NodeSituation {
   /** The primitives that run on the node. All others were found stopped. */
@@ -38,4 +39,15 @@ export function stateOf(text: string, situations: Readonly<Record<string, NodeSi
 /** Returns a constraint that keeps the resource off all nodes. */
 export function ban(id: string): string {
   return `\nlocation ban-${id} ${id} rule -inf: defined #uname`;
+}
+
+/** Returns the watch of a change that restarts every resource. */
+export function watchOfAll(state: ClusterState): Watch {
+  const primitives = state.revision.configuration.resources.flatMap(primitivesOf);
+  return planWatch(
+    state,
+    state,
+    primitives.map(({ id }) => ({ kind: "restart", resource: id, nodes: [] })),
+    NOW,
+  );
 }

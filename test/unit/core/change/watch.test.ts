@@ -2,12 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Consequence, ServiceChange } from "../../../../src/core/change/consequence.js";
-import { judgeServices, newFailures, planWatch } from "../../../../src/core/change/watch.js";
+import { judgeServices, newFailures } from "../../../../src/core/change/verdict.js";
+import { planWatch } from "../../../../src/core/change/watch.js";
 import type { CheckResult } from "../../../../src/core/cib/health/check-results.js";
 import { publicText } from "../../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { NOW, primitive, record } from "../../status/cluster-states.js";
-import { ban, type NodeSituation, stateOf } from "./watch-states.js";
+import { ban, type NodeSituation, stateOf, watchOfAll } from "./watch-states.js";
 
 /** The service `web` has an address, a unit and a check. `db` is a single server, and `idle` does not run. */
 const BASE = `primitive vip ocf:heartbeat:IPaddr2 params ip=198.18.0.80 op monitor interval=10s
@@ -44,11 +45,10 @@ const BEFORE = cluster(BASE);
 interface Change {
   readonly text?: string;
   readonly impact?: readonly Consequence[];
-  readonly required?: readonly string[];
 }
 
-function watchOf({ text = BASE, impact = [], required = [] }: Change) {
-  return planWatch(BEFORE, cluster(text), impact, required, NOW);
+function watchOf({ text = BASE, impact = [] }: Change) {
+  return planWatch(BEFORE, cluster(text), impact, NOW);
 }
 
 function predicted(kind: ServiceChange, resource: string): Change {
@@ -60,16 +60,22 @@ function edited(old: string, replacement: string): Change {
 }
 
 const SERVICES: readonly (readonly [title: string, Change, watched: readonly string[]])[] = [
-  ["covers the services that were up", {}, ["web", "db"]],
-  ["follows a renamed service", edited("web", "site"), ["site", "db"]],
-  ["covers a service that restarts", predicted("restart", "app"), ["web", "db"]],
-  ["covers a service that loses some instances", predicted("stop-instances", "app"), ["web", "db"]],
-  ["omits a service of which a part is to stop", predicted("stop", "app"), ["db"]],
-  ["omits a service that is to be demoted", predicted("demote", "db"), ["web"]],
-  ["omits a service that will serve nobody", { impact: [{ kind: "unsound", resource: "web", reason: "" }] }, ["db"]],
-  ["omits a start that is not required", predicted("start", "idle"), ["web", "db"]],
-  ["omits a required resource that will not start", { required: ["idle"] }, ["web", "db"]],
-  ["covers a required start", { ...predicted("start", "idle"), required: ["idle"] }, ["web", "db", "idle"]],
+  ["omits the services that the change does not touch", {}, []],
+  ["omits a service whose stickiness changes", edited("stickiness=100", "stickiness=200"), []],
+  ["covers a redefined server", edited("fake=old", "fake=new"), ["db"]],
+  ["covers a service whose check changes", edited(":80", ":81"), ["web"]],
+  ["covers a service that gains a check", { text: `${BASE}\nlocation db-port db rule -inf: port ne 1` }, ["db"]],
+  ["covers a monitor that gets less time", edited("old op monitor", "old op monitor timeout=1s"), ["db"]],
+  ["follows a renamed service", { ...edited("web", "site"), ...predicted("restart", "app") }, ["site"]],
+  ["covers a service that loses some instances", predicted("stop-instances", "app"), ["web"]],
+  ["omits a service of which a part is to stop", { ...edited(":80", ":81"), ...predicted("stop", "app") }, []],
+  ["omits a service that is to be demoted", { ...edited("=old", "=new"), ...predicted("demote", "db") }, []],
+  [
+    "omits a service that will serve nobody",
+    { ...edited(":80", ":81"), impact: [{ kind: "unsound", resource: "web", reason: "" }] },
+    [],
+  ],
+  ["omits a service that was down", predicted("start", "idle"), []],
 ];
 
 for (const [title, change, watched] of SERVICES) {
@@ -143,7 +149,13 @@ const VERDICTS: readonly (readonly [title: string, ClusterState, verdict: RegExp
     cluster(DB_BANNED, { lb2: { ...EMPTY, records: [record(IDLE, "start", { rc: 1 })] } }),
     /^down: db/,
   ],
-  ["a service is down, and a node was lost", cluster(DB_BANNED, { lb2: LOST }), /^pending: db is down/],
+  [
+    "a service is down, and a lease has yet to expire",
+    awaitingLeases(cluster(DB_BANNED, { lb2: LOST })),
+    /^pending: db is down/,
+  ],
+  ["a service is down, and a standby was lost", cluster(DB_BANNED, { lb2: EMPTY, lb3: LOST }), /^down: db is down/],
+  ["a start has failed on a lost node", cluster(BASE, { lb2: { ...DB_FAILED, ...LOST } }), /^pending: start of db/],
   ["a service may run elsewhere", { ...cluster(BASE, { lb2: EMPTY }), quorate: false }, /^pending: .*has no quorum/],
   ["a standby is not yet confirmed", cluster(FAIL_OPEN, { lb1: { checks: PORT_FAILS } }), /^pending: web is down/],
   [
@@ -157,8 +169,12 @@ const VERDICTS: readonly (readonly [title: string, ClusterState, verdict: RegExp
   ["one service is down and one has failed", cluster(BASE + ban("web"), { lb1: EMPTY, lb2: DB_FAILED }), /^failed: db/],
 ];
 
+function awaitingLeases(state: ClusterState): ClusterState {
+  return { ...state, status: { ...state.status, leases: { expired: false, until: NOW + 1000 } } };
+}
+
 function describeVerdict(before: ClusterState, state: ClusterState): string {
-  const verdict = judgeServices(planWatch(before, before, [], [], NOW), state, NOW);
+  const verdict = judgeServices(watchOfAll(before), state, NOW);
   return verdict.kind === "up" ? "up" : `${verdict.kind}: ${verdict.reason}`;
 }
 
@@ -168,6 +184,14 @@ for (const [title, state, verdict] of VERDICTS)
 test("a node that was lost before the change does not delay the verdict", () => {
   const before = cluster(BASE, { lb3: LOST });
   assert.match(describeVerdict(before, cluster(DB_BANNED, { lb2: EMPTY, lb3: LOST })), /^down: db/);
+});
+
+test("the change is not blamed if the only node that could run a service is lost", () => {
+  const text = `${BASE}\nlocation only-lb2 db rule -inf: #uname ne lb2`;
+  assert.match(
+    describeVerdict(cluster(text), cluster(text, { lb2: LOST })),
+    /^inconclusive: lb2 was lost, and db is down/,
+  );
 });
 
 test("no result is expected from a lost node that has yet to be fenced", () => {

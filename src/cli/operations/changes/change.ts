@@ -1,6 +1,6 @@
 /**
- * The commit of `crm setup` and `crm configure apply`: review the change, start its new checks, commit it, watch the
- * services, and undo it if one goes down against the prediction. See docs/internals/changes.md.
+ * The path of a change to the live configuration: review it, start its new checks, commit it, watch the services that it
+ * touches, and undo it if it breaks one against the prediction. See docs/internals/changes.md.
  *
  * Never: an undo discards somebody else's change.
  * Never: the command fails after its commit without saying whether the change stands.
@@ -9,14 +9,17 @@ import { isDeepStrictEqual } from "node:util";
 import { checksToStartFirst } from "../../../core/change/health-checks.js";
 import { applyChanges } from "../../../core/change/predict.js";
 import { awaitsManualCleanup, mayCleanUpAfterUndo } from "../../../core/change/undo-cleanup.js";
-import { describeWork, newFailures, planWatch, type Watch } from "../../../core/change/watch.js";
+import { describeWork, newFailures } from "../../../core/change/verdict.js";
+import { changesDefinitions, planRecovery, planWatch, setupsToReview, type Watch } from "../../../core/change/watch.js";
 import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
 import { type Configuration, primitivesOf, type Resource } from "../../../core/cib/configuration.js";
 import { findCheck } from "../../../core/cib/health/checks.js";
-import { type AppliedFile, formatVersion, type Revision } from "../../../core/cib/revisions/revision.js";
+import { differingObjects } from "../../../core/cib/objects.js";
+import { formatVersion, type Revision } from "../../../core/cib/revisions/revision.js";
+import { RETRY_PAUSE_MS } from "../../../core/client/retry.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
+import type { Millis } from "../../../core/model/duration.js";
 import { unlessThrown } from "../../../core/model/invariant.js";
-import type { ResourceId } from "../../../core/model/names.js";
 import { mapValues } from "../../../core/model/records.js";
 import {
   type ClusterState,
@@ -26,30 +29,48 @@ import {
 } from "../../../core/protocol/client-api.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
 import { describeUnseenBackends } from "../../../core/services/backend-advice.js";
-import { asCommandError, CommandError, commandFailed, ignoring } from "../../common/command-error.js";
+import { asCommandError, ChangeStands, CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Confirmation } from "../pending-changes.js";
-import type { CommandContext, Session } from "../session.js";
+import type { SessionServices } from "../session-services.js";
 import { readState, waitFor } from "./wait.js";
-import { findOutage } from "./watch.js";
+import { findOutage, findReachedPorts, type ReachedPorts } from "./watch.js";
 
 /** Limits the retries after revisions that the cluster writes by itself, such as the steps of a change of timing. */
 const MAX_ATTEMPTS = 10;
 const RECOVERY_ROUNDS = 3;
+const UNDO_RETRY_MS: Millis = 60_000;
+/** The errors of a write while the cluster recovers from the loss of a node. */
+const TRANSIENT_CODES: readonly number[] = [ExitCode.temporary, ExitCode.noQuorum, ExitCode.outcomeUnknown];
+const HOW_TO_INSIST = "if that was intended, or has another cause, run the command again with --no-undo";
 
+type Send = (request: Request) => Promise<string>;
 type Replacement = RequestOf<"replace-configuration">;
 type Content = Omit<Replacement, "kind" | "base">;
 
 interface Candidate {
-  /** The state from which `configuration` was derived. */
+  /** The state from which `request` was derived. */
   readonly before: ClusterState;
-  readonly configuration: Configuration;
-  readonly applied?: AppliedFile;
-  readonly confirmation?: Confirmation;
-  /** New primitives whose failure also undoes the change. */
-  readonly required?: readonly ResourceId[];
-  /** False with `--no-undo`. */
-  readonly mayUndo: boolean;
+  readonly request: Replacement | RequestOf<"edit">;
+  readonly confirmation?: Confirmation | undefined;
+}
+
+/** Returns the state to pass to `makeChange`, or undefined if the request needs no watch. */
+export async function findBase(
+  session: SessionServices,
+  request: Candidate["request"],
+): Promise<ClusterState | undefined> {
+  // A user who may not read the status may still write.
+  const before = await session.recentState().catch(ignoring());
+  if (!before) return undefined;
+  const { version, configuration } = before.revision;
+  // The cluster refuses an outdated request, and its sender then makes a new one.
+  if (request.kind === "replace-configuration" && !isDeepStrictEqual(request.base, version)) return undefined;
+  return changesDefinitions(configuration, resultOf({ before, request })) ? before : undefined;
+}
+
+function resultOf({ before, request }: Candidate): Configuration {
+  return applyChanges(before, [request], Date.now()).revision.configuration;
 }
 
 /** The requests that lead to `configuration`, for a prediction. */
@@ -64,39 +85,55 @@ function withResources(configuration: Configuration, added: readonly Resource[])
 }
 
 /**
- * Throws CommandError: exit code 69 if the change was undone, 103 if another change came first, and 1 or 124 if it stands
- * although the services are not known to be up.
+ * Returns the cluster's message. Throws CommandError: exit code 69 if the change was undone, 103 if another change came
+ * first, and 1 or 124 if it stands although the services are not known to be up.
  */
-export async function commitAndWatch({ session, line }: CommandContext, candidate: Candidate): Promise<void> {
-  const { before, configuration, confirmation, required = [] } = candidate;
-  for (const warning of describeUnseenBackends(before.revision.configuration, configuration)) session.warn(warning);
-  const steps = stepsTo(before, configuration);
+export async function makeChange(session: SessionServices, candidate: Candidate): Promise<string> {
+  const { before, request, confirmation } = candidate;
+  for (const warning of describeUnseenBackends(before.revision.configuration, resultOf(candidate)))
+    session.warn(warning);
+  const steps = request.kind === "edit" ? [request] : stepsTo(before, request.configuration);
   const send = await session.approveSteps(steps, [], confirmation);
-  const after = applyChanges(before, steps, Date.now());
-  // If the scheduler cannot read the old configuration, the review has said so, and the change may be the repair.
-  const watch = unlessThrown(() => planWatch(before, after, session.impact, required, Date.now()));
+  const { interruption } = session;
+  return interruption.ignoringHangup(() => interruption.catching(() => commitAndWatch(session, send, candidate)));
+}
 
-  const commit = new WatchedCommit(session, send, candidate, line);
-  await session.interruption.ignoringHangup(() =>
-    session.interruption.catching(async () => {
-      await commit.write();
-      if (watch?.services.length && candidate.mayUndo && !session.options.force) await commit.confirmOrUndo(watch);
-    }),
-  );
+async function commitAndWatch(session: SessionServices, send: Send, candidate: Candidate): Promise<string> {
+  const { request } = candidate;
+  // A service may have failed while the user was reading the question.
+  const before = await readState(session);
+  const after = applyChanges(before, [request], Date.now());
+  // An edit applies to the newest configuration, and a replacement only to the one from which it was derived.
+  const commit = new WatchedCommit(session, send, request.kind === "edit" ? { before, request } : candidate);
+  if (session.options.force || !changesDefinitions(before.revision.configuration, after.revision.configuration))
+    return commit.write();
+
+  // If the scheduler cannot read the old configuration, the review has said so, and the change may be the repair.
+  const planned = unlessThrown(() => planWatch(before, after, session.impact, Date.now()));
+  const watch = planned?.services.length && !session.options.noUndo ? planned : undefined;
+  const reached = watch ? await findReachedPorts(session, watch) : [];
+  const message = await commit.write();
+  if (watch) await commit.confirmOrUndo(watch, reached);
+  session.unreviewedSetups.push(...(unlessThrown(() => setupsToReview(before, after, Date.now())) ?? []));
+  return message;
 }
 
 class WatchedCommit {
-  constructor(
-    private readonly session: Session,
-    private readonly send: (request: Request) => Promise<string>,
-    private readonly candidate: Candidate,
-    private readonly comment: string,
-  ) {}
+  private readonly comment: string;
 
-  async write(): Promise<void> {
-    const { before, configuration, applied } = this.candidate;
+  constructor(
+    private readonly session: SessionServices,
+    private readonly send: Send,
+    private readonly candidate: Candidate,
+  ) {
+    this.comment = candidate.request.comment;
+  }
+
+  async write(): Promise<string> {
+    const { before, request: content } = this.candidate;
+    if (content.kind === "edit") return this.send(content);
     const original = before.revision.configuration;
-    const content = { configuration, comment: this.comment, ...(applied && { applied }) };
+    const { configuration } = content;
     const checks = checksToStartFirst(original, configuration);
     if (checks.length === 0) return this.replace(original, content);
 
@@ -108,7 +145,7 @@ class WatchedCommit {
     });
     try {
       await waitFor(this.session, (state) => describeCheckStart(state, checks), { announces: true });
-      await this.replace(prepared, content);
+      return await this.replace(prepared, content);
     } catch (error) {
       const { exitCode, message } = asCommandError(error);
       if (exitCode === ExitCode.outcomeUnknown) throw error;
@@ -118,7 +155,7 @@ class WatchedCommit {
     }
   }
 
-  private removeUnusedChecks(checks: readonly Resource[]): Promise<void> {
+  private removeUnusedChecks(checks: readonly Resource[]): Promise<string> {
     return this.commit(({ configuration }) => {
       const isUnused = (resource: Resource) =>
         checks.some((check) => isDeepStrictEqual(check, resource)) &&
@@ -136,11 +173,11 @@ class WatchedCommit {
     });
   }
 
-  async confirmOrUndo(watch: Watch): Promise<void> {
+  async confirmOrUndo(watch: Watch, reached: readonly ReachedPorts[]): Promise<void> {
     const rollback = `crm configure rollback ${formatVersion(watch.before.revision.version)}`;
-    const outage = await findOutage(this.session, watch).catch((error: unknown) => {
+    const outage = await findOutage(this.session, watch, reached).catch((error: unknown) => {
       const { exitCode, message } = asCommandError(error);
-      throw new CommandError(
+      throw new ChangeStands(
         exitCode === ExitCode.timeout ? exitCode : ExitCode.error,
         `${message}; the change stands, and is no longer watched: check \`crm status\`; to undo it, run: ${rollback}`,
       );
@@ -152,12 +189,15 @@ class WatchedCommit {
         const { exitCode, message } = asCommandError(error);
         if (exitCode === ExitCode.outcomeUnknown) throw new CommandError(exitCode, `${outage}\nundo: ${message}`);
         const advice = `correct it, or discard it and all later changes with: ${rollback}`;
-        throw commandFailed(`${outage}\nthe change stands, because it cannot be undone: ${message}\n${advice}`);
+        throw new ChangeStands(
+          ExitCode.error,
+          `${outage}\nthe change stands, because it cannot be undone: ${message}\n${advice}`,
+        );
       });
     const problem = await this.recover(watch).catch((error: unknown) => asCommandError(error).message);
     this.session.noteUndone();
     const remark = problem === undefined ? "" : `\nthe services are not back yet (${problem}): check \`crm status\``;
-    throw new CommandError(ExitCode.undone, `${outage}; the change was undone${remark}`);
+    throw new CommandError(ExitCode.undone, `${outage}; the change was undone${remark}\n${HOW_TO_INSIST}`);
   }
 
   /** The services are also up if another host, which applied the same file, was the first to undo it. */
@@ -170,14 +210,31 @@ class WatchedCommit {
     throw new CommandError(ExitCode.undone, `the change was undone by ${describeRevision(revision)}`);
   }
 
-  private undo(): Promise<void> {
+  /** A write names the revision that it follows, so it is safe to repeat one whose outcome is unknown. */
+  private async undo(): Promise<string> {
+    const { now, sleep } = this.session.clock;
+    const deadline = now() + UNDO_RETRY_MS;
+    let doubt: unknown;
+    for (;;) {
+      try {
+        return await this.writeOriginal();
+      } catch (error) {
+        const { exitCode } = asCommandError(error);
+        if (exitCode === ExitCode.outcomeUnknown) doubt = error;
+        if (!TRANSIENT_CODES.includes(exitCode) || now() > deadline) throw doubt ?? error;
+      }
+      await sleep(RETRY_PAUSE_MS);
+    }
+  }
+
+  private writeOriginal(): Promise<string> {
     const { configuration, secrets, applied = NO_APPLIED_FILE } = this.candidate.before.revision;
     return this.commit((latest) =>
-      replacing(latest, this.candidate.configuration, {
+      replacing(latest, resultOf(this.candidate), {
         configuration,
         comment: `undo: ${this.comment}`,
         restores: this.candidate.before.revision.version,
-        ...(this.candidate.applied && { applied }),
+        ...("applied" in this.candidate.request && { applied }),
         // The secrets of a deleted resource were deleted with it.
         ...(secrets && { secrets: mapValues(secrets, (values, id) => ({ ...values, ...latest.secrets?.[id] })) }),
       }),
@@ -185,9 +242,9 @@ class WatchedCommit {
   }
 
   /** Clears the failures that the change has caused, which would ban the services. Returns why one is still down. */
-  private async recover({ before, services }: Watch): Promise<string | undefined> {
+  private async recover(watch: Watch): Promise<string | undefined> {
+    const { before, services } = watch;
     const parts = services.flatMap((service) => service.parts.map(({ id }) => id));
-    const restored = planWatch(before, before, [], [], Date.now());
     const findFailures = (state: ClusterState) =>
       newFailures(before, state).filter(
         ({ resource, node }) =>
@@ -200,26 +257,28 @@ class WatchedCommit {
       const state = await readState(this.session);
       for (const { resource, node } of findFailures(state))
         await this.send({ kind: "cleanup", resource, node }).catch(ignoring());
-      const outage = await findOutage(this.session, { ...restored, before: state });
+      const outage = await findOutage(this.session, planRecovery(watch, state));
       if (round === RECOVERY_ROUNDS || findFailures(await readState(this.session)).length === 0) return outage;
     }
   }
 
-  private replace(expected: Configuration, content: Content): Promise<void> {
+  private replace(expected: Configuration, content: Content): Promise<string> {
     return this.commit((latest) => replacing(latest, expected, content));
   }
 
   /** Writes what `build` derives from the newest revision, unless that changes meanwhile. Undefined writes nothing. */
-  private async commit(build: (latest: Revision) => Content | undefined): Promise<void> {
+  private async commit(build: (latest: Revision) => Content | undefined): Promise<string> {
     for (let attempt = 1; ; attempt++) {
       const state = await readState(this.session);
       const content = build(state.revision);
       const base = state.revision.version;
       try {
-        await this.send(content ? { kind: "replace-configuration", ...content, base } : confirmationRequest(state));
-        return;
+        return await this.send(
+          content ? { kind: "replace-configuration", ...content, base } : confirmationRequest(state),
+        );
       } catch (error) {
         if (asCommandError(error).exitCode !== ExitCode.outdated || attempt === MAX_ATTEMPTS) throw error;
+        if (isDeepStrictEqual((await readState(this.session)).revision.version, base)) throw error;
       }
     }
   }
@@ -227,7 +286,8 @@ class WatchedCommit {
 
 /** Returns `content`, or undefined if it is in effect. Throws CommandError if `latest` has any third configuration. */
 function replacing(latest: Revision, expected: Configuration, content: Content): Content | undefined {
-  if (isDeepStrictEqual(latest.configuration, expected)) return content;
+  // A configuration that the command has computed may differ from the stored one in empty fields.
+  if (differingObjects(latest.configuration, expected).length === 0) return content;
   if (isDeepStrictEqual(latest.configuration, content.configuration)) return undefined;
   throw new CommandError(ExitCode.outdated, `the configuration was changed meanwhile by ${describeRevision(latest)}`);
 }

@@ -1,0 +1,214 @@
+import { backendId, reportedBackends } from "../cib/health/backend-states.js";
+import { userAdvice } from "../cib/health/check-users.js";
+import { type ConfiguredCheck, findCheck } from "../cib/health/checks.js";
+import { isFailedOperation } from "../cib/operations/operation-result.js";
+import { inputWithSecrets } from "../client/scheduler-input.js";
+import { deepEqual } from "../model/deep-equal.js";
+import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
+import { describeExitCode } from "../model/ocf.js";
+import { getOwn } from "../model/records.js";
+import type { ClusterState } from "../protocol/client-api.js";
+import { type ClusterView, currentView, observedView } from "../scheduler/current.js";
+import { runScheduler, type SchedulerRun } from "../scheduler/pipeline.js";
+import type { Service } from "../scheduler/services.js";
+import { assessServices, type ServiceAssessment } from "../services/assessment.js";
+import { checksOf, describeFaults, isAbsence } from "../services/faults.js";
+import { locations } from "../services/forecast.js";
+import { includesAny, type Watch, type WatchedService } from "./watch.js";
+
+export type Verdict =
+  | { readonly kind: "up" }
+  /** The cluster is still working on a service. */
+  | { readonly kind: "pending"; readonly reason: string }
+  /** `failed`: one of its resources has failed since the change. `down`: no action in progress would repair it. */
+  | { readonly kind: "failed" | "down"; readonly reason: string }
+  /** It is down, but the loss of a node explains that. */
+  | { readonly kind: "inconclusive"; readonly reason: string };
+
+/** Returns the worst verdict on any watched service. `now` is in milliseconds since 1970. */
+export function judgeServices(watch: Watch, state: ClusterState, now: number): Verdict {
+  const verdicts = judgeEachService(watch, state, now);
+  const find = (kind: Verdict["kind"]) => verdicts.find((each) => each.kind === kind);
+  return find("failed") ?? find("down") ?? find("pending") ?? find("inconclusive") ?? { kind: "up" };
+}
+
+/** Returns the verdicts on the watched services. One that a later change has stopped or deleted no longer counts. */
+export function judgeEachService(watch: Watch, state: ClusterState, now: number): Verdict[] {
+  if (state.dc === undefined) return [{ kind: "pending", reason: "the cluster has no DC" }];
+  const run = runScheduler(inputWithSecrets(state, now));
+  return assessServices(state, observedView(run), { maxSize: 0 }).flatMap((service) => {
+    const watched = watch.services.find(({ id }) => id === service.id);
+    return watched ? judgeService({ ...watched, ...service }, watch.before, state, run) : [];
+  });
+}
+
+type JudgedService = WatchedService & ServiceAssessment;
+
+function judgeService(service: JudgedService, before: ClusterState, state: ClusterState, run: SchedulerRun): Verdict {
+  // A new proxy may be set up before its servers.
+  const isExcused = !service.previous && service.faults.every((fault) => "backend" in fault);
+  // A failure of the address probe leaves `nodes` as it is. It may be older than the change, so watched-ports.ts judges ports.
+  const isDown = service.state === "down" && service.nodes.length === 0 && !isExcused;
+  const failure = newFailures(before, state).find(
+    ({ resource, mayBeDueToLoss }) => includesAny(service, [resource]) && !mayBeDueToLoss,
+  );
+  const advice = adviseOnUsers(service, state, run);
+  if (isDown && failure) return { kind: "failed", reason: `${service.id} is down: ${failure.description}${advice}` };
+  const ids = [...service.parts, ...checksOf(observedView(run), service.parts)].map(({ id }) => id);
+  const work = describeWork(run, ids) ?? describeSilentHolder(service, state);
+  if (work) return { kind: "pending", reason: work };
+
+  const reason = `${service.id} is down: ${service.cause}${advice}`;
+  if (service.state === "unknown") return { kind: "pending", reason };
+  if (!isDown) return judgeBackends(service, before, run);
+  if (mayRecover(service, state, run)) return { kind: "pending", reason };
+  const lost = lostNodes(before, state).find((node) => isExplainedByLoss(service, node, before, run.input.now));
+  return lost ? { kind: "inconclusive", reason: `${lost} was lost, and ${reason}` } : { kind: "down", reason };
+}
+
+/** Blames the change for a backend of a disturbed proxy that is worse than it was on the same node. */
+function judgeBackends(service: JudgedService, { revision, status }: ClusterState, run: SchedulerRun): Verdict {
+  const lost = service.faults.filter((fault) => {
+    if (!("backend" in fault) || !service.disturbed.includes(fault.resource)) return false;
+    const attributes = getOwn(status.nodes, fault.node)?.attributes ?? {};
+    const old = reportedBackends(revision.configuration, attributes).find(({ id }) => id === backendId(fault));
+    return old?.state === "up" || (old?.state === "backup-only" && fault.kind === "empty-backend");
+  });
+  if (lost.length === 0) return { kind: "up" };
+  const reason = `${service.id} has lost a backend: ${describeFaults(lost)}`;
+  return { kind: awaitsConfirmation(service, run) ? "pending" : "down", reason };
+}
+
+/** Returns a clause if the holder's links are down. Its status stays as it was until the cluster declares it lost. */
+function describeSilentHolder({ nodes }: ServiceAssessment, { links }: ClusterState): string | undefined {
+  const silent = nodes.find((node) => {
+    const own = links.filter(({ peer }) => peer === node);
+    return own.length > 0 && own.every(({ up }) => !up);
+  });
+  return silent && `${silent} does not answer`;
+}
+
+/** Returns whether the service waits for something that is no action on a resource. */
+function mayRecover(service: ServiceAssessment, { status }: ClusterState, run: SchedulerRun): boolean {
+  const awaitsNode =
+    status.leases?.expired === false ||
+    status.fencing.some(({ state }) => state === "pending") ||
+    run.observation.nodes.some(({ presence }) => presence === "awaited");
+  if (awaitsNode && service.faults.some(isAbsence)) return true;
+  return service.faults.some(({ kind }) => kind === "unpromoted") || awaitsConfirmation(service, run);
+}
+
+/** Returns the members of `before` that are no members in `state`. */
+export function lostNodes(before: ClusterState, state: ClusterState): NodeName[] {
+  const isMember = ({ status }: ClusterState, node: NodeName) => getOwn(status.nodes, node)?.state === "member";
+  return Object.keys(before.status.nodes).filter((node) => isMember(before, node) && !isMember(state, node));
+}
+
+/** Returns whether the loss of this node could have taken the service down without the change. */
+function isExplainedByLoss(
+  { previous, faults }: JudgedService,
+  node: NodeName,
+  before: ClusterState,
+  now: number,
+): boolean {
+  const isStopped = faults.some(isAbsence);
+  if (!previous) return isStopped;
+  const assessed = assessServices(before, currentView(inputWithSecrets(before, now))).find(
+    ({ id }) => id === previous.id,
+  );
+  const outcome = assessed?.losses.find((loss) => loss.node === node)?.outcome;
+  // A service that runs again has met its conditions, such as fencing.
+  return outcome === "fails" || (outcome !== "survives" && isStopped);
+}
+
+/** Returns a clause to append if a command without a user fails. The checks of a new unit or proxy have had no trial. */
+function adviseOnUsers({ parts }: Service, { status }: ClusterState, run: SchedulerRun): string {
+  const fails = ({ id }: ConfiguredCheck) =>
+    Object.values(status.nodes).some(({ conditions }) => getOwn(conditions?.checks, id)?.state === "failing");
+  const advice = checksOf(observedView(run), parts).filter(fails).map(userAdvice).find(Boolean);
+  return advice ? `; ${advice}` : "";
+}
+
+/** Whether the service will move as soon as a standby is confirmed to be better. */
+function awaitsConfirmation({ parts }: Service, { model, observation }: SchedulerRun): boolean {
+  const online = observation.nodes.filter(({ presence }) => presence === "online");
+  return parts
+    .flatMap(({ id }) => model.instancesOf(id))
+    .flatMap((instance) => online.flatMap(({ index }) => model.termsOf(instance, index, false)))
+    .some(({ source }) => source.kind === "unsound" && source.problem === "unconfirmed");
+}
+
+/**
+ * Describes an operation or a first check result that one of these primitives is waiting for. Ignores stops: one that waits
+ * for a drain can take hours, and a restart also has a start.
+ */
+export function describeWork(run: SchedulerRun, ids: readonly ResourceId[]): string | undefined {
+  const view = observedView(run);
+  const { configuration } = view.input;
+  const work = unfinishedOperations(run).find(
+    ({ resource, operation, interval }) =>
+      interval === 0 && operation !== "stop" && ids.includes(primitiveId(resource)),
+  );
+  if (work) return `${work.operation} of ${work.resource} on ${work.node} has not finished`;
+  const awaited = ids.find((id) => findCheck(configuration, id) && lacksResult(view, id));
+  return awaited && `the check ${awaited} has no result yet`;
+}
+
+/** Returns the operations that run on members, followed by those that are due. */
+export function unfinishedOperations({ input, graph }: SchedulerRun) {
+  const running = Object.entries(input.status.nodes).flatMap(([node, { state, operations }]) =>
+    Object.values(operations).flatMap((each) =>
+      state === "member" && each.outcome === "pending" ? { ...each, node } : [],
+    ),
+  );
+  return [...running, ...graph.actions.filter((action) => action.kind === "resource")];
+}
+
+/** Whether a check has started on some member, but has no result there. An unmanaged one may never get any. */
+function lacksResult(view: ClusterView, check: ResourceId): boolean {
+  const primitive = view.settings.resourcesById.get(check);
+  if (primitive?.kind !== "primitive" || !primitive.managed) return false;
+  return (locations(view).get(check)?.active ?? []).some((node) => {
+    const status = getOwn(view.input.status.nodes, node);
+    return status?.state === "member" && !getOwn(status.conditions?.checks, check);
+  });
+}
+
+interface Failure {
+  /** A primitive. */
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  readonly description: string;
+  /** Its node was lost, or it is a migration whose other node may have been. */
+  readonly mayBeDueToLoss: boolean;
+}
+
+/** The failures of operations, and of the resources' own checks, that `before` does not have. */
+export function newFailures(before: ClusterState, after: ClusterState): Failure[] {
+  const lost = lostNodes(before, after);
+  return Object.entries(after.status.nodes).flatMap(([node, { conditions, operations }]) => {
+    const earlier = getOwn(before.status.nodes, node);
+    const checks = Object.entries(conditions?.checks ?? {}).flatMap(
+      ([resource, { state, since, reason, attribute }]) => {
+        if (attribute || state !== "failing" || since === getOwn(earlier?.conditions?.checks, resource)?.since)
+          return [];
+        const cure = "correct the check, or give a slow service a longer start_period";
+        return {
+          resource,
+          node,
+          description: `${resource} runs on ${node}, but its check fails (${reason}): ${cure}`,
+          mayBeDueToLoss: lost.includes(node),
+        };
+      },
+    );
+    const failed = Object.entries(operations).flatMap(([key, record]) => {
+      if (!isFailedOperation(record) || deepEqual(record, getOwn(earlier?.operations, key))) return [];
+      const resource = primitiveId(record.resource);
+      const reason = record.exitReason || describeExitCode(record.rc);
+      const log = record.agent.class === "systemd" ? `: read 'journalctl -u ${record.agent.type}' there` : "";
+      const mayBeDueToLoss = lost.includes(node) || (lost.length > 0 && record.operation.startsWith("migrate_"));
+      return { resource, node, description: `${resource} has failed on ${node} (${reason})${log}`, mayBeDueToLoss };
+    });
+    return [...checks, ...failed];
+  });
+}

@@ -1,0 +1,99 @@
+// Tags: sampled
+/** The watch of a change in a simulated cluster: ports, backends, other services and the loss of a node. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ExitCode } from "../../src/cli/common/exit-codes.js";
+import { formatOutput, type Output } from "../../src/cli/common/output.js";
+import { runCrmLine } from "../../src/cli/crm/main.js";
+import { Session } from "../../src/cli/operations/session.js";
+import { NO_OPTIONS } from "../../src/cli/operations/session-services.js";
+import { isSampleRun } from "../runner/sample.js";
+import { SimulatedCluster } from "./support/simulated-cluster.js";
+
+/** lb1 is the DC, lb2 the holder, and lb3 runs the command. */
+const CONFIGURATION = `property stonith-enabled=false
+primitive vip ocf:quorate:vip params ip=198.18.0.80 meta requires=lease op monitor interval=10s
+primitive proxy ocf:quorate:haproxy meta requires=nothing op monitor interval=10s
+clone proxies proxy meta interleave=true
+colocation with-proxy inf: vip proxies
+location prefer vip 100: lb2
+primitive other ocf:quorate:Dummy op monitor interval=1s
+location pin other inf: lb3`;
+const CHANGE = "resource param proxy set conf /etc/haproxy/new.cfg";
+
+interface Row {
+  /** Steps of a scenario, just before the command and just after its commit. */
+  readonly before?: readonly string[];
+  readonly after: readonly string[];
+  /** The error, if the change must be undone. */
+  readonly undone?: RegExp;
+}
+
+function backend(name: string, up: 0 | 1, nodes = ["lb1", "lb2", "lb3"]): string[] {
+  return nodes.flatMap((node) => [
+    `attribute ${node} servers-up.proxy.${name} ${up}`,
+    `attribute ${node} servers-down.proxy.${name} ${1 - up}`,
+  ]);
+}
+
+const NO_SERVERS = [...backend("app", 0), ...backend("api", 0), "run for=100ms"];
+
+const ROWS: Readonly<Record<string, Row>> = {
+  "closes a port": { after: ["listen 80"], undone: /vip has lost a port: nothing listens on port 443/ },
+  "empties a backend": { after: backend("api", 0), undone: /vip has lost a backend: no server is up in backend api/ },
+  "follows the failure of a port and of a backend": { before: ["listen 80", ...backend("api", 0)], after: [] },
+  "does not repair a service that is down": { before: NO_SERVERS, after: [] },
+  "meets the failure of another service": { after: ["op-fail other start rc=6 times=9", "kill-resource other on lb3"] },
+  "meets a slow start of another service": { after: ["op-slow other start takes=19s", "kill-resource other on lb3"] },
+  "meets the loss of the DC": { after: ["crash lb1"] },
+  "meets the loss of the holder": { after: ["crash lb2"] },
+  "loses all servers while the DC is lost": { after: [...NO_SERVERS, "crash lb1"], undone: /vip is down/ },
+  "loses all servers while the holder is lost": { after: [...NO_SERVERS, "crash lb2"], undone: /vip is down/ },
+  "closes a port while the holder is lost": { after: ["listen 80", "crash lb2"], undone: /has lost a port/ },
+};
+
+const SAMPLE = [
+  "empties a backend",
+  "follows the failure of a port and of a backend",
+  "closes a port while the holder is lost",
+];
+
+for (const [title, { before = [], after, undone }] of Object.entries(ROWS)) {
+  if (isSampleRun() && !SAMPLE.includes(title)) continue;
+  const skip = process.getuid?.() !== 0 && "needs root";
+  test(`a change that ${title} ${undone ? "is undone" : "stands"}`, { skip }, async (context) => {
+    const cluster = await SimulatedCluster.open(CONFIGURATION, { localNode: "lb3" });
+    context.after(() => cluster.close());
+    cluster.stopClock();
+    const run = (steps: readonly string[]) => {
+      for (const step of steps) cluster.step(step);
+    };
+    run(["listen 80 443", ...backend("app", 1), ...backend("api", 1), "run for=7s", ...before, "run for=100ms"]);
+    assert.equal(cluster.state.dc, "lb1");
+    const original = cluster.state.revision.configuration;
+    cluster.duringWait.push(() => run(after));
+
+    const { exitCode, output, elapsedMs } = await change(cluster);
+    assert.equal(exitCode, undone ? ExitCode.undone : ExitCode.ok, output);
+    if (undone) {
+      assert.match(output, undone);
+      assert.deepEqual(cluster.state.revision.configuration, original);
+    } else assert.ok(elapsedMs < 15_000, `the watch took ${elapsedMs} ms of virtual time`);
+  });
+}
+
+async function change(cluster: SimulatedCluster) {
+  let output = "";
+  let elapsedMs = 0;
+  const print = (text: Output) => {
+    output += formatOutput(text);
+  };
+  const sleep = async (ms: number) => {
+    elapsedMs += await cluster.sleep(ms);
+  };
+  process.env.QUORATE_SOCKET = cluster.socket;
+  const terminal = { isTty: false, print, printError: print, prompt: async () => undefined };
+  const session = new Session(terminal, NO_OPTIONS, {}, { now: () => elapsedMs, sleep });
+  const exitCode = await runCrmLine(CHANGE.split(" "), session).finally(() => session.close());
+  return { exitCode, output, elapsedMs };
+}
