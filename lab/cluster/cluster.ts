@@ -90,12 +90,12 @@ export class Cluster extends RunningCluster<LabNode> {
     return found;
   }
 
-  /** Runs `crm configure load replace` on the document. The extension of `name` selects YAML or crm syntax. */
+  /** Runs `crm configure load replace` on the document, without a watch. The extension of `name` selects YAML or crm syntax. */
   async load(document: string, name = "cluster.yaml"): Promise<void> {
     const file = join(this.lab.settings.directory, name);
     writeFileSync(file, document);
     await this.waitFor("a DC in a quorate partition", () => true);
-    await this.crm("--yes", "configure", "load", "replace", file);
+    await this.crm("--yes", "--no-undo", "configure", "load", "replace", file);
   }
 
   get unexpectedExits(): readonly DaemonExit[] {

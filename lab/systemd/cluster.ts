@@ -62,7 +62,7 @@ export class SystemdCluster extends RunningCluster<SystemdNode> {
   /** Adds or replaces configuration elements, given in crm syntax, and waits until the cluster has settled. */
   async configure(text: string): Promise<void> {
     const { state } = await this.waitFor("a DC in a quorate partition", () => true);
-    await this.node(state.self).sh("crm --wait configure load update -", text.replace(/^ +/gm, ""));
+    await this.node(state.self).sh("crm --wait --no-undo configure load update -", text.replace(/^ +/gm, ""));
     await this.waitUntilSettled();
   }
 }
