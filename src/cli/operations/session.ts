@@ -219,7 +219,8 @@ export class Session implements SessionServices {
    * covers only the others. Returns the function that sends the steps' requests, which are not reviewed again.
    */
   async approveSteps(changes: readonly Request[], explained: readonly string[], confirmation?: Confirmation) {
-    for (const change of changes) await this.validate(change);
+    // A refusal must come before the question, and before the first of several steps.
+    if (confirmation || changes.length > 1) for (const change of changes) await this.validate(change);
     await this.review(changes, true, confirmation, explained);
     return (request: Request): Promise<string> => {
       this.approved.add(request);

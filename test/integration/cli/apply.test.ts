@@ -33,7 +33,7 @@ test("a check is added and removed without stopping its address", async () => {
   const original = operations();
   const extended = FILE.replace('"]', '", "tcp://127.0.0.1:54 interval=100ms"]');
   assert.doesNotMatch(await crm("configure apply q.yaml", 0, extended), /will stop/);
-  assert.match(await crm("configure apply q.yaml"), /- primitive dns-check2.*older/s);
+  assert.match(await crm("configure apply q.yaml"), /- check tcp:\S+:54.*older/s);
   assert.deepEqual(operations(), original);
 });
 
