@@ -106,6 +106,11 @@ const ROWS: Readonly<Record<string, Row>> = {
     exitCode: ok,
     output: /cannot be tried before the change is made:\n {2}shop-check/,
   },
+  "a new proxy whose backends nothing watches": {
+    after: { ...PROXY, proxy: "nginx" },
+    exitCode: ok,
+    output: /WARNING: Quorate cannot see the backends of nginx/,
+  },
   "a new unit that is missing": {
     after: SERVICE,
     error: /unit/,

@@ -28,7 +28,6 @@ import {
   type RequestOf,
 } from "../../../core/protocol/client-api.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
-import { describeUnseenBackends } from "../../../core/services/backend-advice.js";
 import { asCommandError, ChangeStands, CommandError, ignoring } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Confirmation } from "../pending-changes.js";
@@ -90,8 +89,6 @@ function withResources(configuration: Configuration, added: readonly Resource[])
  */
 export async function makeChange(session: SessionServices, candidate: Candidate): Promise<string> {
   const { before, request, confirmation } = candidate;
-  for (const warning of describeUnseenBackends(before.revision.configuration, resultOf(candidate)))
-    session.warn(warning);
   const steps = request.kind === "edit" ? [request] : stepsTo(before, request.configuration);
   const send = await session.approveSteps(steps, [], confirmation);
   const { interruption } = session;

@@ -10,6 +10,7 @@ import { type Consequence, describeImpact, type Impact, type Severity } from "..
 import { applyChanges } from "../../../core/change/predict.js";
 import type { Trial } from "../../../core/change/trials.js";
 import type { Request } from "../../../core/protocol/client-api.js";
+import { describeUnseenBackends } from "../../../core/services/backend-advice.js";
 import { CommandEnded, unsafe } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Confirmation } from "../pending-changes.js";
@@ -52,6 +53,7 @@ export async function review(session: SessionServices, subject: Review): Promise
   const mayRunCommands = runChecks === true || !(isPreview || isInteractive(session));
   const policy = { ...policyOf(subject), isPreview, mayRunCommands };
   const prediction = isLive ? await predictChange(session, changes, policy) : { impact: [] };
+  warnOfUnseenBackends(session, prediction);
   const { results = [], withheld = [] } = prediction.trials ?? {};
   // Even a harmless configuration runs its commands once it is committed, so `--no` always gets a question to decline.
   const declinesConfiguration = no && isLive && changes.some(({ kind }) => kind === "replace-configuration");
@@ -73,6 +75,7 @@ export async function preview(
   const { force, isTool, runChecks } = session.options;
   const policy = { ...policyOf(subject), isPreview: true, mayRunCommands: runChecks === true };
   const prediction = await predictChange(session, subject.changes, policy);
+  warnOfUnseenBackends(session, prediction);
   const impact = withoutExplained(prediction.impact, subject);
   const isRefused = impact.some(({ severity }) => severity === "dangerous") && !force && !isTool;
   const findings = impact.filter(({ kind, severity }) => TRIAL_FINDINGS.includes(kind) && severity !== "harmless");
@@ -83,6 +86,13 @@ export async function preview(
   }
   for (const line of describeImpact(findings)) session.warn(line);
   if (impact.some(needsConsent)) session.info("this change needs a confirmation, or --yes in a script");
+}
+
+function warnOfUnseenBackends(session: SessionServices, { trials }: Prediction): void {
+  if (!trials) return;
+  const { before, after } = trials;
+  for (const warning of describeUnseenBackends(before.revision.configuration, after.revision.configuration))
+    session.warn(warning);
 }
 
 function policyOf({ explained, confirmation }: Pick<Review, "explained" | "confirmation">) {
