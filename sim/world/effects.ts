@@ -127,6 +127,14 @@ export class Effects<State> {
         this.world.queue.after(1, () => daemon.components.executor.runWhenReleased(deliver));
         return;
       }
+      case "survey-servers": {
+        const { correlationId, request } = effect;
+        const survey = machine.resources.files.survey(request, this.world.segment.ports.listening);
+        const deliver = () => this.loop.deliver(daemon, { kind: "servers-surveyed", correlationId, survey });
+        this.world.markActivity();
+        this.world.queue.after(1, () => daemon.components.executor.runWhenReleased(deliver));
+        return;
+      }
       case "try-ports": {
         const { origin, requests } = effect;
         const attempts = this.world.segment.ports.attempt(daemon.node, requests);

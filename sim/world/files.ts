@@ -4,7 +4,10 @@
  * The content of a file decides its effect. With the word `invalid` it fails validation, with `unloadable` a start or
  * reload, and with `unhealthy` the monitors of a resource that has loaded it. `unloadable-once` fails only the first
  * reload on each machine, after loading the file. `malformed` fails validation only if a resource's agent is asked.
+ * A proxy that has loaded the word `deaf` has no listener.
  */
+
+import { EMPTY_SURVEY, type Survey, type SurveyRequest } from "../../src/core/canary/survey.js";
 import type { Values } from "../../src/core/cib/configuration.js";
 import type { FileData, ManagedFile } from "../../src/core/cib/files/managed-files.js";
 import type { ResourceId } from "../../src/core/model/names.js";
@@ -99,8 +102,18 @@ export class Files {
   }
 
   isHealthy(resource: ResourceId): boolean {
+    return !this.#hasLoaded(resource, "unhealthy");
+  }
+
+  /** Returns what the canary test finds, if sound servers listen on `ports`. */
+  survey({ servers, addresses }: SurveyRequest, ports: readonly number[] = [80]): Survey {
+    if (servers.every(({ resource }) => this.#hasLoaded(resource, "deaf"))) return EMPTY_SURVEY;
+    return { ...EMPTY_SURVEY, listeners: addresses.flatMap(({ address }) => ports.map((port) => ({ address, port }))) };
+  }
+
+  #hasLoaded(resource: ResourceId, word: string): boolean {
     const loaded = [...(this.#loaded.get(resource)?.values() ?? [])];
-    return !loaded.some(({ text, resources }) => resources.includes(resource) && text.includes("unhealthy"));
+    return loaded.some(({ text, resources }) => resources.includes(resource) && text.includes(word));
   }
 
   #result(task: FileTask): FileTaskResult {

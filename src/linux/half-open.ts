@@ -5,12 +5,11 @@
 import { randomInt } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { AF_INET, addressText, familyOf, RawSocket, socketAddress } from "./inet.js";
-import { bind, close, receive, SOCK_CLOEXEC, SOCK_DGRAM, SOCK_STREAM, socket, systemCall } from "./libc.js";
+import { bind, close, connect, receive, SOCK_CLOEXEC, SOCK_DGRAM, SOCK_STREAM, socket, systemCall } from "./libc.js";
 import type { Endpoint } from "./netlink/tcp-sockets.js";
 import { acceptOnly } from "./socket-filter.js";
 import { IPPROTO_TCP, SYN, tcpHeader } from "./tcp-header.js";
 
-const connect = systemCall<[fd: number, address: Buffer, length: number]>("int connect(int, const void *, uint)");
 const getsockname = systemCall<[fd: number, address: Buffer, length: Uint32Array]>(
   "int getsockname(int, void *, void *)",
 );

@@ -66,6 +66,9 @@ export const MSG_DONTWAIT = 0x40;
 export const socket = systemCall<[family: number, type: number, protocol: number]>("int socket(int, int, int)");
 export const close = systemCall<[fd: number]>("int close(int)");
 export const bind = systemCall<[fd: number, address: Buffer, length: number]>("int bind(int, const void *, uint)");
+export const connect = systemCall<[fd: number, address: Buffer, length: number]>(
+  "int connect(int, const void *, uint)",
+);
 export const sendto = systemCall<
   [fd: number, data: Buffer, length: number, flags: number, address: Buffer | null, addressLength: number]
 >("long sendto(int, const void *, size_t, int, const void *, uint)");

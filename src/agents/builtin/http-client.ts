@@ -2,6 +2,7 @@
 import { constants, existsSync } from "node:fs";
 import { open } from "node:fs/promises";
 import type { ClientRequest, IncomingMessage } from "node:http";
+import type { Socket } from "node:net";
 import type { ConnectionOptions, SecureContext, TLSSocket } from "node:tls";
 import { unbracketedHost, urlPort } from "../../core/cib/health/check-settings.js";
 import type { AttemptLimit } from "./attempt-limit.js";
@@ -20,6 +21,8 @@ export interface HttpRequest {
   readonly url: URL;
   /** Where to connect. Defaults to the host of the URL. */
   readonly address?: string;
+  /** An established connection, with TLS if the URL needs that, to use instead of a new one. */
+  readonly connection?: Socket;
   readonly headers: Readonly<Record<string, string>>;
   readonly tls?: ConnectionOptions | undefined;
   /** Called once the connection is established. If it throws, the request is not sent. */
@@ -29,7 +32,7 @@ export interface HttpRequest {
 }
 
 export type HttpReply =
-  | { readonly kind: "complete"; readonly status: number; readonly body: Buffer }
+  | { readonly kind: "complete"; readonly status: number; readonly body: Buffer; readonly location?: string }
   | { readonly kind: "too-large"; readonly status: number | undefined }
   | { readonly kind: "cut-off" | "not-http" }
   | { readonly kind: "untrusted"; readonly error: Error };
@@ -59,7 +62,7 @@ async function readCertificates(path: string): Promise<Buffer> {
  * limits the time, and must end `limit` in every case, which closes the connection.
  */
 export async function httpGet(options: HttpRequest, limit: AttemptLimit): Promise<HttpReply> {
-  const { url, address = unbracketedHost(url), headers, tls } = options;
+  const { url, address = unbracketedHost(url), headers, tls, connection } = options;
   const client = await (url.protocol === "https:" ? import("node:https") : import("node:http"));
   const request = client.request({
     ...tls,
@@ -67,7 +70,7 @@ export async function httpGet(options: HttpRequest, limit: AttemptLimit): Promis
     port: urlPort(url),
     path: url.pathname + url.search,
     headers: { Host: url.host, Accept: "*/*", ...authorization(url), ...headers },
-    agent: false,
+    ...(connection ? { createConnection: () => connection } : { agent: false }),
     maxHeaderSize: MAX_HEADER_BYTES,
     // Shell scripts answer with bare line feeds. Leniency is a risk only where messages are forwarded.
     insecureHTTPParser: true,
@@ -82,7 +85,10 @@ function authorization({ username, password }: URL): Record<string, string> {
   return username || password ? { Authorization: `Basic ${btoa(unescape(`${username}:${password}`))}` } : {};
 }
 
-function sendAndReceive(request: ClientRequest, { confirmServer, needsBody }: HttpRequest): Promise<HttpReply> {
+function sendAndReceive(
+  request: ClientRequest,
+  { confirmServer, needsBody, connection }: HttpRequest,
+): Promise<HttpReply> {
   return new Promise((resolve, reject) => {
     let response: IncomingMessage | undefined;
     let receivedBytes = 0;
@@ -108,12 +114,18 @@ function sendAndReceive(request: ClientRequest, { confirmServer, needsBody }: Ht
       if (receivedParts++ === MAX_REPLY_PARTS) giveUp();
     };
     request.on("information", limitParts);
-    request.on("socket", (socket) => socket.once("connect", send).prependListener("data", limitSize));
+    request.on("socket", (socket) => {
+      socket.prependListener("data", limitSize);
+      if (connection) send();
+      else socket.once("connect", send);
+    });
     request.on("response", (message) => {
       response = message;
       const status = message.statusCode ?? 0;
+      const { location } = message.headers;
       const chunks: Buffer[] = [];
-      const finish = () => resolve({ kind: "complete", status, body: Buffer.concat(chunks) });
+      const finish = () =>
+        resolve({ kind: "complete", status, body: Buffer.concat(chunks), ...(location && { location }) });
       message.on("data", limitParts);
       message.on("data", (chunk) => chunks.push(chunk)).on("end", finish);
       if (needsBody?.(status) === false) finish();

@@ -156,6 +156,7 @@ export type RequestBody =
       readonly kind: "roll-out-files";
       readonly id: string;
       readonly files: readonly FileUpdate[];
+      readonly skipsCanary?: boolean;
       readonly comment: string;
     }
   /** Stops managing the paths. The files stay on the nodes. */

@@ -11,6 +11,7 @@
 import type { Inspection, InspectionRequest, PortAttempt, PortRequest } from "../address-probe/tasks.js";
 import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AlertResult } from "../alerts/failures.js";
+import type { Survey, SurveyRequest } from "../canary/survey.js";
 import type { DeclaredFile } from "../cib/applied-file/declarations.js";
 import type { CheckResult } from "../cib/health/check-results.js";
 import type { CheckRun } from "../cib/health/check-settings.js";
@@ -76,6 +77,8 @@ export type NodeInput =
   | { readonly kind: "host-task-finished"; readonly task: HostTask; readonly result: HostTaskResult }
   /** A service that could not be inspected is left out. */
   | { readonly kind: "services-inspected"; readonly round: number; readonly inspections: readonly Inspection[] }
+  /** `survey` is undefined if the node could not be surveyed. */
+  | { readonly kind: "servers-surveyed"; readonly correlationId: number; readonly survey: Survey | undefined }
   | { readonly kind: "ports-tried"; readonly origin: ProbeOrigin; readonly attempts: readonly PortAttempt[] }
   | { readonly kind: "network-probed"; readonly correlationId: number; readonly result: NetworkProbeResult }
   | { readonly kind: "file-task-finished"; readonly correlationId: number; readonly result: FileTaskResult }
@@ -190,6 +193,8 @@ export type NodeEffect =
   | { readonly kind: "run-file-task"; readonly correlationId: number; readonly task: FileTask }
   /** Completed by `services-inspected`. */
   | { readonly kind: "inspect-services"; readonly round: number; readonly requests: readonly InspectionRequest[] }
+  /** Completed by `servers-surveyed`. */
+  | { readonly kind: "survey-servers"; readonly correlationId: number; readonly request: SurveyRequest }
   /** Completed by `ports-tried`. */
   | { readonly kind: "try-ports"; readonly origin: ProbeOrigin; readonly requests: readonly PortRequest[] }
   /** Completed by `network-probed`. */

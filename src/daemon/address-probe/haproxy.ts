@@ -1,12 +1,12 @@
 /** Asks HAProxy what a handshake cannot show: whether it has reached a limit, and how its servers answer clients. */
 
 import { readIfPresent } from "../../agents/builtin/agent.js";
-import { listStatements } from "../../agents/builtin/servers/haproxy-configuration.js";
+import { type Bind, listBinds } from "../../agents/builtin/servers/haproxy-configuration.js";
 import { parseReachedLimits, parseReplyCounts } from "../../agents/builtin/servers/haproxy-replies.js";
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import { parseSavedUnit } from "../../agents/builtin/servers/unit-lookup.js";
 import type { Inspection, InspectionRequest } from "../../core/address-probe/tasks.js";
-import { append } from "../../core/model/collections.js";
+import { groupBy } from "../../core/model/collections.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { askWorker, stateFile } from "../diagnosis/haproxy.js";
 
@@ -17,7 +17,7 @@ const MAX_ROWS = 100;
 interface HaproxyReport extends Pick<Inspection, "limits" | "replies"> {
   readonly resource: ResourceId;
   /** By `frontend NAME`, the endpoints of its `bind` lines. Empty unless a limit is reached. */
-  readonly binds: ReadonlyMap<string, readonly string[]>;
+  readonly binds: ReadonlyMap<string, readonly Bind[]>;
 }
 
 /** Resolves with an empty report if HAProxy does not answer. `directory` has the state files of its agent. */
@@ -28,7 +28,10 @@ export async function inspectHaproxy(resource: ResourceId, directory: string): P
   const [info, statistics] = await Promise.all([ask("show info"), ask(SHOW_FRONTENDS_AND_BACKENDS)]);
   const owned = <Row>(rows: readonly Row[]) => rows.slice(0, MAX_ROWS).map((row) => ({ ...row, resource }));
   const limits = owned(parseReachedLimits(info, statistics));
-  const binds = listBinds(limits.length > 0 ? (read("active") ?? "") : "");
+  const binds = groupBy(
+    listBinds(limits.length > 0 ? (read("active") ?? "") : ""),
+    ({ section }) => `frontend ${section}`,
+  );
   return { resource, limits, binds, replies: owned(parseReplyCounts(statistics)) };
 }
 
@@ -37,7 +40,7 @@ export function limitsOf(
   { limits, binds }: HaproxyReport,
   { addresses, ports }: InspectionRequest,
 ): Inspection["limits"] {
-  const mayServe = (endpoint: string) => {
+  const mayServe = ({ endpoint }: Bind) => {
     const [listener] = parseListener(endpoint);
     // A name or a variable may stand for the address, but a Unix socket does not.
     if (!listener) return !/^(\/|unix@|abns@)/.test(endpoint);
@@ -46,15 +49,4 @@ export function limitsOf(
     return hasPort && ["0.0.0.0", "::", ...addresses].includes(listener.address);
   };
   return limits.filter(({ section }) => binds.get(section)?.some(mayServe) ?? true);
-}
-
-function listBinds(configuration: string): Map<string, string[]> {
-  const binds = new Map<string, string[]>();
-  let section = "";
-  for (const { words } of listStatements(configuration, /^(frontend|listen|peers|log-forward|bind)$/)) {
-    const [keyword, argument = ""] = words;
-    if (keyword !== "bind") section = `frontend ${argument}`;
-    else for (const endpoint of argument.split(",")) append(binds, section, endpoint);
-  }
-  return binds;
 }

@@ -22,9 +22,8 @@ const FIRST_EPHEMERAL_PORT = 32768;
 
 /** Resolves with one inspection for each request. Rejects if the kernel cannot be asked. */
 export async function inspectServices(requests: readonly InspectionRequest[], host: ServerHost): Promise<Inspection[]> {
-  const addresses = ["0.0.0.0", "::", ...requests.flatMap((each) => each.addresses)];
-  const listOn = (ports?: number[]) =>
-    listTcpSockets({ states: ["listening"], addresses, ports, maxPerUser: MAX_LISTENERS_PER_USER });
+  const addresses = requests.flatMap((each) => each.addresses);
+  const listOn = (ports?: number[]) => listListeners(addresses, ports);
   const knownPorts = [...new Set(requests.flatMap(({ ports }) => ports))];
   const known = listOn(knownPorts);
   const all = requests.some(({ discovers, servers }) => discovers && servers.length > 0) ? listOn() : [];
@@ -37,7 +36,7 @@ export async function inspectServices(requests: readonly InspectionRequest[], ho
   for (const request of requests) {
     const sockets = [
       ...known.filter(({ local }) => request.ports.includes(local.port)),
-      ...(request.discovers ? await discover(request, all, host) : []),
+      ...(request.discovers ? await selectOwnSockets(request.servers, all, host) : []),
     ];
     const own = proxies.filter(({ resource }) => request.servers.some((server) => server.resource === resource));
     inspections.push({
@@ -51,8 +50,22 @@ export async function inspectServices(requests: readonly InspectionRequest[], ho
   return inspections;
 }
 
+/** Returns the listeners on these addresses and on the wildcards. Without `ports`, returns those of all ports. */
+export function listListeners(addresses: readonly string[], ports?: number[]): TcpSocket[] {
+  return listTcpSockets({
+    states: ["listening"],
+    addresses: ["0.0.0.0", "::", ...addresses],
+    ports,
+    maxPerUser: MAX_LISTENERS_PER_USER,
+  });
+}
+
 /** Returns those of the sockets that belong to the service's own servers. */
-async function discover({ servers }: InspectionRequest, sockets: readonly TcpSocket[], host: ServerHost) {
+export async function selectOwnSockets(
+  servers: InspectionRequest["servers"],
+  sockets: readonly TcpSocket[],
+  host: ServerHost,
+) {
   const found: TcpSocket[] = [];
   for (const server of servers) {
     const inodes = await findServerSockets(server, host);
@@ -62,13 +75,16 @@ async function discover({ servers }: InspectionRequest, sockets: readonly TcpSoc
   return found;
 }
 
+/** Returns whether the listener would get the connections to an address of this node. */
+export function acceptsClientsOf(address: string, { local, isIpv6Only }: TcpSocket): boolean {
+  const isIpv6 = address.includes(":");
+  if (local.address === "::") return isIpv6 || !isIpv6Only;
+  return local.address === "0.0.0.0" ? !isIpv6 : local.address === address;
+}
+
 /** A port can have several sockets, as during a reload. It is stalled if one of them is. */
 function listenersOn(address: string, sockets: readonly TcpSocket[], stalled: ReadonlySet<number>): Listener[] {
-  const isIpv6 = address.includes(":");
-  const reached = sockets.filter(({ local, isIpv6Only }) => {
-    if (local.address === "::") return isIpv6 || !isIpv6Only;
-    return local.address === "0.0.0.0" ? !isIpv6 : local.address === address;
-  });
+  const reached = sockets.filter((socket) => acceptsClientsOf(address, socket));
   return [...groupBy(reached, ({ local }) => local.port)].map(([port, own]) => ({
     address,
     port,

@@ -94,6 +94,10 @@ export class ExecutorProxy {
       const inspections = await this.worker.call("inspectServices", requests).catch(() => []);
       return { kind: "services-inspected", round, inspections };
     },
+    "survey-servers": async ({ correlationId, request }) => {
+      const survey = await this.worker.call("surveyServers", request).catch(() => undefined);
+      return { kind: "servers-surveyed", correlationId, survey };
+    },
     "try-ports": async ({ origin, requests }) => {
       return { kind: "ports-tried", origin, attempts: await this.worker.call("tryPorts", requests).catch(() => []) };
     },

@@ -64,6 +64,7 @@ export function runExecutorWorker(): void {
     },
     recoverCheck: (...args) => executor.checks.recover(...args),
     inspectServices: (requests) => executor.inspectServices(requests),
+    surveyServers: (request) => executor.surveyServers(request),
     tryPorts,
     probeNetwork: (probe) => prober.probe(probe),
     alert: (run) => alerts.run(run),

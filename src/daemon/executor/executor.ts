@@ -37,6 +37,7 @@ import { leaseDeadlineFile } from "../../agents/lease-deadline.js";
 import { PathAudit } from "../../agents/path-audit.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
 import type { Inspection, InspectionRequest } from "../../core/address-probe/tasks.js";
+import type { Survey, SurveyRequest } from "../../core/canary/survey.js";
 import { releasesResource } from "../../core/cib/addresses/address-agents.js";
 import type { AgentName } from "../../core/cib/configuration.js";
 import type { CheckResult } from "../../core/cib/health/check-results.js";
@@ -53,6 +54,8 @@ import type { HostTaskResult, HostTaskRun } from "../../core/protocol/host-tasks
 import type { Traffic } from "../../core/protocol/traffic.js";
 import { DEFAULT_PATHS } from "../../formats/node-config/quorate-config.js";
 import { inspectServices } from "../address-probe/inspection.js";
+import type { ServerHost } from "../address-probe/server-sockets.js";
+import { surveyNode } from "../canary/survey.js";
 import { CheckedPrograms } from "../diagnosis/checked-programs.js";
 import { diagnose } from "../diagnosis/diagnose.js";
 import { readUnitError } from "../diagnosis/units.js";
@@ -221,10 +224,15 @@ export class Executor {
   }
 
   inspectServices(requests: readonly InspectionRequest[]): Promise<Inspection[]> {
-    return inspectServices(requests, {
-      directory: this.directories.temporary,
-      watchedProcesses: (resource) => this.processes.pidsOf(resource),
-    });
+    return inspectServices(requests, this.serverHost());
+  }
+
+  surveyServers(request: SurveyRequest): Promise<Survey> {
+    return surveyNode(request, this.serverHost());
+  }
+
+  private serverHost(): ServerHost {
+    return { directory: this.directories.temporary, watchedProcesses: (resource) => this.processes.pidsOf(resource) };
   }
 
   readTraffic(resource: ResourceId, since: number): Traffic | undefined {

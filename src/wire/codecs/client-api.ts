@@ -87,7 +87,7 @@ const requestBody = union<RequestBody>({
   move: { resource: text, to: optional(text), from: optional(text) },
   restart: { resource: text },
   reload: { resource: text, node: optional(text) },
-  "roll-out-files": { id: text, files: list(fileUpdate), comment: text },
+  "roll-out-files": { id: text, files: list(fileUpdate), comment: text, skipsCanary: optional(flag) },
   "unregister-files": { paths: list(text), comment: text },
   "read-node-file": { node: text, path: text },
   "store-contents": { chunks: list(chunk) },

@@ -59,12 +59,20 @@ const rolloutResult = record<RolloutResult>({
   paths: list(text),
   outcome: enumeration(enums.RolloutStep, ["committed", "rejected", "rolled-back"]),
   reason: text,
+  hasFailedCanary: optional(flag),
   time: number,
 });
 
 export const managedFiles = record<ManagedFiles>({
   current: list(managedFile),
   previous: list(managedFile),
-  rollout: optional(record<Rollout>({ id: text, files: list(managedFile), keepPrevious: optionalItems(list(text)) })),
+  rollout: optional(
+    record<Rollout>({
+      id: text,
+      files: list(managedFile),
+      keepPrevious: optionalItems(list(text)),
+      skipsCanary: optional(flag),
+    }),
+  ),
   results: list(rolloutResult),
 });

@@ -114,7 +114,7 @@ export const fileReport = record<FileReport>({
   rollout: optional(
     record<RolloutVerdict>({
       id: text,
-      state: enumeration(enums.VerdictState, ["valid", "invalid", "failed"]),
+      state: enumeration(enums.VerdictState, ["valid", "invalid", "failed", "testing", "harmful"]),
       reason: text,
     }),
   ),

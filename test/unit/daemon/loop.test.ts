@@ -40,6 +40,7 @@ function setUp(change: Partial<EffectHandlers> = {}) {
     "probe-network": noop,
     "inspect-services": noop,
     "try-ports": noop,
+    "survey-servers": noop,
     "run-host-task": unexpected,
     "read-traffic": unexpected,
     "check-readiness": noop,

@@ -48,6 +48,25 @@ export function listPaths(text: string, keyword: string, includeConditional = tr
     .filter((path) => /^\/[^$]*$/.test(path));
 }
 
+export interface Bind {
+  /** The name of the frontend. */
+  readonly section: string;
+  readonly endpoint: string;
+  readonly options: readonly string[];
+}
+
+/** Returns one entry for each endpoint of each `bind` line. */
+export function listBinds(text: string): Bind[] {
+  const binds: Bind[] = [];
+  let section = "";
+  for (const { words } of listStatements(text, /^(frontend|listen|peers|log-forward|bind)$/)) {
+    const [keyword, argument = "", ...options] = words;
+    if (keyword !== "bind") section = argument;
+    else for (const endpoint of argument.split(",")) binds.push({ section, endpoint, options });
+  }
+  return binds;
+}
+
 /** By `BACKEND/SERVER`. */
 export function listServers(text: string): Map<string, ConfiguredServer> {
   const servers = new Map<string, ConfiguredServer>();

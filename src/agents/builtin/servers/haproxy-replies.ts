@@ -28,6 +28,8 @@ export interface HaproxyServer extends ServerState {
   readonly isDisabledInFile: boolean;
   /** It is a slot that waits for an address from DNS or from the runtime API, as those of a `server-template` do. */
   readonly isVacant: boolean;
+  /** Where clients are sent, unless a health check tries that port. The address may be `-`, and the port 0. */
+  readonly unchecked?: { readonly address: string; readonly port: number };
 }
 
 /** More rows of statistics do not fit into a reply. A hostile one could consist of millions of empty lines. */
@@ -107,6 +109,19 @@ export function parseReplyCounts(statistics: string): { backend: string; errors:
   });
 }
 
+/** Returns the frontends or backends in a reply to `show stat`, with their mode and their counts of HTTP replies. */
+export function parseSections(statistics: string, kind: "FRONTEND" | "BACKEND") {
+  return statistics.split("\n", MAX_LINES).flatMap((line) => {
+    if (!line.includes(kind)) return [];
+    const fields = line.split(",", 76);
+    const count = (column: number) => Number(fields[column]) || 0;
+    const [name = "", server] = fields;
+    if (server !== kind || !SECTION_NAME.test(name)) return [];
+    const total = count(39) + count(40) + count(41) + count(42) + count(43);
+    return { name, isHttp: fields[75] === "http", replies: { total, rejected: count(42), failed: count(43) } };
+  });
+}
+
 /** Sums `req_tot` and `scur` over the frontends. A TCP frontend has no requests, so its connections (`stot`) count. */
 export function countTraffic(reply: string, servers: readonly ServerStatistics[]): TrafficCounters {
   const lines = reply.split("\n", MAX_LINES).filter((line) => line.includes(",FRONTEND,"));
@@ -121,7 +136,7 @@ export function countTraffic(reply: string, servers: readonly ServerStatistics[]
 export function parseServerTable(reply: string): HaproxyServer[] {
   const rows = reply
     .split("\n", MAX_LINES)
-    .map((line) => line.split(" ", 20))
+    .map((line) => line.split(" ", 22))
     .filter(
       (fields) => !fields[0]?.startsWith("#") && fields.length >= 14 && isServerName(`${fields[1]}/${fields[3]}`),
     );
@@ -129,7 +144,7 @@ export function parseServerTable(reply: string): HaproxyServer[] {
   const poolOf = (fields: readonly string[]) => `${fields[1]} ${fields[17]} ${fields[18]}`;
   const pools = groupBy(rows, poolOf);
   return rows.map((fields) => {
-    const [, backend = "", , server = "", address, operational, flags, weight = ""] = fields;
+    const [, backend = "", , server = "", address = "", operational, flags, weight = ""] = fields;
     const adminFlags = Number(flags);
     const admin = adminFlags & MAINTENANCE ? "maint" : adminFlags & DRAIN ? "drain" : "ready";
     const isUnresolved = (adminFlags & UNRESOLVED) !== 0;
@@ -140,7 +155,10 @@ export function parseServerTable(reply: string): HaproxyServer[] {
     const hasSrvRecord = (fields[19] ?? "-") !== "-";
     const isPooled = hasSrvRecord || pools.get(poolOf(fields))?.length !== 1;
     const isVacant = isUnresolved ? isPooled : isDisabledInFile && address === "0.0.0.0";
-    return { backend, server, admin, adminFlags, health, weight, isDisabledInFile, isVacant };
+    const port = Number(fields[18]);
+    const isPortChecked = working === "up" && (Number(fields[21]) || port) === port;
+    const unchecked = isPortChecked ? {} : { unchecked: { address, port } };
+    return { backend, server, admin, adminFlags, health, weight, isDisabledInFile, isVacant, ...unchecked };
   });
 }
 

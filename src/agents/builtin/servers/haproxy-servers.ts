@@ -46,6 +46,7 @@ export function surveyServers(
 
 type Named = Pick<ServerState, "backend" | "server">;
 
-function nameOf({ backend, server }: Named): string {
+/** Returns `BACKEND/SERVER`. */
+export function nameOf({ backend, server }: Named): string {
   return `${backend}/${server}`;
 }

@@ -1,6 +1,10 @@
 /** The node attributes in which a proxy reports the servers of its backends. */
 
-import { backendAttributes, checkIntervalAttribute } from "../../../core/cib/health/backend-attributes.js";
+import {
+  type BackendCounts,
+  backendAttributes,
+  checkIntervalAttribute,
+} from "../../../core/cib/health/backend-attributes.js";
 import { groupBy } from "../../../core/model/collections.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { AgentCall } from "../agent.js";
@@ -25,6 +29,13 @@ export function resourceOf({ instance }: AgentCall): string {
   return instance.replace(/:.*/, "");
 }
 
+/** Returns the counts of a backend whose servers have these categories. */
+export function countServers(id: string, categories: readonly ServerCategory[]): BackendCounts {
+  const count = (category: ServerCategory) => categories.filter((each) => each === category).length;
+  const up = count("up") + count("backup");
+  return { id, up, down: categories.length - up, backup: count("backup"), disabled: count("disabled") };
+}
+
 /** Returns the counts and check intervals of the backends as attributes, which core/cib/health/backend-attributes.ts reads. */
 export function countAttributes<T extends { readonly backend: string }>(
   resource: string,
@@ -34,11 +45,8 @@ export function countAttributes<T extends { readonly backend: string }>(
 ): Record<string, string> {
   const entries = [...groupBy(servers, ({ backend }) => backend)].flatMap(([backend, all]) => {
     const id = `${resource}.${backend}`;
-    const categories = all.map(categoryOf);
-    const count = (category: ServerCategory) => categories.filter((each) => each === category).length;
-    const up = count("up") + count("backup");
     return Object.entries({
-      ...backendAttributes({ id, up, down: all.length - up, backup: count("backup"), disabled: count("disabled") }),
+      ...backendAttributes(countServers(id, all.map(categoryOf))),
       ...checkIntervalAttribute(id, checkIntervals.get(backend) ?? 0),
     });
   });

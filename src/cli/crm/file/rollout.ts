@@ -13,10 +13,11 @@ import { clusterState } from "./paths.js";
 const MAX_ATTEMPTS = 10;
 
 /** Returns 0 if the rollout was committed, 78 if validation rejected it, and 1 if it was rolled back. */
-export async function rollOut({ line, session }: Invocation, files: readonly FileUpdate[]): Promise<number> {
+export async function rollOut({ line, session, options }: Invocation, files: readonly FileUpdate[]): Promise<number> {
   const id = randomUUID().slice(0, 18);
   const paths = files.map(({ path }) => path);
-  const request = { kind: "roll-out-files", id, files, comment: session.options.comment ?? line } as const;
+  const skipsCanary = session.options.force || options.undo === false;
+  const request = { kind: "roll-out-files", id, files, skipsCanary, comment: session.options.comment ?? line } as const;
   await afterOtherRollouts(session, paths, () => session.request(request));
   session.info(`rolling out ${listPaths(paths, " ")}`);
   const state = await followRollout(session, id);
@@ -28,6 +29,8 @@ export async function rollOut({ line, session }: Invocation, files: readonly Fil
   const isRejected = result?.outcome === "rejected";
   const outcome = isRejected ? "rejected, nothing was installed" : "rolled back";
   session.terminal.printError(`ERROR: ${outcome}: ${result?.reason}`);
+  if (result?.hasFailedCanary)
+    session.info("if that is intended, run the command again with --no-undo (--force implies it)");
   for (const { kind, path, text } of fileProblems(state, Date.now()))
     if (kind === "outdated" && paths.includes(path)) session.warn(text);
   return isRejected ? ExitCode.invalidConfiguration : ExitCode.error;
@@ -68,7 +71,7 @@ function followRollout(session: Session, id: string): Promise<ClusterState> {
     const step = describeRolloutStep(state, id);
     if (step === undefined) return undefined;
     // Nodes validate and roll back in parallel, so only the first list of them is news.
-    const key = step.startsWith("installing") ? step : step.replace(/ on .*/, "");
+    const key = /^(installing|testing)/.test(step) ? step : step.replace(/ on .*/, "");
     if (!reported.has(key)) session.info(step);
     reported.add(key);
     return `the rollout is still ${step}; for its outcome, run: crm file history`;

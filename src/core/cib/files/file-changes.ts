@@ -34,6 +34,7 @@ export function beginRollout(
   configuration: Configuration,
   updates: readonly FileUpdate[],
   origin: Origin,
+  skipsCanary = false,
 ): ManagedFiles | Refusal {
   const id = origin.rollout;
   if (files.rollout) return rolloutInProgress(files.rollout.files);
@@ -60,7 +61,15 @@ export function beginRollout(
     return invalid(`the values of all templates may have at most ${FILE_LIMITS.templateValues} characters`);
   // A rollback can be undone, like any other mistake.
   const keepPrevious = updates.filter((update) => update.keepPrevious || update.previous).map(({ path }) => path);
-  return { ...files, rollout: { id, files: candidates, ...(keepPrevious.length > 0 && { keepPrevious }) } };
+  return {
+    ...files,
+    rollout: {
+      id,
+      files: candidates,
+      ...(skipsCanary && { skipsCanary }),
+      ...(keepPrevious.length > 0 && { keepPrevious }),
+    },
+  };
 }
 
 function buildCandidate(

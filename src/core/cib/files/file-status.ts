@@ -45,7 +45,7 @@ export function fileState(files: ManagedFiles, file: ManagedFile, status: Cluste
 export type RolloutProgress =
   /** `nodes` are the members that are at this step. `done` have installed and checked the files. */
   | {
-      readonly phase: "validating" | "installing";
+      readonly phase: "validating" | "installing" | "testing";
       readonly nodes: readonly NodeName[];
       readonly done: readonly NodeName[];
     }
@@ -75,10 +75,13 @@ export function rolloutProgress(files: ManagedFiles, status: ClusterStatus, id: 
   const reportOf = (node: NodeName) => conditionsOf(node)?.files;
   const { rollout } = files;
   if (rollout?.id === id) {
-    const done = members.filter((node) => rollout.files.every((file) => hasInstalled(reportOf(node), file)));
+    const loaded = members.filter((node) => rollout.files.every((file) => hasInstalled(reportOf(node), file)));
+    const testing = loaded.filter((node) => reportOf(node)?.rollout?.state === "testing");
+    const done = loaded.filter((node) => !testing.includes(node));
     const others = members.filter((node) => !done.includes(node));
     const validating = others.filter((node) => reportOf(node)?.rollout?.id !== id);
     if (validating.length > 0) return { phase: "validating", nodes: validating, done };
+    if (testing.length > 0) return { phase: "testing", nodes: testing, done };
     return { phase: "installing", nodes: others.filter((node) => conditionsOf(node)?.installing === id), done };
   }
   const result = files.results.find((each) => each.id === id);

@@ -85,6 +85,8 @@ export interface Rollout {
   readonly files: readonly ManagedFile[];
   /** The paths whose replaced version is kept although it is secret. */
   readonly keepPrevious?: readonly Name[];
+  /** The administrator accepts that the files may lose a backend, a listener or a check. */
+  readonly skipsCanary?: boolean;
 }
 
 /** What `crm file history` shows of a rollout. */
@@ -107,6 +109,8 @@ export interface RolloutResult {
   readonly outcome: "committed" | "rejected" | "rolled-back";
   /** Names the node and the step that failed. Empty if committed. */
   readonly reason: string;
+  /** The files could be loaded, so `skipsCanary` would get them committed. */
+  readonly hasFailedCanary?: boolean;
   /** Milliseconds since 1970. */
   readonly time: number;
 }

@@ -49,7 +49,7 @@ const backendReader = memoize((configuration: Configuration) => {
       if (resource === undefined || counts.up + counts.down === 0) return [];
       const backend = counts.id.slice(resource.length + 1);
       const expectation = expectationOf(configuration, resource, backend);
-      return { ...counts, resource, backend, expectation, state: stateOf(counts) };
+      return { ...counts, resource, backend, expectation, state: backendState(counts) };
     }),
   );
 });
@@ -64,7 +64,8 @@ export function requiredBackends(configuration: Configuration, attributes: Value
   return reportedBackends(configuration, attributes).filter(({ expectation }) => expectation !== "optional");
 }
 
-function stateOf({ up, down, backup, disabled }: BackendCounts): Backend["state"] {
+/** Returns the state of a backend that has servers. */
+export function backendState({ up, down, backup, disabled }: BackendCounts): Backend["state"] {
   if (up > 0) return up > backup ? "up" : "backup-only";
   return down > disabled ? "empty" : "disabled";
 }

@@ -71,7 +71,10 @@ export interface FileReport {
 
 export interface RolloutVerdict {
   readonly id: Name;
-  /** `valid`: validation passed. `invalid`: it failed. `failed`: the installation, reload or health check failed. */
-  readonly state: "valid" | "invalid" | "failed";
+  /**
+   * - `valid`: nothing has failed so far. `testing`: the same, but the canary test has not ended.
+   * - `invalid`: validation failed. `failed`: the installation, reload or monitor failed. `harmful`: the canary test failed.
+   */
+  readonly state: "valid" | "testing" | "invalid" | "failed" | "harmful";
   readonly reason: string;
 }

@@ -1,6 +1,7 @@
 /**
  * Keeps this node's managed files at the wanted versions: the current ones, plus the candidates of a rollout while the
- * DC says so. Catching up, installing and rolling back are therefore one procedure: write, reload, monitor, record.
+ * DC and the canary test say so.
+ * Catching up, installing and rolling back are therefore one procedure: write, reload, monitor, record.
  */
 
 import {
@@ -25,6 +26,7 @@ import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
 import { computePlan } from "../context/readiness-plan.js";
 import { retest } from "../readiness/schedule.js";
+import { canaryPhase, followRelease, resumeSampling, startDueSurvey } from "./canary.js";
 import { findUnstored, runTask, sweepSoon, updateContents } from "./contents.js";
 import { type InstallationPlan, planInstallation } from "./record.js";
 import { activeInstances, advanceReloads, queueReload } from "./reload.js";
@@ -35,13 +37,15 @@ import { setFilesState } from "./writer.js";
 const INSPECTION_INTERVAL_MS: Millis = 15_000;
 const RETRY_MS: Millis = 5000;
 const MAX_REASON_LENGTH = 500;
+const MAX_NAMED_LOSSES = 2;
 
-/** The work of every step. Nothing here needs a timer: inspections and retries wait for the next heartbeat. */
+/** The work of every step. Inspections and retries need no timer: they wait for the next heartbeat. */
 export function updateFiles(context: StepContext): void {
   const { state } = context;
   if (state.fenced) return;
   for (let ended = advanceReloads(context); ended; ended = advanceReloads(context)) onReloadEnded(context, ended);
   updateContents(context);
+  startDueSurvey(context);
   // Without files in the revision, a record remains only if the revision that registered them was orphaned.
   const files = newestRevision(state).files ?? (state.files.record && NO_FILES);
   if (!files) return;
@@ -62,9 +66,7 @@ function startNextJob(context: StepContext, files: ManagedFiles): void {
   const { record, inspectAt, verdict, failure } = context.state.files;
   if (context.state.files.idleWith) setFilesState(context, { idleWith: undefined });
   const { rollout } = files;
-  const release = context.state.status.nodes[context.self]?.conditions?.installing;
-  const isReleased = rollout?.id === release && verdict?.id === release && verdict?.state === "valid";
-  const candidates = isReleased ? rollout : undefined;
+  const candidates = selectCandidates(context, rollout);
   const wanted = candidates ? withFiles(files.current, candidates.files) : files.current;
   const isInspectionDue = inspectAt <= context.now.mono;
   if (!record && isInspectionDue) {
@@ -76,6 +78,8 @@ function startNextJob(context: StepContext, files: ManagedFiles): void {
   const plan = record && planInstallation(files, wanted, record);
   const unstored = plan && findUnstored(context.state, plan.task.files);
   if (record && !unstored && startInstallation(context, plan, candidates)) return;
+  // Old files that cannot be installed must not hold up the new ones, which may be the repair.
+  if (!plan || !candidates) resumeSampling(context);
   if (isInspectionDue) inspect(context, wanted);
   // After a failed write, the report depends on what the inspection finds.
   if (isInspectionDue && failure) return;
@@ -87,6 +91,21 @@ function startNextJob(context: StepContext, files: ManagedFiles): void {
   if (!deepEqual(report, context.state.files.report)) setFilesState(context, { report });
   const isIdle = !plan && !rollout && !failure && !isInspectionDue && !context.state.files.staleResource;
   if (isIdle) setFilesState(context, { idleWith: files });
+}
+
+/** Returns the rollout if this node should have its files now. Begins and ends the canary test. */
+function selectCandidates(context: StepContext, rollout: Rollout | undefined): Rollout | undefined {
+  const { verdict } = context.state.files;
+  const release = context.state.status.nodes[context.self]?.conditions?.installing;
+  const isReleased = rollout?.id === release && verdict?.id === release && verdict?.state === "valid";
+  const released = isReleased ? rollout : undefined;
+  followRelease(context, released);
+  const phase = canaryPhase(context.state);
+  if (released && phase.kind === "failed") {
+    const reasons = phase.losses.slice(0, MAX_NAMED_LOSSES).map(({ reason }) => reason);
+    setVerdict(context, { id: released.id, state: "harmful", reason: reasons.join("; ").slice(0, MAX_REASON_LENGTH) });
+  }
+  return phase.kind === "new-files" || phase.kind === "passed" ? released : undefined;
 }
 
 function inspect(context: StepContext, wanted: readonly ManagedFile[]): void {

@@ -9,6 +9,7 @@ import { getOwn } from "../../model/records.js";
 import { sameViewId } from "../../model/view-id.js";
 import { currentQuorum } from "../context/queries.js";
 import { changeStatus } from "../replication/broadcast.js";
+import { canaryPhase } from "./canary.js";
 import { installedVersions } from "./record.js";
 import { activeInstances } from "./reload.js";
 import type { NodeState, StepContext } from "./state.js";
@@ -35,7 +36,9 @@ export function buildReport(
   const isStale = staleResource?.specs.some((spec) => activeInstances(state, staleResource.resource).includes(spec));
   const lack = unstored && contents.error && `cannot get the content of ${unstored.path}: ${contents.error}`;
   const error = (lack || failure?.error) ?? (isStale ? staleResource?.error : undefined);
-  return { installed, drift, ...(error && { error }), ...(verdict && { rollout: verdict }) };
+  const isTesting = verdict?.state === "valid" && canaryPhase(state).kind !== "passed";
+  const rollout = isTesting ? ({ ...verdict, state: "testing" } as const) : verdict;
+  return { installed, drift, ...(error && { error }), ...(rollout && { rollout }) };
 }
 
 /** Sends the report if the status shows another one. */

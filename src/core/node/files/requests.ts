@@ -25,7 +25,13 @@ export function changeFiles(
   const { files: before = NO_FILES, configuration, membership, previousMembership } = context.dc.replication.revision;
   const files =
     request.kind === "roll-out-files"
-      ? beginRollout(before, configuration, request.files, { rollout: request.id, author, time: context.now.wall })
+      ? beginRollout(
+          before,
+          configuration,
+          request.files,
+          { rollout: request.id, author, time: context.now.wall },
+          request.skipsCanary,
+        )
       : unregisterFiles(before, request.paths);
   if ("code" in files) return files;
   const { comment, attempt } = request;

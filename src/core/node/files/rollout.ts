@@ -3,7 +3,7 @@
  * DC continues where the last one stopped, and a node that joins is included.
  *
  * Never: a node installs before every member has validated; two nodes are told to install at once; a rollout is
- * committed while one of the `rolloutMembers` lacks its files.
+ * committed while one of the `rolloutMembers` lacks its files, or is still testing them.
  */
 
 import { endRollout } from "../../cib/files/file-changes.js";
@@ -31,7 +31,7 @@ import { changeStatus } from "../replication/broadcast.js";
 import type { StepContext } from "./state.js";
 import { setFilesDcState } from "./writer.js";
 
-/** For the validation, and for the installation on each node. */
+/** For the validation, and for each installation and canary test on a node. */
 const STEP_TIMEOUT_MS: Millis = 180_000;
 /**
  * How long a step waits for the cluster to become idle. Resources that are about to start should do so with proven
@@ -41,7 +41,7 @@ const SETTLE_TIMEOUT_MS: Millis = 60_000;
 /** The time that a new DC gives the members' journals to arrive. */
 const JOURNAL_SYNC_MS: Millis = 2000;
 
-type Ending = Pick<RolloutResult, "outcome" | "reason">;
+type Ending = Pick<RolloutResult, "outcome" | "reason" | "hasFailedCanary">;
 
 /** The timeouts are long, and are noticed at a heartbeat. */
 export function advanceRollout(context: StepContext): void {
@@ -68,19 +68,30 @@ function findFailure(context: StepContext, files: ManagedFiles, { id }: Rollout)
   if (wait?.id === id && wait.failure) return wait.failure;
   for (const node of rolloutMembers(files, context.state.status)) {
     const verdict = context.state.status.nodes[node]?.conditions?.files?.rollout;
-    if (verdict?.id !== id || verdict.state === "valid") continue;
-    const step = verdict.state === "invalid" ? "validation failed: " : "";
-    return fail(context, id, [verdict.state, node], `on ${node}, ${step}${verdict.reason}`, verdict.state === "failed");
+    if (verdict?.id !== id || verdict.state === "valid" || verdict.state === "testing") continue;
+    const step = { invalid: "validation failed: ", failed: "", harmful: "with the new files, " }[verdict.state];
+    return fail(context, id, verdict.state, [node], `on ${node}, ${step}${verdict.reason}`);
   }
   return undefined;
 }
 
 /** Remembers the failure, because the node that reported it may leave before it is written. */
-function fail(context: StepContext, id: string, code: readonly string[], text: string, isLate = false): Ending {
+function fail(
+  context: StepContext,
+  id: string,
+  kind: "invalid" | "failed" | "harmful" | "timeout",
+  nodes: readonly NodeName[],
+  text: string,
+): Ending {
+  const isLate = kind === "failed" || kind === "harmful";
   const hasInstalled =
     isLate || Object.values(context.state.status.nodes).some(({ conditions }) => conditions?.installing === id);
-  const reason = traceCause(context, cause("rollout-failed", code, text));
-  const failure = { outcome: hasInstalled ? "rolled-back" : "rejected", reason } as const;
+  const reason = traceCause(context, cause("rollout-failed", [kind, ...nodes], text));
+  const failure = {
+    outcome: hasInstalled ? "rolled-back" : "rejected",
+    reason,
+    ...(kind === "harmful" && { hasFailedCanary: true }),
+  } as const;
   setFilesDcState(context, { rolloutWait: { id, step: "", since: context.now.mono, failure } });
   return failure;
 }
@@ -88,7 +99,7 @@ function fail(context: StepContext, id: string, code: readonly string[], text: s
 function advanceMembers(context: StepContext, files: ManagedFiles, rollout: Rollout): Ending | undefined {
   const { id } = rollout;
   const progress = rolloutProgress(files, context.state.status, id);
-  if (progress?.phase !== "validating" && progress?.phase !== "installing") return undefined;
+  if (!progress || "result" in progress) return undefined;
   if (findChangeObstacle(context)) {
     measureWait(context, id, "quorum");
     return undefined;
@@ -97,7 +108,7 @@ function advanceMembers(context: StepContext, files: ManagedFiles, rollout: Roll
   if (nodes.length > 0) {
     const step = `${phase} on ${nodes.join(", ")}`;
     if (measureWait(context, id, step) < STEP_TIMEOUT_MS) return undefined;
-    return fail(context, id, ["timeout", ...nodes], `${step} did not finish in ${STEP_TIMEOUT_MS / 1000} s`);
+    return fail(context, id, "timeout", nodes, `${step} did not finish in ${STEP_TIMEOUT_MS / 1000} s`);
   }
   if (measureWait(context, id, `settling after ${done.length}`) < SETTLE_TIMEOUT_MS && !isSettled(context))
     return undefined;

@@ -1,5 +1,6 @@
 /** State of the managed files on this node, of reloads, and of the rollout that the DC drives. */
 
+import type { Canary } from "../../canary/canary.js";
 import type { Values } from "../../cib/configuration.js";
 import type { ContentRef, ManagedFile, ManagedFiles, RolloutResult } from "../../cib/files/managed-files.js";
 import type { FileReport, RolloutVerdict } from "../../cib/health/conditions.js";
@@ -40,6 +41,7 @@ export interface FilesSlice {
     | { readonly error: string; readonly resource: ResourceId; readonly specs: readonly OperationSpec[] }
     | undefined;
   readonly verdict: RolloutVerdict | undefined;
+  readonly canary: CanaryRun | undefined;
   /** When the files of the rollout in progress were written, in milliseconds since 1970. */
   readonly installedAt: number | undefined;
   /** The report stays as it is during a job, so that a rollout never blocks a failover. */
@@ -47,6 +49,17 @@ export interface FilesSlice {
   readonly sent: { readonly report: FileReport | undefined; readonly view: ViewId } | undefined;
   /** The first is in progress. */
   readonly reloads: readonly Reload[];
+}
+
+interface CanaryRun {
+  readonly rollout: string;
+  /** Undefined if there is nothing to test. */
+  readonly test: Canary | undefined;
+  /** It pauses while the node changes its files. `since` is the monotonic time at which it resumed. */
+  readonly sampling:
+    | { readonly kind: "paused" }
+    | { readonly kind: "waiting"; readonly since: number; readonly dueAt: number }
+    | { readonly kind: "surveying"; readonly since: number; readonly correlationId: number };
 }
 
 export type Requester =
@@ -151,7 +164,7 @@ interface RolloutWait {
   readonly id: string;
   readonly step: string;
   readonly since: number;
-  readonly failure?: Pick<RolloutResult, "outcome" | "reason">;
+  readonly failure?: Pick<RolloutResult, "outcome" | "reason" | "hasFailedCanary">;
 }
 
 export interface ReloadRequest {
@@ -185,6 +198,7 @@ export const INITIAL_FILES_STATE: FilesSlice = {
   failure: undefined,
   staleResource: undefined,
   verdict: undefined,
+  canary: undefined,
   installedAt: undefined,
   report: undefined,
   sent: undefined,

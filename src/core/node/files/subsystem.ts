@@ -2,6 +2,7 @@
 
 import { newestRevision } from "../context/queries.js";
 import type { Subsystem } from "../context/subsystem.js";
+import { handleSurvey, surveyDeadline } from "./canary.js";
 import { handleChunks, handleContentTaskResult, handleDemand, hasContentWork, noteCommitted } from "./contents.js";
 import { announceCommittedFiles } from "./distribution.js";
 import { handleFileTaskResult, inspectFilesNow, updateFiles } from "./member.js";
@@ -24,6 +25,7 @@ export const FILES = {
       handleContentTaskResult(context, correlationId, result);
       handleFileTaskResult(context, correlationId, result);
     },
+    "servers-surveyed": (context, { correlationId, survey }) => handleSurvey(context, correlationId, survey),
     "operation-finished": (context, { correlationId, result }) => handleReloadResult(context, correlationId, result),
   },
   messages: {
@@ -50,6 +52,7 @@ export const FILES = {
     announceCommittedFiles(context);
   },
   finish: updateFiles,
+  deadline: surveyDeadline,
   polls: (state) =>
     newestRevision(state).files !== undefined || state.files.record !== undefined || hasContentWork(state),
 } as const satisfies Subsystem<NodeState>;

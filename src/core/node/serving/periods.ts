@@ -12,17 +12,17 @@ import {
 } from "../../cib/health/node-faults.js";
 import { latestRecords, showsRunning } from "../../cib/operations/latest-records.js";
 import { isFailedOperation } from "../../cib/operations/operation-result.js";
-import { idleStatus, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
+import { type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import { MAX_MIGRATION_PAUSE_MS, type ServingEnd, type ServingPeriod } from "../../journal/event.js";
 import { describeServingEnd } from "../../journal/serving-text.js";
 import { addressState, heldLeases, isLease } from "../../lease/state.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
-import { tryView } from "../../scheduler/checked-view.js";
 import { resourcesNamed } from "../../scheduler/compile/context.js";
 import { primitivesIn } from "../../scheduler/resolve/settings.js";
 import { findServices, type Service, type ServicePart } from "../../scheduler/services.js";
+import { idleView } from "../context/idle-view.js";
 import { newestRevision } from "../context/queries.js";
 import { alertOnBackends } from "./backend-alerts.js";
 import { scheduleReport } from "./report.js";
@@ -104,15 +104,10 @@ function checkStates({ state, now }: StepContext, { parts }: Service, status: No
 }
 
 /** A service that depends on a ticket may run at another site, so this cluster cannot tell whether it is down. */
-function measuredServices({ state, now }: StepContext): Service[] | undefined {
-  const { configuration } = newestRevision(state);
-  const { nodeIds } = state;
-  const status = idleStatus(Object.keys(nodeIds));
-  const input = { configuration, status, nodeIds, quorate: true, now: now.wall };
-  const view = tryView(input);
-  if (!view) return undefined;
-  const compileContext = { ...view, input };
-  const ticketed = configuration.constraints
+function measuredServices(context: StepContext): Service[] | undefined {
+  const compileContext = idleView(context);
+  if (!compileContext) return undefined;
+  const ticketed = compileContext.input.configuration.constraints
     .flatMap((constraint) => (constraint.kind === "ticket" ? constraintReferences(constraint) : []))
     .flatMap((id) => resourcesNamed(compileContext, id).flatMap(primitivesIn));
   return findServices(compileContext).filter(

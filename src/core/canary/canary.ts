@@ -1,0 +1,157 @@
+/**
+ * The canary test: one node samples what it serves with the old files, and then with the new ones. After a loss it returns
+ * to the old files, which shows whether the new ones were to blame. See docs/internals/managed-files.md.
+ *
+ * Never: the test goes on for ever.
+ */
+import { PROBE_INTERVAL_MS } from "../address-probe/tasks.js";
+import { checkIntervalOf } from "../cib/health/backend-attributes.js";
+import { backendId } from "../cib/health/backend-states.js";
+import type { NodeFacts } from "../cib/health/node-faults.js";
+import { isSamePort } from "../cib/health/probe-results.js";
+import type { Millis } from "../model/duration.js";
+import { getOwn } from "../model/records.js";
+import { findLosses, includesLoss, type Loss, type Sample } from "./losses.js";
+import type { CanaryPlan } from "./plan.js";
+import type { Endpoint, SurveyRequest } from "./survey.js";
+
+export const SAMPLE_INTERVAL_MS: Millis = 300;
+/** So many samples in a row must be free of losses. As many with a loss confirm it, also if only every other request fails. */
+const SAMPLES = 3;
+/** How long a later attempt bears a loss. The server may have one after every reload, for example while it resolves names. */
+const PATIENCE_MS: Millis = 8000;
+const RECOVERY_MS: Millis = 10_000;
+/** The address probe confirms a failure in its second round. */
+const PROBE_HOLD_MS: Millis = 2 * PROBE_INTERVAL_MS + 500;
+/** For the clients' requests to be counted, and for a monitor to report. */
+const REPORT_MS: Millis = 3000;
+const MAX_PHASE_MS: Millis = 60_000;
+const MAX_ATTEMPTS = 3;
+
+export type CanaryPhase =
+  | { readonly kind: "baseline" }
+  | {
+      readonly kind: "new-files";
+      readonly baseline: Sample;
+      /** The latest samples without a loss. */
+      readonly sound: number;
+      /** The times of the samples with a loss, from the beginning of the phase. */
+      readonly lostAt: readonly Millis[];
+    }
+  | {
+      readonly kind: "old-files";
+      readonly baseline: Sample;
+      readonly sound: number;
+      readonly suspects: readonly Loss[];
+      /** The old files get as much time to show the loss as the new ones have taken. */
+      readonly minMs: Millis;
+      /** One of `suspects` has been seen with the old files too. */
+      readonly isReproduced: boolean;
+    }
+  | { readonly kind: "passed" }
+  | { readonly kind: "failed"; readonly losses: readonly Loss[] };
+
+export interface Canary {
+  readonly plan: CanaryPlan;
+  /** The files are those of `crm file rollback`. */
+  readonly isRollback: boolean;
+  /** Counts from 1. */
+  readonly attempt: number;
+  readonly phase: CanaryPhase;
+}
+
+export interface Observation {
+  readonly sample: Sample;
+  /** The time since the node has had the files of this phase. */
+  readonly elapsedMs: Millis;
+  readonly node: NodeFacts;
+  /** The node has an address of the services. */
+  readonly isHolder: boolean;
+}
+
+/** Returns the next survey. It repeats the requests that have worked, because clients do not adapt to the new files either. */
+export function nextSurvey({ plan: { servers, addresses }, phase }: Canary): SurveyRequest {
+  const requests =
+    "baseline" in phase ? phase.baseline.replies.filter(({ grade }) => grade !== "failed") : "configured";
+  return { servers, addresses, requests };
+}
+
+/** Returns the test after one more sample. */
+export function advanceCanary(canary: Canary, observation: Observation): Canary {
+  const { phase } = canary;
+  switch (phase.kind) {
+    case "baseline":
+      return { ...canary, phase: takeBaseline(canary, observation) };
+    case "new-files":
+      return { ...canary, phase: judgeNewFiles(canary, phase, observation) };
+    case "old-files": {
+      const next = judgeOldFiles(canary, phase, observation);
+      return { ...canary, phase: next, attempt: canary.attempt + (next.kind === "baseline" ? 1 : 0) };
+    }
+    case "passed":
+    case "failed":
+      return canary;
+  }
+}
+
+function takeBaseline({ plan, isRollback, phase }: Canary, { sample, elapsedMs }: Observation): CanaryPhase {
+  if (hasUntestedBackend(sample) && elapsedMs < MAX_PHASE_MS) return phase;
+  // A rollback removes the ports that the last version has added. While a port is missing, another may be the typing error.
+  const mayDropPorts = isRollback || plan.probedPorts.some((port) => !includesEndpoint(sample.listeners, port));
+  const listeners = sample.listeners.filter((each) => !mayDropPorts || includesEndpoint(plan.probedPorts, each));
+  const replies = sample.replies.filter((each) => includesEndpoint(listeners, each));
+  return { kind: "new-files", baseline: { ...sample, listeners, replies }, sound: 0, lostAt: [] };
+}
+
+function includesEndpoint(endpoints: readonly Endpoint[], wanted: Endpoint): boolean {
+  return endpoints.some((each) => isSamePort(each, wanted));
+}
+
+function judgeNewFiles(
+  { plan, attempt }: Canary,
+  phase: Extract<CanaryPhase, { kind: "new-files" }>,
+  observation: Observation,
+): CanaryPhase {
+  const { sample, elapsedMs } = observation;
+  const { baseline } = phase;
+  const losses = findLosses(baseline, sample);
+  if (losses.length === 0) {
+    const sound = phase.sound + 1;
+    const isCertain = sound >= SAMPLES && elapsedMs >= holdMs(plan, observation) && !hasUntestedBackend(sample);
+    return isCertain || elapsedMs >= MAX_PHASE_MS ? { kind: "passed" } : { ...phase, sound };
+  }
+  const lostAt = [...phase.lostAt, elapsedMs];
+  const isConfirmed = lostAt.length >= SAMPLES && (attempt === 1 || elapsedMs - Math.min(...lostAt) >= PATIENCE_MS);
+  if (!isConfirmed) return { ...phase, sound: 0, lostAt };
+  return { kind: "old-files", baseline, sound: 0, suspects: losses, minMs: Math.min(...lostAt), isReproduced: false };
+}
+
+/** Waits for the recovery even if the verdict is clear, so that the next rollout does not take the damage for its baseline. */
+function judgeOldFiles(
+  { plan, attempt }: Canary,
+  phase: Extract<CanaryPhase, { kind: "old-files" }>,
+  observation: Observation,
+): CanaryPhase {
+  const { sample, elapsedMs } = observation;
+  const losses = findLosses(phase.baseline, sample);
+  const isReproduced = phase.isReproduced || losses.some((loss) => !loss.lags && includesLoss(phase.suspects, loss));
+  const sound = losses.length > 0 || hasUntestedBackend(sample) ? 0 : phase.sound + 1;
+  const limitMs = hasUntestedBackend(sample) ? MAX_PHASE_MS : RECOVERY_MS + holdMs(plan, observation);
+  const hasRecovered = sound >= SAMPLES && elapsedMs >= phase.minMs;
+  if (!hasRecovered && elapsedMs < Math.min(limitMs, MAX_PHASE_MS)) return { ...phase, sound, isReproduced };
+  const isToBlame = !isReproduced && phase.suspects.some((suspect) => !includesLoss(losses, suspect));
+  return isToBlame || attempt === MAX_ATTEMPTS ? { kind: "failed", losses: phase.suspects } : { kind: "baseline" };
+}
+
+function hasUntestedBackend({ backends }: Sample): boolean {
+  return backends.some(({ state }) => state === "untested");
+}
+
+/** Returns the time after which the slowest source would have shown a loss. */
+function holdMs(plan: CanaryPlan, { sample, node, isHolder }: Observation): Millis {
+  const isProbed = plan.services.some((service) => getOwn(node.conditions?.probes, service)?.isProbed);
+  const monitored = sample.backends
+    .filter(({ resource }) => !sample.reporting.includes(resource))
+    .map((backend) => 2 * checkIntervalOf(node.attributes, backendId(backend)) + REPORT_MS);
+  return Math.max(plan.checkDelayMs, isProbed ? PROBE_HOLD_MS : 0, isHolder ? REPORT_MS : 0, ...monitored);
+}

@@ -1,0 +1,144 @@
+/**
+ * Compares two samples of a node, and names what has worked in the first but not in the second.
+ *
+ * Never: a fault that the first sample has too is a loss.
+ */
+import type { Configuration } from "../cib/configuration.js";
+import { backendId, expectationOf, reportedBackends } from "../cib/health/backend-states.js";
+import { formatClientPort } from "../cib/health/client-ports.js";
+import { type NodeFacts, nodeFaults } from "../cib/health/node-faults.js";
+import { isSamePort } from "../cib/health/probe-results.js";
+import { groupBy } from "../model/collections.js";
+import type { CanaryPlan } from "./plan.js";
+import { type FrontendReplies, REPLY_GRADES, type Survey, type SurveyedBackend } from "./survey.js";
+
+/** Fewer replies say nothing about a frontend. */
+const MIN_REPLIES = 20;
+/** The rise in the share of errors that is a loss. A new rule may be meant to reject many requests, but not nearly all. */
+const MAX_RISE = { failed: 0.25, rejected: 0.8 } as const;
+
+export interface Loss {
+  readonly kind: "backend" | "listener" | "reply" | "limit" | "traffic" | "check" | "address-probe";
+  /** Tells it from the other losses of its kind. */
+  readonly subject: string;
+  /** A clause, such as `nothing listens on port 80 of 192.0.2.10`. */
+  readonly reason: string;
+  /** It is read from the status, which lags by some seconds. */
+  readonly lags?: boolean;
+}
+
+/** A survey without the optional backends, together with what only the node's status knows. */
+export interface Sample extends Survey {
+  readonly faults: readonly Loss[];
+}
+
+/** Returns a sample. The backends of a proxy that the host cannot ask, such as LVS, are those of its last monitor. */
+export function takeSample(plan: CanaryPlan, survey: Survey, configuration: Configuration, node: NodeFacts): Sample {
+  const monitored = reportedBackends(configuration, node.attributes).filter(
+    ({ resource }) => plan.resources.includes(resource) && !survey.reporting.includes(resource),
+  );
+  const backends = [...survey.backends, ...monitored].filter(
+    ({ resource, backend }) => expectationOf(configuration, resource, backend) !== "optional",
+  );
+  const faults = nodeFaults(configuration, node).flatMap((fault): Loss | [] => {
+    const { kind, resource, reason } = fault;
+    if (kind === "check" && plan.checks.includes(resource))
+      return { kind, subject: resource, reason: `the check ${resource} fails (${reason})`, lags: true };
+    if (kind === "address-probe" && plan.services.includes(fault.service) && fault.cause !== "duplicate")
+      return { kind, subject: [resource, fault.address, fault.port, fault.backendName].join(), reason, lags: true };
+    return [];
+  });
+  return { ...survey, backends, faults };
+}
+
+export function includesLoss(losses: readonly Loss[], { kind, subject }: Loss): boolean {
+  return losses.some((each) => each.kind === kind && each.subject === subject);
+}
+
+/** Returns the losses, with the likely cause first. */
+export function findLosses(before: Sample, after: Sample): Loss[] {
+  return [
+    ...lostListeners(before, after),
+    ...lostBackends(before, after),
+    ...reachedLimits(before, after),
+    ...worseReplies(before, after),
+    ...after.frontends.flatMap((frontend) => risenErrors(before, frontend) ?? []),
+    ...after.faults.filter((fault) => !includesLoss(before.faults, fault)),
+  ];
+}
+
+function lostListeners(before: Sample, after: Sample): Loss[] {
+  return before.listeners
+    .filter((listener) => !after.listeners.some((each) => isSamePort(each, listener)))
+    .map((listener) => ({
+      kind: "listener",
+      subject: formatClientPort(listener),
+      reason: `nothing listens on port ${listener.port} of ${listener.address}`,
+    }));
+}
+
+/** It takes two edits to remove a backend that is in use, so a removal is deliberate. So is the keyword `disabled`. */
+function lostBackends(before: Sample, after: Sample): Loss[] {
+  return [...groupBy(before.backends, ({ resource }) => resource)].flatMap(([resource, earlier]): Loss[] => {
+    const later = after.backends.filter((each) => each.resource === resource);
+    const lags = !after.reporting.includes(resource);
+    const earlierStates = new Map(earlier.map(({ backend, state }) => [backend, state]));
+    const laterNames = new Set(later.map(({ backend }) => backend));
+    const mayBeRenamed = earlier.some((each) => serves(each) && !laterNames.has(each.backend));
+    const lost = later.filter(({ backend, state }) => {
+      const earlierState = earlierStates.get(backend);
+      if (earlierState === undefined) return mayBeRenamed && state === "empty";
+      if (state === "backup-only") return earlierState === "up";
+      return serves({ state: earlierState }) && (state === "empty" || state === "serverless");
+    });
+    if (lost.length === 0 && earlier.some(serves) && !later.some(serves))
+      return [{ kind: "backend", subject: resource, reason: `no backend of ${resource} has a usable server`, lags }];
+    return lost.map((each) => ({ kind: "backend", subject: backendId(each), reason: describeBackend(each), lags }));
+  });
+}
+
+function serves({ state }: Pick<SurveyedBackend, "state">): boolean {
+  return state === "up" || state === "backup-only" || state === "untested";
+}
+
+function describeBackend({ backend, state, detail }: SurveyedBackend): string {
+  const problem = state === "backup-only" ? "only backup servers are up" : "no server is up";
+  return `${problem} in backend ${backend}${detail ? `: ${detail}` : ""}`;
+}
+
+function reachedLimits(before: Sample, after: Sample): Loss[] {
+  return after.limits
+    .filter(({ resource }) => !before.limits.some((each) => each.resource === resource))
+    .map(({ resource, section, limit }) => ({
+      kind: "limit",
+      subject: resource,
+      reason: `maxconn ${limit} (${section}) is reached, so new clients wait`,
+    }));
+}
+
+function worseReplies(before: Sample, after: Sample): Loss[] {
+  return after.replies.flatMap((reply): Loss | [] => {
+    const earlier = before.replies.find((each) => isSamePort(each, reply));
+    if (!earlier || REPLY_GRADES.indexOf(reply.grade) <= REPLY_GRADES.indexOf(earlier.grade)) return [];
+    const url = `${reply.scheme}://${formatClientPort(reply)}/`;
+    return {
+      kind: "reply",
+      subject: url,
+      reason: `${url} gives ${reply.description} instead of ${earlier.description}`,
+    };
+  });
+}
+
+/** Only real clients know the host names and paths that matter. */
+function risenErrors(before: Sample, later: FrontendReplies): Loss | undefined {
+  const { resource, frontend, total } = later;
+  const earlier = before.frontends.find((each) => each.resource === resource && each.frontend === frontend);
+  if (!earlier || Math.min(earlier.total, total) < MIN_REPLIES) return undefined;
+  const grade = (["failed", "rejected"] as const).find(
+    (each) => later[each] / total - earlier[each] / earlier.total > MAX_RISE[each],
+  );
+  if (!grade) return undefined;
+  const status = grade === "failed" ? "5xx" : "4xx";
+  const reason = `frontend ${frontend} answers ${later[grade]} of ${total} requests with a ${status} status`;
+  return { kind: "traffic", subject: `${resource} ${frontend}`, reason };
+}

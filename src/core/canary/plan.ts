@@ -1,0 +1,109 @@
+/** Derives what a canary test looks at on one node. See docs/internals/managed-files.md. */
+import { ATTEMPT_TIMEOUT_MS, type ProbedServer } from "../address-probe/tasks.js";
+import { isAddressAgent, mayBeUnit, traitsOf } from "../cib/agent-traits.js";
+import { type Configuration, type Primitive, primitivesOf } from "../cib/configuration.js";
+import { type CheckSettings, parseCheck } from "../cib/health/check-settings.js";
+import { isNeededBy, listChecks } from "../cib/health/checks.js";
+import { CLIENT_PORTS, parseClientPorts } from "../cib/health/client-ports.js";
+import { clientFaults } from "../cib/health/node-faults.js";
+import { isUnreachable, type ProbeResult } from "../cib/health/probe-results.js";
+import { primitiveValues } from "../cib/options/attribute-sets.js";
+import { addressesIn } from "../cib/setups/setups.js";
+import type { ClusterStatus } from "../cib/status.js";
+import type { Millis } from "../model/duration.js";
+import type { NodeName, ResourceId } from "../model/names.js";
+import { getOwn } from "../model/records.js";
+import type { Service } from "../scheduler/services.js";
+import type { Endpoint, SurveyRequest } from "./survey.js";
+
+export interface CanaryPlan extends Pick<SurveyRequest, "servers" | "addresses"> {
+  /** The primitives that run on the node, and load the files. */
+  readonly resources: readonly ResourceId[];
+  readonly services: readonly ResourceId[];
+  /** The primitives of the addresses. */
+  readonly addressResources: readonly ResourceId[];
+  /** The ports that the address probe expects to answer. */
+  readonly probedPorts: readonly Endpoint[];
+  readonly checks: readonly ResourceId[];
+  /** The longest time that one of the checks takes to change its result. */
+  readonly checkDelayMs: Millis;
+}
+
+interface Cluster {
+  readonly configuration: Configuration;
+  readonly status: ClusterStatus;
+  readonly services: readonly Service[];
+}
+
+/**
+ * Returns the plan for the services that need one of `resources`, or undefined if nothing can be measured. A service that is
+ * down is left out, because the files may be its repair.
+ */
+export function planCanary(cluster: Cluster, node: NodeName, resources: readonly ResourceId[]): CanaryPlan | undefined {
+  const { configuration, status } = cluster;
+  const services = cluster.services.filter(
+    (service) => service.parts.some(({ id }) => resources.includes(id)) && !isDown(cluster, service, node),
+  );
+  const parts = services.flatMap((service) => service.parts);
+  const primitives = configuration.resources
+    .flatMap(primitivesOf)
+    .filter(({ id }) => parts.some((part) => part.id === id));
+  const servers = primitives
+    .filter(({ id, agent }) => resources.includes(id) && (traitsOf(agent).role === "proxy" || mayBeUnit(agent)))
+    .map(({ id, agent }): ProbedServer => ({ resource: id, agent }));
+  const addresses = primitives.filter(({ agent }) => isAddressAgent(agent));
+  const probedPorts = services.flatMap(({ id }) => probeResultsOf(status, id)).flatMap(({ ports }) => ports);
+  const checks = findChecks(configuration, parts);
+  if (servers.length + checks.length + probedPorts.length === 0) return undefined;
+  return {
+    resources,
+    services: services.map(({ id }) => id),
+    servers,
+    addresses: addresses.flatMap((each) => addressesWithPorts(configuration, each)),
+    addressResources: addresses.map(({ id }) => id),
+    probedPorts,
+    checks: checks.map(({ id }) => id),
+    checkDelayMs: Math.max(0, ...checks.map(({ settings }) => delayOf(settings))),
+  };
+}
+
+/** Only a node that serves reports a result of the address probe. Without one, this node stands for all. */
+function isDown({ configuration, status }: Cluster, { id, parts }: Service, node: NodeName): boolean {
+  const results = probeResultsOf(status, id);
+  if (results.length > 0) return results.every(isUnreachable);
+  const facts = getOwn(status.nodes, node);
+  return (
+    facts !== undefined && clientFaults(configuration, facts, parts).some(({ effect }) => effect === "serves-nobody")
+  );
+}
+
+function probeResultsOf({ nodes }: ClusterStatus, service: ResourceId): ProbeResult[] {
+  return Object.values(nodes)
+    .filter(({ state }) => state === "member")
+    .flatMap(({ conditions }) => getOwn(conditions?.probes, service) ?? []);
+}
+
+function addressesWithPorts(configuration: Configuration, primitive: Primitive): CanaryPlan["addresses"] {
+  const { params, meta } = primitiveValues(primitive, configuration);
+  const stated = parseClientPorts(meta[CLIENT_PORTS] ?? "");
+  return addressesIn(params).map((address) => ({
+    address,
+    ports: stated?.filter((each) => (each.address ?? address) === address).map(({ port }) => port),
+  }));
+}
+
+/** Omits the checks of the network, which no file of a server can break. */
+function findChecks(configuration: Configuration, parts: Service["parts"]) {
+  return listChecks(configuration).flatMap((check) => {
+    if (!parts.some(({ id, mustBePromoted }) => isNeededBy(check, id, mustBePromoted))) return [];
+    const parsed = parseCheck(check.owner, check.id, check.params, check.monitorMs);
+    if (!parsed.ok || ["ping", "interface"].includes(parsed.settings.target.kind)) return [];
+    return { id: check.id, settings: parsed.settings };
+  });
+}
+
+/** A generous timeout counts only in part, because it would slow down every rollout. */
+function delayOf({ rise, fall, intervalMs, timeoutMs }: CheckSettings): Millis {
+  const attemptMs = Math.max(intervalMs, Math.min(timeoutMs, ATTEMPT_TIMEOUT_MS));
+  return intervalMs + Math.max(rise, fall) * attemptMs;
+}

@@ -1,0 +1,110 @@
+/** Runs the canary test (core/canary) while the DC has released a rollout's files to this node. */
+import { advanceCanary, type Canary, type CanaryPhase, nextSurvey, SAMPLE_INTERVAL_MS } from "../../canary/canary.js";
+import { takeSample } from "../../canary/losses.js";
+import { planCanary } from "../../canary/plan.js";
+import { EMPTY_SURVEY, type Survey } from "../../canary/survey.js";
+import { type Rollout, resourcesOf } from "../../cib/files/managed-files.js";
+import { NEW_NODE_STATUS } from "../../cib/status.js";
+import type { ResourceId } from "../../model/names.js";
+import { findServices } from "../../scheduler/services.js";
+import { idleView } from "../context/idle-view.js";
+import { newestRevision } from "../context/queries.js";
+import { activeInstances } from "./reload.js";
+import type { NodeState, StepContext } from "./state.js";
+import { setFilesState } from "./writer.js";
+
+const PASSED: CanaryPhase = { kind: "passed" };
+
+/** Returns the phase of the test. Files pass at once if there is nothing to test. */
+export function canaryPhase({ files }: NodeState): CanaryPhase {
+  return files.canary?.test?.phase ?? PASSED;
+}
+
+/** Begins the test of the rollout that is released, or drops that of one which no longer is. */
+export function followRelease(context: StepContext, released: Rollout | undefined): void {
+  if (context.state.files.canary?.rollout === released?.id) return;
+  setFilesState(context, {
+    canary: released && { rollout: released.id, test: beginTest(context, released), sampling: { kind: "paused" } },
+  });
+}
+
+function beginTest(context: StepContext, { files, skipsCanary }: Rollout): Canary | undefined {
+  const { state, self } = context;
+  const resources = resourcesOf(files).filter((id) => isActive(state, id));
+  const view = skipsCanary || resources.length === 0 ? undefined : idleView(context);
+  if (!view) return undefined;
+  const cluster = { configuration: view.input.configuration, status: state.status, services: findServices(view) };
+  const plan = planCanary(cluster, self, resources);
+  const isRollback = false;
+  return plan && { plan, isRollback, attempt: 1, phase: { kind: "baseline" } };
+}
+
+function isActive(state: NodeState, resource: ResourceId): boolean {
+  return activeInstances(state, resource).length > 0;
+}
+
+/** Call it once the node has loaded the files that the phase needs. */
+export function resumeSampling(context: StepContext): void {
+  const { canary } = context.state.files;
+  const { kind } = canaryPhase(context.state);
+  if (canary?.sampling.kind !== "paused" || kind === "passed" || kind === "failed") return;
+  const since = context.now.mono;
+  setFilesState(context, {
+    canary: { ...canary, sampling: { kind: "waiting", since, dueAt: since + SAMPLE_INTERVAL_MS } },
+  });
+}
+
+/** Returns the monotonic time of the next survey, or Infinity. */
+export function surveyDeadline({ files: { canary }, fenced }: NodeState): number {
+  return canary?.sampling.kind === "waiting" && !fenced ? canary.sampling.dueAt : Infinity;
+}
+
+export function startDueSurvey(context: StepContext): void {
+  const { canary } = context.state.files;
+  if (!canary?.test || canary.sampling.kind !== "waiting" || context.now.mono < canary.sampling.dueAt) return;
+  const correlationId = context.allocateCorrelationId();
+  const { since } = canary.sampling;
+  setFilesState(context, { canary: { ...canary, sampling: { kind: "surveying", since, correlationId } } });
+  context.emit({ kind: "survey-servers", correlationId, request: nextSurvey(canary.test) });
+}
+
+export function handleSurvey(context: StepContext, correlationId: number, survey = EMPTY_SURVEY): void {
+  const { canary } = context.state.files;
+  if (!canary?.test || canary.sampling.kind !== "surveying" || canary.sampling.correlationId !== correlationId) return;
+  const { since } = canary.sampling;
+  const test = judgeSurvey(context, canary.test, survey, since);
+  if (test.phase.kind === canary.test.phase.kind) {
+    const dueAt = context.now.mono + SAMPLE_INTERVAL_MS;
+    setFilesState(context, { canary: { ...canary, test, sampling: { kind: "waiting", since, dueAt } } });
+    return;
+  }
+  setFilesState(context, { canary: { ...canary, test, sampling: { kind: "paused" } } });
+  context.trace("info", "config.canary", { phase: test.phase.kind }, `canary test: ${describePhase(test.phase)}`);
+}
+
+function judgeSurvey({ state, self, now }: StepContext, test: Canary, survey: Survey, since: number): Canary {
+  const { plan } = test;
+  // The cluster has stopped the servers, as for a standby. The remaining nodes run tests of their own.
+  if (!plan.resources.some((id) => isActive(state, id))) return { ...test, phase: PASSED };
+  const node = state.status.nodes[self] ?? NEW_NODE_STATUS;
+  return advanceCanary(test, {
+    sample: takeSample(plan, survey, newestRevision(state).configuration, node),
+    elapsedMs: now.mono - since,
+    node,
+    isHolder: plan.addressResources.some((id) => isActive(state, id)),
+  });
+}
+
+function describePhase(phase: CanaryPhase): string {
+  switch (phase.kind) {
+    case "baseline":
+      return "the old files have the same fault, so the test begins again";
+    case "new-files":
+      return "trying the new files";
+    case "old-files":
+      return `returning to the old files, because ${phase.suspects[0]?.reason}`;
+    case "passed":
+    case "failed":
+      return phase.kind;
+  }
+}

@@ -1,0 +1,88 @@
+/** The host's half of the canary test (core/canary). */
+import { join } from "node:path";
+import { readIfPresent } from "../../agents/builtin/agent.js";
+import { Network } from "../../agents/builtin/vip/network.js";
+import type { ProbedServer } from "../../core/address-probe/tasks.js";
+import type { Endpoint, HttpEndpoint, Survey, SurveyRequest } from "../../core/canary/survey.js";
+import { isSamePort } from "../../core/cib/health/probe-results.js";
+import { isHaproxy } from "../../core/cib/health/server-states.js";
+import { groupBy } from "../../core/model/collections.js";
+import { acceptsClientsOf, listListeners, selectOwnSockets } from "../address-probe/inspection.js";
+import type { ServerHost } from "../address-probe/server-sockets.js";
+import { surveyHaproxy } from "./haproxy.js";
+import { type ConfiguredPort, haproxyPorts, nginxPorts, schemeOf } from "./http-ports.js";
+import { type Route, requestRoot } from "./request.js";
+
+const MAX_REQUESTS = 16;
+
+/** Resolves with the survey within a few seconds. Rejects if the kernel cannot be asked. */
+export async function surveyNode(request: SurveyRequest, host: ServerHost): Promise<Survey> {
+  const { servers, addresses } = request;
+  const all = await findListeners(request, host);
+  const listeners = all.filter(({ address, port }) =>
+    addresses.some((each) => each.address === address && (each.ports?.includes(port) ?? true)),
+  );
+  const reports = await Promise.all(
+    servers.filter(isHaproxy).map(({ resource }) => surveyHaproxy(resource, host.directory)),
+  );
+  const proxies = reports.filter((each) => each !== undefined);
+  const frontends = proxies.flatMap((each) => each.frontends);
+  const endpoints =
+    request.requests === "configured"
+      ? selectHttpEndpoints(
+          listeners,
+          servers.flatMap((server) => configuredPorts(server, frontends, host)),
+        )
+      : request.requests;
+  const filtersBySource = servers.some((server) => /\bsrc\b/.test(loadedConfiguration(server, host)));
+  const replies = await Promise.all(
+    endpoints.flatMap((endpoint) => {
+      const route = listeners.find((each) => isSamePort(each, endpoint))?.route;
+      return route ? requestRoot(endpoint, { route, listeners: all, filtersBySource }) : [];
+    }),
+  );
+  return {
+    listeners: listeners.map(({ address, port }) => ({ address, port })),
+    replies: replies.filter((each) => each !== undefined),
+    reporting: proxies.map(({ resource }) => resource),
+    backends: proxies.flatMap(({ backends }) => backends),
+    frontends,
+    limits: proxies.flatMap(({ limits }) => limits),
+  };
+}
+
+async function findListeners({ servers, addresses }: SurveyRequest, host: ServerHost) {
+  const sockets = await selectOwnSockets(servers, listListeners(addresses.map(({ address }) => address)), host);
+  const network = new Network();
+  return addresses.flatMap(({ address }) => {
+    const isHolder = network.holders([address]).length > 0;
+    const reached = sockets.filter((socket) => acceptsClientsOf(address, socket));
+    return [...groupBy(reached, ({ local }) => local.port)].map(([port, own]) => {
+      const onStandby = own.some(({ local }) => local.address === address) ? "loopback" : "node-address";
+      const route: Route = isHolder ? "service-address" : onStandby;
+      return { address, port, route };
+    });
+  });
+}
+
+/** Returns the agent's copy of what the server has loaded. A unit has none. */
+function loadedConfiguration({ agent, resource }: ProbedServer, { directory }: ServerHost): string {
+  return agent.provider === "quorate" ? readIfPresent(join(directory, `${agent.type}-${resource}.active`)) : "";
+}
+
+function configuredPorts(server: ProbedServer, frontends: Survey["frontends"], host: ServerHost): ConfiguredPort[] {
+  const text = loadedConfiguration(server, host);
+  if (server.agent.type === "nginx") return nginxPorts(text);
+  const own = frontends.filter(({ resource }) => resource === server.resource).map(({ frontend }) => frontend);
+  return haproxyPorts(text, own);
+}
+
+/** Another protocol gets no request, because a database or a mail server would count it as an attack. */
+function selectHttpEndpoints(listeners: readonly Endpoint[], configured: readonly ConfiguredPort[]): HttpEndpoint[] {
+  return listeners
+    .flatMap(({ address, port }) => {
+      const scheme = schemeOf({ address, port }, configured);
+      return scheme ? { address, port, scheme } : [];
+    })
+    .slice(0, MAX_REQUESTS);
+}

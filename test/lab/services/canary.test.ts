@@ -1,0 +1,116 @@
+/** Valid but wrong edits of a proxy's configuration, on a pair under load. */
+import assert from "node:assert/strict";
+import { before, describe, test } from "node:test";
+import { Cluster } from "../../../lab/cluster/cluster.js";
+import { startLoad } from "../../../lab/measure/load.js";
+import type { Machine } from "../../../lab/namespaces/machine.js";
+import { makeCertificate } from "../../unit/daemon/files/certificate.js";
+import { inLab, openLabForFile } from "../support/in-lab.js";
+
+const VIP = "198.18.0.100";
+const FILE = "/run/haproxy.cfg";
+
+const HAPROXY = `defaults
+  mode http
+  option idle-close-on-response
+  timeout client 5m
+  timeout server 5m
+  timeout connect 5s
+frontend app
+  bind 127.0.0.1:8080
+  http-request return status 200
+frontend web
+  bind ${VIP}:80 transparent
+  bind ${VIP}:8443 transparent ssl crt /run/site.pem
+  default_backend servers
+backend servers
+  server app 127.0.0.1:8080 check inter 5s
+listen raw
+  mode tcp
+  bind :5432
+  server db 127.0.0.1:8080 weight 1
+`;
+
+const NGINX = `events {}
+http {
+  access_log off;
+  server { listen 8000; location / { proxy_pass http://127.0.0.1:8080; } }
+}
+`;
+
+const MISTAKES = [
+  ["8080 check", "8081 check", /no server is up in backend servers: servers\/app .*8081.*Connection refused/],
+  ["8080 weight", "8081 weight", /backend raw: raw\/db \(127.0.0.1:8081\) accepts no connection/],
+  [":80 ", ":81 ", /nothing listens on port 80 of 198.18.0.100/],
+  ["default_backend servers", "", /:80\/ gives HTTP status 503 instead of HTTP status 200/],
+  ["ssl crt /run/site.pem", "", /https:.*:8443\/ gives no HTTP reply/],
+  ["default_backend servers", "redirect scheme https", /a redirect to the closed port 443/],
+] as const;
+
+function write(machine: Machine, path: string, input: string): Promise<string> {
+  return machine.runOrFail(["sh", "-c", `cat >${path}`], { input });
+}
+
+await inLab(import.meta.url, () => {
+  const lab = openLabForFile();
+  let cluster: Cluster;
+  let client: Machine;
+
+  const crm = (line: string) => cluster.crm(...line.split(" "));
+  const push = async (path: string, text: string) => {
+    const node = cluster.node("lb1");
+    await write(node.machine, "/run/edited", text);
+    const { code, stderr } = await node.command("crm", "file", "push", path, "--from", "/run/edited");
+    return `exit ${code}: ${stderr}`;
+  };
+
+  describe("a pair", () => {
+    before(async () => {
+      cluster = await Cluster.start(lab(), { size: 2, twoNode: true });
+      client = await lab().startClient("client");
+      const { certificate, key } = makeCertificate("site", 90);
+      for (const { machine } of cluster.nodes) {
+        await write(machine, FILE, HAPROXY);
+        await write(machine, "/run/nginx.conf", NGINX);
+        await write(machine, "/run/site.pem", certificate + key);
+      }
+      await cluster.waitUntilSettled();
+      await crm(`setup load-balancer --yes --proxy haproxy --config ${FILE} --prefer lb1 --vip ${VIP}`);
+      await crm(`file add ${FILE} --resource lb-proxy --force`);
+    });
+
+    test("each mistake ends on the standby, a correct edit passes, and no request fails", async () => {
+      const stopLoad = startLoad({ machine: client, host: VIP, port: 80, rate: 50, keepAlive: 2, timeoutMs: 30_000 });
+      for (const [right, wrong, reason] of MISTAKES) {
+        const output = await push(FILE, HAPROXY.replace(right, wrong));
+        assert.match(output, /^exit 1: .*rolled back: on lb2/s);
+        assert.match(output, reason);
+      }
+      const allowList = "http-request deny unless { src 198.18.0.0/15 }\n  default_backend";
+      const edited = HAPROXY.replaceAll("servers", "renamed").replace("default_backend", allowList);
+      assert.match(await push(FILE, edited), /^exit 0/);
+      const load = await stopLoad();
+      assert.deepEqual([load.failed, load.firstError, load.succeeded > 0], [0, "", true]);
+    });
+
+    test("a mistake that only real clients meet is rolled back on the holder", async () => {
+      const stopLoad = startLoad({ machine: client, host: VIP, port: 80, rate: 50, keepAlive: 2, timeoutMs: 30_000 });
+      const edited = HAPROXY.replace("default_backend servers", `use_backend servers unless { src ${client.address} }`);
+      const output = await push(FILE, edited);
+      await stopLoad();
+      assert.match(output, /rolled back: on lb1, .*frontend web answers \d+ of \d+ requests with a 5xx status/);
+      await client.runOrFail(["curl", "--fail", "--silent", `http://${VIP}/`]);
+    });
+
+    test("nginx, which reports no backends, is judged by its reply", async () => {
+      await crm(
+        "setup load-balancer --yes --name n --proxy nginx --config /run/nginx.conf --prefer lb1 --vip 198.18.0.101",
+      );
+      await crm("file add /run/nginx.conf --resource n-proxy --force");
+      assert.match(
+        await push("/run/nginx.conf", NGINX.replace("8080", "8081")),
+        /rolled back: on lb2, .*HTTP status 502/,
+      );
+    });
+  });
+});

@@ -1,0 +1,143 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { advanceCanary, type Canary, SAMPLE_INTERVAL_MS } from "../../../../src/core/canary/canary.js";
+import type { Sample } from "../../../../src/core/canary/losses.js";
+import type { CanaryPlan } from "../../../../src/core/canary/plan.js";
+import type { SurveyedBackend, SurveyedReply } from "../../../../src/core/canary/survey.js";
+
+const address = "198.18.0.100";
+const PLAN: CanaryPlan = {
+  resources: ["proxy"],
+  services: ["vip"],
+  servers: [],
+  addresses: [],
+  addressResources: ["vip"],
+  probedPorts: [{ address, port: 80 }],
+  checks: [],
+  checkDelayMs: 0,
+};
+
+const listeners = (...ports: number[]) => ({ listeners: ports.map((port) => ({ address, port })) });
+const backends = (states: Record<string, SurveyedBackend["state"]>) => ({
+  backends: Object.entries(states).map(([backend, state]) => ({ resource: "proxy", backend, state })),
+});
+const reply = (grade: SurveyedReply["grade"]) => ({
+  replies: [{ address, port: 80, scheme: "http", grade, description: grade } as const],
+});
+const traffic = (rejected: number, failed: number) => ({
+  frontends: [{ resource: "proxy", frontend: "web", total: 100, rejected, failed }],
+});
+const FAILING_CHECK = { faults: [{ kind: "check", subject: "web", reason: "", lags: true } as const] };
+const APP_DOWN = backends({ app: "empty", api: "up" });
+const SOUND: Sample = {
+  ...listeners(80, 8404),
+  ...backends({ app: "up", api: "up" }),
+  ...reply("served"),
+  ...traffic(0, 0),
+  reporting: ["proxy"],
+  limits: [],
+  faults: [],
+};
+
+/** `ageMs` is the time since the last reload, and `clockMs` that since the test began. */
+type World = (moment: { isNew: boolean; ageMs: number; clockMs: number }) => Partial<Sample> | false;
+
+/** Returns `passed`, or the kind of the first loss. */
+function run(world: World, settings: Partial<Canary> = {}): string | undefined {
+  let canary: Canary = { plan: PLAN, isRollback: false, attempt: 1, phase: { kind: "baseline" }, ...settings };
+  let reloadedAt = -Infinity;
+  let phaseAt = 0;
+  for (let clockMs = 0; clockMs < 600_000; clockMs += SAMPLE_INTERVAL_MS) {
+    const { phase } = canary;
+    if (phase.kind === "passed") return "passed";
+    if (phase.kind === "failed") return phase.losses[0]?.kind;
+    const sample = { ...SOUND, ...world({ isNew: phase.kind === "new-files", ageMs: clockMs - reloadedAt, clockMs }) };
+    canary = advanceCanary(canary, { sample, elapsedMs: clockMs - phaseAt, node: { attributes: {} }, isHolder: false });
+    if (canary.phase.kind === phase.kind) continue;
+    phaseAt = clockMs;
+    if (canary.phase.kind !== "baseline") reloadedAt = clockMs;
+  }
+  return "unfinished";
+}
+
+const EDITS: [name: string, before: Partial<Sample>, after: Partial<Sample>, outcome: string][] = [
+  ["empties a backend", {}, APP_DOWN, "backend"],
+  ["leaves only backups", {}, backends({ app: "backup-only", api: "up" }), "backend"],
+  ["deletes all servers of a backend", {}, backends({ app: "serverless", api: "up" }), "backend"],
+  ["renames a backend and breaks it", {}, backends({ shop: "empty", api: "up" }), "backend"],
+  ["disables everything", {}, backends({ app: "disabled", api: "disabled" }), "backend"],
+  ["drops a listener", {}, listeners(80), "listener"],
+  ["denies everybody", {}, reply("rejected"), "reply"],
+  ["turns 404 into 503", reply("rejected"), reply("failed"), "reply"],
+  ["fails a third of the clients", {}, traffic(0, 33), "traffic"],
+  ["fails a check", {}, FAILING_CHECK, "check"],
+  ["sets a tiny maxconn", {}, { limits: [{ resource: "proxy", section: "global", limit: 1 }] }, "limit"],
+  ["renames a backend", {}, backends({ shop: "up", api: "up" }), "passed"],
+  ["removes a backend", {}, backends({ api: "up" }), "passed"],
+  ["disables one backend", {}, backends({ app: "disabled", api: "up" }), "passed"],
+  ["adds a backend that is not deployed yet", {}, backends({ app: "up", api: "up", next: "empty" }), "passed"],
+  ["keeps an empty backend", APP_DOWN, APP_DOWN, "passed"],
+  ["keeps a failing check", FAILING_CHECK, FAILING_CHECK, "passed"],
+  ["blocks some clients", {}, traffic(50, 0), "passed"],
+  ["corrects a mistyped port", listeners(81), listeners(80), "passed"],
+];
+
+for (const [name, before, after, outcome] of EDITS)
+  test(`a file that ${name}: ${outcome}`, () =>
+    assert.equal(
+      run(({ isNew }) => (isNew ? after : before)),
+      outcome,
+    ));
+
+test("a rollback may drop a port, unless the address probe expects it", () => {
+  assert.equal(
+    run(({ isNew }) => isNew && listeners(80), { isRollback: true }),
+    "passed",
+  );
+  assert.equal(
+    run(({ isNew }) => isNew && listeners(8404), { isRollback: true }),
+    "listener",
+  );
+});
+
+test("a backend that fails by itself, for a while or for good, does not fail the file", () => {
+  for (const endMs of [3000, Infinity])
+    assert.equal(
+      run(({ clockMs }) => clockMs > 0 && clockMs < endMs && APP_DOWN),
+      "passed",
+    );
+});
+
+test("a redeployment does not hide a mistake", () => {
+  assert.equal(
+    run(({ isNew, clockMs }) => (isNew || (clockMs > 0 && clockMs < 3000)) && APP_DOWN),
+    "backend",
+  );
+});
+
+test("a backend that is empty after every reload does not block all files", () => {
+  assert.equal(
+    run(({ ageMs }) => ageMs < 4000 && APP_DOWN),
+    "passed",
+  );
+});
+
+test("the test waits for the proxy's first checks, and for the service's own", () => {
+  assert.equal(
+    run(({ isNew, ageMs }) => isNew && (ageMs < 30_000 ? backends({ app: "untested" }) : APP_DOWN)),
+    "backend",
+  );
+  const lagging: World = ({ isNew, ageMs }) => (isNew ? ageMs > 4000 : ageMs < 4000) && FAILING_CHECK;
+  assert.equal(run(lagging, { plan: { ...PLAN, checkDelayMs: 5000 } }), "check");
+});
+
+test("every other request failing is a loss, but a single one is not", () => {
+  assert.equal(
+    run(({ isNew, ageMs }) => isNew && ageMs % (2 * SAMPLE_INTERVAL_MS) === 0 && reply("failed")),
+    "reply",
+  );
+  assert.equal(
+    run(({ isNew, ageMs }) => isNew && ageMs === SAMPLE_INTERVAL_MS && reply("failed")),
+    "passed",
+  );
+});
