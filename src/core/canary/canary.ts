@@ -53,7 +53,7 @@ export type CanaryPhase =
 
 export interface Canary {
   readonly plan: CanaryPlan;
-  /** The files are those of `crm file rollback`. */
+  /** The files are a version that the cluster has had before, as with `crm file rollback` or `restore`. */
   readonly isRollback: boolean;
   /** Counts from 1. */
   readonly attempt: number;

@@ -7,6 +7,13 @@ import { describeProtection, type Protection } from "../scheduler/protection.js"
 /** `stop`: no instance remains. `stop-instances`: some do. `demote`: no promoted instance remains. */
 export type ServiceChange = "start" | "promote" | "reload" | "restart" | "stop" | "stop-instances" | "demote";
 
+/** Where the first canary test of a reload runs. */
+const CANARY_TEXTS = {
+  standby: "a standby tests them first, and they are rolled back if they lose a listener, a backend or a check",
+  holder: "no standby can test them first, so a mistake fails requests until it is rolled back",
+  none: "they will stay even if they lose a listener, a backend or a check",
+};
+
 /** `resource` is a primitive. For a promotable one, `move` and `restart` are about the promoted instance. */
 export type Consequence =
   | {
@@ -82,6 +89,13 @@ export type Consequence =
     }
   /** Another user can change a file that root would run. `reason` includes the cure. */
   | { readonly kind: "exposed-path"; readonly node: NodeName; readonly reason: string }
+  /** The servers of the service `resource` load files that nothing has tried. `nodes` are in the order of the reloads. */
+  | {
+      readonly kind: "load-files";
+      readonly resource: ResourceId;
+      readonly nodes: readonly NodeName[];
+      readonly canary: keyof typeof CANARY_TEXTS;
+    }
   /** `difference` completes "FILE on NODE ...". */
   | { readonly kind: "overwrite-file"; readonly path: string; readonly node: NodeName; readonly difference: string };
 
@@ -161,6 +175,8 @@ function describe(consequence: Consequence, subject: string): string {
       return `backend ${consequence.backend} of ${subject} will have no usable server on ${nodes}`;
     case "exposed-path":
       return `on ${consequence.node}, ${consequence.reason}`;
+    case "load-files":
+      return `${subject} will be reloaded on ${nodes}. A dry run cannot know whether the files are valid and serve clients: ${CANARY_TEXTS[consequence.canary]}`;
     case "overwrite-file":
       return `${consequence.path} on ${consequence.node} will be overwritten, but it ${consequence.difference}`;
   }

@@ -21,6 +21,7 @@ import { withCheckResults } from "./check-results.js";
 import type { Consequence, Impact, Severity } from "./consequence.js";
 import { droppedAddresses, reassignedAddresses, withSuccessors } from "./dropped-addresses.js";
 import { failingChecks } from "./health-checks.js";
+import { predictReloads } from "./reloads.js";
 import { lostProtection, lostService } from "./resilience.js";
 import { deferredStops, serviceChanges, withReasons } from "./services.js";
 import { isActiveInSetup, redefinedChecks, redefinedPrimitives } from "./trials.js";
@@ -36,7 +37,7 @@ export function predictImpact(
   now: number,
 ): Impact {
   const changed = applyChanges(state, changes, now);
-  if (changed === state) return [];
+  if (changed === state) return changes.flatMap((change) => predictReloads(state, change, now));
   const input = inputWithSecrets(changed, now);
   assertWithinLimits(input);
   const current = currentView(inputWithSecrets(state, now));

@@ -1,7 +1,10 @@
 /** Starts a rollout, and reports its progress and outcome. The cluster finishes it even if the command is interrupted. */
 import { randomUUID } from "node:crypto";
+import { reloadedResources } from "../../../core/change/reloads.js";
 import { type FileUpdate, listPaths } from "../../../core/cib/files/managed-files.js";
+import { faultsOfKind } from "../../../core/cib/health/node-faults.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { listNames } from "../../../core/services/faults.js";
 import { describeRolloutStep, fileProblems, fileRows } from "../../../status/resources/files.js";
 import { RequestError } from "../../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../../common/exit-codes.js";
@@ -13,17 +16,19 @@ import { clusterState } from "./paths.js";
 const MAX_ATTEMPTS = 10;
 
 /** Returns 0 if the rollout was committed, 78 if validation rejected it, and 1 if it was rolled back. */
-export async function rollOut({ line, session, options }: Invocation, files: readonly FileUpdate[]): Promise<number> {
+export async function rollOut({ line, session }: Invocation, files: readonly FileUpdate[]): Promise<number> {
   const id = randomUUID().slice(0, 18);
   const paths = files.map(({ path }) => path);
-  const skipsCanary = session.options.force || options.undo === false;
+  const skipsCanary = session.options.force || session.options.noUndo === true;
   const request = { kind: "roll-out-files", id, files, skipsCanary, comment: session.options.comment ?? line } as const;
+  const before = await clusterState(session);
   await afterOtherRollouts(session, paths, () => session.request(request));
   session.info(`rolling out ${listPaths(paths, " ")}`);
   const state = await followRollout(session, id);
   const result = state.revision.files?.results.find((each) => each.id === id);
   if (result?.outcome === "committed") {
     reportCommitted(session, state, paths);
+    warnOfServers(session, before, state, reloadedResources(state, request));
     return ExitCode.ok;
   }
   const isRejected = result?.outcome === "rejected";
@@ -89,4 +94,16 @@ function reportCommitted(session: Session, state: ClusterState, paths: readonly 
     session.warn(`${node} is ${state}: it will install the files before it may take over`);
   for (const { node, path, text } of fileProblems(state, Date.now()))
     if (node === undefined && paths.includes(path)) session.warn(text);
+}
+
+/** A mistyped server does not fail the canary test while its backend has others, or is new. */
+function warnOfServers(session: Session, before: ClusterState, after: ClusterState, proxies: readonly string[]): void {
+  const downIn = ({ revision, status }: ClusterState) =>
+    Object.values(status.nodes)
+      .flatMap((node) => proxies.flatMap((proxy) => faultsOfKind(revision.configuration, node, "server-down", proxy)))
+      .map(({ backend, server }) => `${backend}/${server}`);
+  const known = new Set(downIn(before));
+  const added = downIn(after).filter((name) => !known.has(name));
+  if (added.length > 0)
+    session.warn(`servers that are down since this rollout: ${listNames(added)}; check \`crm backend list\``);
 }

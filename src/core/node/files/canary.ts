@@ -35,7 +35,7 @@ function beginTest(context: StepContext, { files, skipsCanary }: Rollout): Canar
   if (!view) return undefined;
   const cluster = { configuration: view.input.configuration, status: state.status, services: findServices(view) };
   const plan = planCanary(cluster, self, resources);
-  const isRollback = false;
+  const isRollback = files.some(({ restores }) => restores !== undefined);
   return plan && { plan, isRollback, attempt: 1, phase: { kind: "baseline" } };
 }
 
