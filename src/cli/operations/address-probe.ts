@@ -12,6 +12,8 @@ import {
   portRequest,
 } from "../../core/address-probe/plan.js";
 import type { Inspection, PortAttempt, PortRequest } from "../../core/address-probe/tasks.js";
+import type { Survey, SurveyRequest } from "../../core/canary/survey.js";
+import { traitsOf } from "../../core/cib/agent-traits.js";
 import type { Configuration } from "../../core/cib/configuration.js";
 import { includesPort, isSamePort, type ProbedPort, type ProbeFailure } from "../../core/cib/health/probe-results.js";
 import { at, groupBy } from "../../core/model/collections.js";
@@ -22,7 +24,7 @@ import type { ServiceAssessment } from "../../core/services/assessment.js";
 import { listNames } from "../../core/services/faults.js";
 import { portCommand, probeResultOf } from "../../status/health/address-probe.js";
 import type { StatusModel } from "../../status/model.js";
-import { CommandError } from "../common/command-error.js";
+import { CommandError, ignoring } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { SessionServices } from "./session-services.js";
 
@@ -107,10 +109,22 @@ export function tryFrom(
   return ask(session, node, "try-ports", requests);
 }
 
+/** Returns the survey of the canary test from the holder. Returns undefined without a proxy, or if the holder cannot be asked. */
+export async function surveyHolder(
+  session: SessionServices,
+  { holder, plan }: ProbeRound,
+  requests: SurveyRequest["requests"],
+): Promise<Survey | undefined> {
+  const servers = plan.servers.filter(({ agent }) => traitsOf(agent).role === "proxy");
+  if (servers.length === 0) return undefined;
+  const addresses = plan.addresses.map(({ address, statedPorts }) => ({ address, ports: statedPorts }));
+  return ask<Survey>(session, holder, "survey-servers", { servers, addresses, requests }).catch(ignoring());
+}
+
 async function ask<T>(
   session: SessionServices,
   node: NodeName,
-  task: "inspect-service" | "try-ports",
+  task: "inspect-service" | "try-ports" | "survey-servers",
   subject: unknown,
 ): Promise<T> {
   const request = session.requestLive({ kind: "inspect-host", node, task, subject: JSON.stringify(subject) });

@@ -10,10 +10,9 @@ import { backendId } from "../cib/health/backend-states.js";
 import type { NodeFacts } from "../cib/health/node-faults.js";
 import { isSamePort } from "../cib/health/probe-results.js";
 import type { Millis } from "../model/duration.js";
-import { getOwn } from "../model/records.js";
-import { findLosses, includesLoss, type Loss, type Sample } from "./losses.js";
+import { findLosses, includesLoss, type Loss, repliesSince, type Sample } from "./losses.js";
 import type { CanaryPlan } from "./plan.js";
-import type { Endpoint, SurveyRequest } from "./survey.js";
+import { type Endpoint, requestsToRepeat, type Survey, type SurveyRequest } from "./survey.js";
 
 export const SAMPLE_INTERVAL_MS: Millis = 300;
 /** So many samples in a row must be free of losses. As many with a loss confirm it, also if only every other request fails. */
@@ -21,34 +20,38 @@ const SAMPLES = 3;
 /** How long a later attempt bears a loss. The server may have one after every reload, for example while it resolves names. */
 const PATIENCE_MS: Millis = 8000;
 const RECOVERY_MS: Millis = 10_000;
-/** The address probe confirms a failure in its second round. */
-const PROBE_HOLD_MS: Millis = 2 * PROBE_INTERVAL_MS + 500;
-/** For the clients' requests to be counted, and for a monitor to report. */
+/** The address probe confirms a failure in its second round. The clients' requests are counted meanwhile. */
+const HOLDER_MS: Millis = 2 * PROBE_INTERVAL_MS + 500;
+/** For a monitor to report. */
 const REPORT_MS: Millis = 3000;
 const MAX_PHASE_MS: Millis = 60_000;
 const MAX_ATTEMPTS = 3;
 
+interface Comparison {
+  readonly baseline: Sample;
+  /** The latest samples without a loss. */
+  readonly sound: number;
+  /** The counters when the test's own requests had passed and ended. Only the replies since then are those of clients. */
+  readonly countedFrom?: Survey["frontends"];
+}
+
 export type CanaryPhase =
   | { readonly kind: "baseline" }
-  | {
+  | (Comparison & {
       readonly kind: "new-files";
-      readonly baseline: Sample;
-      /** The latest samples without a loss. */
-      readonly sound: number;
       /** The times of the samples with a loss, from the beginning of the phase. */
       readonly lostAt: readonly Millis[];
-    }
-  | {
+    })
+  | (Comparison & {
       readonly kind: "old-files";
-      readonly baseline: Sample;
-      readonly sound: number;
       readonly suspects: readonly Loss[];
       /** The old files get as much time to show the loss as the new ones have taken. */
       readonly minMs: Millis;
       /** One of `suspects` has been seen with the old files too. */
       readonly isReproduced: boolean;
-    }
-  | { readonly kind: "passed" }
+    })
+  /** A standby keeps its baseline, in case it gets the address before the rollout ends. */
+  | { readonly kind: "passed"; readonly standbyBaseline?: Sample }
   | { readonly kind: "failed"; readonly losses: readonly Loss[] };
 
 export interface Canary {
@@ -69,11 +72,9 @@ export interface Observation {
   readonly isHolder: boolean;
 }
 
-/** Returns the next survey. It repeats the requests that have worked, because clients do not adapt to the new files either. */
 export function nextSurvey({ plan: { servers, addresses }, phase }: Canary): SurveyRequest {
-  const requests =
-    "baseline" in phase ? phase.baseline.replies.filter(({ grade }) => grade !== "failed") : "configured";
-  return { servers, addresses, requests };
+  if (!("baseline" in phase)) return { servers, addresses, requests: "configured" };
+  return { servers, addresses, requests: hasEndedRequests(phase) ? [] : requestsToRepeat(phase.baseline) };
 }
 
 /** Returns the test after one more sample. */
@@ -83,15 +84,33 @@ export function advanceCanary(canary: Canary, observation: Observation): Canary 
     case "baseline":
       return { ...canary, phase: takeBaseline(canary, observation) };
     case "new-files":
-      return { ...canary, phase: judgeNewFiles(canary, phase, observation) };
+      return { ...canary, phase: judgeNewFiles(canary, withCounters(phase, observation), observation) };
     case "old-files": {
-      const next = judgeOldFiles(canary, phase, observation);
+      const next = judgeOldFiles(canary, withCounters(phase, observation), observation);
       return { ...canary, phase: next, attempt: canary.attempt + (next.kind === "baseline" ? 1 : 0) };
     }
     case "passed":
     case "failed":
       return canary;
   }
+}
+
+/** Returns the test that a node resumes when it has become the holder, or undefined if it has not passed as a standby. */
+export function resumeAsHolder(canary: Canary): Canary | undefined {
+  const baseline = canary.phase.kind === "passed" ? canary.phase.standbyBaseline : undefined;
+  return baseline && { ...canary, phase: { kind: "new-files", baseline, sound: 0, lostAt: [] } };
+}
+
+function hasEndedRequests({ sound, countedFrom }: Comparison): boolean {
+  return sound >= SAMPLES || countedFrom !== undefined;
+}
+
+function withCounters<Phase extends Comparison>(phase: Phase, { sample }: Observation): Phase {
+  return hasEndedRequests(phase) ? { countedFrom: sample.frontends, ...phase } : phase;
+}
+
+function compare({ baseline, countedFrom }: Comparison, sample: Sample): Loss[] {
+  return findLosses(baseline, { ...sample, frontends: countedFrom ? repliesSince(countedFrom, sample.frontends) : [] });
 }
 
 function takeBaseline({ plan, isRollback, phase }: Canary, { sample, elapsedMs }: Observation): CanaryPhase {
@@ -114,16 +133,17 @@ function judgeNewFiles(
 ): CanaryPhase {
   const { sample, elapsedMs } = observation;
   const { baseline } = phase;
-  const losses = findLosses(baseline, sample);
+  const losses = compare(phase, sample);
   if (losses.length === 0) {
     const sound = phase.sound + 1;
     const isCertain = sound >= SAMPLES && elapsedMs >= holdMs(plan, observation) && !hasUntestedBackend(sample);
-    return isCertain || elapsedMs >= MAX_PHASE_MS ? { kind: "passed" } : { ...phase, sound };
+    if (!isCertain && elapsedMs < MAX_PHASE_MS) return { ...phase, sound };
+    return observation.isHolder ? { kind: "passed" } : { kind: "passed", standbyBaseline: baseline };
   }
   const lostAt = [...phase.lostAt, elapsedMs];
   const isConfirmed = lostAt.length >= SAMPLES && (attempt === 1 || elapsedMs - Math.min(...lostAt) >= PATIENCE_MS);
   if (!isConfirmed) return { ...phase, sound: 0, lostAt };
-  return { kind: "old-files", baseline, sound: 0, suspects: losses, minMs: Math.min(...lostAt), isReproduced: false };
+  return { kind: "old-files", baseline, sound: 0, suspects: losses, minMs: elapsedMs, isReproduced: false };
 }
 
 /** Waits for the recovery even if the verdict is clear, so that the next rollout does not take the damage for its baseline. */
@@ -133,7 +153,7 @@ function judgeOldFiles(
   observation: Observation,
 ): CanaryPhase {
   const { sample, elapsedMs } = observation;
-  const losses = findLosses(phase.baseline, sample);
+  const losses = compare(phase, sample);
   const isReproduced = phase.isReproduced || losses.some((loss) => !loss.lags && includesLoss(phase.suspects, loss));
   const sound = losses.length > 0 || hasUntestedBackend(sample) ? 0 : phase.sound + 1;
   const limitMs = hasUntestedBackend(sample) ? MAX_PHASE_MS : RECOVERY_MS + holdMs(plan, observation);
@@ -149,9 +169,8 @@ function hasUntestedBackend({ backends }: Sample): boolean {
 
 /** Returns the time after which the slowest source would have shown a loss. */
 function holdMs(plan: CanaryPlan, { sample, node, isHolder }: Observation): Millis {
-  const isProbed = plan.services.some((service) => getOwn(node.conditions?.probes, service)?.isProbed);
   const monitored = sample.backends
     .filter(({ resource }) => !sample.reporting.includes(resource))
     .map((backend) => 2 * checkIntervalOf(node.attributes, backendId(backend)) + REPORT_MS);
-  return Math.max(plan.checkDelayMs, isProbed ? PROBE_HOLD_MS : 0, isHolder ? REPORT_MS : 0, ...monitored);
+  return Math.max(plan.checkDelayMs, isHolder ? HOLDER_MS : 0, ...monitored);
 }

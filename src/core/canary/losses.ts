@@ -10,12 +10,23 @@ import { type NodeFacts, nodeFaults } from "../cib/health/node-faults.js";
 import { isSamePort } from "../cib/health/probe-results.js";
 import { groupBy } from "../model/collections.js";
 import type { CanaryPlan } from "./plan.js";
-import { type FrontendReplies, REPLY_GRADES, type Survey, type SurveyedBackend } from "./survey.js";
+import {
+  type FrontendReplies,
+  REPLY_GRADES,
+  type Survey,
+  type SurveyedBackend,
+  type SurveyedReply,
+  urlOf,
+} from "./survey.js";
 
 /** Fewer replies say nothing about a frontend. */
 const MIN_REPLIES = 20;
-/** The rise in the share of errors that is a loss. A new rule may be meant to reject many requests, but not nearly all. */
-const MAX_RISE = { failed: 0.25, rejected: 0.8 } as const;
+/** The rise in the share of each kind of error that is a loss. A new rule may be meant to deny many requests, but not nearly all. */
+const ERROR_LIMITS = [
+  { count: "failed", maxRise: 0.2, outcome: "get a 5xx status" },
+  { count: "rejected", maxRise: 0.2, outcome: "get a 4xx status" },
+  { count: "denied", maxRise: 0.8, outcome: "are denied" },
+] as const;
 
 export interface Loss {
   readonly kind: "backend" | "listener" | "reply" | "limit" | "traffic" | "check" | "address-probe";
@@ -116,11 +127,13 @@ function reachedLimits(before: Sample, after: Sample): Loss[] {
     }));
 }
 
-function worseReplies(before: Sample, after: Sample): Loss[] {
+/** Returns a loss for each request that gets a worse reply, unless the new configuration shows that this is meant. */
+export function worseReplies(before: Survey, after: Survey): Loss[] {
   return after.replies.flatMap((reply): Loss | [] => {
-    const earlier = before.replies.find((each) => isSamePort(each, reply));
+    const earlier = before.replies.find((each) => isSamePort(each, reply) && each.host === reply.host);
     if (!earlier || REPLY_GRADES.indexOf(reply.grade) <= REPLY_GRADES.indexOf(earlier.grade)) return [];
-    const url = `${reply.scheme}://${formatClientPort(reply)}/`;
+    if (isNoSite(reply, before, after)) return [];
+    const url = urlOf(reply);
     return {
       kind: "reply",
       subject: url,
@@ -129,16 +142,41 @@ function worseReplies(before: Sample, after: Sample): Loss[] {
   });
 }
 
-/** Only real clients know the host names and paths that matter. */
+/** A proxy that names its sites may reject the bare address. A name that is gone is retired, unless a new one may be its misspelling. */
+function isNoSite({ host, grade }: SurveyedReply, before: Survey, after: Survey): boolean {
+  if (host === undefined) return grade === "rejected" && after.hosts.length > 0;
+  return !after.hosts.includes(host) && after.hosts.every((each) => before.hosts.includes(each));
+}
+
+/** Returns the replies that the frontends have sent between two readings of their counters. */
+export function repliesSince(earlier: Survey["frontends"], later: Survey["frontends"]): FrontendReplies[] {
+  return later.map((counts) => {
+    const start = findFrontend(earlier, counts);
+    const since = (count: "total" | "denied" | "rejected" | "failed") => counts[count] - (start?.[count] ?? 0);
+    return {
+      ...counts,
+      total: since("total"),
+      denied: since("denied"),
+      rejected: since("rejected"),
+      failed: since("failed"),
+    };
+  });
+}
+
+function findFrontend(frontends: Survey["frontends"], { resource, frontend }: FrontendReplies) {
+  return frontends.find((each) => each.resource === resource && each.frontend === frontend);
+}
+
+/** Only real clients know all paths that matter. If the frontend had too few, the return to the old files shows what is normal. */
 function risenErrors(before: Sample, later: FrontendReplies): Loss | undefined {
   const { resource, frontend, total } = later;
-  const earlier = before.frontends.find((each) => each.resource === resource && each.frontend === frontend);
-  if (!earlier || Math.min(earlier.total, total) < MIN_REPLIES) return undefined;
-  const grade = (["failed", "rejected"] as const).find(
-    (each) => later[each] / total - earlier[each] / earlier.total > MAX_RISE[each],
-  );
-  if (!grade) return undefined;
-  const status = grade === "failed" ? "5xx" : "4xx";
-  const reason = `frontend ${frontend} answers ${later[grade]} of ${total} requests with a ${status} status`;
+  const earlier = findFrontend(before.frontends, later);
+  if (!earlier || total < MIN_REPLIES) return undefined;
+  const exceeded = ERROR_LIMITS.find(({ count, maxRise }) => {
+    const usual = earlier.total < MIN_REPLIES ? 0 : earlier[count] / earlier.total;
+    return later[count] / total - usual > maxRise;
+  });
+  if (!exceeded) return undefined;
+  const reason = `${later[exceeded.count]} of ${total} requests to frontend ${frontend} ${exceeded.outcome}`;
   return { kind: "traffic", subject: `${resource} ${frontend}`, reason };
 }

@@ -1,6 +1,7 @@
 /** A survey is the host's look at the servers on its own node. It needs no service address, so it works on a standby. */
 import type { Inspection, ProbedServer } from "../address-probe/tasks.js";
 import type { Backend } from "../cib/health/backend-states.js";
+import { formatClientPort } from "../cib/health/client-ports.js";
 import type { Name, ResourceId } from "../model/names.js";
 
 /** A port of a service address. */
@@ -11,6 +12,8 @@ export interface Endpoint {
 
 export interface HttpEndpoint extends Endpoint {
   readonly scheme: "http" | "https";
+  /** The name of the site. Without it, the request names the address. */
+  readonly host?: Name;
 }
 
 export interface SurveyRequest {
@@ -21,8 +24,11 @@ export interface SurveyRequest {
   readonly requests: readonly HttpEndpoint[] | "configured";
 }
 
-/** From the best to the worst. `rejected`: a 4xx status. `failed`: a 5xx status, no reply, or a redirect that leads nowhere. */
-export const REPLY_GRADES = ["served", "rejected", "failed"] as const;
+/**
+ * From the best to the worst. `rejected`: a 4xx status. `failed`: a 5xx status, or a timeout.
+ * `broken`: a reply that is not HTTP, or a redirect that leads nowhere.
+ */
+export const REPLY_GRADES = ["served", "rejected", "failed", "broken"] as const;
 
 export interface SurveyedReply extends HttpEndpoint {
   readonly grade: (typeof REPLY_GRADES)[number];
@@ -37,17 +43,23 @@ export interface SurveyedBackend extends Pick<Backend, "resource" | "backend"> {
   readonly detail?: string | undefined;
 }
 
-/** The HTTP replies of a frontend since its configuration was loaded: all, those with a 4xx, and those with a 5xx status. */
+/** The HTTP replies of a frontend since its configuration was loaded. */
 export interface FrontendReplies {
   readonly resource: ResourceId;
   readonly frontend: Name;
   readonly total: number;
+  /** The requests that a rule of the proxy has denied. */
+  readonly denied: number;
+  /** The other replies with a 4xx status. */
   readonly rejected: number;
+  /** The replies with a 5xx status. */
   readonly failed: number;
 }
 
 export interface Survey extends Pick<Inspection, "limits"> {
   readonly listeners: readonly Endpoint[];
+  /** The names of sites in the servers' configurations. */
+  readonly hosts: readonly Name[];
   /** Omits the endpoints that this node cannot reach. */
   readonly replies: readonly SurveyedReply[];
   /** The proxies that have told the host about their backends and frontends. */
@@ -58,9 +70,20 @@ export interface Survey extends Pick<Inspection, "limits"> {
 
 export const EMPTY_SURVEY: Survey = {
   listeners: [],
+  hosts: [],
   replies: [],
   reporting: [],
   backends: [],
   frontends: [],
   limits: [],
 };
+
+/** Returns the URL that a request to the endpoint asks for. */
+export function urlOf({ scheme, host, address, port }: HttpEndpoint): string {
+  return `${scheme}://${formatClientPort({ address: host ?? address, port })}/`;
+}
+
+/** Returns the requests whose reply can get worse. They stay the same, because clients do not adapt to new files either. */
+export function requestsToRepeat({ replies }: Survey): HttpEndpoint[] {
+  return replies.filter(({ grade }) => grade !== "broken");
+}

@@ -31,6 +31,7 @@ export const HOST_QUERIES = [
   "test-alert",
   "inspect-service",
   "try-ports",
+  "survey-servers",
 ] as const;
 export const HOST_CHANGES = ["retire", "restore", "announce"] as const;
 

@@ -1,7 +1,7 @@
 /** Asks HAProxy what a handshake cannot show: whether it has reached a limit, and how its servers answer clients. */
 
 import { readIfPresent } from "../../agents/builtin/agent.js";
-import { type Bind, listBinds } from "../../agents/builtin/servers/haproxy-configuration.js";
+import { type Bind, listBinds, listStatisticsSections } from "../../agents/builtin/servers/haproxy-configuration.js";
 import { parseReachedLimits, parseReplyCounts } from "../../agents/builtin/servers/haproxy-replies.js";
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import { parseSavedUnit } from "../../agents/builtin/servers/unit-lookup.js";
@@ -49,4 +49,15 @@ export function limitsOf(
     return hasPort && ["0.0.0.0", "::", ...addresses].includes(listener.address);
   };
   return limits.filter(({ section }) => binds.get(section)?.some(mayServe) ?? true);
+}
+
+/** Returns the ports that only show statistics. They are for operators, so they say nothing about the service's clients. */
+export function statisticsPorts(resource: ResourceId, directory: string): number[] {
+  const text = readIfPresent(stateFile(resource, directory, "active"));
+  const sections = listStatisticsSections(text);
+  const binds = listBinds(text);
+  const portsOf = (some: readonly Bind[]) =>
+    some.flatMap(({ endpoint }) => parseListener(endpoint)).map(({ ports: [first] }) => first);
+  const serving = portsOf(binds.filter(({ section }) => !sections.includes(section)));
+  return portsOf(binds).filter((port) => !serving.includes(port));
 }

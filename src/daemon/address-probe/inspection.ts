@@ -10,7 +10,7 @@ import type { Millis } from "../../core/model/duration.js";
 import { findClaims } from "../../linux/duplicates.js";
 import { formatHardwareAddress } from "../../linux/netlink/neighbours.js";
 import { listTcpSockets, type TcpSocket } from "../../linux/netlink/tcp-sockets.js";
-import { inspectHaproxy, limitsOf } from "./haproxy.js";
+import { inspectHaproxy, limitsOf, statisticsPorts } from "./haproxy.js";
 import { findServerSockets, type ServerHost } from "./server-sockets.js";
 
 const ANSWER_MS: Millis = 100;
@@ -60,7 +60,7 @@ export function listListeners(addresses: readonly string[], ports?: number[]): T
   });
 }
 
-/** Returns those of the sockets that belong to the service's own servers. */
+/** Returns those of the sockets on which the service's own servers wait for clients. */
 export async function selectOwnSockets(
   servers: InspectionRequest["servers"],
   sockets: readonly TcpSocket[],
@@ -70,7 +70,10 @@ export async function selectOwnSockets(
   for (const server of servers) {
     const inodes = await findServerSockets(server, host);
     const isStable = ({ local }: TcpSocket) => !mayBeUnit(server.agent) || local.port < FIRST_EPHEMERAL_PORT;
-    found.push(...sockets.filter((each) => inodes.has(each.inode) && isStable(each)));
+    const ignored = isHaproxy(server) ? statisticsPorts(server.resource, host.directory) : [];
+    found.push(
+      ...sockets.filter((each) => inodes.has(each.inode) && isStable(each) && !ignored.includes(each.local.port)),
+    );
   }
   return found;
 }

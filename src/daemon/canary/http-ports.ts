@@ -1,8 +1,13 @@
-/** Reads from a proxy's configuration on which ports it speaks HTTP. */
-import { listBinds } from "../../agents/builtin/servers/haproxy-configuration.js";
+/** Reads from a proxy's configuration on which ports it speaks HTTP, and for which sites. */
+import { listBinds, listStatements } from "../../agents/builtin/servers/haproxy-configuration.js";
+import { directives } from "../../agents/builtin/servers/nginx.js";
 import { parseListener } from "../../agents/builtin/servers/ports.js";
 import type { Listener } from "../../agents/builtin/servers/server.js";
 import type { Endpoint, HttpEndpoint } from "../../core/canary/survey.js";
+
+const HOST_NAME = /^(?=.{1,253}$)([a-z\d-]+\.)+[a-z][a-z\d-]*$/i;
+/** The criteria of an ACL that compare the name of the site. */
+const HOST_CRITERION = /^((req\.)?hdr(_dom|_end|_beg)?\(host\)|ssl_fc_sni)/i;
 
 export interface ConfiguredPort extends Listener {
   readonly protocol: HttpEndpoint["scheme"] | "other";
@@ -30,6 +35,21 @@ export function nginxPorts(text: string): ConfiguredPort[] {
       const isHttp = module === "http" && !options.includes("proxy_protocol");
       return toPorts(/^\d+$|:[\d-]+$/.test(endpoint) ? endpoint : `${endpoint}:80`, isHttp, options);
     });
+}
+
+/** Returns the complete host names that the ACLs compare. Patterns and map files are not read. */
+export function haproxyHosts(text: string): string[] {
+  return listStatements(text, /^(acl|use_backend|http-request|redirect)$/).flatMap(({ words }) => {
+    const start = words.findIndex((word) => HOST_CRITERION.test(word));
+    return start < 0 ? [] : words.slice(start + 1).filter((word) => HOST_NAME.test(word));
+  });
+}
+
+/** Returns the complete host names of all `server_name` directives. */
+export function nginxHosts(text: string): string[] {
+  return directives("server_name", text)
+    .flat()
+    .filter((word) => HOST_NAME.test(word));
 }
 
 function toPorts(endpoint: string, isHttp: boolean, options: readonly string[]): ConfiguredPort[] {

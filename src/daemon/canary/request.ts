@@ -5,9 +5,8 @@ import { AttemptLimit } from "../../agents/builtin/attempt-limit.js";
 import { type HttpReply, httpGet } from "../../agents/builtin/http-client.js";
 import { startTimer } from "../../agents/builtin/servers/requests.js";
 import { ATTEMPT_TIMEOUT_MS } from "../../core/address-probe/tasks.js";
-import type { Endpoint, HttpEndpoint, SurveyedReply } from "../../core/canary/survey.js";
+import { type Endpoint, type HttpEndpoint, type SurveyedReply, urlOf } from "../../core/canary/survey.js";
 import { urlPort } from "../../core/cib/health/check-settings.js";
-import { formatClientPort } from "../../core/cib/health/client-ports.js";
 import { isSamePort } from "../../core/cib/health/probe-results.js";
 import { sourceAddress } from "../../linux/half-open.js";
 import { connectOverLoopback } from "../../linux/loopback-connection.js";
@@ -32,7 +31,7 @@ const SOUND_CLIENT_ERRORS = [401, 429];
 
 /** Resolves with the graded reply, or with undefined if the attempt says nothing about what clients would get. */
 export async function requestRoot(endpoint: HttpEndpoint, context: RequestContext): Promise<SurveyedReply | undefined> {
-  const url = new URL(`${endpoint.scheme}://${formatClientPort(endpoint)}/`);
+  const url = new URL(urlOf(endpoint));
   const limit = new AttemptLimit();
   const timeout = new Promise<undefined>((resolve) =>
     limit.onEnd(startTimer(ATTEMPT_TIMEOUT_MS, () => resolve(undefined))),
@@ -40,8 +39,8 @@ export async function requestRoot(endpoint: HttpEndpoint, context: RequestContex
   try {
     const socket = await Promise.race([open(endpoint, context.route, limit).catch(() => undefined), timeout]);
     if (!socket) return undefined;
-    const reply = (await Promise.race([get(url, socket, limit).catch(() => undefined), timeout])) ?? NO_REPLY;
-    const isTurnedAway = reply.kind !== "complete" || reply.status === FORBIDDEN;
+    const reply = await Promise.race([get(url, endpoint.host, socket, limit).catch(() => NO_REPLY), timeout]);
+    const isTurnedAway = reply?.kind !== "complete" || reply.status === FORBIDDEN;
     // A list of allowed networks rarely includes 127.0.0.1. The holder asks from the clients' network.
     if (isTurnedAway && context.route === "loopback" && context.filtersBySource) return undefined;
     return { ...endpoint, ...gradeReply(reply, url, endpoint, context.listeners) };
@@ -61,23 +60,30 @@ async function open({ address, port }: Endpoint, route: Route, limit: AttemptLim
   return socket;
 }
 
-/** The certificate is not verified: its name is unknown, and the request neither has a secret nor leaves the node. */
-async function get(url: URL, socket: Socket, limit: AttemptLimit): Promise<HttpReply> {
+/** The certificate is not verified: the request neither has a secret nor leaves the node. */
+async function get(url: URL, servername: string | undefined, socket: Socket, limit: AttemptLimit): Promise<HttpReply> {
   const tls = url.protocol === "https:" ? await import("node:tls") : undefined;
-  const connection = tls?.connect({ socket, ca: [], rejectUnauthorized: false }).on("error", () => undefined) ?? socket;
+  const connection =
+    tls?.connect({ socket, servername, ca: [], rejectUnauthorized: false }).on("error", () => undefined) ?? socket;
   return httpGet({ url, connection, headers: { "User-Agent": "quorate-canary" }, needsBody: () => false }, limit);
 }
 
-function gradeReply(reply: HttpReply, url: URL, { address }: Endpoint, listeners: readonly Endpoint[]): Grade {
-  if (reply.kind !== "complete") return { grade: "failed", description: "no HTTP reply" };
+function gradeReply(
+  reply: HttpReply | undefined,
+  url: URL,
+  { address }: Endpoint,
+  listeners: readonly Endpoint[],
+): Grade {
+  if (!reply) return { grade: "failed", description: "no reply in time" };
+  if (reply.kind !== "complete") return { grade: "broken", description: "no HTTP reply" };
   const { status, location } = reply;
   const description = `HTTP status ${status}`;
   if (status >= 500) return { grade: "failed", description };
   if (status >= 400) return { grade: SOUND_CLIENT_ERRORS.includes(status) ? "served" : "rejected", description };
   const target = status >= 300 && location && URL.canParse(location, url.href) ? new URL(location, url) : undefined;
   if (target?.hostname !== url.hostname) return { grade: "served", description };
-  if (target.href === url.href) return { grade: "failed", description: "a redirect to itself" };
+  if (target.href === url.href) return { grade: "broken", description: "a redirect to itself" };
   const port = urlPort(target);
   if (listeners.some((each) => isSamePort(each, { address, port }))) return { grade: "served", description };
-  return { grade: "failed", description: `a redirect to the closed port ${port}` };
+  return { grade: "broken", description: `a redirect to the closed port ${port}` };
 }

@@ -10,10 +10,11 @@ import { groupBy } from "../../core/model/collections.js";
 import { acceptsClientsOf, listListeners, selectOwnSockets } from "../address-probe/inspection.js";
 import type { ServerHost } from "../address-probe/server-sockets.js";
 import { surveyHaproxy } from "./haproxy.js";
-import { type ConfiguredPort, haproxyPorts, nginxPorts, schemeOf } from "./http-ports.js";
+import { type ConfiguredPort, haproxyHosts, haproxyPorts, nginxHosts, nginxPorts, schemeOf } from "./http-ports.js";
 import { type Route, requestRoot } from "./request.js";
 
-const MAX_REQUESTS = 16;
+const MAX_REQUESTS = 32;
+const MAX_HOSTS = 1000;
 
 /** Resolves with the survey within a few seconds. Rejects if the kernel cannot be asked. */
 export async function surveyNode(request: SurveyRequest, host: ServerHost): Promise<Survey> {
@@ -27,10 +28,12 @@ export async function surveyNode(request: SurveyRequest, host: ServerHost): Prom
   );
   const proxies = reports.filter((each) => each !== undefined);
   const frontends = proxies.flatMap((each) => each.frontends);
+  const hosts = [...new Set(servers.flatMap((server) => configuredHosts(server, host)))].slice(0, MAX_HOSTS);
   const endpoints =
     request.requests === "configured"
       ? selectHttpEndpoints(
           listeners,
+          hosts,
           servers.flatMap((server) => configuredPorts(server, frontends, host)),
         )
       : request.requests;
@@ -43,6 +46,7 @@ export async function surveyNode(request: SurveyRequest, host: ServerHost): Prom
   );
   return {
     listeners: listeners.map(({ address, port }) => ({ address, port })),
+    hosts,
     replies: replies.filter((each) => each !== undefined),
     reporting: proxies.map(({ resource }) => resource),
     backends: proxies.flatMap(({ backends }) => backends),
@@ -70,6 +74,10 @@ function loadedConfiguration({ agent, resource }: ProbedServer, { directory }: S
   return agent.provider === "quorate" ? readIfPresent(join(directory, `${agent.type}-${resource}.active`)) : "";
 }
 
+function configuredHosts(server: ProbedServer, host: ServerHost): string[] {
+  return (server.agent.type === "nginx" ? nginxHosts : haproxyHosts)(loadedConfiguration(server, host));
+}
+
 function configuredPorts(server: ProbedServer, frontends: Survey["frontends"], host: ServerHost): ConfiguredPort[] {
   const text = loadedConfiguration(server, host);
   if (server.agent.type === "nginx") return nginxPorts(text);
@@ -78,11 +86,17 @@ function configuredPorts(server: ProbedServer, frontends: Survey["frontends"], h
 }
 
 /** Another protocol gets no request, because a database or a mail server would count it as an attack. */
-function selectHttpEndpoints(listeners: readonly Endpoint[], configured: readonly ConfiguredPort[]): HttpEndpoint[] {
-  return listeners
+function selectHttpEndpoints(
+  listeners: readonly Endpoint[],
+  hosts: readonly string[],
+  configured: readonly ConfiguredPort[],
+): HttpEndpoint[] {
+  const bare = listeners
     .flatMap(({ address, port }) => {
       const scheme = schemeOf({ address, port }, configured);
       return scheme ? { address, port, scheme } : [];
     })
-    .slice(0, MAX_REQUESTS);
+    .slice(0, MAX_REQUESTS / 2);
+  const named = hosts.flatMap((host) => bare.map((endpoint) => ({ ...endpoint, host })));
+  return [...bare, ...named].slice(0, MAX_REQUESTS);
 }

@@ -219,6 +219,7 @@ export class Executor {
       runCheck: (run) => this.checks.runNow(run),
       diagnose: (subject) => diagnose(subject, this.directories.temporary, this.checkedPrograms),
       inspectServices: (requests) => this.inspectServices(requests),
+      surveyServers: (request) => this.surveyServers(request),
       testAlert: (run) => alerts.runNow(run),
     });
   }

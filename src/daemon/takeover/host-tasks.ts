@@ -15,6 +15,7 @@ import { findUntrustedMatch, readMatchingFiles, readScript } from "../../agents/
 import { findUntrustedComponent } from "../../agents/trusted-path.js";
 import type { InspectionRequest } from "../../core/address-probe/tasks.js";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
+import type { SurveyRequest } from "../../core/canary/survey.js";
 import { type CheckRun, unbracketedHost, urlPort } from "../../core/cib/health/check-settings.js";
 import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
@@ -59,6 +60,7 @@ interface ExecutorTasks {
   runCheck(run: CheckRun): Promise<unknown>;
   diagnose(subject: DiagnosisSubject): Promise<unknown>;
   inspectServices(requests: readonly InspectionRequest[]): Promise<readonly unknown[]>;
+  surveyServers(request: SurveyRequest): Promise<unknown>;
   testAlert(run: AlertRun): Promise<unknown>;
 }
 
@@ -109,6 +111,8 @@ async function execute(
       return Promise.all(alerts.map(executor.testAlert));
     case "inspect-service":
       return (await executor.inspectServices([JSON.parse(subject)]))[0];
+    case "survey-servers":
+      return executor.surveyServers(JSON.parse(subject));
     case "try-ports":
       return tryPorts(JSON.parse(subject));
     case "retire":

@@ -22,7 +22,11 @@ frontend app
 frontend web
   bind ${VIP}:80 transparent
   bind ${VIP}:8443 transparent ssl crt /run/site.pem
+  use_backend servers if { hdr(host) -i shop.example }
   default_backend servers
+listen stats
+  bind :8404
+  stats uri /
 backend servers
   server app 127.0.0.1:8080 check inter 5s
 listen raw
@@ -41,6 +45,7 @@ http {
 const MISTAKES = [
   ["8080 check", "8081 check", /no server is up in backend servers: servers\/app .*8081.*Connection refused/],
   ["8080 weight", "8081 weight", /backend raw: raw\/db \(127.0.0.1:8081\) accepts no connection/],
+  ["use_backend servers", "http-request deny", /shop.example:80\/ gives HTTP status 403/],
   [":80 ", ":81 ", /nothing listens on port 80 of 198.18.0.100/],
   ["default_backend servers", "", /:80\/ gives HTTP status 503 instead of HTTP status 200/],
   ["ssl crt /run/site.pem", "", /https:.*:8443\/ gives no HTTP reply/],
@@ -87,7 +92,9 @@ await inLab(import.meta.url, () => {
         assert.match(output, reason);
       }
       const allowList = "http-request deny unless { src 198.18.0.0/15 }\n  default_backend";
-      const edited = HAPROXY.replaceAll("servers", "renamed").replace("default_backend", allowList);
+      const edited = HAPROXY.replaceAll("servers", "renamed")
+        .replace("default_backend", allowList)
+        .replace(":8404", "127.0.0.1:8404");
       assert.match(await push(FILE, edited), /^exit 0/);
       const load = await stopLoad();
       assert.deepEqual([load.failed, load.firstError, load.succeeded > 0], [0, "", true]);
@@ -98,11 +105,11 @@ await inLab(import.meta.url, () => {
       const edited = HAPROXY.replace("default_backend servers", `use_backend servers unless { src ${client.address} }`);
       const output = await push(FILE, edited);
       await stopLoad();
-      assert.match(output, /rolled back: on lb1, .*frontend web answers \d+ of \d+ requests with a 5xx status/);
+      assert.match(output, /rolled back: on lb1, .*\d+ of \d+ requests to frontend web get a 5xx status/);
       await client.runOrFail(["curl", "--fail", "--silent", `http://${VIP}/`]);
     });
 
-    test("nginx, which reports no backends, is judged by its reply", async () => {
+    test("nginx, which reports no backends, is judged by its reply, also with another --config", async () => {
       await crm(
         "setup load-balancer --yes --name n --proxy nginx --config /run/nginx.conf --prefer lb1 --vip 198.18.0.101",
       );
@@ -110,6 +117,11 @@ await inLab(import.meta.url, () => {
       assert.match(
         await push("/run/nginx.conf", NGINX.replace("8080", "8081")),
         /rolled back: on lb2, .*HTTP status 502/,
+      );
+      for (const { machine } of cluster.nodes) await write(machine, "/run/other.conf", NGINX.replace("8080", "8081"));
+      await assert.rejects(
+        crm("setup load-balancer --yes --name n --config /run/other.conf"),
+        /HTTP status 502.*the change was undone/,
       );
     });
   });

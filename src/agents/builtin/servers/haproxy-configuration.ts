@@ -67,6 +67,24 @@ export function listBinds(text: string): Bind[] {
   return binds;
 }
 
+/** Returns the names of the sections that show statistics or metrics, and serve nothing else. */
+export function listStatisticsSections(text: string): string[] {
+  const showing = new Set<string>();
+  const serving = new Set<string>();
+  let section = "";
+  const keywords = new RegExp(
+    `${SECTIONS.source}|^(stats|http-request|redirect|server(-template)?|(use|default)_backend)$`,
+  );
+  for (const { words } of listStatements(text, keywords)) {
+    const [keyword = "", argument = ""] = words;
+    if (SECTIONS.test(keyword)) section = keyword === "frontend" || keyword === "listen" ? argument : "";
+    else if (keyword === "stats" || words.includes("prometheus-exporter")) showing.add(section);
+    else if (keyword !== "http-request" || ["return", "redirect", "use-service"].includes(argument))
+      serving.add(section);
+  }
+  return [...showing].filter((name) => name !== "" && !serving.has(name));
+}
+
 /** By `BACKEND/SERVER`. */
 export function listServers(text: string): Map<string, ConfiguredServer> {
   const servers = new Map<string, ConfiguredServer>();

@@ -118,7 +118,13 @@ export function parseSections(statistics: string, kind: "FRONTEND" | "BACKEND") 
     const [name = "", server] = fields;
     if (server !== kind || !SECTION_NAME.test(name)) return [];
     const total = count(39) + count(40) + count(41) + count(42) + count(43);
-    return { name, isHttp: fields[75] === "http", replies: { total, rejected: count(42), failed: count(43) } };
+    // `dreq` also counts the denials that get no reply, or another status.
+    const denied = Math.min(count(10), count(42));
+    return {
+      name,
+      isHttp: fields[75] === "http",
+      replies: { total, denied, rejected: count(42) - denied, failed: count(43) },
+    };
   });
 }
 

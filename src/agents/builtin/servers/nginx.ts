@@ -181,7 +181,7 @@ function mainDirective(name: string, text = ""): string | undefined {
 }
 
 /** The arguments of each directive whose name matches the pattern. */
-function directives(name: string, text: string): string[][] {
+export function directives(name: string, text: string): string[][] {
   const matches = text.replace(/#.*|["']/g, "").matchAll(new RegExp(`(?:^|[;{}])\\s*${name}\\s+([^;{}]*)`, "g"));
   return [...matches].map(([, values = ""]) => values.trim().split(/\s+/));
 }

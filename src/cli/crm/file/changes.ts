@@ -2,6 +2,7 @@
 
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { isSameData } from "../../../core/cib/files/file-changes.js";
 import { fileState } from "../../../core/cib/files/file-status.js";
 import {
@@ -85,14 +86,33 @@ export async function pushFiles(call: Invocation): Promise<number> {
     session.info(files.length > 0 ? "nothing to push: the cluster already has this content" : "no files are managed");
     return ExitCode.ok;
   }
+  const edits = options.from === undefined ? await readLocalFiles(updates) : undefined;
   const exitCode = await rollOut(call, updates);
-  if (exitCode === ExitCode.invalidConfiguration && options.from === undefined) {
-    const restore = `crm file restore ${updates.map(({ path }) => path).join(" ")}`;
-    session.warn(`your edit is still on ${state.self}: correct it and push again, or run: ${restore}`);
-  }
-  if (exitCode === ExitCode.error && options.from === undefined)
-    session.info(`if your edit on ${state.self} was replaced, a copy is in files/replaced in the state directory`);
+  if (exitCode !== ExitCode.ok && edits) await reportEdits(session, state, updates, edits);
   return exitCode;
+}
+
+/** Says where the edits are after a failed push. The rollout has replaced them only if it has reached this node. */
+async function reportEdits(
+  session: Session,
+  state: ClusterState,
+  updates: readonly FileUpdate[],
+  edits: readonly (Buffer | undefined)[],
+): Promise<void> {
+  if (isDeepStrictEqual(await readLocalFiles(updates), edits)) {
+    const restore = `crm file restore ${updates.map(({ path }) => path).join(" ")}`;
+    session.warn(
+      `your edit is still on ${state.self}, where a reload would load it: correct it and push again, or run: ${restore}`,
+    );
+    return;
+  }
+  session.info(
+    `your edit on ${state.self} was replaced; unless it is secret, a copy is in files/replaced in the state directory, by default /var/lib/quorate`,
+  );
+}
+
+function readLocalFiles(updates: readonly FileUpdate[]): Promise<(Buffer | undefined)[]> {
+  return Promise.all(updates.map(({ path }) => readContent(path, []).catch(() => undefined)));
 }
 
 /** Rolls out a version that the cluster already has. */

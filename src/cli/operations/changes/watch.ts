@@ -1,5 +1,7 @@
 /** Waits for a lasting verdict on the services of a change, and then tries them through their addresses. */
 import type { ProbePlan } from "../../../core/address-probe/plan.js";
+import { worseReplies } from "../../../core/canary/losses.js";
+import { requestsToRepeat, type Survey } from "../../../core/canary/survey.js";
 import { judgeServices, lostNodes, type Verdict } from "../../../core/change/verdict.js";
 import type { Watch } from "../../../core/change/watch.js";
 import { portGrace, portsToKeep } from "../../../core/change/watched-ports.js";
@@ -10,7 +12,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { assessServices } from "../../../core/services/assessment.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { commandFailed, ignoring } from "../../common/command-error.js";
-import { probeAll, probeNow } from "../address-probe.js";
+import { type ProbeRound, probeAll, probeNow, surveyHolder } from "../address-probe.js";
 import type { SessionServices } from "../session-services.js";
 import { waitFor } from "./wait.js";
 
@@ -24,6 +26,8 @@ export interface ReachedPorts {
   readonly service: ResourceId;
   readonly plan: ProbePlan;
   readonly ports: readonly ProbedPort[];
+  /** The proxy's replies, if the change disturbs it. */
+  readonly survey: Survey | undefined;
 }
 
 /**
@@ -35,7 +39,12 @@ export async function findReachedPorts(session: SessionServices, { before, servi
   return probeAll(session, services, async ({ id, previous, disturbed }) => {
     if (!previous || disturbed.length === 0) return undefined;
     const round = await probeNow(session, model, previous).catch(ignoring());
-    return round?.passed.length ? { service: id, plan: round.plan, ports: round.passed } : undefined;
+    if (!round) return undefined;
+    const disturbsServer = round.plan.servers.some(({ resource }) => disturbed.includes(resource));
+    const survey = disturbsServer ? await surveyHolder(session, round, "configured") : undefined;
+    return round.passed.length > 0 || survey
+      ? { service: id, plan: round.plan, ports: round.passed, survey }
+      : undefined;
   });
 }
 
@@ -105,7 +114,7 @@ async function findPortProblems(
   const services = assessServices(state, model.view, { maxSize: 0 });
   // After the loss of a node, the probe takes another path, whose firewall may always have blocked it.
   const hasOtherPath = lostNodes(before, state).length > 0;
-  return probeAll(session, reached, async ({ service: id, plan, ports }): Promise<PortProblem | undefined> => {
+  return probeAll(session, reached, async ({ service: id, plan, ports, survey }): Promise<PortProblem | undefined> => {
     const service = services.find((each) => each.id === id);
     if (!service) return undefined;
     const required = (next: ProbePlan) => portsToKeep(plan, next, ports);
@@ -117,13 +126,15 @@ async function findPortProblems(
     const failure = round.failures.find(
       (each) => missing.some((port) => isSamePort(port, each)) && !(hasOtherPath && each.cause === "blocked"),
     );
-    return (
-      failure && {
-        kind: "lost",
-        service: id,
-        graceMs: portGrace(round.plan),
-        reason: `${id} has lost a port: ${failure.reason}`,
-      }
-    );
+    const reason = failure ? `has lost a port: ${failure.reason}` : await describeWorseReply(session, round, survey);
+    if (reason === undefined) return undefined;
+    return { kind: "lost", service: id, graceMs: portGrace(round.plan), reason: `${id} ${reason}` };
   });
+}
+
+/** Judges the replies as the canary test of a rollout does, so another `conf` fares like an edit of the file. */
+async function describeWorseReply(session: SessionServices, round: ProbeRound, before: Survey | undefined) {
+  const after = before && (await surveyHolder(session, round, requestsToRepeat(before)));
+  const [loss] = after ? worseReplies(before, after) : [];
+  return loss && `fails its clients: ${loss.reason}`;
 }

@@ -1,5 +1,12 @@
 /** Runs the canary test (core/canary) while the DC has released a rollout's files to this node. */
-import { advanceCanary, type Canary, type CanaryPhase, nextSurvey, SAMPLE_INTERVAL_MS } from "../../canary/canary.js";
+import {
+  advanceCanary,
+  type Canary,
+  type CanaryPhase,
+  nextSurvey,
+  resumeAsHolder,
+  SAMPLE_INTERVAL_MS,
+} from "../../canary/canary.js";
 import { takeSample } from "../../canary/losses.js";
 import { planCanary } from "../../canary/plan.js";
 import { EMPTY_SURVEY, type Survey } from "../../canary/survey.js";
@@ -37,6 +44,17 @@ function beginTest(context: StepContext, { files, skipsCanary }: Rollout): Canar
   const plan = planCanary(cluster, self, resources);
   const isRollback = files.some(({ restores }) => restores !== undefined);
   return plan && { plan, isRollback, attempt: 1, phase: { kind: "baseline" } };
+}
+
+/** Resumes the test of a standby that has got the address, because only now do clients try its files. */
+export function followAddress(context: StepContext): void {
+  const { canary } = context.state.files;
+  const test = canary?.test && isHolder(context.state, canary.test) && resumeAsHolder(canary.test);
+  if (test) setFilesState(context, { canary: { ...canary, test } });
+}
+
+function isHolder(state: NodeState, { plan }: Canary): boolean {
+  return plan.addressResources.some((id) => isActive(state, id));
 }
 
 function isActive(state: NodeState, resource: ResourceId): boolean {
@@ -91,7 +109,7 @@ function judgeSurvey({ state, self, now }: StepContext, test: Canary, survey: Su
     sample: takeSample(plan, survey, newestRevision(state).configuration, node),
     elapsedMs: now.mono - since,
     node,
-    isHolder: plan.addressResources.some((id) => isActive(state, id)),
+    isHolder: isHolder(state, test),
   });
 }
 

@@ -26,7 +26,7 @@ import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
 import { computePlan } from "../context/readiness-plan.js";
 import { retest } from "../readiness/schedule.js";
-import { canaryPhase, followRelease, resumeSampling, startDueSurvey } from "./canary.js";
+import { canaryPhase, followAddress, followRelease, resumeSampling, startDueSurvey } from "./canary.js";
 import { findUnstored, runTask, sweepSoon, updateContents } from "./contents.js";
 import { type InstallationPlan, planInstallation } from "./record.js";
 import { activeInstances, advanceReloads, queueReload } from "./reload.js";
@@ -100,6 +100,7 @@ function selectCandidates(context: StepContext, rollout: Rollout | undefined): R
   const isReleased = rollout?.id === release && verdict?.id === release && verdict?.state === "valid";
   const released = isReleased ? rollout : undefined;
   followRelease(context, released);
+  followAddress(context);
   const phase = canaryPhase(context.state);
   if (released && phase.kind === "failed") {
     const reasons = phase.losses.slice(0, MAX_NAMED_LOSSES).map(({ reason }) => reason);

@@ -6,6 +6,7 @@
  * committed while one of the `rolloutMembers` lacks its files, or is still testing them.
  */
 
+import { isAddressAgent } from "../../cib/agent-traits.js";
 import { endRollout } from "../../cib/files/file-changes.js";
 import { rolloutMembers, rolloutProgress } from "../../cib/files/file-status.js";
 import {
@@ -20,10 +21,13 @@ import { conditionsChange } from "../../cib/status-changes.js";
 import { KEPT_ENTRIES } from "../../journal/entries.js";
 import { describeRolloutEvent, type RolloutEvent } from "../../journal/rollout-text.js";
 import { memberNames } from "../../membership/view.js";
+import { at } from "../../model/collections.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
+import { tryView } from "../../scheduler/checked-view.js";
 import { standbysFirst } from "../../scheduler/reload-order.js";
+import { findServices } from "../../scheduler/services.js";
 import { findChangeObstacle, proposeRevision } from "../config/commit.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { appendEntry } from "../journal/replication.js";
@@ -38,6 +42,8 @@ const STEP_TIMEOUT_MS: Millis = 180_000;
  * files, and one that starts with the new files may yet fail.
  */
 const SETTLE_TIMEOUT_MS: Millis = 60_000;
+/** How long after a change of membership a commit waits for an address to fail over, or for its daemon to restart. */
+const HOLDER_TIMEOUT_MS: Millis = 30_000;
 /** The time that a new DC gives the members' journals to arrive. */
 const JOURNAL_SYNC_MS: Millis = 2000;
 
@@ -114,10 +120,27 @@ function advanceMembers(context: StepContext, files: ManagedFiles, rollout: Roll
     return undefined;
   // A node that has shut down stays in the view for a moment. It catches up when it returns.
   const remaining = rolloutMembers(files, context.state.status).filter((node) => !done.includes(node));
-  if (remaining.length === 0) return { outcome: "committed", reason: "" };
+  if (remaining.length === 0) return awaitsHolder(context, rollout) ? undefined : { outcome: "committed", reason: "" };
   const [next] = standbysFirst(currentSchedulerInput(context), resourcesOf(rollout.files), remaining);
   if (next) instructNode(context, rollout, next.node);
   return undefined;
+}
+
+/** Returns whether an address may have just left with its node. Its next holder has to test the files with clients. */
+function awaitsHolder(context: StepContext, { files, skipsCanary }: Rollout): boolean {
+  const { nodes } = context.state.status;
+  const isRecent = context.now.mono < context.dc.installedAt + HOLDER_TIMEOUT_MS;
+  if (skipsCanary || !isRecent || Object.values(nodes).every(({ state }) => state === "member")) return false;
+  const input = currentSchedulerInput(context);
+  const view = tryView(input);
+  if (!view) return false;
+  const resources = resourcesOf(files);
+  const isOnMember = ({ node }: { readonly node: number }) =>
+    nodes[at(view.observation.nodes, node).name]?.state === "member";
+  return findServices({ ...view, input })
+    .filter(({ parts }) => parts.some(({ id }) => resources.includes(id)))
+    .flatMap(({ parts }) => parts.flatMap(({ id }) => view.observation.instancesOf.get(id) ?? []))
+    .some(({ resource, active }) => isAddressAgent(resource.agent) && !active.some(isOnMember));
 }
 
 function isSettled({ dc, state }: StepContext): boolean {

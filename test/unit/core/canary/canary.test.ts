@@ -21,11 +21,22 @@ const listeners = (...ports: number[]) => ({ listeners: ports.map((port) => ({ a
 const backends = (states: Record<string, SurveyedBackend["state"]>) => ({
   backends: Object.entries(states).map(([backend, state]) => ({ resource: "proxy", backend, state })),
 });
-const reply = (grade: SurveyedReply["grade"]) => ({
-  replies: [{ address, port: 80, scheme: "http", grade, description: grade } as const],
+const reply = (grade: SurveyedReply["grade"], host?: string) => ({
+  replies: [{ address, port: 80, scheme: "http", grade, description: grade, ...(host && { host }) } as const],
 });
-const traffic = (rejected: number, failed: number) => ({
-  frontends: [{ resource: "proxy", frontend: "web", total: 100, rejected, failed }],
+const site = (grade: SurveyedReply["grade"], ...hosts: string[]) => ({ ...reply(grade, "shop.example"), hosts });
+/** Returns the counters after one request per millisecond, of which these shares are errors. */
+const traffic = (total: number, { denied = 0, rejected = 0, failed = 0 }) => ({
+  frontends: [
+    {
+      resource: "proxy",
+      frontend: "web",
+      total,
+      denied: denied * total,
+      rejected: rejected * total,
+      failed: failed * total,
+    },
+  ],
 });
 const FAILING_CHECK = { faults: [{ kind: "check", subject: "web", reason: "", lags: true } as const] };
 const APP_DOWN = backends({ app: "empty", api: "up" });
@@ -33,7 +44,8 @@ const SOUND: Sample = {
   ...listeners(80, 8404),
   ...backends({ app: "up", api: "up" }),
   ...reply("served"),
-  ...traffic(0, 0),
+  ...traffic(0, {}),
+  hosts: [],
   reporting: ["proxy"],
   limits: [],
   faults: [],
@@ -43,7 +55,7 @@ const SOUND: Sample = {
 type World = (moment: { isNew: boolean; ageMs: number; clockMs: number }) => Partial<Sample> | false;
 
 /** Returns `passed`, or the kind of the first loss. */
-function run(world: World, settings: Partial<Canary> = {}): string | undefined {
+function run(world: World, settings: Partial<Canary> = {}, isHolder = false): string | undefined {
   let canary: Canary = { plan: PLAN, isRollback: false, attempt: 1, phase: { kind: "baseline" }, ...settings };
   let reloadedAt = -Infinity;
   let phaseAt = 0;
@@ -52,7 +64,7 @@ function run(world: World, settings: Partial<Canary> = {}): string | undefined {
     if (phase.kind === "passed") return "passed";
     if (phase.kind === "failed") return phase.losses[0]?.kind;
     const sample = { ...SOUND, ...world({ isNew: phase.kind === "new-files", ageMs: clockMs - reloadedAt, clockMs }) };
-    canary = advanceCanary(canary, { sample, elapsedMs: clockMs - phaseAt, node: { attributes: {} }, isHolder: false });
+    canary = advanceCanary(canary, { sample, elapsedMs: clockMs - phaseAt, node: { attributes: {} }, isHolder });
     if (canary.phase.kind === phase.kind) continue;
     phaseAt = clockMs;
     if (canary.phase.kind !== "baseline") reloadedAt = clockMs;
@@ -69,7 +81,8 @@ const EDITS: [name: string, before: Partial<Sample>, after: Partial<Sample>, out
   ["drops a listener", {}, listeners(80), "listener"],
   ["denies everybody", {}, reply("rejected"), "reply"],
   ["turns 404 into 503", reply("rejected"), reply("failed"), "reply"],
-  ["fails a third of the clients", {}, traffic(0, 33), "traffic"],
+  ["drops TLS where the address got 503", reply("failed"), reply("broken"), "reply"],
+  ["misspells a site", site("served", "shop.example"), site("failed", "shpo.example"), "reply"],
   ["fails a check", {}, FAILING_CHECK, "check"],
   ["sets a tiny maxconn", {}, { limits: [{ resource: "proxy", section: "global", limit: 1 }] }, "limit"],
   ["renames a backend", {}, backends({ shop: "up", api: "up" }), "passed"],
@@ -78,7 +91,8 @@ const EDITS: [name: string, before: Partial<Sample>, after: Partial<Sample>, out
   ["adds a backend that is not deployed yet", {}, backends({ app: "up", api: "up", next: "empty" }), "passed"],
   ["keeps an empty backend", APP_DOWN, APP_DOWN, "passed"],
   ["keeps a failing check", FAILING_CHECK, FAILING_CHECK, "passed"],
-  ["blocks some clients", {}, traffic(50, 0), "passed"],
+  ["retires a site", site("served", "shop.example"), site("failed"), "passed"],
+  ["denies unknown sites", {}, { ...reply("rejected"), hosts: ["shop.example"] }, "passed"],
   ["corrects a mistyped port", listeners(81), listeners(80), "passed"],
 ];
 
@@ -140,4 +154,14 @@ test("every other request failing is a loss, but a single one is not", () => {
     run(({ isNew, ageMs }) => isNew && ageMs === SAMPLE_INTERVAL_MS && reply("failed")),
     "passed",
   );
+});
+
+test("the holder judges what its clients get, unless the old files give them the same", () => {
+  const judge = (before: object, after: object) =>
+    run(({ isNew, ageMs }) => Number.isFinite(ageMs) && traffic(ageMs, isNew ? after : before), {}, true);
+  for (const errors of [{ failed: 0.3 }, { rejected: 0.3 }, { denied: 0.9 }]) {
+    assert.equal(judge({}, errors), "traffic");
+    assert.equal(judge(errors, errors), "passed");
+  }
+  assert.equal(judge({}, { denied: 0.5 }), "passed");
 });

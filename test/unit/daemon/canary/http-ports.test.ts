@@ -1,6 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type ConfiguredPort, haproxyPorts, nginxPorts, schemeOf } from "../../../../src/daemon/canary/http-ports.js";
+import { listStatisticsSections } from "../../../../src/agents/builtin/servers/haproxy-configuration.js";
+import {
+  type ConfiguredPort,
+  haproxyHosts,
+  haproxyPorts,
+  nginxHosts,
+  nginxPorts,
+  schemeOf,
+} from "../../../../src/daemon/canary/http-ports.js";
 
 function schemes(configured: readonly ConfiguredPort[]) {
   return [80, 443, 8443, 3306, 25].map((port) => schemeOf({ address: "198.18.0.100", port }, configured));
@@ -24,4 +32,25 @@ http { server { listen 198.18.0.100; listen 443 ssl; } server { listen 443; list
 stream { # http {
   server { listen 3306; } }`;
   assert.deepEqual(schemes(nginxPorts(text)), EXPECTED);
+});
+
+test("complete host names are sites, and patterns are not", () => {
+  const text = `acl www hdr(host) -i www.example.com .example.org
+acl script path_end index.php
+use_backend api if { req.hdr(Host),lower api.example.com }`;
+  assert.deepEqual(haproxyHosts(text), ["www.example.com", "api.example.com"]);
+  assert.deepEqual(nginxHosts("server { server_name _ *.example.org www.example.com; }"), ["www.example.com"]);
+});
+
+test("a section that shows statistics beside its site has clients", () => {
+  const text = `global
+  stats socket /run/haproxy.sock
+listen stats
+  stats uri /
+frontend metrics
+  http-request use-service prometheus-exporter
+frontend web
+  stats uri /stats
+  default_backend app`;
+  assert.deepEqual(listStatisticsSections(text), ["stats", "metrics"]);
 });
