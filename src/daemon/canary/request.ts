@@ -20,6 +20,8 @@ interface RequestContext {
   readonly listeners: readonly Endpoint[];
   /** The configuration has rules that read the client's address. */
   readonly filtersBySource: boolean;
+  /** It counts the requests of each client, and may deny the burst of the test itself. */
+  readonly limitsRates: boolean;
 }
 
 type Grade = Pick<SurveyedReply, "grade" | "description">;
@@ -40,7 +42,9 @@ export async function requestRoot(endpoint: HttpEndpoint, context: RequestContex
     const socket = await Promise.race([open(endpoint, context.route, limit).catch(() => undefined), timeout]);
     if (!socket) return undefined;
     const reply = await Promise.race([get(url, endpoint.host, socket, limit).catch(() => NO_REPLY), timeout]);
-    const isTurnedAway = reply?.kind !== "complete" || reply.status === FORBIDDEN;
+    const isForbidden = reply?.kind === "complete" && reply.status === FORBIDDEN;
+    if (isForbidden && context.limitsRates) return undefined;
+    const isTurnedAway = isForbidden || reply?.kind !== "complete";
     // A list of allowed networks rarely includes 127.0.0.1. The holder asks from the clients' network.
     if (isTurnedAway && context.route === "loopback" && context.filtersBySource) return undefined;
     return { ...endpoint, ...gradeReply(reply, url, endpoint, context.listeners) };

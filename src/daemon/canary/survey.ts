@@ -37,11 +37,12 @@ export async function surveyNode(request: SurveyRequest, host: ServerHost): Prom
           servers.flatMap((server) => configuredPorts(server, frontends, host)),
         )
       : request.requests;
-  const filtersBySource = servers.some((server) => /\bsrc\b/.test(loadedConfiguration(server, host)));
+  const code = servers.map((server) => loadedConfiguration(server, host).replace(/#.*/g, "")).join("\n");
+  const rules = { filtersBySource: /\bsrc\b/.test(code), limitsRates: /\btrack-sc/.test(code) };
   const replies = await Promise.all(
     endpoints.flatMap((endpoint) => {
       const route = listeners.find((each) => isSamePort(each, endpoint))?.route;
-      return route ? requestRoot(endpoint, { route, listeners: all, filtersBySource }) : [];
+      return route ? requestRoot(endpoint, { route, listeners: all, ...rules }) : [];
     }),
   );
   return {
