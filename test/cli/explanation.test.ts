@@ -139,7 +139,7 @@ for (const [command, expected] of TRANSCRIPTS) {
     const output = stdout.replace(/\([^(]* ago\)/g, "(TIME ago)");
     assert.equal(`\n${output}${errors}${exitCode === 0 ? "" : `exit ${exitCode}\n`}`, expected);
     assert.deepEqual(
-      daemon.requests.filter(({ kind }) => kind !== "inspect-host" && kind !== "get-journal"),
+      daemon.requests.filter(({ kind }) => !["inspect-host", "get-journal", "get-history"].includes(kind)),
       [],
       "the command changes nothing",
     );

@@ -11,6 +11,7 @@ import type { Session } from "../../src/cli/operations/session.js";
 import { formatBackup } from "../../src/client/backup-file.js";
 import { EMPTY_CONFIGURATION, type Primitive } from "../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../src/core/cib/membership/membership-config.js";
+import { waitingIn } from "../unit/cli/waiting-session.js";
 import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
 import { CONFIGURATION, clusterState, primitive } from "../unit/status/cluster-states.js";
 
@@ -78,15 +79,13 @@ for (const [title, each] of Object.entries(CASES)) {
     writeFileSync(file, formatBackup({ ...origin, nodeConfig, revision, contents: {} }));
     const outcomes: string[] = [];
     const session = {
+      ...waitingIn(state),
       isLive: true,
       options: { force },
       terminal: { printError: () => undefined },
       info: () => undefined,
       warn: () => undefined,
       state: async () => state,
-      async *states() {
-        yield state;
-      },
       request: async (_: unknown, { question = "" } = {}) => outcomes.push(question),
     } as unknown as Session;
     // The later calls decide whom to trust with the files, which belong to the real user.

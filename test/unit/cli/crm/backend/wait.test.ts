@@ -8,6 +8,7 @@ import type { ClusterState } from "../../../../../src/core/protocol/client-api.j
 import { backendServers } from "../../../../../src/status/health/backends.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
 import { CONFIGURATION, clusterState, HAPROXY, member, NOW, running, stopped } from "../../../status/cluster-states.js";
+import { waitingIn } from "../../waiting-session.js";
 
 const PROXY = {
   ...HAPROXY,
@@ -32,11 +33,7 @@ function view(sessions: number | undefined): ClusterState {
 }
 
 async function waitIn(state: ClusterState, output: string[] = []): Promise<void> {
-  async function* states() {
-    yield state;
-    await new Promise(() => undefined);
-  }
-  const session = { states, info: (line: string) => output.push(line) } as unknown as Session;
+  const session = { ...waitingIn(state), info: (line: string) => output.push(line) } as unknown as Session;
   await waitForServers(session, backendServers(buildStatusModel(view(5), NOW)), 50);
 }
 

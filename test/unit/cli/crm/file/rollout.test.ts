@@ -7,6 +7,7 @@ import type { Session } from "../../../../../src/cli/operations/session.js";
 import { NO_FILES, type RolloutResult } from "../../../../../src/core/cib/files/managed-files.js";
 import type { RequestOf } from "../../../../../src/core/protocol/client-api.js";
 import { SITE_PEM, stateWithFile } from "../../../status/file-states.js";
+import { waitingIn } from "../../waiting-session.js";
 
 /** Returns the exit code and the last line. With `competingPath`, a rollout of that file makes the first request fail. */
 async function push(outcome: RolloutResult["outcome"], competingPath?: string): Promise<string> {
@@ -16,17 +17,11 @@ async function push(outcome: RolloutResult["outcome"], competingPath?: string): 
   const lines: string[] = [];
   const print = (line: string) => lines.push(line);
   const session = {
-    options: {},
+    ...waitingIn(state),
     isLive: true,
     terminal: { printError: print },
     info: print,
     warn: () => undefined,
-    refuseFile: () => undefined,
-    liveState: async () => state,
-    async *states() {
-      yield state;
-      await new Promise(() => undefined);
-    },
     async request({ id }: RequestOf<"roll-out-files">) {
       if (competingPath && results.length === 0) {
         results.push({ id: "other", paths: [competingPath], outcome: "committed", reason: "", time: 0 });
@@ -39,8 +34,7 @@ async function push(outcome: RolloutResult["outcome"], competingPath?: string): 
   return `${exitCode} ${lines.at(-1)}`;
 }
 
-// Each command waits until the cluster has been quiet for a second.
-describe("a rollout", { concurrency: true }, () => {
+describe("a rollout", () => {
   for (const [outcome, expected] of [
     ["committed", "0 /etc/site.pem: version 2 is active on lb1 lb2 lb3"],
     ["rejected", "78 ERROR: rejected, nothing was installed: the reason"],
