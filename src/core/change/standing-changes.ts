@@ -13,7 +13,7 @@ import { listSetups } from "../cib/setups/setups.js";
 import { deepEqual } from "../model/deep-equal.js";
 import type { Name } from "../model/names.js";
 
-/** What one command has done to the configuration. `after` has its author and time. */
+/** The change that one command has made to the configuration. `after` has its author and time. */
 export interface ConfigurationChange {
   readonly before: Revision;
   readonly after: Revision;

@@ -1,4 +1,4 @@
-/** Which ports a change must keep reachable. See docs/internals/changes.md. */
+/** Decides which ports a change must keep reachable. See docs/internals/changes.md. */
 import { expectedPorts, inheritedPorts, mergePorts, type ProbePlan } from "../address-probe/plan.js";
 import { traitsOf } from "../cib/agent-traits.js";
 import { includesPort, type ProbedPort } from "../cib/health/probe-results.js";

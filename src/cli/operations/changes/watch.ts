@@ -20,7 +20,7 @@ import { waitFor } from "./wait.js";
 const DOWN_GRACE_MS: Millis = 5000;
 const PROBE_PAUSE_MS: Millis = 1000;
 
-/** What another node reached through the addresses of a service just before the change. */
+/** The ports that another node reached through the addresses of a service just before the change. */
 export interface ReachedPorts {
   /** The id of the service after the change. */
   readonly service: ResourceId;

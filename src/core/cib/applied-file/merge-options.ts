@@ -7,9 +7,9 @@ import { operationKey, ruleSetKey } from "./declarations.js";
 
 /** All are sets of keys (declarations.ts). */
 export interface Ownership {
-  /** What is deleted unless the new file declares it. */
+  /** The keys that are deleted unless the new file declares them. */
   readonly previous: ReadonlySet<string>;
-  /** What other files declare. */
+  /** The keys that other files declare. */
   readonly ofOtherFiles: ReadonlySet<string>;
   /** What the new file has only by default. */
   readonly defaults: ReadonlySet<string>;

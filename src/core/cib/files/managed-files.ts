@@ -89,7 +89,7 @@ export interface Rollout {
   readonly skipsCanary?: boolean;
 }
 
-/** What `crm file history` shows of a rollout. */
+/** The details of a rollout that `crm file history` shows. */
 export interface RolloutSummary {
   readonly author: Name;
   /** One for each path of the rollout, in the same order. */

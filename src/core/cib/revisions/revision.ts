@@ -79,13 +79,13 @@ export interface AppliedFile extends FileRecord {
   readonly others?: readonly FileRecord[];
 }
 
-/** What the cluster remembers of one configuration file. */
+/** The cluster's record of one configuration file. */
 export interface FileRecord {
   /** An absolute path, or `NODE_FILE`. Builds that remembered only one file stored no name. */
   readonly name?: string;
   /** The keys of what the file declared. */
   readonly declared: readonly string[];
-  /** Of this version of the file and of earlier ones, newest first. They cover passwords, so they are private. */
+  /** The digests of this version of the file and of earlier ones, newest first. They cover passwords, so they are private. */
   readonly digests: readonly string[];
   /** When this version was first applied, in milliseconds since 1970. */
   readonly time: number;
