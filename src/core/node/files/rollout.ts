@@ -148,7 +148,9 @@ function isSettled({ dc, state }: StepContext): boolean {
     !dc.controller.transition &&
     dc.controller.rescheduleReason === undefined &&
     dc.controller.schedulerRun === undefined;
-  return isIdle && state.status.leases?.expired !== false;
+  // A standby that restarts its daemon is about to test the files, and the holder must not overtake it.
+  const awaitsDaemon = Object.values(state.status.nodes).some(({ awaited }) => awaited);
+  return isIdle && !awaitsDaemon && state.status.leases?.expired !== false;
 }
 
 /** How long the rollout has been at this step. */
