@@ -82,7 +82,19 @@ for (const [title, { before = [], after, undone }] of Object.entries(ROWS)) {
   });
 }
 
-async function change(cluster: SimulatedCluster) {
+test("a change in maintenance gets a warning, and the end of maintenance reports its outage", async (context) => {
+  const cluster = await SimulatedCluster.open(CONFIGURATION, { localNode: "lb3" });
+  context.after(() => cluster.close());
+  cluster.stopClock();
+  await change(cluster, "--yes resource maintenance proxies on");
+  assert.match((await change(cluster)).output, /the change of proxy takes effect only when maintenance ends/);
+  cluster.step("op-fail proxy start rc=6 times=9");
+  const { exitCode, output } = await change(cluster, "--yes resource maintenance proxies off");
+  assert.equal(exitCode, ExitCode.error, output);
+  assert.match(output, /vip is down.*crm configure rollback/s);
+});
+
+async function change(cluster: SimulatedCluster, line = CHANGE) {
   let output = "";
   let elapsedMs = 0;
   const print = (text: Output) => {
@@ -94,6 +106,6 @@ async function change(cluster: SimulatedCluster) {
   process.env.QUORATE_SOCKET = cluster.socket;
   const terminal = { isTty: false, print, printError: print, prompt: async () => undefined };
   const session = new Session(terminal, NO_OPTIONS, {}, { now: () => elapsedMs, sleep });
-  const exitCode = await runCrmLine(CHANGE.split(" "), session).finally(() => session.close());
+  const exitCode = await runCrmLine(line.split(" "), session).finally(() => session.close());
   return { exitCode, output, elapsedMs };
 }

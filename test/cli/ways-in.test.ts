@@ -259,3 +259,10 @@ for (const [title, row] of Object.entries(ROWS)) {
     });
   }
 }
+
+test("an address that is written as a primitive is tried too", async (context) => {
+  const cluster = new IdealCluster(context);
+  cluster.answerTrial = () => ({ rc: OcfRc.error, reason: "no interface eth9" });
+  const output = await cluster.crm(`configure primitive extra ocf:quorate:vip params ip=${VIP} nic=eth9`);
+  assert.match(output, /WARNING: extra cannot start on lb1: no interface eth9/);
+});

@@ -15,8 +15,8 @@ import { canonicalAddress, parseIpAddress } from "../../core/model/ip-address.js
 const LOOKUP_TIMEOUT_MS: Millis = 2000;
 
 /**
- * Returns a warning for each check whose host name resolves to an address that it guards, if `changed` has the check or
- * the address. It is no error, because other nodes may resolve the name differently.
+ * Returns an error for each check whose host name resolves to an address that it guards, if `changed` has the check or
+ * the address. Only this node resolves the name.
  */
 export async function findCheckedNameIssues(
   changed: Configuration,
@@ -33,7 +33,7 @@ export async function findCheckedNameIssues(
     );
     if (guarded.length === 0 || !isChanged) return;
     const address = (await resolve(checked.host)).find((each) => guarded.includes(each));
-    if (address) issues.warning(checked.path, describeCheckOfAddress(checked, address));
+    if (address) issues.error(checked.path, describeCheckOfAddress(checked, address));
   });
   await Promise.all(lookups);
   return issues.list;

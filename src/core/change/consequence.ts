@@ -49,6 +49,8 @@ export type Consequence =
       readonly from: ResourceId;
       readonly to: ResourceId;
     }
+  /** A running resource is redefined in maintenance, so the watch cannot judge the new definition. */
+  | { readonly kind: "deferred-change"; readonly resource: ResourceId }
   /** A resource is deleted in maintenance. */
   | {
       readonly kind: "deferred-stop";
@@ -148,6 +150,8 @@ function describe(consequence: Consequence, subject: string): string {
         `${consequence.from} and ${consequence.to} will compete for ${consequence.addresses.join(", ")}: ` +
         `remove the address from ${consequence.from} first, and add it to ${consequence.to} in a second change`
       );
+    case "deferred-change":
+      return `the change of ${subject} takes effect only when maintenance ends, and is not undone if it fails then`;
     case "deferred-stop":
       return `${subject} will stop on ${nodes} when maintenance ends: deleted from the configuration`;
     case "abandon":
@@ -176,7 +180,7 @@ function describe(consequence: Consequence, subject: string): string {
     case "exposed-path":
       return `on ${consequence.node}, ${consequence.reason}`;
     case "load-files":
-      return `${subject} will be reloaded on ${nodes}. A dry run cannot know whether the files are valid and serve clients: ${CANARY_TEXTS[consequence.canary]}`;
+      return `the servers of ${subject} will be reloaded on ${nodes}. A dry run cannot know whether the files are valid and serve clients: ${CANARY_TEXTS[consequence.canary]}`;
     case "overwrite-file":
       return `${consequence.path} on ${consequence.node} will be overwritten, but it ${consequence.difference}`;
   }

@@ -23,7 +23,7 @@ import { droppedAddresses, reassignedAddresses, withSuccessors } from "./dropped
 import { failingChecks } from "./health-checks.js";
 import { predictReloads } from "./reloads.js";
 import { lostProtection, lostService } from "./resilience.js";
-import { deferredStops, serviceChanges, withReasons } from "./services.js";
+import { deferredStops, serviceChanges, unmanagedPrimitives, withReasons } from "./services.js";
 import { isActiveInSetup, redefinedChecks, redefinedPrimitives } from "./trials.js";
 
 /**
@@ -88,6 +88,9 @@ export function predictImpact(
     ...withSuccessors(withReasons(services, current, future), state.revision.configuration, future.view).map(rate),
     ...droppedAddresses(current, state.revision.configuration, changed.revision.configuration).map(rate),
     ...reassignedAddresses(current, state.revision.configuration, changed.revision.configuration).map(rate),
+    ...[...new Set(unmanagedPrimitives(next))]
+      .filter((resource) => redefined.includes(resource) && current.settings.resourcesById.has(resource))
+      .map((resource) => rate({ kind: "deferred-change", resource })),
     ...deferredStops(future.view)
       .filter(({ resource }) => current.settings.resourcesById.has(resource))
       .map(rate),

@@ -70,6 +70,13 @@ export function deferredStops({ settings, observation: { instances, nodes } }: C
   });
 }
 
+/** Returns the primitives that run where the cluster leaves them alone, because of maintenance or `is-managed=false`. */
+export function unmanagedPrimitives({ observation: { instances, nodes } }: ClusterView): ResourceId[] {
+  return instances
+    .filter(({ resource, active }) => active.some(({ node }) => !resource.managed || at(nodes, node).maintenance))
+    .map(({ resource }) => primitiveId(resource.id));
+}
+
 function nodesOf(operations: readonly ResourceAction[], ...names: readonly string[]): NodeName[] {
   return sortedNames(new Set(operations.flatMap(({ operation, node }) => (names.includes(operation) ? node : []))));
 }

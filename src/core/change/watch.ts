@@ -17,6 +17,7 @@ import type { ServiceAssessment } from "../services/assessment.js";
 import { checksOf } from "../services/faults.js";
 import type { Consequence } from "./consequence.js";
 import { servicesThatWereUp } from "./service-identity.js";
+import { unmanagedPrimitives } from "./services.js";
 import { managedAddresses, redefinedChecks, redefinedPrimitives } from "./trials.js";
 
 /** A proxy tests its servers within about 2 s, and its next monitor reports them. A misconfigured unit exits as soon. */
@@ -41,9 +42,16 @@ export interface Watch {
   readonly holdMs: Millis;
 }
 
-/** Returns whether the configurations differ in more than operating state, which is never watched or undone (S13). */
+/** Returns whether the configurations differ in more than operating state, which is never undone (S13). */
 export function changesDefinitions(before: Configuration, after: Configuration): boolean {
   return differingObjects(withoutOperatingState(before), withoutOperatingState(after)).length > 0;
+}
+
+/** Returns whether a running resource is managed again. A change that was made in maintenance takes effect then. */
+export function endsMaintenance(before: ClusterState, after: ClusterState, now: number): boolean {
+  const unmanagedIn = (state: ClusterState) => unmanagedPrimitives(currentView(inputWithSecrets(state, now)));
+  const count = unmanagedIn(before).length;
+  return count > 0 && unmanagedIn(after).length < count;
 }
 
 /**

@@ -5,13 +5,15 @@ import { pruneToFile } from "../../../core/cib/applied-file/merge.js";
 import { findOverlaps, type Overlap } from "../../../core/cib/applied-file/overlap.js";
 import { ageOfFile, listRecords, NO_APPLIED_FILE, recordFile } from "../../../core/cib/applied-file/record.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
+import { constraintReferences } from "../../../core/cib/editing/references.js";
 import { listPaths } from "../../../core/cib/files/managed-files.js";
 import { differingObjects } from "../../../core/cib/objects.js";
 import { withoutOperatingState } from "../../../core/cib/operating-state.js";
 import { changeUnconditionalSets } from "../../../core/cib/options/changes.js";
-import { formatPath } from "../../../core/cib/path.js";
+import { formatPath, type Path } from "../../../core/cib/path.js";
 import { formatVersion } from "../../../core/cib/revisions/revision.js";
 import { restoreSecrets } from "../../../core/cib/secrets/passwords.js";
+import { addressesOf, listSetups } from "../../../core/cib/setups/setups.js";
 import { inputWithSecrets } from "../../../core/client/scheduler-input.js";
 import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -73,19 +75,19 @@ export function applyOptions({ options, session }: Invocation, file: string): Re
 
 /**
  * Names what stays although the file lacks it, and warns of a file that a later version has replaced. Throws CommandError
- * (exit code 107) if the file would take an address away from another file's service, or defy `--no-delete`.
+ * (exit code 107) if the file would take an address or a program away from another file's service, or defy `--no-delete`.
  */
 export function describeOwnership({ session, options }: Invocation, state: ClusterState, parsed: ParsedConfiguration) {
   const { revision } = state;
   const { configuration, declared, identity } = parsed;
   if (options.delete === false) refuseDeletion(state, configuration);
   for (const overlap of findOverlaps(revision.configuration, configuration, identity, declared))
-    reportOverlap(session, overlap);
+    reportOverlap(session, configuration, overlap);
   const pruned = restoreSecrets(pruneToFile(configuration, identity, declared), configuration);
   const kept = differingObjects(declarablePart(pruned), declarablePart(configuration));
   if (kept.length > 0) {
     session.info(
-      `keeping what the file has never declared in ${kept.map(formatPath).join(", ")}; --prune deletes that`,
+      `keeping what the file has never declared in ${nameObjects(configuration, kept).join(", ")}; --prune deletes that`,
     );
     if (identity.name === undefined)
       session.info("the cluster does not remember what a pipe declares, unless you name it with --as PATH");
@@ -103,17 +105,39 @@ function refuseDeletion(state: ClusterState, after: Configuration): void {
     );
 }
 
-function reportOverlap(session: Session, { name, kept, mayBeSameFile, changed, lostAddresses }: Overlap): void {
+function reportOverlap(
+  session: Session,
+  configuration: Configuration,
+  { name, kept, mayBeSameFile, changed, lost }: Overlap,
+): void {
   const ifSameFile = `if this is a new version of that file, add --as ${shellQuote(name)}`;
-  if (lostAddresses.length > 0 && !session.options.force)
+  if (lost.length > 0 && !session.options.force)
     throw unsafe(
-      `this file would remove ${lostAddresses.join(", ")} from a service that ${name} declares under the same name\n` +
+      `this file would remove ${lost.join(", ")} from a service that ${name} declares under the same name\n` +
         `nothing was changed; give the new service a name of its own, or, ${ifSameFile}`,
     );
   if (changed.length > 0) session.warn(`this changes ${listPaths(changed)}, which ${name} declares`);
   if (kept.length === 0) return;
-  const objects = listPaths(kept.map((key) => formatPath(key.split("/"))));
+  const objects = listPaths(
+    nameObjects(
+      configuration,
+      kept.map((key) => key.split("/")),
+    ),
+  );
   session.info(`keeping what ${name} declares: ${objects}${mayBeSameFile ? `; ${ifSameFile}` : ""}`);
+}
+
+/** Returns the names of the objects. The clones of a set-up, and the constraints within it, are represented by its address. */
+function nameObjects(configuration: Configuration, paths: readonly Path[]): string[] {
+  const isListed = (id: string) => paths.some((path) => path.length === 2 && path[1] === id);
+  const implied = listSetups(configuration)
+    .filter(({ vips }) => vips.some(({ id }) => isListed(id)))
+    .flatMap(({ resources }) => {
+      const isPart = (id: string) => resources.some((each) => each.id === id);
+      const constraints = configuration.constraints.filter((each) => constraintReferences(each).every(isPart));
+      return [...resources.filter((each) => addressesOf(each).length === 0), ...constraints].map(({ id }) => id);
+    });
+  return paths.filter(([, id = ""]) => !implied.includes(id)).map(formatPath);
 }
 
 /** `crm cluster init` sets `cluster-name`, which would otherwise be mentioned at every apply. */

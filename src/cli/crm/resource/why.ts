@@ -18,6 +18,7 @@ import {
 } from "../../../core/scheduler/explain/explain.js";
 import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
 import { isImpaired, type ServiceAssessment } from "../../../core/services/assessment.js";
+import { isAbsence } from "../../../core/services/faults.js";
 import { adviseOnProbe } from "../../../status/health/address-probe.js";
 import { assessmentOf } from "../../../status/health/assessment.js";
 import { listFaults } from "../../../status/health/faults.js";
@@ -191,7 +192,7 @@ async function explainSubject(
 /** Returns when the newest symptom appeared, or `now` if that is unknown. No later change can be the cause. */
 function problemTime({ services, findings }: Subject, now: number): number {
   // A service that is stopped without a failure has no symptom, and its older findings say nothing about the stop.
-  const isStopped = services.some(({ nodes }) => nodes.length === 0);
+  const isStopped = services.some(({ faults }) => faults.some(isAbsence));
   const kinds: readonly Finding["kind"][] = isStopped ? ["failure"] : ["failure", "check", "address-probe", "server"];
   const times = findings.filter(({ kind }) => kinds.includes(kind)).map(({ time = now }) => time);
   return times.length > 0 ? Math.max(...times) : now;

@@ -10,7 +10,14 @@ import { checksToStartFirst } from "../../../core/change/health-checks.js";
 import { applyChanges } from "../../../core/change/predict.js";
 import { awaitsManualCleanup, mayCleanUpAfterUndo } from "../../../core/change/undo-cleanup.js";
 import { describeWork, newFailures } from "../../../core/change/verdict.js";
-import { changesDefinitions, planRecovery, planWatch, setupsToReview, type Watch } from "../../../core/change/watch.js";
+import {
+  changesDefinitions,
+  endsMaintenance,
+  planRecovery,
+  planWatch,
+  setupsToReview,
+  type Watch,
+} from "../../../core/change/watch.js";
 import { NO_APPLIED_FILE } from "../../../core/cib/applied-file/record.js";
 import { type Configuration, primitivesOf, type Resource } from "../../../core/cib/configuration.js";
 import { findCheck } from "../../../core/cib/health/checks.js";
@@ -65,7 +72,9 @@ export async function findBase(
   const { version, configuration } = before.revision;
   // The cluster refuses an outdated request, and its sender then makes a new one.
   if (request.kind === "replace-configuration" && !isDeepStrictEqual(request.base, version)) return undefined;
-  return changesDefinitions(configuration, resultOf({ before, request })) ? before : undefined;
+  const after = applyChanges(before, [request], Date.now());
+  if (changesDefinitions(configuration, after.revision.configuration)) return before;
+  return unlessThrown(() => endsMaintenance(before, after, Date.now())) ? before : undefined;
 }
 
 function resultOf({ before, request }: Candidate): Configuration {
@@ -102,17 +111,32 @@ async function commitAndWatch(session: SessionServices, send: Send, candidate: C
   const after = applyChanges(before, [request], Date.now());
   // An edit applies to the newest configuration, and a replacement only to the one from which it was derived.
   const commit = new WatchedCommit(session, send, request.kind === "edit" ? { before, request } : candidate);
-  if (session.options.force || !changesDefinitions(before.revision.configuration, after.revision.configuration))
-    return commit.write();
+  if (session.options.force) return commit.write();
+
+  const mayUndo = changesDefinitions(before.revision.configuration, after.revision.configuration);
+  // The end of maintenance is judged only by the restarts that bring a change into effect.
+  const impact = session.impact.filter(({ kind }) => mayUndo || kind === "restart");
 
   // If the scheduler cannot read the old configuration, the review has said so, and the change may be the repair.
-  const planned = unlessThrown(() => planWatch(before, after, session.impact, Date.now()));
+  const planned = unlessThrown(() => planWatch(before, after, impact, Date.now()));
   const watch = planned?.services.length && !session.options.noUndo ? planned : undefined;
   const reached = watch ? await findReachedPorts(session, watch) : [];
   const message = await commit.write();
-  if (watch) await commit.confirmOrUndo(watch, reached);
+  if (watch) await (mayUndo ? commit.confirmOrUndo(watch, reached) : requireNoOutage(session, watch, reached));
   session.unreviewedSetups.push(...(unlessThrown(() => setupsToReview(before, after, Date.now())) ?? []));
   return message;
+}
+
+/** Throws ChangeStands. A return to maintenance would only keep the cluster from repairing the service. */
+async function requireNoOutage(
+  session: SessionServices,
+  watch: Watch,
+  reached: readonly ReachedPorts[],
+): Promise<void> {
+  const outage = await findOutage(session, watch, reached);
+  if (outage === undefined) return;
+  const advice = "if a change made in maintenance is the cause, undo it with: crm configure rollback";
+  throw new ChangeStands(ExitCode.error, `${outage}; the end of maintenance stands\n${advice}`);
 }
 
 class WatchedCommit {

@@ -1,6 +1,6 @@
 /**
  * Gathers the facts for a prediction (core/change). The first prediction uses only the cluster state. The nodes are
- * asked for more only if a running service is affected, or if a health check, a unit or a proxy is redefined.
+ * asked for more only if a running service is affected, or if an address, a health check, a unit or a proxy is redefined.
  */
 
 import { PathAudit } from "../../../agents/path-audit.js";
@@ -18,7 +18,7 @@ import {
   type TrialPlan,
   type TrialResult,
 } from "../../../core/change/trials.js";
-import { traitsOf } from "../../../core/cib/agent-traits.js";
+import { isAddressAgent, traitsOf } from "../../../core/cib/agent-traits.js";
 import { haproxyResources, serverStatesOf } from "../../../core/cib/health/server-states.js";
 import { listPrivilegedPaths, type PrivilegedPath } from "../../../core/cib/privileged-paths.js";
 import { setupContaining } from "../../../core/cib/setups/setups.js";
@@ -154,7 +154,8 @@ function isSameTrial(one: Trial, other: Trial): boolean {
 
 function isAlwaysTried({ resource, operation: { agent } }: Trial, { revision }: ClusterState): boolean {
   const isInSetup = setupContaining(revision.configuration, resource) !== undefined;
-  return isInSetup || agent.class === "systemd" || traitsOf(agent).role === "proxy";
+  const isOwnAddress = agent.provider === "quorate" && isAddressAgent(agent);
+  return isInSetup || isOwnAddress || agent.class === "systemd" || traitsOf(agent).role === "proxy";
 }
 
 /** Examines the new paths on this node. The agents of checks and proxies examine them on the other nodes. */

@@ -82,7 +82,7 @@ function nodesOf(trials: readonly Trial[]): string {
 /** Returns the sections that list what the nodes have not tried, and why. */
 export function describeUntried(
   { before, after, withheld, deferred }: TrialReport,
-  { force }: CommonOptions,
+  { force, runChecks }: CommonOptions,
 ): string[] {
   if (force)
     return withheld.length + deferred.length > 0 ? ["Nothing was tried on the nodes, because of --force.", ""] : [];
@@ -91,7 +91,9 @@ export function describeUntried(
   const checks = deferred.flatMap(({ id }) => findCheck(after.revision.configuration, id) ?? []);
   return [
     ...optionalSection(
-      "Not run before you make the change (to run these now, add --run-checks):",
+      runChecks
+        ? "Not run, because another user can change a file:"
+        : "Not run before you make the change (to run these now, add --run-checks):",
       [...commands].map(([text, same]) => `on ${nodesOf(same)}, ${text}`),
     ),
     ...optionalSection("Checks that cannot be tried before the change is made:", checks.map(describeCheck)),

@@ -1,5 +1,5 @@
 /** Finds what a file has in common with the other applied files, so that `crm configure apply` can warn or refuse. */
-import { allResources, type Configuration } from "../configuration.js";
+import { allResources, type Configuration, formatAgent, type Resource } from "../configuration.js";
 import { differingObjects } from "../objects.js";
 import { addressesOf } from "../setups/setups.js";
 import { type DeclaredFile, declarationKeys, objectKeyOf, resourceKey } from "./declarations.js";
@@ -14,8 +14,8 @@ export interface Overlap {
   readonly mayBeSameFile: boolean;
   /** The ids of the other file's resources and constraints that change. */
   readonly changed: readonly string[];
-  /** The addresses that the other file's resources lose, because this file begins to use the same ids. */
-  readonly lostAddresses: readonly string[];
+  /** The addresses and agents that the other file's resources lose, because this file begins to use the same ids. */
+  readonly lost: readonly string[];
 }
 
 /** Returns one entry for each other file. `after` is the result of applying `file` to `before`. */
@@ -30,7 +30,7 @@ export function findOverlaps(
   const omitted = new Set(declarationKeys(after).filter((key) => !inFile.has(key)));
   const outermost = [...omitted].filter((key) => objectKeyOf(key) === key || !omitted.has(objectKeyOf(key)));
   const differing = differingObjects(before, after).map((path) => ({ section: path[0], id: path.at(-1) ?? "" }));
-  const remainingAddresses = new Set(allResources(after).flatMap(addressesOf));
+  const remaining = new Set(allResources(after).flatMap(essentialsOf));
   const owned = new Set(own?.declared);
   return others.map(({ name = "", declared }) => {
     const keys = new Set(declared);
@@ -40,10 +40,17 @@ export function findOverlaps(
       kept: outermost.filter((key) => keys.has(key)),
       mayBeSameFile: !own && resources.some((resource) => inFile.has(resourceKey(resource))),
       changed: differing.filter(({ section, id }) => keys.has(`${section}/${id}`)).map(({ id }) => id),
-      lostAddresses: resources
+      lost: resources
         .filter((resource) => !owned.has(resourceKey(resource)))
-        .flatMap(addressesOf)
-        .filter((address) => !remainingAddresses.has(address)),
+        .flatMap(essentialsOf)
+        .filter((each) => !remaining.has(each)),
     };
   });
+}
+
+/** Returns the names of the things without which the resource would be another service. */
+function essentialsOf(resource: Resource): string[] {
+  if (resource.kind !== "primitive") return [];
+  const addresses = addressesOf(resource);
+  return addresses.length > 0 ? [...addresses] : [`${resource.id} (${formatAgent(resource.agent)})`];
 }

@@ -48,11 +48,12 @@ test("a unit may test its address, unless it runs on every node", () => {
   assert.match(verdict(`${UNIT}\nclone apps app\ncolocation with-app inf: vip apps`), /^refused: .*guards/);
 });
 
-test("a host name that resolves to the address gets a warning", async () => {
+test("a host name that resolves to the address is refused", async () => {
   const result = parse(withCheck("http://www.example.test/"));
   assert.ok(result.kind === "ok");
   const issuesFor = (address: string) =>
     findCheckedNameIssues(result.configuration, result.configuration, async () => [address]);
   assert.match((await issuesFor("198.18.0.100"))[0]?.message ?? "", /www.example.test \(198.18.0.100\)/);
+  assert.equal((await issuesFor("198.18.0.100"))[0]?.severity, "error");
   assert.deepEqual(await issuesFor("198.18.0.10"), []);
 });
