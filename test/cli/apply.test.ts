@@ -116,7 +116,7 @@ test("a second file leaves the first alone, and a running service is deleted onl
   const apply = "configure apply q.yaml --as /srv/mail.yaml";
   const clash = second("address: { name: dns, vip: 198.18.0.25 }");
   assert.match(await crm(`--yes ${apply}`, 107, clash), /would remove 198.18.0.53 .*add --as \S+q.yaml/s);
-  const otherProgram = "cluster: sim\nresources: { app-unit: { agent: 'ocf:quorate:Dummy' } }\n";
+  const otherProgram = "cluster: sim\nconfiguration: { resources: { app-unit: { agent: 'ocf:quorate:Dummy' } } }\n";
   assert.match(await crm(`--yes ${apply}`, 107, otherProgram), /would remove app-unit \(systemd:/);
   assert.match(await crm(`${apply} --prune`, 0, clash.replace("dns", "mail")), /keeping what \S+q.yaml declares/);
   await crm("configure apply q.yaml --detailed-exit-code");

@@ -86,10 +86,10 @@ test("a change in maintenance gets a warning, and the end of maintenance reports
   const cluster = await SimulatedCluster.open(CONFIGURATION, { localNode: "lb3" });
   context.after(() => cluster.close());
   cluster.stopClock();
-  await change(cluster, "--yes resource maintenance proxies on");
+  await change(cluster, "configure property maintenance-mode=true");
   assert.match((await change(cluster)).output, /the change of proxy takes effect only when maintenance ends/);
   cluster.step("op-fail proxy start rc=6 times=9");
-  const { exitCode, output } = await change(cluster, "--yes resource maintenance proxies off");
+  const { exitCode, output } = await change(cluster, "configure property maintenance-mode=false");
   assert.equal(exitCode, ExitCode.error, output);
   assert.match(output, /vip is down.*crm configure rollback/s);
 });

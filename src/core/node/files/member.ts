@@ -118,6 +118,8 @@ function inspect(context: StepContext, wanted: readonly ManagedFile[]): void {
 
 function validate(context: StepContext, { id, files }: Rollout): void {
   const { record, failure } = context.state.files;
+  // The instruction was for an earlier daemon. This one may not have probed the servers that its canary test needs.
+  if (context.state.status.nodes[context.self]?.conditions?.installing === id) return;
   if (!record) {
     setVerdict(context, { id, state: "invalid", reason: failure?.error ?? "" });
     return;

@@ -111,6 +111,8 @@ function advanceMembers(context: StepContext, files: ManagedFiles, rollout: Roll
     return undefined;
   }
   const { phase, nodes, done } = progress;
+  // A daemon that has restarted waits for a new turn.
+  if (phase === "validating") withdrawInstructions(context, nodes);
   if (nodes.length > 0) {
     const step = `${phase} on ${nodes.join(", ")}`;
     if (measureWait(context, id, step) < STEP_TIMEOUT_MS) return undefined;
@@ -166,8 +168,8 @@ function instructNode(context: StepContext, { id, files }: Rollout, node: NodeNa
   journalStep(context, { id, step: "installing", paths: files.map(({ path }) => path), node, reason: "" });
 }
 
-function withdrawInstructions(context: StepContext): void {
-  const changes = memberNames(context.dc.view)
+function withdrawInstructions(context: StepContext, nodes: readonly NodeName[] = memberNames(context.dc.view)): void {
+  const changes = nodes
     .filter((node) => context.state.status.nodes[node]?.conditions?.installing !== undefined)
     .map((node) => conditionsChange(context.state.status, node, { installing: undefined }));
   changeStatus(context, changes, { kind: "nothing" });
