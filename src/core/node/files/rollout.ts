@@ -150,8 +150,10 @@ function isSettled({ dc, state }: StepContext): boolean {
     !dc.controller.transition &&
     dc.controller.rescheduleReason === undefined &&
     dc.controller.schedulerRun === undefined;
-  // A standby that restarts its daemon is about to test the files, and the holder must not overtake it.
-  const awaitsDaemon = Object.values(state.status.nodes).some(({ awaited }) => awaited);
+  // A standby that restarts its daemon during the rollout has yet to test the files, and the holder must not overtake it.
+  const awaitsDaemon = Object.values(state.status.nodes).some(
+    ({ awaited, conditions }) => awaited && conditions?.files?.rollout,
+  );
   return isIdle && !awaitsDaemon && state.status.leases?.expired !== false;
 }
 
