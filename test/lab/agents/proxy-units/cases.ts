@@ -124,6 +124,10 @@ export const OCCASIONAL_CASES: Cases = {
         for (const node of pair.cluster.nodes) await pair.expectEditServed(node);
         await holder.writeFile("/root/invalid", `${text}\nnonsense;\n`);
         await assert.rejects(holder.sh(`crm file push ${siteFile} --from /root/invalid --yes`), /nonsense/);
+        // The canary test sends Apache no request.
+        if (pair.proxy.agent === "httpd") return;
+        await holder.writeFile("/root/wrong", text.replace(/(198\.18\.[\d.]+):\d+/g, "$1:9"));
+        await assert.rejects(holder.sh(`crm file push ${siteFile} --from /root/wrong --yes`), /with the new files/);
       })
       .finally(() => pair.crm(`file remove ${siteFile} --yes`));
   },
