@@ -38,8 +38,9 @@ export const EVERYDAY_CASES: Cases = {
       await pair.expectOutput(holder, showServed, /CN=expiring/);
       await pair.expectStatus(/site\.pem expires on .*renew it/);
       await holder.sh(issueCertificate("renewed", 90));
+      // The agent knows the old certificate only if it has read the file between the reload and the renewal.
       await pair
-        .expectStatus(/still serves the old certificate/)
+        .expectStatus(/(still serves the old|has not loaded the current) certificate/)
         .finally(() => holder.sh(`systemctl reload ${pair.unit}`));
       await pair.expectOutput(holder, showServed, /CN=renewed/);
     });
