@@ -234,6 +234,12 @@ export class World<State> extends WorldState<State> {
     if (machine.daemon) this.#loop.deliverAfter(0, machine.daemon, { kind: "machine-facts", facts });
   }
 
+  /** An agent on the node writes handover data. */
+  writeHandoverData(node: NodeName, data: { resource: ResourceId; text: string; isUrgent: boolean }): void {
+    const { daemon } = this.machine(node);
+    if (daemon) this.#loop.deliver(daemon, { kind: "handover-data", ...data });
+  }
+
   /** `delayMs` is how late renewals of the lease gate are applied. */
   setGate(node: NodeName, condition: GateCondition, delayMs: Millis = 0): void {
     const machine = this.machine(node);

@@ -234,7 +234,7 @@ export class Daemon {
       processGone: (resource, mayBeRestart) => loop.input({ kind: "process-exited", resource, mayBeRestart }),
       addressGone: (resource, description) => loop.input({ kind: "address-removed", resource, description }),
       carrierLost: (resource) => loop.input({ kind: "address-lost-carrier", resource }),
-      handoverData: (resource, text) => loop.input({ kind: "handover-data", resource, text }),
+      handoverData: (resource, text, isUrgent) => loop.input({ kind: "handover-data", resource, text, isUrgent }),
       addressesChanged: (resource, addresses) => {
         gate.track(resource, addresses);
         return lifetimes.track(resource, addresses);

@@ -48,6 +48,8 @@ export interface BuiltInAgent {
 export interface AgentHost {
   /** Replaces the resource's node attributes in the background. Absent outside quorated. */
   publishAttributes?(values: Values, isProbe: boolean): void;
+  /** Replicates handover data that the agent has written between actions. Absent outside quorated. */
+  publishHandoverData?(): void;
   /** Ends the watch on the resource and the renewal of its addresses. Absent outside quorated. */
   endWatch?(): Promise<void>;
   /** Waits a moment for the first result of the resource's health check, which the host runs. Absent outside quorated. */
@@ -167,6 +169,11 @@ export class AgentCall {
 
   publishAttributes(values: Values): void {
     this.host?.publishAttributes?.(values, this.isProbe);
+  }
+
+  /** May be called after the action has ended. Data that an action itself writes needs no call. */
+  publishHandoverData(): void {
+    this.host?.publishHandoverData?.();
   }
 
   /** `migrate_to` must wait for this before it removes an address. For all other actions the caller has done it. */

@@ -120,8 +120,11 @@ export type NodeInput =
    * the daemon. `problem` names the cause and the remedy; only the address lifetime can then be relied on.
    */
   | { readonly kind: "lease-gate"; readonly problem?: string }
-  /** The agent of a running resource changed its handover data. Delivered before the operation's result. */
-  | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
+  /**
+   * The agent of a running resource changed its handover data. Delivered before the operation's result. It is urgent
+   * unless a monitor wrote it, or the agent did between operations.
+   */
+  | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string; readonly isUrgent: boolean }
   /** A request from a local client. The core responds with exactly one `reply` of the same id. */
   | { readonly kind: "request"; readonly id: number; readonly author: string; readonly request: Request }
   /** The host denied a client's request for lack of permission. The core records this in the journal. */

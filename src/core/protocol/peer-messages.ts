@@ -46,7 +46,14 @@ export type PeerMessage =
       readonly isTakenDown: boolean;
     }
   /** Data that a resource agent passes to the resource's next holder (node/executor/handover-data.ts). */
-  | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
+  | {
+      readonly kind: "handover-data";
+      readonly resource: ResourceId;
+      readonly text: string;
+      /** Present if the data is sent in parts: the length of the earlier ones. */
+      readonly offset?: number;
+      readonly hasMore?: boolean;
+    }
   /** Tells the DC that the sender's watchdog is armed with this timeout until the sender leaves the cluster. */
   | InView<"watchdog-armed", { watchdogMs: Millis }>
   /** For the DC, which answers once every member has stored the facts. */

@@ -70,7 +70,7 @@ import { AgentSbin } from "./agent-sbin.js";
 import type { AlertRunner } from "./alert-runner.js";
 import { exitReason } from "./exit-reason.js";
 import { invokeFenceAgent } from "./fence-agent.js";
-import { HandoverFiles } from "./handover-files.js";
+import { HandoverFiles, mayOwnHandoverData } from "./handover-files.js";
 import { HealthChecks } from "./health-checks.js";
 import { runInitScript } from "./init-script.js";
 import { type AgentDirectories, ocfEnvironment, watchFile } from "./ocf-environment.js";
@@ -100,7 +100,7 @@ export interface ExecutorCallbacks {
   /** The interface of one of the resource's addresses has lost carrier. */
   readonly carrierLost?: (resource: ResourceId) => void;
   /** The agent has written handover data, which must be sent to the other nodes. */
-  readonly handoverData: (resource: ResourceId, text: string) => void;
+  readonly handoverData: (resource: ResourceId, text: string, isUrgent: boolean) => void;
   /** Replaces the resource's addresses whose leases may be renewed. Resolves once the change has taken effect. */
   readonly addressesChanged?: (resource: ResourceId, addresses: readonly WatchedAddress[]) => Promise<void>;
   /** Without it, the attributes of built-in agents are not published. */
@@ -423,11 +423,16 @@ export class Executor {
     const result = await (inView || !isBuiltIn(spec.agent)
       ? this.traces.run(inView?.(run) ?? run, spec)
       : this.traces.run(run, spec, (traced) => this.runBuiltIn(spec, traced)));
-    const handoverData = this.handoverFiles.readIfChanged(spec.resource);
-    if (handoverData !== undefined) this.callbacks.handoverData(spec.resource, handoverData);
+    if (!inView && mayOwnHandoverData(operation, toOutcome(result).rc))
+      this.publishHandoverData(spec.resource, operation !== "monitor");
     return result.kind === "not-run" && result.code === "ENOENT"
       ? { ...result, reason: `agent ${path} is not installed` }
       : result;
+  }
+
+  private publishHandoverData(resource: ResourceId, isUrgent: boolean): void {
+    const text = this.handoverFiles.readIfChanged(resource);
+    if (text !== undefined) this.callbacks.handoverData(resource, text, isUrgent);
   }
 
   private runBuiltIn({ agent, operation, resource }: OperationSpec, run: AgentRun): Promise<AgentResult> {
@@ -435,6 +440,7 @@ export class Executor {
     const host: AgentHost = {
       publishAttributes: (values, isProbe) => this.attributes.publish(resource, values, isProbe),
       awaitCheckResult: () => this.checks.awaitResult(primitiveId(resource)),
+      publishHandoverData: () => this.publishHandoverData(resource, false),
       endWatch: () => this.unwatch(resource),
     };
     return this.builtIns.run({ type: agent.type, action: operation, environment, timeoutMs, host });

@@ -6,9 +6,18 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { unlessThrown } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
+import { OcfRc } from "../../core/model/ocf.js";
 
 /** Longer data is truncated. The largest offer of the vip agent (core/handover/offer.ts) fits. */
 const MAX_LENGTH = 5_000_000;
+
+/**
+ * Returns false for the operations of a node that need not run the resource. After a restart of its daemon, such a node
+ * would publish its old copy, and so replace the holder's data.
+ */
+export function mayOwnHandoverData(operation: string, rc: number): boolean {
+  return operation === "monitor" ? rc !== OcfRc.notRunning : operation !== "ready" && operation !== "validate-all";
+}
 
 export class HandoverFiles {
   private readonly lastContent = new Map<ResourceId, string>();

@@ -137,7 +137,7 @@ const sentMessage = union<SentMessage>({
   "notify-revision": { revision },
   "notify-fenced": { incarnation: count },
   "request-probe": { view: viewId, resource: text, isTakenDown: flag },
-  "handover-data": { resource: name, text },
+  "handover-data": { resource: name, text, offset: optional(count), hasMore: optional(flag) },
   conditions: {
     view: viewId,
     problems: readinessProblems,

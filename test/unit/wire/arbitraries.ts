@@ -880,7 +880,7 @@ export const peerMessage = oneOf<SentMessage>({
   "notify-revision": fc.record({ revision }),
   "notify-fenced": fc.record({ incarnation: count }),
   "request-probe": fc.record({ view: viewId, resource: text, isTakenDown: fc.boolean() }),
-  "handover-data": fc.record({ resource: name, text }),
+  "handover-data": withOptional({ resource: name, text }, { offset: count, hasMore: fc.boolean() }),
   conditions: withOptional(
     { view: viewId, problems: readinessProblems, addresses: addressFindings, checks, round: count },
     { alerts, probes },

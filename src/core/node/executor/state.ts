@@ -6,7 +6,7 @@ import type { CheckRun } from "../../cib/health/check-settings.js";
 import type { OperationSpec } from "../../cib/operations/operation-spec.js";
 import type { Revision } from "../../cib/revisions/revision.js";
 import type { Millis } from "../../model/duration.js";
-import type { ResourceId } from "../../model/names.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import type { Slice } from "../context/state.js";
 import type { Context } from "../context/step-context.js";
@@ -115,8 +115,23 @@ export interface MonitorFailures {
   readonly timeouts: number;
 }
 
-/** The data written by this node's agents, unless another node has published newer data for the resource. */
-type HandoverData = Readonly<Record<ResourceId, string>>;
+export interface HandoverData {
+  /** The data written by this node's agents, unless another node has published newer data for the resource. */
+  readonly own: Readonly<Record<ResourceId, string>>;
+  /** The data that remains to be sent in parts, in this order. */
+  readonly outgoing: readonly HandoverTransfer[];
+  /** Monotonic time. */
+  readonly nextPartAt: number;
+  /** The parts that have arrived of each peer's current transfer. */
+  readonly incoming: Readonly<Record<NodeName, { readonly resource: ResourceId; readonly text: string }>>;
+}
+
+export interface HandoverTransfer {
+  readonly resource: ResourceId;
+  readonly text: string;
+  /** The length of the parts that have been sent. */
+  readonly offset: number;
+}
 
 export function initialExecutorState(inherited: readonly OperationSpec[] = []): ExecutorSlice {
   return {
@@ -129,7 +144,7 @@ export function initialExecutorState(inherited: readonly OperationSpec[] = []): 
     releasedProxies: [],
     lostAddresses: {},
     forcedOperations: {},
-    handoverData: {},
+    handoverData: { own: {}, outgoing: [], nextPartAt: 0, incoming: {} },
     checks: { inputs: [], runs: {}, results: {}, expiredStartPeriods: {} },
   };
 }

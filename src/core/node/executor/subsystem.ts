@@ -9,7 +9,7 @@ import { forgetCheckResult, handleCheckChanged, updateChecks } from "./checks.js
 import { releaseDeletedProxies } from "./deleted-proxies.js";
 import { probeDeletedResources } from "./deleted-resources.js";
 import { handleForcedResult } from "./forced-operations.js";
-import { publishHandoverData, receiveHandoverData } from "./handover-data.js";
+import { handoverDeadline, publishHandoverData, receiveHandoverData, sendHandoverParts } from "./handover-data.js";
 import { hastenProbeRequests, probeRequestDeadline, sendProbeRequests } from "./lost-addresses.js";
 import { cancelOperation, executionDeadline, restartMonitors, runDueMonitors, triggerMonitor } from "./operations.js";
 import { initialExecutorState, type NodeState, type StepContext } from "./state.js";
@@ -40,9 +40,9 @@ export const EXECUTOR = {
     // The token is how long the administrator wants an interruption of the network to be tolerated.
     "address-lost-carrier": (context, { resource }) =>
       triggerMonitor(context, resource, context.state.settings.tokenMs),
-    "handover-data": (context, { resource, text }) => publishHandoverData(context, resource, text),
+    "handover-data": (context, { resource, text, isUrgent }) => publishHandoverData(context, resource, text, isUrgent),
   },
-  messages: { "handover-data": (context, { resource, text }) => receiveHandoverData(context, resource, text) },
+  messages: { "handover-data": (context, message, from) => receiveHandoverData(context, from.node, message) },
   messagesFromDc: {
     cancel: (context, { resource, operation, interval }) => cancelOperation(context, resource, operation, interval),
   },
@@ -51,8 +51,14 @@ export const EXECUTOR = {
     releaseDeletedProxies(context);
     sendProbeRequests(context);
     updateChecks(context);
+    sendHandoverParts(context);
   },
-  deadline: (state) => Math.min(executionDeadline(state.executor.execution), probeRequestDeadline(state)),
+  deadline: (state) =>
+    Math.min(
+      executionDeadline(state.executor.execution),
+      probeRequestDeadline(state),
+      handoverDeadline(state.executor.handoverData),
+    ),
 } as const satisfies Subsystem<NodeState>;
 
 /** Reacts to the exit of a process that the agent of a running resource asked to have watched. */

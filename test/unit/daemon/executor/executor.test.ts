@@ -48,6 +48,16 @@ test("Dummy starts, is monitored and stops", async (context) => {
   assert.equal(summarize(await operate(DUMMY, "monitor")), expected.monitor);
 });
 
+test("after a restart, only the node that runs a resource publishes the handover data that it finds", async (context) => {
+  const { operate, events, run } = setUpExecutor(context);
+  await operate(DUMMY, "start", { resource: "held" });
+  for (const resource of ["elsewhere", "held"]) {
+    writeFileSync(join(run, "handover-data", resource), "data");
+    await operate(DUMMY, "monitor", { resource });
+  }
+  assert.equal(await events.take(), "held");
+});
+
 test("a process crash is reported immediately, and a stop is not", async (context) => {
   const { operate, events, run } = setUpExecutor(context);
   const params = { command: "sleep 1000" };
