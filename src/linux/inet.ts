@@ -25,18 +25,25 @@ export function hostPrefix(address: string): number {
 
 /** The 4 or 16 bytes of an address. Throws if the text is not an address. */
 export function addressBytes(address: string): Buffer {
-  const bytes = Buffer.alloc(hostPrefix(address) / 8);
+  const bytes = Buffer.allocUnsafe(hostPrefix(address) / 8);
   if (inetPton(familyOf(address), address, bytes) !== 1) throw new Error(`${address} is not an IP address`);
   return bytes;
 }
 
+/** INET6_ADDRSTRLEN bytes. Allocating them would cost more than the conversion. */
+const ADDRESS_TEXT = Buffer.alloc(46);
+
 /** The address as `ip` prints it (RFC 5952). Throws unless there are 4 or 16 bytes. */
 export function addressText(bytes: Buffer): string {
-  if (bytes.length === 4) return `${bytes[0]}.${bytes[1]}.${bytes[2]}.${bytes[3]}`;
+  if (bytes.length === 4) return ipv4Text(bytes, 0);
   if (bytes.length !== 16) throw new RangeError(`an IP address cannot have ${bytes.length} bytes`);
-  const text = Buffer.alloc(46);
-  inetNtop(AF_INET6, bytes, text, text.length);
-  return text.toString("latin1", 0, text.indexOf(0));
+  inetNtop(AF_INET6, bytes, ADDRESS_TEXT, ADDRESS_TEXT.length);
+  return ADDRESS_TEXT.toString("latin1", 0, ADDRESS_TEXT.indexOf(0));
+}
+
+/** The IPv4 address whose four bytes begin at `offset`. */
+export function ipv4Text(bytes: Buffer, offset: number): string {
+  return `${bytes[offset]}.${bytes[offset + 1]}.${bytes[offset + 2]}.${bytes[offset + 3]}`;
 }
 
 export function isInNetwork(address: string, network: string, prefix: number): boolean {
@@ -51,7 +58,7 @@ export function isInNetwork(address: string, network: string, prefix: number): b
 /** A sockaddr_in or sockaddr_in6 without a port. `index` is the interface of a link-local address. */
 export function socketAddress(address: string, index: number): Buffer {
   const family = familyOf(address);
-  const result = Buffer.alloc(family === AF_INET ? 16 : 28);
+  const result = Buffer.allocUnsafe(family === AF_INET ? 16 : 28).fill(0);
   result.writeUInt16LE(family);
   addressBytes(address).copy(result, family === AF_INET ? 4 : 8);
   if (family === AF_INET6) result.writeUInt32LE(index, 24);
@@ -85,7 +92,8 @@ export class RawSocket {
 /** The checksum of RFC 1071, for an even number of bytes. */
 export function internetChecksum(bytes: Buffer): number {
   let sum = 0;
-  for (let offset = 0; offset < bytes.length; offset += 2) sum += bytes.readUInt16BE(offset);
+  for (let offset = 0; offset < bytes.length; offset += 2)
+    sum += ((bytes[offset] ?? 0) << 8) | (bytes[offset + 1] ?? 0);
   while (sum > 0xffff) sum = (sum >>> 16) + (sum & 0xffff);
   return ~sum & 0xffff;
 }

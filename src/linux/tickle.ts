@@ -8,14 +8,30 @@ import { familyOf, RawSocket } from "./inet.js";
 import type { Endpoint } from "./netlink/tcp-sockets.js";
 import { ACK, IPPROTO_TCP, tcpHeader } from "./tcp-header.js";
 
-/** Throws if `server` is not a local address, or the packet cannot be sent. */
-export function tickle(server: Endpoint, client: Endpoint): void {
-  const header = tcpHeader(server, client, ACK, 0);
-  const raw = new RawSocket(familyOf(server.address), IPPROTO_TCP);
-  try {
-    raw.bind(server.address);
-    raw.send(header, client.address);
-  } finally {
-    raw.close();
+/** Keeps one raw socket for each server address. Close it soon: such a socket gets a copy of each incoming segment. */
+export class Tickler {
+  private readonly sockets = new Map<string, RawSocket>();
+
+  /** Throws if `server` is not a local address, or the packet cannot be sent. */
+  send(server: Endpoint, client: Endpoint): void {
+    const raw = this.sockets.get(server.address) ?? this.open(server.address);
+    raw.send(tcpHeader(server, client, ACK, 0), client.address);
+  }
+
+  close(): void {
+    for (const raw of this.sockets.values()) raw.close();
+    this.sockets.clear();
+  }
+
+  private open(address: string): RawSocket {
+    const raw = new RawSocket(familyOf(address), IPPROTO_TCP);
+    try {
+      raw.bind(address);
+    } catch (error) {
+      raw.close();
+      throw error;
+    }
+    this.sockets.set(address, raw);
+    return raw;
   }
 }

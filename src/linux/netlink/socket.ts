@@ -231,6 +231,12 @@ export function sharedSocket(protocol: number): NetlinkSocket {
   return shared;
 }
 
+/** Returns the result of `dumpInThread` on a socket of its own, so that any other request can run meanwhile. */
+export async function dumpInBackground<T>(protocol: number, dump: Dump<T>): Promise<T[]> {
+  const own = await NetlinkSocket.openInThread(protocol);
+  return own.dumpInThread(dump).finally(() => own.closeInThread());
+}
+
 /** Throws the first error among the results of `request`. */
 export function throwFirst(errors: readonly (SystemError | undefined)[]): void {
   const error = errors.find((each) => each !== undefined);

@@ -1,5 +1,5 @@
 /** Lists and aborts this host's TCP sockets (sock_diag(7), struct inet_diag_req_v2 and struct inet_diag_msg). */
-import { AF_INET, AF_INET6, addressBytes, addressText, type Family, familyOf, hostPrefix } from "../inet.js";
+import { AF_INET, AF_INET6, addressBytes, addressText, type Family, familyOf, hostPrefix, ipv4Text } from "../inet.js";
 import { Attributes, attribute, type Message, message, NLM_F_DUMP, uint32 } from "./message.js";
 import { type Dump, NETLINK_SOCK_DIAG, sharedSocket } from "./socket.js";
 
@@ -191,11 +191,17 @@ function compileFilter(clauses: readonly (readonly Test[][] | undefined)[], exce
   return length > 0 ? [attribute(INET_DIAG_REQ_BYTECODE, Buffer.concat(program))] : [];
 }
 
-const IPV4_MAPPED = Buffer.from("00000000000000000000ffff", "hex");
+/** Returns only the two ends of a socket in a dump of `tcpSockets`, which is several times faster than its decoder. */
+export function decodeEndpoints(family: Family, payload: Buffer): Pick<TcpSocket, "local" | "peer"> {
+  return {
+    local: { address: decodeAddress(family, payload, 8), port: payload.readUInt16BE(4) },
+    peer: { address: decodeAddress(family, payload, 24), port: payload.readUInt16BE(6) },
+  };
+}
 
 function decodeAddress(family: Family, payload: Buffer, offset: number): string {
   if (payload.length < REPLY_BYTES) throw new RangeError("a socket description is truncated");
-  if (family === AF_INET) return addressText(payload.subarray(offset, offset + 4));
-  const isMapped = IPV4_MAPPED.compare(payload, offset, offset + 12) === 0;
-  return addressText(payload.subarray(isMapped ? offset + 12 : offset, offset + 16));
+  if (family === AF_INET) return ipv4Text(payload, offset);
+  const isMapped = payload.readUInt32BE(offset + 8) === 0xffff && payload.readBigUInt64BE(offset) === 0n;
+  return isMapped ? ipv4Text(payload, offset + 12) : addressText(payload.subarray(offset, offset + 16));
 }

@@ -16,8 +16,8 @@ otherwise the address moves without this handover, and crm history shows why. Th
 the handover, so clone it or put it in the same group as the address. The status shows the remaining connections
 and their deadline, from the node attributes held-connections.RESOURCE and drain-deadline.RESOURCE.
 
-When a node fails, the new holder resets that node's connections, so that clients reconnect without waiting for a
-timeout.`,
+When a node fails, the new holder resets up to 50,000 of that node's connections, so that clients reconnect without
+waiting for a timeout. A connection that is younger than about 20 seconds may be reset only when its client next sends.`,
   parameters: [
     parameter(
       ["ip", "string", "", "required", "unique"],

@@ -13,7 +13,6 @@ import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { PREVIOUS_ADDRESSES } from "../../../core/cib/addresses/address-operations.js";
-import { unlessThrown } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { AF_INET, familyOf, isInNetwork } from "../../../linux/inet.js";
 import { readSetting } from "../../../linux/sysctl.js";
@@ -34,7 +33,7 @@ import { Announcer } from "./announcer.js";
 import { DrainProcess } from "./handover/drain-process.js";
 import { tickleUnforwardedClients } from "./handover/local-clients.js";
 import { acceptAddresses, releaseAddresses, silenceLoopback } from "./handover/moves.js";
-import { RecordedConnections } from "./handover/recorded-connections.js";
+import { RECORDER, recordAllConnections, resetRecordedClients } from "./handover/recorded-connections.js";
 import { abortLocalClients } from "./handover/sockets.js";
 import { type Assignment, Network, type PresentAddress } from "./network.js";
 import { checkReadiness } from "./readiness.js";
@@ -49,7 +48,6 @@ interface StartPlan {
 export class VipAgent implements BuiltInAgent {
   private readonly announcer = new Announcer();
   private readonly drain = new DrainProcess();
-  private readonly connections = new RecordedConnections();
 
   async run(call: AgentCall): Promise<void> {
     const settings = readSettings(call);
@@ -85,6 +83,7 @@ export class VipAgent implements BuiltInAgent {
 
   close(): void {
     this.announcer.cancel();
+    RECORDER.forget(this);
     this.drain.close();
   }
 
@@ -97,7 +96,7 @@ export class VipAgent implements BuiltInAgent {
     const plan = planStart(call, settings);
     await requireNoConflict(plan.missing, settings.conflictWaitMs, call.signal);
     await this.activate(call, settings, plan);
-    this.connections.resetClients(call);
+    resetRecordedClients(call);
   }
 
   /** Removes and adds only the addresses that differ from the previous value of `ip`. */
@@ -127,7 +126,7 @@ export class VipAgent implements BuiltInAgent {
     if (accepted.status === "rejected") throw accepted.reason;
     await this.activate(call, settings, plan, accepted.value?.busyPorts);
     if (accepted.value) tickleUnforwardedClients(accepted.value.forwards);
-    else this.connections.resetClients(call);
+    else resetRecordedClients(call);
   }
 
   private async activate(call: AgentCall, settings: VipSettings, plan: StartPlan, ports?: readonly number[]) {
@@ -157,7 +156,7 @@ export class VipAgent implements BuiltInAgent {
 
   private async stop(call: AgentCall, settings: VipSettings): Promise<void> {
     this.announcer.cancel();
-    this.connections.forget();
+    RECORDER.forget(this);
     // After a partition both nodes may hold the address. The one that keeps it needs this time to announce it.
     const delayMs = Number(call.parameter("CRM_meta_stop_delay"));
     if (delayMs > 0) await delay(delayMs, undefined, { signal: call.signal });
@@ -167,21 +166,21 @@ export class VipAgent implements BuiltInAgent {
     remove(call, present);
     // After a migration the addresses have gone already, and their connections continue.
     if (present.length > 0) {
-      this.connections.recordAll(call, settings.addresses);
+      await recordAllConnections(call, settings.addresses);
       // The next holder waits for the result of this stop.
-      setImmediate(() => unlessThrown(() => abortLocalClients(present.map(({ address }) => address))));
+      void abortLocalClients(present.map(({ address }) => address)).catch(() => undefined);
     }
     this.drain.resume(call);
   }
 
   private async migrateTo(call: AgentCall, settings: VipSettings): Promise<void> {
     this.announcer.cancel();
-    this.connections.forget();
+    RECORDER.forget(this);
     if (await releaseAddresses(call, settings)) return;
     await call.endWatch();
     await this.stop(call, settings);
     // A release that failed halfway may have removed the addresses before the stop.
-    this.connections.recordAll(call, settings.addresses);
+    await recordAllConnections(call, settings.addresses);
   }
 
   private async monitor(call: AgentCall, settings: VipSettings): Promise<void> {
@@ -194,7 +193,7 @@ export class VipAgent implements BuiltInAgent {
     // After a restart of the daemon, no start has begun the announcements.
     this.announcer.refresh(settings);
     if (!call.isProbe) await yieldPrimaryAddresses(call, settings, network, present);
-    this.connections.recordLasting(call, settings.addresses);
+    RECORDER.watch(this, call, settings.addresses);
     checkConntrackTable();
   }
 }

@@ -12,7 +12,8 @@ import { Network } from "../network.js";
 import { runNft } from "./nft.js";
 import { addRoutes, probeNextHops, removeRoutes } from "./routes.js";
 import { forwardRules, relayRules, removeRules, waitRules } from "./rules.js";
-import { resetConnections, tickleClients } from "./sockets.js";
+import { resetConnections } from "./sockets.js";
+import { tickleClients } from "./tickles.js";
 
 /** Unlike the wall clock, the time since boot never jumps, and all processes share it. */
 export const now = (): Millis => Math.round(uptime() * 1000);

@@ -7,7 +7,7 @@ import { BlockList, isIPv6 } from "node:net";
 import { type Connection, clientOf, type Forward } from "../../../../core/handover/state.js";
 import { unlessThrown } from "../../../../core/model/invariant.js";
 import { Network } from "../network.js";
-import { tickleClients } from "./sockets.js";
+import { tickleClients } from "./tickles.js";
 
 /** Call after the addresses have been added. Never throws. */
 export function tickleUnforwardedClients(forwards: readonly Forward[]): void {

@@ -1,8 +1,5 @@
 /** Lists the TCP connections and listeners of virtual addresses, and resets connections. */
-import { isIP } from "node:net";
-import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
-import { type Address, addressOf, type Connection, type Listener } from "../../../../core/handover/state.js";
-import { unlessThrown } from "../../../../core/model/invariant.js";
+import type { Address, Connection, Listener } from "../../../../core/handover/state.js";
 import { AF_INET, familyOf, hostPrefix } from "../../../../linux/inet.js";
 import { TRANSLATED_CONNECTIONS, type TranslatedConnection } from "../../../../linux/netlink/conntrack.js";
 import { NETLINK_NETFILTER, NETLINK_SOCK_DIAG, sharedSocket } from "../../../../linux/netlink/socket.js";
@@ -10,12 +7,13 @@ import {
   type Endpoint,
   listTcpSockets,
   OPEN_STATES,
+  type SocketQuery,
   type TcpSocket,
   type TcpState,
 } from "../../../../linux/netlink/tcp-sockets.js";
 import { isSystemUser } from "../../../../linux/programs.js";
 import { readSetting } from "../../../../linux/sysctl.js";
-import { tickle } from "../../../../linux/tickle.js";
+import { batched } from "../../batch.js";
 import { Network } from "../network.js";
 
 /** Any user can listen on thousands of ports, and each listener becomes part of an offer and of a rule. */
@@ -33,7 +31,7 @@ export function listSockets(addresses: readonly Address[], states: readonly TcpS
   const connections: Connection[] = [];
   const connecting: Address[] = [];
   for (const { state, local, peer } of socketsOn(addresses, states)) {
-    if (state !== "syn-sent") connections.push(`${format(local)} ${format(peer)}`);
+    if (state !== "syn-sent") connections.push(formatConnection(local, peer));
     else connecting.push(local.address);
   }
   return { connections, connecting };
@@ -54,11 +52,11 @@ export function resetConnections(addresses: readonly Address[]): void {
  * Aborts this host's own connections to addresses that it has just removed. They are not recorded for the next holder, and
  * a client that only listens would never notice. A copy of the address on another interface keeps them working.
  */
-export function abortLocalClients(removed: readonly Address[]): void {
+export const abortLocalClients = batched((removed: readonly (readonly Address[])[]) => {
   const remaining = ownAddresses([]);
-  const peers = removed.filter((address) => !remaining.has(address));
+  const peers = removed.flat().filter((address) => !remaining.has(address));
   abortSockets(listTcpSockets({ states: ["established"], peers, maxPerUser: MAX_LOCAL_RESETS_PER_USER }));
-}
+});
 
 /** Best effort: a kernel without CONFIG_INET_DIAG_DESTROY refuses. */
 function abortSockets(sockets: readonly TcpSocket[]): void {
@@ -91,71 +89,32 @@ export function listBusyListeners(addresses: readonly Address[]): readonly Liste
 
 /** Connections that destination NAT passes to a container or another port. No socket shows their original address. */
 export function listTranslated(addresses: readonly Address[]): readonly Connection[] {
-  return translatedOn(addresses).map(({ client, server }) => `${format(server)} ${format(client)}`);
+  return translatedOn(addresses).map(({ client, server }) => formatConnection(server, client));
 }
 
 /** Like `socketsOn`, leaves out connections within this host. */
 function translatedOn(addresses: readonly Address[]): TranslatedConnection[] {
   if (addresses.length === 0 || !readSetting("net/netfilter/nf_conntrack_count")) return [];
+  return sharedSocket(NETLINK_NETFILTER).dump(TRANSLATED_CONNECTIONS).filter(translatedFilter(addresses));
+}
+
+/** Returns a test for the connections from other hosts to the addresses. */
+export function translatedFilter(addresses: readonly Address[]): (connection: TranslatedConnection) => boolean {
   const wanted = new Set(addresses);
   const own = ownAddresses(addresses);
-  return sharedSocket(NETLINK_NETFILTER)
-    .dump(TRANSLATED_CONNECTIONS)
-    .filter(
-      ({ client, server }) =>
-        wanted.has(server.address) && !own.has(client.address) && !client.address.startsWith("127."),
-    );
-}
-
-const TICKLE_REPEAT_MS = 1000;
-const TICKLES_PER_TURN = 200;
-
-/**
- * Makes the clients reset their connections, in the background. Lines that are not connections are ignored. The tickles
- * are repeated after a second, when all neighbours have learnt the new location of the addresses.
- */
-export function tickleClients(lines: readonly string[]): void {
-  if (lines.length > 0) void tickleTwice(lines);
-}
-
-async function tickleTwice(lines: readonly string[]): Promise<void> {
-  await tickleInTurns(lines);
-  // Linux answers one tickle in 500 ms, so the pause must not begin before the first round has been sent.
-  await delay(TICKLE_REPEAT_MS);
-  unlessThrown(() => endTimeWait(lines));
-  await tickleInTurns(lines);
-}
-
-async function tickleInTurns(lines: readonly string[]): Promise<void> {
-  for (let start = 0; start < lines.length; start += TICKLES_PER_TURN) {
-    await nextTurn();
-    for (const line of lines.slice(start, start + TICKLES_PER_TURN)) tickleClient(line);
-  }
-}
-
-/**
- * If this node held the address within the last minute, it may have an earlier connection with the same ports in
- * TIME-WAIT. That socket answers the client with an acknowledgement instead of a reset (RFC 9293, section 3.10.7.4).
- */
-function endTimeWait(lines: readonly string[]): void {
-  const wanted = new Set(lines);
-  const addresses = [...new Set(lines.map(addressOf))].filter((address) => isIP(address) !== 0);
-  const sockets = socketsOn(addresses, ["time-wait"]);
-  abortSockets(sockets.filter(({ local, peer }) => wanted.has(`${format(local)} ${format(peer)}`)));
-}
-
-function tickleClient(line: string): void {
-  const [, address = "", port, client = "", clientPort] = /^(\S+) (\d+) (\S+) (\d+)$/.exec(line) ?? [];
-  if (isIP(address) === 0 || isIP(address) !== isIP(client)) return;
-  // Without a tickle, a client is reset when it next sends.
-  unlessThrown(() => tickle({ address, port: Number(port) }, { address: client, port: Number(clientPort) }));
+  return ({ client, server }) =>
+    wanted.has(server.address) && !own.has(client.address) && !client.address.startsWith("127.");
 }
 
 /** Leaves out connections within this host. They need no forwarding, and any user can open them by the thousand. */
 function socketsOn(addresses: readonly Address[], states: readonly TcpState[]): TcpSocket[] {
-  if (addresses.length === 0) return [];
+  return addresses.length > 0 ? listTcpSockets(remoteSocketQuery(addresses, states)) : [];
+}
+
+/** Returns the query for the connections between the addresses and other hosts. */
+export function remoteSocketQuery(addresses: readonly Address[], states: readonly TcpState[]): SocketQuery {
   const exceptPeers = [...ownAddresses(addresses)].map((address) => ({ address, prefix: hostPrefix(address) }));
-  return listTcpSockets({ states, addresses, exceptPeers: [{ address: "127.0.0.0", prefix: 8 }, ...exceptPeers] });
+  return { states, addresses, exceptPeers: [{ address: "127.0.0.0", prefix: 8 }, ...exceptPeers] };
 }
 
 function ownAddresses(virtual: readonly Address[]): Set<Address> {
@@ -164,6 +123,11 @@ function ownAddresses(virtual: readonly Address[]): Set<Address> {
 
 function listenersOn(addresses: readonly Address[]): TcpSocket[] {
   return listTcpSockets({ states: ["listening"], addresses, maxPerUser: MAX_LISTENERS_PER_USER });
+}
+
+export function formatConnection(server: Endpoint, client: Endpoint): Connection {
+  // Unlike a template, a join gives a flat string, which does not keep its parts in memory.
+  return [server.address, server.port, client.address, client.port].join(" ");
 }
 
 const format = ({ address, port }: Endpoint) => `${address} ${port}`;
