@@ -21,6 +21,7 @@ import { formatSetupOwner, SETUP_META } from "../../core/cib/setups/setup-owner.
 import { addressesOf, findSetup, preferenceId, type StoredSetup, setupOf } from "../../core/cib/setups/setups.js";
 import { describeMissingStrict } from "../../core/cib/validation/strict-checks.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
+import { memoize } from "../../core/model/records.js";
 import { buildObjects, type SetupObjects, versionOf, vipId } from "./objects.js";
 import type { Setup } from "./options.js";
 import { readSetup } from "./stored.js";
@@ -116,16 +117,17 @@ function inheritUsers(wanted: readonly Values[], existing: readonly Values[]): V
 
 /** Whether a constraint with another id ties the same objects together, as after a rename or a takeover. */
 function isReplaced(wanted: Constraint, { constraints }: Configuration): boolean {
-  const subject = (constraint: Constraint) => [
-    constraint.kind,
-    constraintReferences(constraint),
-    constraint.kind === "location-rule" ? [...new Set(constraint.rules.flatMap(attributesOf))] : [],
-  ];
   return (
     wanted.kind !== "location" &&
-    constraints.some((each) => each.id !== wanted.id && deepEqual(subject(each), subject(wanted)))
+    constraints.some((each) => each.id !== wanted.id && deepEqual(subjectOf(each), subjectOf(wanted)))
   );
 }
+
+const subjectOf = memoize((constraint: Constraint) => [
+  constraint.kind,
+  constraintReferences(constraint),
+  constraint.kind === "location-rule" ? [...new Set(constraint.rules.flatMap(attributesOf))] : [],
+]);
 
 function attributesOf(condition: Condition): string[] {
   if (condition.kind === "rule") return condition.conditions.flatMap(attributesOf);
@@ -146,8 +148,8 @@ function refuseCopies({ kind, name, resources, vips, checks, server }: StoredSet
 /** A rule that reads the attribute of a removed check would ban its resource everywhere, so it goes too. */
 function withoutResources(current: Configuration, resources: readonly Resource[], constraints: readonly Constraint[]) {
   const ids = [...resources, ...constraints].map(({ id }) => id);
-  const rules = listChecks(current).flatMap(({ id, dependents }) => (ids.includes(id) ? dependents : []));
   if (ids.length === 0) return current;
+  const rules = listChecks(current).flatMap(({ id, dependents }) => (ids.includes(id) ? dependents : []));
   return removeObjects(current, [...ids, ...rules.map(({ constraint }) => constraint)]).configuration;
 }
 
@@ -159,15 +161,16 @@ function refuseForeignResources(
 ): void {
   const otherKind = existing.map((resource) => setupOf(resource)?.kind).find((kind) => kind !== setup.kind);
   if (otherKind) throw new SetupConflict(`${setup.name} was created by crm setup ${otherKind}: choose another name`);
-  const parentIn = (resources: readonly Resource[], id: string) =>
-    resources.find((parent) => childResources(parent).some((child) => child.id === id))?.id;
   const all = allResources(current);
+  const parents = parentIds(all);
+  const wantedParents = parentIds(wanted);
   const addresses = setup.families.flatMap((family) => family.addresses);
   for (const resource of all) {
     const { id } = resource;
     const counterpart = wanted.find((each) => each.id === id);
-    const parent = parentIn(all, id);
-    const isMisplaced = (counterpart || existing.some((each) => each.id === parent)) && parent !== parentIn(wanted, id);
+    const parent = parents.get(id);
+    const isMisplaced =
+      (counterpart || existing.some((each) => each.id === parent)) && parent !== wantedParents.get(id);
     if (existing.includes(resource)) {
       if (counterpart && isMisplaced)
         throw new SetupConflict(
@@ -186,6 +189,11 @@ function refuseForeignResources(
     if (setup.kind === "service" && unitOf(resource) === setup.unit)
       throw new SetupConflict(`${setup.unit} already belongs to the resource ${id}: delete that resource first`);
   }
+}
+
+/** Returns the id of the group or clone of each child of these resources. */
+function parentIds(resources: readonly Resource[]): Map<string, string> {
+  return new Map(resources.flatMap((parent) => childResources(parent).map(({ id }) => [id, parent.id])));
 }
 
 function unitOf(resource: Resource): string | undefined {

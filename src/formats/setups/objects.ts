@@ -116,7 +116,7 @@ function buildVip(owner: Owner, { version, addresses, prefix, nic }: AddressFami
   const initial = { meta: optionsOf({ "resource-stickiness": "100", ...handover }) };
   const old = owner.stored?.vips.find((vip) => versionOf(vip) === version);
   const base = old ?? newPrimitive(owner, vipId(owner.name, version), ownAgent("vip"), initial);
-  const ip = !deepEqual(addressesOf(base).sort(), addresses) && { ip: addresses.join(" ") };
+  const ip = !deepEqual(addressesOf(base).toSorted(), addresses) && { ip: addresses.join(" ") };
   const own = ports?.filter(({ address }) => address === undefined || addresses.includes(address));
   const meta = withValues(base.meta, { [CLIENT_PORTS]: own && (own.map(formatClientPort).join(" ") || "none") });
   return { ...base, meta, params: withValues(base.params, { ...ip, cidr_netmask: prefix, nic }) };

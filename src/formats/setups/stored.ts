@@ -53,7 +53,7 @@ function readPorts(vips: readonly Primitive[]): string[] {
 
 function readFamily(vip: Primitive): AddressFamily {
   const { cidr_netmask: prefix, nic } = effectiveValues(vip.params);
-  return { version: versionOf(vip), addresses: addressesOf(vip).sort(), prefix, nic };
+  return { version: versionOf(vip), addresses: addressesOf(vip).toSorted(), prefix, nic };
 }
 
 function formatNodeCheck(params: Values): string {

@@ -6,7 +6,13 @@
 import { parseBoolean } from "../../model/boolean.js";
 import type { Name } from "../../model/names.js";
 import { INFINITY } from "../../model/score.js";
-import type { AttributeCondition, Configuration, Constraint, LocationRuleConstraint } from "../configuration.js";
+import type {
+  AttributeCondition,
+  Configuration,
+  Constraint,
+  LocationRuleConstraint,
+  Primitive,
+} from "../configuration.js";
 import { primitiveValues } from "../options/attribute-sets.js";
 import { listSetups } from "./setups.js";
 
@@ -23,10 +29,11 @@ export function banCondition(attribute: Name, isStrict: boolean): AttributeCondi
 export function withUpdatedCheckRules(before: Configuration, after: Configuration): Configuration {
   const rules = after.constraints.filter((constraint) => constraint.kind === "location-rule");
   const updated = new Map<Constraint, Constraint>();
+  const earlier = new Map(listSetups(before).flatMap(({ checks }) => checks.map((check) => [check.id, check])));
   for (const { checks, resources } of listSetups(after)) {
     for (const check of checks) {
-      const strict = storedStrict(after, check.id);
-      if (strict === undefined || strict === storedStrict(before, check.id)) continue;
+      const strict = storedStrict(after, check);
+      if (strict === undefined || strict === storedStrict(before, earlier.get(check.id))) continue;
       const attribute = primitiveValues(check, after).params.name || check.id;
       for (const resource of resources) {
         const own = findOwnRule(rules, resource.id, attribute);
@@ -38,10 +45,7 @@ export function withUpdatedCheckRules(before: Configuration, after: Configuratio
   return { ...after, constraints: after.constraints.map((constraint) => updated.get(constraint) ?? constraint) };
 }
 
-function storedStrict(configuration: Configuration, id: Name): boolean | undefined {
-  const check = listSetups(configuration)
-    .flatMap(({ checks }) => checks)
-    .find((each) => each.id === id);
+function storedStrict(configuration: Configuration, check: Primitive | undefined): boolean | undefined {
   return check && parseBoolean(primitiveValues(check, configuration).params.strict ?? "");
 }
 

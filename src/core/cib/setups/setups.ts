@@ -50,6 +50,10 @@ export function withSetupOwner<R extends Resource>(resource: R, owner: SetupOwne
 
 export const listSetups = memoize((configuration: Configuration): readonly StoredSetup[] => {
   const byName = groupBy(allResources(configuration), (resource) => setupOf(resource)?.name);
+  const locations = groupBy(
+    configuration.constraints.filter((each) => each.kind === "location"),
+    ({ id }) => id,
+  );
   return [...byName.values()].flatMap((resources) => {
     const owner = resources[0] && setupOf(resources[0]);
     if (!owner) return [];
@@ -57,9 +61,7 @@ export const listSetups = memoize((configuration: Configuration): readonly Store
     const vips = primitives.filter((primitive) => addressesOf(primitive).length > 0);
     const checks = primitives.filter(({ agent }) => checkAgentType(agent));
     const server = primitives.find((primitive) => !vips.includes(primitive) && !checks.includes(primitive));
-    const preference = configuration.constraints
-      .filter((constraint) => constraint.kind === "location")
-      .find(({ id }) => id === preferenceId(owner.name));
+    const preference = locations.get(preferenceId(owner.name))?.[0];
     return { ...owner, resources, vips, checks, server, preference };
   });
 });
@@ -78,11 +80,11 @@ export function preferenceId(name: string): string {
 }
 
 /** Returns the addresses that a resource may have on any node, in canonical form. Only an address agent has any. */
-export function addressesOf(resource: Resource): string[] {
+export const addressesOf = memoize((resource: Resource): readonly string[] => {
   if (resource.kind !== "primitive" || !isAddressAgent(resource.agent)) return [];
   const possible = (name: string) => possibleValues(resource.params, name).join(" ");
   return addressesIn({ ip: possible("ip"), ipv6addr: possible("ipv6addr") });
-}
+});
 
 /** Returns the addresses in the parameters of an address agent, in canonical form. */
 export function addressesIn({ ip = "", ipv6addr = "" }: Values): string[] {
