@@ -19,12 +19,15 @@ import { includesPort, isSamePort, type ProbedPort, type ProbeFailure } from "..
 import { at, groupBy } from "../../core/model/collections.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
+import { memoize } from "../../core/model/records.js";
+import type { ClusterView } from "../../core/scheduler/current.js";
 import { findServices } from "../../core/scheduler/services.js";
 import type { ServiceAssessment } from "../../core/services/assessment.js";
 import { listNames } from "../../core/services/faults.js";
 import { portCommand, probeResultOf } from "../../status/health/address-probe.js";
 import type { StatusModel } from "../../status/model.js";
 import { CommandError, ignoring } from "../common/command-error.js";
+import { mapConcurrently } from "../common/concurrency.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { SessionServices } from "./session-services.js";
 
@@ -46,6 +49,8 @@ export interface ProbeRound {
   readonly doubts: readonly ProbeFailure[];
 }
 
+const plansOf = memoize((view: ClusterView) => planAddressProbes(view.input.configuration, findServices(view)));
+
 /** Returns undefined if the service does not run, or has no address to probe. Throws CommandError if a node cannot be asked. */
 export async function probeNow(
   session: SessionServices,
@@ -54,7 +59,7 @@ export async function probeNow(
   alsoExpected: (plan: ProbePlan) => readonly ProbedPort[] = () => [],
 ): Promise<ProbeRound | undefined> {
   const { configuration, status } = view.input;
-  const plan = planAddressProbes(configuration, findServices(view)).find((each) => each.service === service.id);
+  const plan = plansOf(view).find((each) => each.service === service.id);
   const [holder] = service.nodes;
   if (!plan || !holder) return undefined;
   const expected = expectedPorts(plan, [...alsoExpected(plan), ...(probeResultOf(view, service)?.ports ?? [])]);
@@ -79,11 +84,7 @@ export async function probeAll<Subject, Result>(
   subjects: readonly Subject[],
   probe: (subject: Subject) => Promise<Result | undefined>,
 ): Promise<Result[]> {
-  const results: (Result | undefined)[] = [];
-  for (let start = 0; start < subjects.length; start += MAX_ROUNDS) {
-    const batch = subjects.slice(start, start + MAX_ROUNDS);
-    results.push(...(await session.interruption.race(() => Promise.all(batch.map(probe)))));
-  }
+  const results = await mapConcurrently(subjects, MAX_ROUNDS, (each) => session.interruption.race(() => probe(each)));
   return results.filter((each) => each !== undefined);
 }
 

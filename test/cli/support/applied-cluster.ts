@@ -1,7 +1,9 @@
 /** A simulated cluster to which `FILE` has been applied. A test file passes `open` and `close` to its hooks. */
+
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { OperationSpec } from "../../../src/core/cib/operations/operation-spec.js";
 import { OcfRc } from "../../../src/core/model/ocf.js";
 import type { NodeInput } from "../../../src/core/protocol/host-io.js";
 import { CommandRunner } from "./command-runner.js";
@@ -20,10 +22,10 @@ export let runner: CommandRunner;
 export let other: CommandRunner;
 
 /** Nothing listens on the wrong port, and the unit `missing` is not installed. */
-function answerTrial(input: NodeInput): NodeInput {
-  const request = cluster?.requests.at(-1);
-  if (input.kind !== "readiness-checked" || request?.kind !== "check-resource") return input;
-  const { params, agent } = request.operation;
+function answerTrial(input: NodeInput, tested?: OperationSpec): NodeInput {
+  const isTrial = cluster?.requests.at(-1)?.kind === "check-resource";
+  if (input.kind !== "readiness-checked" || !tested || !isTrial) return input;
+  const { params, agent } = tested;
   if (agent.type === "missing") return { ...input, result: { ...input.result, rc: OcfRc.notInstalled } };
   const fails = params.CRM_meta_proposed === "true" && params.target?.includes(WRONG_PORT);
   return fails ? { ...input, result: { ...input.result, rc: OcfRc.degraded, exitReason: "refused" } } : input;

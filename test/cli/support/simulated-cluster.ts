@@ -19,6 +19,7 @@ import type { Precondition } from "../../../sim/world/resources.js";
 import type { Configuration } from "../../../src/core/cib/configuration.js";
 import type { MachineFacts } from "../../../src/core/cib/health/conditions.js";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership/membership-config.js";
+import type { OperationSpec } from "../../../src/core/cib/operations/operation-spec.js";
 import type { NodeState } from "../../../src/core/node/node.js";
 import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";
@@ -52,8 +53,8 @@ interface ClusterOptions {
   /** Machines that are not members yet, and stay powered off. */
   readonly later?: readonly string[];
   readonly mapConfiguration?: (initial: Configuration) => Configuration;
-  /** Changes what the simulated hosts report to the core. */
-  readonly mapInput?: (input: NodeInput) => NodeInput;
+  /** Changes what the simulated hosts report to the core. `tested` is the operation of a readiness test that has finished. */
+  readonly mapInput?: (input: NodeInput, tested?: OperationSpec) => NodeInput;
 }
 
 export class SimulatedCluster {
@@ -210,14 +211,21 @@ export class SimulatedCluster {
   /** Wraps the core to deliver its replies to IPC clients. The simulator itself only records them. */
   private replyingCore(): NodeCore<NodeState> {
     const requests = new Map<number, Request>();
+    const tests = new Map<string, OperationSpec | undefined>();
     return {
       ...productionCore,
       step: (state, original, now) => {
-        const input = this.options.mapInput?.(original) ?? original;
-        if (input.kind !== "request") return this.deliverReplies(productionCore.step(state, input, now), requests);
-        requests.set(input.id, input.request);
-        const author = this.clients.get(input.request)?.author ?? input.author;
-        return this.deliverReplies(productionCore.step(state, { ...input, author }, now), requests);
+        const keyOf = ({ correlationId }: { correlationId: number }) => `${state.settings.self} ${correlationId}`;
+        const tested = original.kind === "readiness-checked" ? tests.get(keyOf(original)) : undefined;
+        let input = this.options.mapInput?.(original, tested) ?? original;
+        if (input.kind === "request") {
+          requests.set(input.id, input.request);
+          input = { ...input, author: this.clients.get(input.request)?.author ?? input.author };
+        }
+        const step = productionCore.step(state, input, now);
+        for (const effect of step.effects)
+          if (effect.kind === "check-readiness") tests.set(keyOf(effect), effect.operation);
+        return this.deliverReplies(step, requests);
       },
     };
   }

@@ -3,16 +3,21 @@
 import { judgeTrial, operationOf, type Trial, type TrialResult, type Verdict } from "../../../core/change/trials.js";
 import { groupBy } from "../../../core/model/collections.js";
 import { CommandError } from "../../common/command-error.js";
+import { mapConcurrently } from "../../common/concurrency.js";
 import type { SessionServices } from "../session-services.js";
 
-/** Returns the result of each trial. A node runs its trials one after the other, because it accepts only a few at once. */
+/** The trial of an address mostly waits for a conflict. A node accepts this many trials from each of several commands. */
+const MAX_TRIALS_PER_NODE = 8;
+/** Keeps the open requests below the limit of a connection. */
+const MAX_TRIALS = 48;
+
+/** Returns the result of each trial, grouped by node. Each node runs several trials at once. */
 export async function runTrials(session: SessionServices, trials: readonly Trial[]): Promise<TrialResult[]> {
-  const runInOrder = async (ofNode: readonly Trial[]) => {
-    const results: TrialResult[] = [];
-    for (const trial of ofNode) results.push({ ...trial, ...(await runTrial(session, trial)) });
-    return results;
-  };
-  return (await Promise.all([...groupBy(trials, ({ node }) => node).values()].map(runInOrder))).flat();
+  const byNode = [...groupBy(trials, ({ node }) => node).values()];
+  const share = Math.max(1, Math.floor(MAX_TRIALS / byNode.length));
+  const limit = Math.min(MAX_TRIALS_PER_NODE, share);
+  const run = async (trial: Trial) => ({ ...trial, ...(await runTrial(session, trial)) });
+  return (await Promise.all(byNode.map((ofNode) => mapConcurrently(ofNode, limit, run)))).flat();
 }
 
 async function runTrial(session: SessionServices, trial: Trial): Promise<Verdict> {

@@ -15,7 +15,8 @@ import { appendEntry } from "../journal/replication.js";
 import type { StepContext } from "./state.js";
 import { setReadinessState } from "./writer.js";
 
-const MAX_RUNNING = 8;
+/** Configuration management may apply a file on several hosts at once. Further clients retry. */
+const MAX_RUNNING = 32;
 /** Resource ids and agent names become parts of file names. */
 const SAFE_NAME = /^\w[\w.:@-]*$/;
 
@@ -45,7 +46,7 @@ export function startTrial(context: StepContext, { view, node, id, operation }: 
   const { trials } = context.state.readiness;
   if (trials.length >= MAX_RUNNING) {
     const message = `${context.self} is running too many trials: try again later`;
-    const response = { kind: "refused", code: "conflict", message } as const;
+    const response = { kind: "refused", code: "try-again", message } as const;
     context.send([view.node], { kind: "relayed-response", view, node, id, response });
     return;
   }
