@@ -12,8 +12,9 @@ import type { Change } from "../../core/change/change.js";
 import type { Impact } from "../../core/change/consequence.js";
 import type { JoinTokenInfo } from "../../core/cib/membership/credentials.js";
 import { NO_REVISION } from "../../core/cib/revisions/history.js";
-import type { Revision, RevisionVersion } from "../../core/cib/revisions/revision.js";
+import type { Revision } from "../../core/cib/revisions/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
+import { deepEqual } from "../../core/model/deep-equal.js";
 import { errorMessage } from "../../core/model/invariant.js";
 import type { Pattern } from "../../core/model/pattern.js";
 import { printable } from "../../core/model/printable.js";
@@ -62,8 +63,8 @@ export interface CommandContext {
 export class Session implements SessionServices {
   private client: ClusterClient | undefined;
   private changed = false;
-  /** The version of the configuration that this session read last. */
-  private lastVersion: RevisionVersion | undefined;
+  /** The revision that this session read last. */
+  private lastRevision: Revision | undefined;
   /** The state that this session read last, unless it has written since. */
   private lastRead: { readonly state: ClusterState; readonly atMs: number } | undefined;
   private readonly approved = new WeakSet<Change>();
@@ -443,12 +444,13 @@ export class Session implements SessionServices {
     await this.contents.sendFor(request);
     const startMs = performance.now();
     const { submit } = await import("../../client/submit.js");
-    if (!this.lastVersion && REQUEST_CLASSES[request.kind] === "revision")
+    if (!this.lastRevision && REQUEST_CLASSES[request.kind] === "revision")
       await this.liveState().catch(() => undefined);
-    const response = await submit(() => this.connect(), request, this.lastVersion ?? NO_REVISION.version);
+    const { version } = this.lastRevision ?? NO_REVISION;
+    const response = withKnownRevision(await submit(() => this.connect(), request, version), this.lastRevision);
     this.lastRead = response.kind === "state" ? { state: response.state, atMs: performance.now() } : undefined;
     if (response.kind === "refused") throw new RequestError(response.code, response.message);
-    if (response.kind === "state") this.lastVersion = response.state.revision.version;
+    if (response.kind === "state") this.lastRevision = response.state.revision;
     if (this.options.debug) {
       const elapsedMs = (performance.now() - startMs).toFixed(1);
       this.terminal.printError(`DEBUG: ${request.kind}: ${response.kind} after ${elapsedMs} ms`);
@@ -476,6 +478,12 @@ export class Session implements SessionServices {
     this.client ??= await ClusterClient.open();
     return this.client;
   }
+}
+
+/** All that is derived from a configuration is cached by its identity, so a poll must not replace it with an equal copy. */
+function withKnownRevision(response: Response, known: Revision | undefined): Response {
+  if (response.kind !== "state" || !known || !deepEqual(response.state.revision, known)) return response;
+  return { ...response, state: { ...response.state, revision: known } };
 }
 
 function connectionError(error: unknown): CommandError {

@@ -1,7 +1,7 @@
 /** Predicts the results of the health checks that a change adds or redefines. See docs/internals/changes.md. */
 
 import { allResources, type Configuration, primitivesOf, type Resource } from "../cib/configuration.js";
-import { type ConfiguredCheck, findCheck, listChecks } from "../cib/health/checks.js";
+import { type ConfiguredCheck, findCheck, isNeededBy, listChecks } from "../cib/health/checks.js";
 import { deepEqual } from "../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { getOwn } from "../model/records.js";
@@ -12,7 +12,6 @@ import { type Forecast, locations, type TrialFailure } from "../services/forecas
 import { locateService } from "../services/service-location.js";
 import type { Impact } from "./consequence.js";
 import { servicesThatWereUp } from "./service-identity.js";
-import { needsCheck } from "./trials.js";
 
 /** The new top-level checks on which existing resources will depend. Those would stop until the checks have a result. */
 export function checksToStartFirst(before: Configuration, after: Configuration): Resource[] {
@@ -38,6 +37,7 @@ export function failingChecks(
   trials: readonly TrialFailure[],
 ): Impact {
   const { view } = future;
+  let served: readonly Service[] | undefined;
   return listChecks(view.input.configuration).flatMap((check) => {
     const failures = [...trials.filter(({ resource }) => resource === check.id), ...adoptedFailures(check, current)];
     if (failures.length === 0) return [];
@@ -48,8 +48,9 @@ export function failingChecks(
     // A check that has no result yet stops its dependents only for a moment.
     const hasResults = view.settings.nodes.some(({ conditions }) => getOwn(conditions.checks, check.id));
     const isDown = (service: Service) => hasResults && locateService(service, view).nodes.length === 0;
-    const isOutage = servicesThatWereUp(state, current, view)
-      .filter((service) => needsCheck(view, service, check))
+    served ??= servicesThatWereUp(state, current, view);
+    const isOutage = served
+      .filter(({ parts }) => parts.some(({ id, mustBePromoted }) => isNeededBy(check, id, mustBePromoted)))
       .some((service) => failsEverywhere || isDown(service));
     const isExpected = check.isReversed || (check.passesOn === "one" && !failsEverywhere);
     const otherwise = isExpected ? "harmless" : "harmful";

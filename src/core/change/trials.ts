@@ -15,12 +15,12 @@ import { inputWithSecrets } from "../client/scheduler-input.js";
 import { deepEqual } from "../model/deep-equal.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { describeExitCode, OcfRc } from "../model/ocf.js";
-import { getOwn } from "../model/records.js";
+import { getOwn, memoize } from "../model/records.js";
 import type { ClusterState, Response } from "../protocol/client-api.js";
 import { type ClusterView, currentView } from "../scheduler/current.js";
 import { planReadiness, type ReadinessPlan } from "../scheduler/readiness-plan.js";
 import type { PrimitiveSettings, Settings } from "../scheduler/resolve/settings.js";
-import { findServices, type Service } from "../scheduler/services.js";
+import { findServices } from "../scheduler/services.js";
 import { checksOf } from "../services/faults.js";
 import { locations, type TrialFailure } from "../services/forecast.js";
 import { withCheckResults } from "./check-results.js";
@@ -171,11 +171,10 @@ function readinessTrials(current: ClusterView, next: ClusterView): Trial[] {
   return nodes
     .filter(({ online }) => online)
     .flatMap(({ name: node }) => {
-      const planNow = planReadiness(input, node);
-      const planLater = setupParts.length > 0 ? planReadiness(input, node, "eventually") : planNow;
+      const planNow = setupParts.length < redefined.length ? planReadiness(input, node) : undefined;
       const isActive = (id: ResourceId) => placed.get(id)?.active.includes(node) === true;
       return redefined.flatMap((resource): Trial[] => {
-        const plan = setupParts.includes(resource) ? planLater : planNow;
+        const plan = planNow && !setupParts.includes(resource) ? planNow : eventualPlan(next, node);
         const operation = getOwn(plan.targets, resource)?.spec;
         if (!operation || !isConclusive(plan, resource, isActive)) return [];
         const { agent } = operation;
@@ -186,6 +185,16 @@ function readinessTrials(current: ClusterView, next: ClusterView): Trial[] {
         ];
       });
     });
+}
+
+const eventualPlans = memoize(({ input, nodes }: ClusterView) => {
+  const members = nodes.filter(({ online }) => online);
+  return new Map(members.map(({ name }) => [name, planReadiness(input, name, "eventually")]));
+});
+
+/** Returns what an online node will have to be ready for once all maintenance has ended. */
+function eventualPlan(view: ClusterView, node: NodeName): ReadinessPlan {
+  return eventualPlans(view).get(node) as ReadinessPlan;
 }
 
 /** A check may fail merely because something that the resource depends on has not started on the node. */
@@ -251,14 +260,16 @@ function proposeServer(
 
 /** Returns one attempt of each redefined check, on the members that will run it. */
 function checkTrials(redefined: readonly ConfiguredCheck[], current: ClusterView, next: ClusterView): Trial[] {
-  const checks = redefined.filter((check) => !mayDependOnChange(check, current, next));
+  if (redefined.length === 0) return [];
+  const dependent = checksThatMayDependOnChange(current, next);
+  const checks = redefined.filter(({ id }) => !dependent.has(id));
   if (checks.length === 0) return [];
   const placed = locations(current);
   return next.nodes
     .filter(({ online }) => online)
     .flatMap(({ name: node }) => {
       // A mistake that is made in maintenance would take effect when that ends.
-      const { targets } = planReadiness(next.input, node, "eventually");
+      const { targets } = eventualPlan(next, node);
       return checks.flatMap((check): Trial[] => {
         const spec = getOwn(targets, check.id)?.spec;
         const isCheckOfResource = check.owner === "resource";
@@ -273,21 +284,17 @@ function checkTrials(redefined: readonly ConfiguredCheck[], current: ClusterView
 }
 
 /** A failure proves nothing if the same change redefines what the check may test: a server, or an address that it names. */
-function mayDependOnChange(check: ConfiguredCheck, current: ClusterView, next: ClusterView): boolean {
-  const redefined = redefinedPrimitives(current.settings, next.settings);
-  const isNamed = (address: string) => Object.values(check.params).some((value) => value.includes(address));
-  return findServices(next)
-    .filter((service) => needsCheck(next, service, check))
-    .flatMap(({ parts }) => parts.filter(({ id }) => redefined.includes(id)))
-    .some(({ id }) => {
-      const addresses = managedAddresses(next.settings, id);
-      return addresses.length === 0 || addresses.some(isNamed);
-    });
-}
-
-/** Whether the service depends on the check. */
-export function needsCheck(view: ClusterView, { parts }: Service, check: ConfiguredCheck): boolean {
-  return checksOf(view, parts).some(({ id }) => id === check.id);
+function checksThatMayDependOnChange(current: ClusterView, next: ClusterView): Set<ResourceId> {
+  const redefined = new Set(redefinedPrimitives(current.settings, next.settings));
+  const mayTest = ({ params }: ConfiguredCheck, part: ResourceId) => {
+    const addresses = managedAddresses(next.settings, part);
+    const isNamed = (address: string) => Object.values(params).some((value) => value.includes(address));
+    return addresses.length === 0 || addresses.some(isNamed);
+  };
+  const checks = findServices(next).flatMap(({ parts }) =>
+    checksOf(next, parts).filter((check) => parts.some(({ id }) => redefined.has(id) && mayTest(check, id))),
+  );
+  return new Set(checks.map(({ id }) => id));
 }
 
 /** Returns the operation that tries the check, if it can be tried by itself. `spec` is the `ready` of its resource. */

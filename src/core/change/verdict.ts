@@ -6,9 +6,9 @@ import { inputWithSecrets } from "../client/scheduler-input.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { type NodeName, primitiveId, type ResourceId } from "../model/names.js";
 import { describeExitCode } from "../model/ocf.js";
-import { getOwn } from "../model/records.js";
+import { getOwn, memoize } from "../model/records.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { type ClusterView, currentView, observedView } from "../scheduler/current.js";
+import { currentView, observedView } from "../scheduler/current.js";
 import { runScheduler, type SchedulerRun } from "../scheduler/pipeline.js";
 import type { Service } from "../scheduler/services.js";
 import { assessServices, type ServiceAssessment } from "../services/assessment.js";
@@ -36,25 +36,30 @@ export function judgeServices(watch: Watch, state: ClusterState, now: number): V
 export function judgeEachService(watch: Watch, state: ClusterState, now: number): Verdict[] {
   if (state.dc === undefined) return [{ kind: "pending", reason: "the cluster has no DC" }];
   const run = runScheduler(inputWithSecrets(state, now));
+  const failures = newFailures(watch.before, state);
   return assessServices(state, observedView(run), { maxSize: 0 }).flatMap((service) => {
     const watched = watch.services.find(({ id }) => id === service.id);
-    return watched ? judgeService({ ...watched, ...service }, watch.before, state, run) : [];
+    return watched ? judgeService({ ...watched, ...service }, watch.before, state, run, failures) : [];
   });
 }
 
 type JudgedService = WatchedService & ServiceAssessment;
 
-function judgeService(service: JudgedService, before: ClusterState, state: ClusterState, run: SchedulerRun): Verdict {
+function judgeService(
+  service: JudgedService,
+  before: ClusterState,
+  state: ClusterState,
+  run: SchedulerRun,
+  failures: readonly Failure[],
+): Verdict {
   // A new proxy may be set up before its servers.
   const isExcused = !service.previous && service.faults.every((fault) => "backend" in fault);
   // A failure of the address probe leaves `nodes` as it is. It may be older than the change, so watched-ports.ts judges ports.
   const isDown = service.state === "down" && service.nodes.length === 0 && !isExcused;
-  const failure = newFailures(before, state).find(
-    ({ resource, mayBeDueToLoss }) => includesAny(service, [resource]) && !mayBeDueToLoss,
-  );
+  const failure = failures.find(({ resource, mayBeDueToLoss }) => includesAny(service, [resource]) && !mayBeDueToLoss);
   const advice = adviseOnUsers(service, state, run);
   if (isDown && failure) return { kind: "failed", reason: `${service.id} is down: ${failure.description}${advice}` };
-  const ids = [...service.parts, ...checksOf(observedView(run), service.parts)].map(({ id }) => id);
+  const ids = [...service.parts, ...checksOf(run, service.parts)].map(({ id }) => id);
   const work = describeWork(run, ids) ?? describeSilentHolder(service, state);
   if (work) return { kind: "pending", reason: work };
 
@@ -125,7 +130,7 @@ function isExplainedByLoss(
 function adviseOnUsers({ parts }: Service, { status }: ClusterState, run: SchedulerRun): string {
   const fails = ({ id }: ConfiguredCheck) =>
     Object.values(status.nodes).some(({ conditions }) => getOwn(conditions?.checks, id)?.state === "failing");
-  const advice = checksOf(observedView(run), parts).filter(fails).map(userAdvice).find(Boolean);
+  const advice = checksOf(run, parts).filter(fails).map(userAdvice).find(Boolean);
   return advice ? `; ${advice}` : "";
 }
 
@@ -143,33 +148,32 @@ function awaitsConfirmation({ parts }: Service, { model, observation }: Schedule
  * for a drain can take hours, and a restart also has a start.
  */
 export function describeWork(run: SchedulerRun, ids: readonly ResourceId[]): string | undefined {
-  const view = observedView(run);
-  const { configuration } = view.input;
+  const { configuration } = run.input;
   const work = unfinishedOperations(run).find(
     ({ resource, operation, interval }) =>
       interval === 0 && operation !== "stop" && ids.includes(primitiveId(resource)),
   );
   if (work) return `${work.operation} of ${work.resource} on ${work.node} has not finished`;
-  const awaited = ids.find((id) => findCheck(configuration, id) && lacksResult(view, id));
+  const awaited = ids.find((id) => findCheck(configuration, id) && lacksResult(run, id));
   return awaited && `the check ${awaited} has no result yet`;
 }
 
 /** Returns the operations that run on members, followed by those that are due. */
-export function unfinishedOperations({ input, graph }: SchedulerRun) {
+export const unfinishedOperations = memoize(({ input, graph }: SchedulerRun) => {
   const running = Object.entries(input.status.nodes).flatMap(([node, { state, operations }]) =>
     Object.values(operations).flatMap((each) =>
       state === "member" && each.outcome === "pending" ? { ...each, node } : [],
     ),
   );
   return [...running, ...graph.actions.filter((action) => action.kind === "resource")];
-}
+});
 
 /** Whether a check has started on some member, but has no result there. An unmanaged one may never get any. */
-function lacksResult(view: ClusterView, check: ResourceId): boolean {
-  const primitive = view.settings.resourcesById.get(check);
+function lacksResult(run: SchedulerRun, check: ResourceId): boolean {
+  const primitive = run.settings.resourcesById.get(check);
   if (primitive?.kind !== "primitive" || !primitive.managed) return false;
-  return (locations(view).get(check)?.active ?? []).some((node) => {
-    const status = getOwn(view.input.status.nodes, node);
+  return (locations(run).get(check)?.active ?? []).some((node) => {
+    const status = getOwn(run.input.status.nodes, node);
     return status?.state === "member" && !getOwn(status.conditions?.checks, check);
   });
 }

@@ -44,7 +44,7 @@ export function faultsOn(view: ClusterView, parts: readonly ServicePart[], node:
 }
 
 /** Returns the checks of these primitives, and the checks that their rules read in the role that they need. */
-export function checksOf({ input }: ClusterView, parts: readonly ServicePart[]): ConfiguredCheck[] {
+export function checksOf({ input }: Pick<ClusterView, "input">, parts: readonly ServicePart[]): ConfiguredCheck[] {
   return listChecks(input.configuration).filter((check) =>
     parts.some(({ id, mustBePromoted }) => isNeededBy(check, id, mustBePromoted)),
   );

@@ -1,4 +1,5 @@
 /** Runs the scheduler and simulates its transitions until the cluster has settled, and records what happens. */
+
 import { listChecks } from "../cib/health/checks.js";
 import { NO_CONDITIONS } from "../cib/health/conditions.js";
 import { preventsStart } from "../cib/health/readiness.js";
@@ -7,12 +8,13 @@ import { at } from "../model/collections.js";
 import { type NodeName, primitiveId, type ResourceId, sortedKeys, sortedNames } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import { publicText } from "../model/public-text.js";
-import { getOwn, mapValues } from "../model/records.js";
+import { getOwn, mapValues, memoize } from "../model/records.js";
 import { applyGraph } from "../planner/apply-graph.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { type ClusterView, currentView, observedView } from "../scheduler/current.js";
 import type { Action, ResourceAction } from "../scheduler/graph.js";
 import { type ScheduleInput, withStatus } from "../scheduler/input.js";
+import type { Observation } from "../scheduler/observe/observation.js";
 import { runScheduler, type SchedulerRun } from "../scheduler/pipeline.js";
 import { withAssumedResults } from "./assumed-results.js";
 import { applyNodeEvents } from "./node-events.js";
@@ -75,7 +77,11 @@ export function afterLoss(state: ClusterState, node: NodeName, checks: readonly 
 }
 
 /** By primitive, including deleted ones. Fence devices serve no clients, and are left out. */
-export function locations({ observation }: ClusterView): ReadonlyMap<ResourceId, Location> {
+export function locations({ observation }: Pick<ClusterView, "observation">): ReadonlyMap<ResourceId, Location> {
+  return observedLocations(observation);
+}
+
+const observedLocations = memoize((observation: Observation): ReadonlyMap<ResourceId, Location> => {
   const result = new Map<ResourceId, Location>();
   for (const { resource, active } of observation.instances) {
     if (resource.isFenceDevice) continue;
@@ -90,7 +96,7 @@ export function locations({ observation }: ClusterView): ReadonlyMap<ResourceId,
     result.set(id, { active: add(known.active, healthy), serving: add(known.serving, serving) });
   }
   return result;
-}
+});
 
 /** `first-success` ends after the first transition without a failure, which saves a scheduler run. */
 function settle(start: ScheduleInput, checks: readonly TrialFailure[], until: "idle" | "first-success" = "idle") {

@@ -23,6 +23,7 @@ import { haproxyResources, serverStatesOf } from "../../../core/cib/health/serve
 import { listPrivilegedPaths, type PrivilegedPath } from "../../../core/cib/privileged-paths.js";
 import { setupContaining } from "../../../core/cib/setups/setups.js";
 import { groupBy } from "../../../core/model/collections.js";
+import { deepEqual } from "../../../core/model/deep-equal.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { type NodeName, sortedNames } from "../../../core/model/names.js";
@@ -116,7 +117,7 @@ async function predict(
     if (isUnplannedStop && describeActivity(state) !== undefined)
       await waitUntilQuiet(session, describeActivity, SETTLE_TIMEOUT_MS).catch(ignoring());
     state = await stateWithFreshReadiness(session);
-    impact = predictImpact(state, changes, [], Date.now());
+    if (!deepEqual(state, initial)) impact = predictImpact(state, changes, [], Date.now());
   }
   const changed = applyChanges(state, changes, Date.now());
   const exposures = await findExposedPaths(state, changed);

@@ -9,6 +9,8 @@ import { drainReporter } from "../drain-progress.js";
 import type { SessionServices } from "../session-services.js";
 
 const POLL_MS: Millis = 100;
+/** A pause is this many times as long as the poll before it, which leaves the CPU to the work that is awaited. */
+const PAUSE_FACTOR = 9;
 const SOFT_TIMEOUT_MS: Millis = 300_000;
 /** A node's view lags behind the DC's, so a single idle state proves little. */
 const QUIET_MS: Millis = 1000;
@@ -72,8 +74,9 @@ async function poll(session: SessionServices, describeWork: DescribeWork, option
       session.info(`waiting: ${work}`);
       mustAnnounce = false;
     }
-    // A large cluster is read less often, which leaves the CPU to the work that is awaited.
-    await sleep(Math.min(QUIET_MS, Math.max(POLL_MS, 3 * (now() - readAt))));
+    const pauseMs = Math.min(QUIET_MS, PAUSE_FACTOR * (now() - readAt));
+    const restOfHoldMs = doneSince === undefined ? Number.POSITIVE_INFINITY : doneSince + holdMs - elapsedMs;
+    await sleep(Math.max(POLL_MS, Math.min(pauseMs, restOfHoldMs)));
   }
 }
 

@@ -5,6 +5,8 @@ import { test } from "node:test";
 import { formatOutput } from "../../../../src/cli/common/output.js";
 import type { Terminal } from "../../../../src/cli/common/terminal.js";
 import { type CommonOptions, Session } from "../../../../src/cli/operations/session.js";
+import { ClusterClient } from "../../../../src/client/cluster-client.js";
+import { clusterState } from "../../status/cluster-states.js";
 
 /** A terminal that supplies these answers and then reaches the end of input. */
 function scriptedTerminal(...answers: readonly string[]): Terminal & { readonly output: string[] } {
@@ -49,4 +51,15 @@ test("without a terminal, confirm fails and offer declines", async () => {
   await assert.rejects(() => session(noTty).confirm("Sure"), { exitCode: 107 });
   assert.equal(await session(noTty).offer("Shall I"), false);
   assert.equal(await session(noTty, { yes: true }).offer("Shall I"), true);
+});
+
+test("a session keeps its copy of the revision until that changes", async (context) => {
+  let state = clusterState({});
+  const request = async () => ({ kind: "state", state: structuredClone(state) });
+  context.mock.method(ClusterClient, "open", async () => ({ request }));
+  const reader = session(scriptedTerminal());
+  const { revision } = await reader.liveState();
+  assert.equal((await reader.liveState()).revision, revision);
+  state = { ...state, revision: { ...revision, comment: "changed" } };
+  assert.equal((await reader.liveState()).revision.comment, "changed");
 });

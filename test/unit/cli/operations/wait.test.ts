@@ -123,3 +123,14 @@ test("Ctrl-C ends a wait for a daemon that hangs, even if the caller ignores err
 function refuseConnection(): never {
   throw new RequestError("not-connected", "connection refused");
 }
+
+test("a wait spends a tenth of its time on slow polls", async (context) => {
+  const { session, seconds } = sessionOf(context, () => UP);
+  let polls = 0;
+  await waitFor(session, async () => {
+    polls++;
+    await session.clock.sleep(50);
+    return seconds() < 10 ? "busy" : undefined;
+  });
+  assert.equal(polls, 21);
+});
